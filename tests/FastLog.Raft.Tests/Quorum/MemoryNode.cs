@@ -126,6 +126,12 @@ internal sealed class MemoryNode
         Run();
     }
 
+    public void TellGone(int nodeId)
+    {
+        Node.OnPeerGone(nodeId, NowMs);
+        Run();
+    }
+
     public void Append(string value)
     {
         Assert.True(Node.CanAppend(Node.Epoch));

@@ -122,6 +122,15 @@ internal sealed class MemoryQuorum
         }
     }
 
+    /// <summary>A node is told that the process of another has ended, which need not be true.</summary>
+    public void TellGone(int id, int goneId)
+    {
+        var node = _nodes[id];
+        node.PassTimeTo(NowMs);
+        node.TellGone(goneId);
+        Deliver(node);
+    }
+
     /// <summary>A node stops without a word and starts again from its disk.</summary>
     public void Crash(int id)
     {

@@ -45,11 +45,45 @@ public sealed class QuorumHistoryTests
         }
     }
 
-    private static void Live(int seed, MemoryQuorum quorum, Random random, Action<int> changeVoters)
+    [Fact]
+    public void No_history_in_which_living_leaders_are_reported_dead_has_either()
+    {
+        for (var seed = 1; seed <= 300; seed++)
+        {
+            var random = new Random(seed);
+            var quorum = new MemoryQuorum(seed, votersCount: 3 + 2 * random.Next(2));
+            Live(seed, quorum, random, misledCount =>
+            {
+                var leaderId = quorum.Leader?.Id ?? QuorumState.NoNode;
+                for (var id = 1; id <= misledCount; id++)
+                {
+                    quorum.TellGone(id, leaderId);
+                }
+            });
+        }
+    }
+
+    [Fact]
+    public void A_leader_that_is_reported_dead_is_replaced_before_the_fetch_timeout()
+    {
+        var quorum = new MemoryQuorum(seed: 1, votersCount: 3);
+        Assert.True(quorum.RunUntil(() => TryAppendLast(quorum), 10_000), "nobody leads");
+        var goneId = quorum.Leader!.Id;
+
+        quorum.CutOff(goneId);
+        foreach (var node in quorum.Nodes)
+        {
+            quorum.TellGone(node.Id, goneId);
+        }
+
+        Assert.True(quorum.RunUntil(() => quorum.Leader is { } leader && leader.Id != goneId, 500), $"{quorum}");
+    }
+
+    private static void Live(int seed, MemoryQuorum quorum, Random random, Action<int> disturb)
     {
         try
         {
-            Live(quorum, random, changeVoters);
+            Live(quorum, random, disturb);
         }
         catch (Exception exception)
         {
@@ -57,14 +91,14 @@ public sealed class QuorumHistoryTests
         }
     }
 
-    private static void Live(MemoryQuorum quorum, Random random, Action<int> changeVoters)
+    private static void Live(MemoryQuorum quorum, Random random, Action<int> disturb)
     {
         quorum.LostPercent = random.Next(10);
         for (var step = 0; step < 30; step++)
         {
             quorum.RunFor(random.Next(1500));
             var id = 1 + random.Next(quorum.Nodes.Count);
-            changeVoters(1 + random.Next(quorum.Nodes.Count));
+            disturb(1 + random.Next(quorum.Nodes.Count));
             switch (random.Next(8))
             {
                 case 0 or 1:
