@@ -11,7 +11,7 @@ namespace FastLog.LoadGen.Suite.Runs;
 internal sealed record SuiteExtent(
     int RunsCount, double RecordsScale, int StartsCount, int KillsCount, TimeSpan ProbeTime)
 {
-    public static SuiteExtent Full { get; } = new(3, 1, 7, 30, TimeSpan.FromSeconds(1));
+    public static SuiteExtent Full { get; } = new(3, 1, 7, 50, TimeSpan.FromSeconds(1));
 
     public static SuiteExtent Quick { get; } = new(1, 0.15, 3, 5, TimeSpan.FromMilliseconds(250));
 
