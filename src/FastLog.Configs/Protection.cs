@@ -40,9 +40,17 @@ internal static class Protection
     }
 
     // What holds without the protection that is asked for and not there; null when there is none.
-    private static string? Missing(string name, string value) =>
-        BrokerConfigDefinitions.Find(name) is { WithoutProtection: { } without, InUse: false } definition
-        && Asks(definition, value)
-            ? without
-            : null;
+    private static string? Missing(string name, string value)
+    {
+        // Kafka fills in ${provider:...}. Here the placeholder, which is easy to guess, would be the password.
+        if (name == "config.providers" && value.Trim().Length > 0)
+        {
+            return "write the real value in place of every ${...}: it is plain text here, even in a password";
+        }
+
+        return BrokerConfigDefinitions.Find(name) is { WithoutProtection: { } without, InUse: false } definition
+            && Asks(definition, value)
+                ? without
+                : null;
+    }
 }

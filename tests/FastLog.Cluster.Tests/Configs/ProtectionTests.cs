@@ -98,6 +98,17 @@ public sealed class ProtectionTests
     }
 
     [Fact]
+    public void A_placeholder_of_a_config_provider_does_not_become_a_secret() =>
+        Assert.StartsWith(
+            "config.providers: FastLog does not have",
+            Assert.Throws<ConfigException>(() => Parse("""
+                config.providers=env
+                config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
+                delegation.token.secret.key=${env:TOKEN_KEY}
+                """)).Message,
+            StringComparison.Ordinal);
+
+    [Fact]
     public void All_that_is_asked_for_is_told_in_one_line() =>
         Assert.Equal(
             "create.topic.policy.class.name, alter.config.policy.class.name: FastLog does not have this protection yet "
@@ -137,6 +148,7 @@ public sealed class ProtectionTests
 
     [Theory]
     [InlineData("super.users=")]
+    [InlineData("config.providers=")]
     [InlineData("ssl.endpoint.identification.algorithm=")]
     [InlineData("sasl.enabled.mechanisms= GSSAPI ")]
     [InlineData("ssl.enabled.protocols=TLSv1.2, TLSv1.3")]
