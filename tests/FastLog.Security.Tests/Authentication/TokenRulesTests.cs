@@ -67,6 +67,15 @@ public sealed class TokenRulesTests : IDisposable
         Assert.Contains(reason, Rules.Check(Sign(claims, "RS256"), Keys(), NowMs).Refusal, StringComparison.Ordinal);
 
     [Fact]
+    public void Without_an_expected_audience_a_token_must_name_none()
+    {
+        var rules = new TokenRules();
+
+        Assert.Contains("audience", rules.Check(Sign(Good, "RS256"), Keys(), NowMs).Refusal, StringComparison.Ordinal);
+        Assert.Null(rules.Check(Sign("""{"sub":"alice","exp":1700000100}""", "RS256"), Keys(), NowMs).Refusal);
+    }
+
+    [Fact]
     public void The_difference_of_clocks_is_forgiven()
     {
         var keys = Keys();

@@ -7,7 +7,8 @@ public sealed record TokenRules
     /// trusted.</summary>
     public string? Issuer { get; init; }
 
-    /// <summary>For whom they may be meant (sasl.oauthbearer.expected.audience); none for anybody.</summary>
+    /// <summary>For whom they may be meant (sasl.oauthbearer.expected.audience); with none, a signed token must
+    /// name no audience.</summary>
     public IReadOnlyList<string> Audiences { get; init; } = [];
 
     /// <summary>How far clocks may differ (sasl.oauthbearer.clock.skew.seconds).</summary>
@@ -74,6 +75,12 @@ public sealed record TokenRules
         if (Audiences.Count > 0 && token.Texts("aud")?.Intersect(Audiences).Any() != true)
         {
             return "the token is meant for others";
+        }
+
+        // An issuer signs tokens for many services, and those of another must not open this one (RFC 7519, 4.1.3).
+        if (Audiences.Count == 0 && token.Signature.Length > 0 && token.Claims.TryGetProperty("aud", out _))
+        {
+            return "the token names an audience, and sasl.oauthbearer.expected.audience is not set";
         }
 
         // One text may hold several scopes (RFC 8693).
