@@ -186,6 +186,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     private async Task JoinAsync(CancellationToken cancellationToken)
     {
+        await _logins.LoadKeysAsync(cancellationToken).ConfigureAwait(false);
         // Others of the quorum must reach this node before there can be a leader to join.
         _controllers?.Open();
         cancellationToken.ThrowIfCancellationRequested();

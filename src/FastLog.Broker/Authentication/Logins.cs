@@ -42,6 +42,21 @@ internal sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILo
         }
     }
 
+    /// <summary>Gets the keys of token issuers. Listeners open after this, because clients give up when a login is
+    /// refused. An issuer that is down does not stop the start: it is asked again in the background.</summary>
+    public Task LoadKeysAsync(CancellationToken cancellationToken)
+    {
+        foreach (var listenerName in config().SaslListeners.Keys)
+        {
+            Find(listenerName);
+        }
+
+        lock (_gate)
+        {
+            return Task.WhenAll(_keys.Values.Select(source => source.FirstAttempt)).WaitAsync(cancellationToken);
+        }
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

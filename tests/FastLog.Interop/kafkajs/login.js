@@ -1,7 +1,7 @@
 'use strict'
 // node login.js HOST:PORT AUTHORITY MECHANISM USER PASSWORD
 // Logs in, stores ten records over some seconds, and prints how many a consumer finds; or the name of the error that a
-// failed login ends in.
+// failed login ends in. With OAUTHBEARER the password is the token, or empty for an unsigned one.
 const fs = require('fs')
 const { Kafka, logLevel, Partitioners } = require('kafkajs')
 
@@ -16,7 +16,7 @@ function token() {
 }
 
 const sasl = mechanism === 'OAUTHBEARER'
-  ? { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: token() }) }
+  ? { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: password || token() }) }
   : { mechanism: mechanism.toLowerCase(), username, password }
 
 async function main() {

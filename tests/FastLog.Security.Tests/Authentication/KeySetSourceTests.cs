@@ -37,6 +37,7 @@ public sealed class KeySetSourceTests : IDisposable
     public async Task Keys_that_come_late_are_found()
     {
         await using var source = Source(refreshMs: 1);
+        await source.FirstAttempt;
         Assert.Equal(0, source.Current.Count);
 
         Write("late");
@@ -51,7 +52,9 @@ public sealed class KeySetSourceTests : IDisposable
         await using var issuer = new HttpMock(await System.IO.File.ReadAllTextAsync(File));
         await using var source = Source(refreshMs: 3_600_000, issuer.Url);
 
-        await Wait.UntilAsync(() => source.Current.Knows("far"));
+        await source.FirstAttempt;
+
+        Assert.True(source.Current.Knows("far"));
     }
 
     private KeySetSource Source(long refreshMs, Uri? url = null) => new(

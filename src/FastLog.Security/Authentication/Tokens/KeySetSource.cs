@@ -29,6 +29,7 @@ public sealed class KeySetSource : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _wanted = new(0, 1);
+    private readonly TaskCompletionSource _firstAttempt = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HttpClient? _http;
     private readonly Task _running;
     private JsonWebKeySet _current = JsonWebKeySet.Empty;
@@ -46,6 +47,9 @@ public sealed class KeySetSource : IAsyncDisposable
 
     /// <summary>The newest keys; none until the first could be had.</summary>
     public JsonWebKeySet Current => Volatile.Read(ref _current);
+
+    /// <summary>Completes when the first attempt to get the keys has ended, with or without success.</summary>
+    public Task FirstAttempt => Task.WhenAny(_firstAttempt.Task, _running).Unwrap();
 
     /// <summary>Somebody saw a key that is not here. The keys are looked at soon, however many say so.</summary>
     public void Refresh()
@@ -75,6 +79,7 @@ public sealed class KeySetSource : IAsyncDisposable
         while (true)
         {
             failures = await TryFetchAsync().ConfigureAwait(false) ? 0 : failures + 1;
+            _firstAttempt.TrySetResult();
             await Task.Delay(PauseAfter(failures), _time, _stopping.Token).ConfigureAwait(false);
             if (failures == 0)
             {
