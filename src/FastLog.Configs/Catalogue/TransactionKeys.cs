@@ -27,7 +27,7 @@ internal static class TransactionKeys
         IntKey("transaction.state.log.num.partitions", "50", AtLeast(1), High, ReadOnly,
             "Partitions of __transaction_state.").Used(),
         ShortKey("transaction.state.log.replication.factor", "3", AtLeast(1), High, ReadOnly,
-            "Replicas of __transaction_state; no more than there are brokers when it is created."),
+            "Replicas of __transaction_state; no more than there are brokers when it is created.").Used(),
         IntKey("transaction.state.log.segment.bytes", "104857600", AtLeast(1), High, ReadOnly,
             "Segment size of __transaction_state.").Used(),
         IntKey("add.partitions.to.txn.retry.backoff.ms", "20", AtLeast(1), High, ReadOnly,
