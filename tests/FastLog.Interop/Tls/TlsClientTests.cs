@@ -37,6 +37,22 @@ public sealed class TlsClientTests(TlsBroker broker) : IClassFixture<TlsBroker>
     }
 
     [Fact]
+    public async Task Kcat_with_a_certificate_of_another_authority_is_refused()
+    {
+        await broker.RunAsync("tls", "dev", broker.PathOf("other"));
+        var foreign = broker.PathOf("other/client.pem");
+
+        var result = await new KcatProgram(broker.Broker).TryAsync(
+        [
+            "-L", "-m", "3", .. Trusting,
+            "-X", $"ssl.certificate.location={foreign}", "-X", $"ssl.key.location={foreign}",
+        ]);
+
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.Contains("Failed to acquire metadata", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Kcat_in_plaintext_is_refused_and_the_log_says_why()
     {
         var result = await new KcatProgram(broker.Broker).TryAsync(["-L", "-m", "3"]);

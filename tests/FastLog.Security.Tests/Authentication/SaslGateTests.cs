@@ -40,6 +40,17 @@ public sealed class SaslGateTests
     }
 
     [Fact]
+    public void A_failed_login_is_answered_after_a_delay()
+    {
+        var delay = Gate().DelayFailureAsync();
+
+        _clock.Advance(99);
+        Assert.False(delay.IsCompleted);
+        _clock.Advance(1);
+        Assert.True(delay.IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public void Whatever_comes_out_of_turn_is_an_illegal_state()
     {
         Assert.Equal(ErrorCode.IllegalSaslState, Gate().Authenticate([]).Error);
