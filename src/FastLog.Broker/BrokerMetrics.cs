@@ -8,6 +8,7 @@ using FastLog.Broker.Requests;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Transactions;
 using FastLog.Cluster;
+using FastLog.Cluster.Health;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Raft;
@@ -26,6 +27,7 @@ public sealed class BrokerMetrics : IDisposable
 
     private readonly List<Meter> _meters = [];
     private readonly PushedMeters? _pushed;
+    private readonly ClusterNode _node;
 
     /// <summary>Makes them.</summary>
     /// <param name="node">The node.</param>
@@ -35,6 +37,7 @@ public sealed class BrokerMetrics : IDisposable
     /// <param name="time">The clock.</param>
     internal BrokerMetrics(ClusterNode node, ClientService? clients, RequestListener? controllers, TimeProvider time)
     {
+        _node = node;
         if ((clients?.Listener ?? controllers)?.Sockets is { } sockets)
         {
             sockets.Metrics = new NetworkMetrics(Add(NetworkMetrics.MeterName), sockets, time);
@@ -56,6 +59,9 @@ public sealed class BrokerMetrics : IDisposable
 
         Attach(meter, node, time);
     }
+
+    /// <summary>The node's health at this moment.</summary>
+    public HealthReport CheckHealth() => HealthReport.Of(NodeFacts.Read(_node));
 
     /// <summary>Ends all instruments: listeners are told, and nothing of the broker is read any more.</summary>
     public void Dispose()

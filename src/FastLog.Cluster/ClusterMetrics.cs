@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using FastLog.Cluster.Health;
 using FastLog.Cluster.Replication;
 
 namespace FastLog.Cluster;
@@ -33,6 +34,7 @@ public static class ClusterMetrics
         AttachTopics(meter, new PartitionGauges(node.Replicas, TopicSeriesMax, PartitionSeriesMax));
         AttachHealth(meter, new ClusterHealth(node));
         AttachCluster(meter, node);
+        HealthMetrics.Attach(meter, node);
         if (node.Replication is { } replication)
         {
             AttachReplication(meter, replication);

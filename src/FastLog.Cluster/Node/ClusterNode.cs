@@ -98,6 +98,9 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>The log directories for partitions that could be opened, in the order of log.dirs.</summary>
     public IReadOnlyList<LogDirectory> LogDirectories => _parts.Directories.Opened;
 
+    /// <summary>The same, and the directory with the metadata where that is another one.</summary>
+    internal IReadOnlyList<LogDirectory> AllDirectories => _parts.Directories.All;
+
     /// <summary>The paths of log.dirs as configured, made absolute; those that could not be opened too.</summary>
     public IReadOnlyList<string> LogDirectoryPaths { get; }
 

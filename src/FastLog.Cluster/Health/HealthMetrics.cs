@@ -1,0 +1,35 @@
+using System.Diagnostics.Metrics;
+using FastLog.Storage;
+
+namespace FastLog.Cluster.Health;
+
+/// <summary>The figures of a <see cref="HealthReport"/> as metrics, so that alerts can be made of them.</summary>
+internal static class HealthMetrics
+{
+    /// <summary>Makes the instruments; they live as long as the meter.</summary>
+    public static void Attach(Meter meter, ClusterNode node)
+    {
+        meter.CreateObservableGauge(
+            "fastlog.ready", () => HealthReport.Of(NodeFacts.Read(node)).Ready ? 1 : 0, null,
+            "1 while the node is registered, has its log directories online, and knows its leaders.");
+        meter.CreateObservableGauge(
+            "fastlog.log.directories.offline",
+            () => NodeFacts.ReadDirectories(node).Count(directory => !directory.Online),
+            null,
+            "Log directories that failed, or could not be opened at the start.");
+        meter.CreateObservableGauge(
+            "fastlog.disk.free", () => PerDisk(node, directory => directory.FreeBytes), "By",
+            "Free space of the file system under a log directory.");
+        meter.CreateObservableGauge(
+            "fastlog.disk.size", () => PerDisk(node, directory => directory.TotalBytes), "By",
+            "Size of the file system under a log directory.");
+        meter.CreateObservableGauge(
+            "process.max.fds", () => OpenFilesLimit.OfProcess(), null, "The limit of open file descriptors.");
+    }
+
+    private static IEnumerable<Measurement<long>> PerDisk(ClusterNode node, Func<DirectoryHealth, long> read) =>
+        NodeFacts.ReadDirectories(node)
+            .Where(directory => directory.TotalBytes > 0)
+            .Select(directory => new Measurement<long>(
+                read(directory), new KeyValuePair<string, object?>("directory", directory.Path)));
+}

@@ -1,0 +1,97 @@
+namespace FastLog.Cluster.Health;
+
+/// <summary>The health of one node. Its properties are the keys of <c>/health</c>, and so they stay.</summary>
+/// <param name="Status">The worst outcome of all checks.</param>
+/// <param name="Ready">Whether the node is registered, has its log directories online, and knows its leaders.</param>
+/// <param name="NodeId">Its node.id.</param>
+/// <param name="Checks">What was checked.</param>
+/// <param name="LogDirectories">Its directories and their disks.</param>
+/// <param name="FileDescriptors">Its file descriptors.</param>
+public sealed record HealthReport(
+    HealthStatus Status,
+    bool Ready,
+    int NodeId,
+    IReadOnlyList<HealthCheck> Checks,
+    IReadOnlyList<DirectoryHealth> LogDirectories,
+    FileDescriptors FileDescriptors)
+{
+    private const double DescriptorsUsedMax = 0.9;
+
+    /// <summary>Judges a node.</summary>
+    public static HealthReport Of(NodeFacts facts)
+    {
+        HealthCheck[] readiness = facts.IsBroker
+            ? [Controller(facts), Registration(facts), Directories(facts), Leaders(facts), Replicas(facts)]
+            : [Controller(facts), Directories(facts)];
+        // A node with a full disk stays ready: consumers need it, and so do the commands that make room.
+        HealthCheck[] checks =
+        [
+            .. readiness,
+            .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
+            Descriptors(facts.Descriptors),
+        ];
+        return new HealthReport(
+            checks.Max(check => check.Status),
+            readiness.All(check => check.Status != HealthStatus.Failed),
+            facts.NodeId,
+            checks,
+            facts.Directories,
+            facts.Descriptors);
+    }
+
+    private static HealthCheck Controller(NodeFacts facts) => facts.ControllerId >= 0
+        ? HealthCheck.Ok("controller", $"node {facts.ControllerId} is the active controller")
+        : HealthCheck.Failed(
+            "controller",
+            "no active controller is known",
+            "Check that a majority of the controllers runs and that this node reaches them.");
+
+    private static HealthCheck Registration(NodeFacts facts)
+    {
+        const string Name = "registration";
+        return facts.Registration switch
+        {
+            null => HealthCheck.Failed(Name, "the broker is not registered", "Restart it to register it again."),
+            { IsInControlledShutdown: true } =>
+                HealthCheck.Failed(Name, "the broker is shutting down", "Start it again when it has stopped."),
+            { IsFenced: true } =>
+                HealthCheck.Failed(Name, "the broker is fenced", "Check that its heartbeats reach the controller."),
+            _ => HealthCheck.Ok(Name, "the broker is registered and not fenced"),
+        };
+    }
+
+    private static HealthCheck Directories(NodeFacts facts)
+    {
+        var offline = facts.Directories.Where(directory => !directory.Online).Select(one => one.Path).ToList();
+        return offline.Count == 0
+            ? HealthCheck.Ok("log-directories", "all log directories are online")
+            : HealthCheck.Failed(
+                "log-directories",
+                $"offline: {HealthCheck.Some(offline)}",
+                "Repair or replace the disk, then restart the broker.");
+    }
+
+    private static HealthCheck Leaders(NodeFacts facts) => facts.Leaderless.Count == 0
+        ? HealthCheck.Ok("leaders", "every partition on this broker has a leader")
+        : HealthCheck.Failed(
+            "leaders",
+            $"no leader: {HealthCheck.Some(facts.Leaderless)}",
+            "Start the brokers that 'fastlog topic describe --offline' names.");
+
+    private static HealthCheck Replicas(NodeFacts facts) => facts.OutOfSync.Count == 0
+        ? HealthCheck.Ok("replicas", "no replica on this broker lags behind its leader")
+        : HealthCheck.Warning(
+            "replicas",
+            $"not in sync on this broker: {HealthCheck.Some(facts.OutOfSync)}",
+            "Let them catch up before you stop another broker.");
+
+    private static HealthCheck Descriptors(FileDescriptors descriptors)
+    {
+        const string Name = "file-descriptors";
+        const string Advice = "Raise the limit of open files (LimitNOFILE), or set max.connections.";
+        var reason = $"{descriptors.Open} of {descriptors.Max} file descriptors are open";
+        return descriptors.Open >= descriptors.Max ? HealthCheck.Failed(Name, reason, Advice)
+            : descriptors.Open > DescriptorsUsedMax * descriptors.Max ? HealthCheck.Warning(Name, reason, Advice)
+            : HealthCheck.Ok(Name, reason);
+    }
+}

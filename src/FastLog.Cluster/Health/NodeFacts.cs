@@ -1,0 +1,109 @@
+using FastLog.Storage;
+
+namespace FastLog.Cluster.Health;
+
+/// <summary>File descriptors of the process.</summary>
+/// <param name="Open">How many are open.</param>
+/// <param name="Max">How many may be.</param>
+public readonly record struct FileDescriptors(int Open, int Max);
+
+/// <summary>What a node's health is judged by.</summary>
+/// <param name="NodeId">Its node.id.</param>
+/// <param name="ControllerId">The active controller as this node knows it; negative for none.</param>
+/// <param name="Directories">Its log directories.</param>
+/// <param name="Descriptors">Its file descriptors.</param>
+public sealed record NodeFacts(
+    int NodeId, int ControllerId, IReadOnlyList<DirectoryHealth> Directories, FileDescriptors Descriptors)
+{
+    /// <summary>Whether the node has the broker role.</summary>
+    public bool IsBroker { get; init; }
+
+    /// <summary>The broker's registration, or null.</summary>
+    public BrokerImage? Registration { get; init; }
+
+    /// <summary>Partitions with a replica here that have no leader.</summary>
+    public IReadOnlyList<TopicPartition> Leaderless { get; init; } = [];
+
+    /// <summary>Partitions whose replica here is not in sync.</summary>
+    public IReadOnlyList<TopicPartition> OutOfSync { get; init; } = [];
+
+    /// <summary>Reads them from a running node. No other node is asked.</summary>
+    public static NodeFacts Read(ClusterNode node)
+    {
+        var image = node.Image;
+        List<TopicPartition> leaderless = [], outOfSync = [];
+        foreach (var topic in image.Topics)
+        {
+            for (var index = 0; index < topic.PartitionsCount; index++)
+            {
+                var partition = topic.Partitions[index];
+                if (!partition.HasReplica(node.NodeId))
+                {
+                    continue;
+                }
+
+                if (partition.Leader == PartitionImage.NoLeader)
+                {
+                    leaderless.Add(new TopicPartition(topic.Name, index));
+                }
+                else if (!partition.Isr.Contains(node.NodeId))
+                {
+                    outOfSync.Add(new TopicPartition(topic.Name, index));
+                }
+            }
+        }
+
+        return new NodeFacts(node.NodeId, node.Quorum.Leader.LeaderId, ReadDirectories(node), ReadDescriptors())
+        {
+            IsBroker = node.Config.IsBroker,
+            Registration = image.FindBroker(node.NodeId),
+            Leaderless = leaderless,
+            OutOfSync = outOfSync,
+        };
+    }
+
+    /// <summary>All directories of a node: the one with the metadata, and those that could not be opened too.</summary>
+    internal static List<DirectoryHealth> ReadDirectories(ClusterNode node)
+    {
+        var opened = node.AllDirectories;
+        var configured = node.Config.IsBroker ? node.LogDirectoryPaths : [];
+        return
+        [
+            .. opened.Select(Measure),
+            .. configured.Except(opened.Select(directory => directory.DirectoryPath))
+                .Select(path => new DirectoryHealth(path, Online: false)),
+        ];
+    }
+
+    private static DirectoryHealth Measure(LogDirectory directory)
+    {
+        if (directory.IsOffline)
+        {
+            return new DirectoryHealth(directory.DirectoryPath, Online: false);
+        }
+
+        try
+        {
+            var (totalBytes, freeBytes) = directory.MeasureSpace();
+            return new DirectoryHealth(directory.DirectoryPath, Online: true, totalBytes, freeBytes);
+        }
+        catch (DiskException)
+        {
+            return new DirectoryHealth(directory.DirectoryPath, Online: true);
+        }
+    }
+
+    private static FileDescriptors ReadDescriptors()
+    {
+        var max = OpenFilesLimit.OfProcess();
+        try
+        {
+            return new FileDescriptors(Directory.EnumerateFileSystemEntries("/proc/self/fd").Count(), max);
+        }
+        catch (IOException)
+        {
+            // Counting them takes one more.
+            return new FileDescriptors(max, max);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Http;
+
+namespace FastLog.WebConsole.Health;
+
+/// <summary>What a node says of its health.</summary>
+/// <param name="IsHealthy">Whether no check failed.</param>
+/// <param name="IsReady">Whether clients can be sent to it.</param>
+/// <param name="Summary">The document that everybody may read.</param>
+/// <param name="Details">The document with the reasons, which name directories and topics.</param>
+public sealed record HealthAnswer(bool IsHealthy, bool IsReady, object Summary, object Details);
+
+/// <summary><c>/health</c> and <c>/ready</c>. Probes have no password, so the status code needs none.</summary>
+/// <param name="check">Checks the node.</param>
+public sealed class HealthEndpoint(Func<HealthAnswer> check)
+{
+    private const string HealthPath = "/health";
+    private const string ReadyPath = "/ready";
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
+    };
+
+    /// <summary>Whether a request is for this endpoint.</summary>
+    internal static bool Serves(HttpRequest request) =>
+        request is { Method: "GET" or "HEAD", Path.Value: HealthPath or ReadyPath };
+
+    /// <summary>Answers with 200 or 503.</summary>
+    /// <param name="context">A request that it <see cref="Serves"/>.</param>
+    /// <param name="withDetails">Whether the caller may describe the cluster.</param>
+    internal Task AnswerAsync(HttpContext context, bool withDetails)
+    {
+        var answer = check();
+        var passed = context.Request.Path.Value == ReadyPath ? answer.IsReady : answer.IsHealthy;
+        var response = context.Response;
+        response.StatusCode = passed ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+        response.ContentType = "application/json; charset=utf-8";
+        response.Headers.CacheControl = "no-store";
+        var document = withDetails ? answer.Details : answer.Summary;
+        return response.WriteAsync(JsonSerializer.Serialize(document, Json) + "\n");
+    }
+}
