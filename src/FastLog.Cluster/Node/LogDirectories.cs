@@ -40,6 +40,7 @@ internal sealed class LogDirectories
         var metadata = FullPath(options.MetadataDirectory ?? options.LogDirectories[0]);
         List<string> forPartitions = options.IsBroker ? [.. options.LogDirectories.Select(FullPath)] : [];
         List<string> paths = [.. forPartitions.Prepend(metadata).Distinct()];
+        CheckFormats(paths, files);
         var found = FindClusterId(paths, files);
         var directories = new LogDirectories(options.ClusterId ?? found ?? ChooseClusterId(options, metadata));
         try
@@ -81,6 +82,35 @@ internal sealed class LogDirectories
 
     // Another process in it, or another node's directory, is a mistake of whoever configured it, and not a broken disk.
     private static bool IsDamage(Exception exception) => exception is DiskException or CheckpointFormatException;
+
+    // Before any directory is opened: a release that is too old for one of them must change none.
+    private static void CheckFormats(List<string> paths, IFileSystem files)
+    {
+        foreach (var path in paths)
+        {
+            try
+            {
+                FormatFile.Check(files, path);
+            }
+            catch (Exception exception) when (IsDamage(exception))
+            {
+                // Said where it is opened.
+            }
+        }
+    }
+
+    // A directory without the file has version 1, so a full disk need not stop the start.
+    private static void RecordFormat(string path, IFileSystem files, ILogger logger)
+    {
+        try
+        {
+            FormatFile.WriteIfMissing(files, path);
+        }
+        catch (DiskException exception)
+        {
+            logger.LogWarning("The data format is not recorded until the next start: {Reason}", exception.Message);
+        }
+    }
 
     // A directory that was added later, or was lost, takes the identity of the others.
     private static string? FindClusterId(List<string> paths, IFileSystem files)
@@ -129,12 +159,15 @@ internal sealed class LogDirectories
                 DurableDirectory.Create(path, files);
             }
 
+            FormatFile.Check(files, path);
             var opened = LogDirectory.Open(path, identity, files, time, logger);
             _metadata = hasMetadata ? opened : _metadata;
             if (hasPartitions)
             {
                 _opened.Add(opened);
             }
+
+            RecordFormat(path, files, logger);
         }
         catch (Exception exception) when (!hasMetadata && IsDamage(exception))
         {

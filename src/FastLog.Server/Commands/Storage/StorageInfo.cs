@@ -64,6 +64,7 @@ internal sealed record StorageInfo(IReadOnlyList<StoredDirectory> Directories)
                 return Broken(path, "does not exist");
             }
 
+            FormatFile.Check(files, path);
             return MetaProperties.Read(files, path) is { } found
                 ? new StoredDirectory(
                     path,

@@ -1,0 +1,56 @@
+using System.Globalization;
+
+namespace FastLog.Storage;
+
+/// <summary>
+/// fastlog-format: the version of what FastLog keeps in a log directory beyond Kafka's files. It is a file of its own
+/// because Kafka ignores plain files there, but rewrites meta.properties without the keys it does not know.
+/// </summary>
+public static class FormatFile
+{
+    /// <summary>The version that this release writes, and the newest that it reads.</summary>
+    public const int CurrentVersion = 1;
+
+    private const string Name = "fastlog-format";
+    private const string Key = "version=";
+
+    /// <summary>Checks that this release can read a directory. One without the file has version 1.</summary>
+    /// <exception cref="LogDirectoryException">A newer release wrote it.</exception>
+    /// <exception cref="CheckpointFormatException">The file names no version.</exception>
+    public static void Check(IFileSystem files, string directory)
+    {
+        var path = Path.Combine(directory, Name);
+        if (AtomicFile.ReadText(files, path) is not { } text)
+        {
+            return;
+        }
+
+        // Later versions may add lines.
+        var line = text.Split('\n', StringSplitOptions.TrimEntries)
+            .FirstOrDefault(line => line.StartsWith(Key, StringComparison.Ordinal));
+        if (!int.TryParse(line?[Key.Length..], CultureInfo.InvariantCulture, out var version) || version < 1)
+        {
+            throw new CheckpointFormatException(
+                path, "the file is empty or damaged. Delete it if no newer release of FastLog has used the directory");
+        }
+
+        if (version > CurrentVersion)
+        {
+            throw new LogDirectoryException(
+                directory,
+                $"has data format {version}, and this release of FastLog reads formats up to {CurrentVersion}; "
+                + "install the newer release again, or restore a backup from before the upgrade");
+        }
+    }
+
+    /// <summary>Writes the file where it is missing. The caller holds the directory's lock.</summary>
+    /// <exception cref="DiskException">The disk is full or has failed.</exception>
+    public static void WriteIfMissing(IFileSystem files, string directory)
+    {
+        var path = Path.Combine(directory, Name);
+        if (!files.FileExists(path))
+        {
+            AtomicFile.WriteText(files, path, $"{Key}{CurrentVersion}\n");
+        }
+    }
+}
