@@ -46,6 +46,7 @@ internal static class ServerCommand
         var log = loggers.CreateLogger("fastlog.Server");
         using var stop = new StopSignal();
         using var hangup = new HangupSignal(stop);
+        var systemd = new SystemdNotifier(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), log);
         try
         {
             var given = new GivenConfig(file?.FullName, overrides, log);
@@ -58,11 +59,15 @@ internal static class ServerCommand
             {
                 AnnounceReady(server, config, Stopwatch.GetElapsedTime(started));
                 console.Start(server);
+                var status = $"Serving on {ListenersOf(server)}";
+                systemd.Ready(status);
                 var ended = Task.WhenAny(stop.Received, server.Failed);
                 while (await Task.WhenAny(ended, hangup.Received).ConfigureAwait(false) != ended)
                 {
                     hangup.Reset();
+                    systemd.Reloading();
                     await given.ReloadAsync(server).ConfigureAwait(false);
+                    systemd.Ready(status);
                 }
 
                 if (await ended.ConfigureAwait(false) == server.Failed)
@@ -70,6 +75,7 @@ internal static class ServerCommand
                     Halt(await server.Failed.ConfigureAwait(false));
                 }
 
+                systemd.Stopping();
                 log.LogInformation("{Signal}: stopping", await stop.Received.ConfigureAwait(false));
                 await console.DisposeAsync().ConfigureAwait(false);
             }
@@ -91,14 +97,16 @@ internal static class ServerCommand
         Environment.Exit(1);
     }
 
+    private static string ListenersOf(BrokerServer server) =>
+        string.Join(", ", server.EndPoints.Select(listener => $"{listener.Name}://{listener.EndPoint}"));
+
     private static void AnnounceReady(BrokerServer server, BrokerConfig config, TimeSpan took)
     {
         var version = typeof(ServerCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
-        var listeners = string.Join(", ", server.EndPoints.Select(listener => $"{listener.Name}://{listener.EndPoint}"));
         try
         {
             Console.WriteLine(
-                $"FastLog {version?.InformationalVersion} ready on {listeners}, node {server.NodeId}, "
+                $"FastLog {version?.InformationalVersion} ready on {ListenersOf(server)}, node {server.NodeId}, "
                 + $"cluster {server.Image.ClusterId}, data in {string.Join(", ", config.LogDirs)} "
                 + $"({took.TotalMilliseconds:F0} ms)");
         }
