@@ -1,17 +1,20 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using FastLog.Client;
-using FastLog.Configs;
 using FastLog.Security;
 using FastLog.Security.Properties;
+using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
 
 /// <summary>What all commands that talk to a broker share: where it is, how errors are said, how Ctrl-C ends them.</summary>
 internal static class ClientCommand
 {
-    private const string BootstrapServerName = "--bootstrap-server";
-    private const string CommandConfigName = "--command-config";
+    /// <summary>Name of the option for brokers.</summary>
+    public const string BootstrapServerName = "--bootstrap-server";
+
+    /// <summary>Name of the option for client properties.</summary>
+    public const string CommandConfigName = "--command-config";
 
     /// <summary><c>--bootstrap-server</c>.</summary>
     public static Option<string> BootstrapServer() => new(BootstrapServerName, "-b")
@@ -36,8 +39,11 @@ internal static class ClientCommand
     public static ClientSecurity Security(ParseResult parsed) =>
         ClientSecurity.OfCommand(parsed.GetValue<string?>(CommandConfigName));
 
-    /// <summary><c>--json</c>.</summary>
-    public static Option<bool> Json(string description = "Print one JSON document.") => new("--json") { Description = description };
+    /// <summary><c>--json</c> of a command that prints one document; it brings <c>--output</c> with it.</summary>
+    public static Option<bool> Json() => OutputOption.Json();
+
+    /// <summary><c>--json</c> of a command that reads or prints a stream of objects.</summary>
+    public static Option<bool> Json(string description) => new("--json") { Description = description };
 
     /// <summary>
     /// Makes <paramref name="run"/> what the command does. An error becomes one line on stderr and exit code 1, or 2 when an
@@ -76,14 +82,9 @@ internal static class ClientCommand
                     : "";
                 return CommandLine.Fail(e.Message + question, CommandLine.FailedExitCode);
             }
-            catch (Exception e) when (e is FormatException or ArgumentException)
+            catch (Exception e) when (CommandLine.ExitCodeOf(e) is { } exitCode)
             {
-                return CommandLine.Fail(e.Message, CommandLine.UsageExitCode);
-            }
-            catch (Exception e)
-                when (e is ConfigException or IOException or UnauthorizedAccessException or InvalidDataException)
-            {
-                return CommandLine.Fail(e.Message, CommandLine.FailedExitCode);
+                return CommandLine.Fail(e.Message, exitCode);
             }
             catch (OperationCanceledException) when (stopping.IsCancellationRequested)
             {

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using FastLog.Configs;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Profiles;
 
 namespace FastLog.Server.Commands;
 
@@ -15,13 +17,31 @@ internal static class CommandLine
     /// <summary>Exit code when the command line makes no sense.</summary>
     public const int UsageExitCode = 2;
 
+    /// <summary>Exit code when checks found something to look at, but none failed.</summary>
+    public const int WarningExitCode = 3;
+
     /// <summary>Runs a command line to its end and returns its exit code.</summary>
     public static async Task<int> RunAsync(RootCommand root, string[] args)
     {
         var parsed = root.Parse(args);
         if (HasMistake(parsed))
         {
-            return Fail($"{Mistake(parsed)}; see {PathOf(parsed.CommandResult)} --help", UsageExitCode);
+            var path = CommandTree.PathOf(parsed.CommandResult.Command);
+            return Fail($"{Mistake(parsed)}; see {path} --help", UsageExitCode);
+        }
+
+        try
+        {
+            parsed = Expand(parsed, args);
+        }
+        catch (Exception e) when (ExitCodeOf(e) is { } exitCode)
+        {
+            return Fail(e.Message, exitCode);
+        }
+
+        if (OutputOption.IsYaml(parsed))
+        {
+            CommandOutput.UseYaml();
         }
 
         StandardOutput.TakeConsole();
@@ -50,9 +70,17 @@ internal static class CommandLine
     /// <summary>Says what went wrong.</summary>
     public static int Fail(string message, int exitCode)
     {
-        Console.Error.WriteLine($"fastlog: {message}");
+        Console.Error.WriteLine($"{Colours.Paint("fastlog:", Colour.Red, Console.Error)} {message}");
         return exitCode;
     }
+
+    /// <summary>The exit code for an error whose message tells the user enough; null for any other.</summary>
+    public static int? ExitCodeOf(Exception error) => error switch
+    {
+        FormatException or ArgumentException => UsageExitCode,
+        ConfigException or IOException or UnauthorizedAccessException or InvalidDataException => FailedExitCode,
+        _ => null,
+    };
 
     /// <summary>Whether a command line is not to be carried out. An option that is not known would pass for one more
     /// topic or key where a command takes many: a mistyped --dry-run must not do the thing.</summary>
@@ -81,11 +109,26 @@ internal static class CommandLine
             : InOneLine(parsed.Errors[0].Message);
     }
 
+    // Adds the options that a profile and --output stand for. Help needs neither, and works with a broken profile.
+    private static ParseResult Expand(ParseResult parsed, string[] args)
+    {
+        string[] added = parsed.Action == parsed.CommandResult.Command.Action
+            ? [.. OutputOption.Expand(parsed), .. ProfileOption.Expand(parsed)]
+            : [];
+        var end = Array.IndexOf(args, "--") is >= 0 and var dashes ? dashes : args.Length;
+        return added.Length == 0
+            ? parsed
+            : parsed.RootCommandResult.Command.Parse([.. args[..end], .. added, .. args[end..]]);
+    }
+
     private static string? UnknownOption(ParseResult parsed) =>
         parsed.Tokens.Any(token => token.Type == TokenType.DoubleDash)
             ? null
             : parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens)
-                .Select(token => token.Value).FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal));
+                .Select(token => token.Value).FirstOrDefault(LooksLikeOption);
+
+    private static bool LooksLikeOption(string word) =>
+        word is ['-', '-', ..] || (word is ['-', var letter] && char.IsAsciiLetter(letter));
 
     /// <summary>The library's message without its line ends, and without the names of .NET's types.</summary>
     private static string InOneLine(string message) => ShownText.Of(string.Join(
@@ -95,7 +138,4 @@ internal static class CommandLine
     private static IEnumerable<string> OptionsOf(CommandResult result) =>
         result.Command.Options.Concat(result.Command.Parents.OfType<Command>().SelectMany(parent => parent.Options))
             .SelectMany(option => option.Aliases.Append(option.Name));
-
-    private static string PathOf(CommandResult result) =>
-        result.Parent is CommandResult parent ? $"{PathOf(parent)} {result.Command.Name}" : "fastlog";
 }

@@ -19,7 +19,7 @@ internal static class ConfigCommand
     {
         var target = new ConfigTarget();
         var all = new Option<bool>("--all") { Description = "Also show configs that are not set, with their defaults." };
-        var (address, json) = (new ClusterAddress(), ClientCommand.Json("Print JSON."));
+        var (address, json) = (new ClusterAddress(), ClientCommand.Json());
         var command = new Command("describe", "Show the configs that were set.") { all, json };
         address.AddTo(command);
         target.AddTo(command);

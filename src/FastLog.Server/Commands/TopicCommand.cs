@@ -8,11 +8,12 @@ internal static class TopicCommand
 {
     /// <summary>The command.</summary>
     public static Command Create() => new(
-        "topic", "Create, list, describe, delete topics; add partitions, delete old records.")
+        "topic", "Create, list, describe, alter, delete topics; add partitions, delete old records.")
     {
         CreateTopic(),
         ListTopics(),
         DescribeTopics(),
+        AlterTopicCommand.Create(),
         DeleteTopic(),
         AddPartitions(),
         DeleteRecordsCommand.Create(),
@@ -20,7 +21,7 @@ internal static class TopicCommand
 
     private static Command CreateTopic()
     {
-        var name = Name();
+        var names = Names();
         var partitions = new Option<int>("--partitions")
         {
             Description = "The number of partitions. Default: the broker's num.partitions.",
@@ -46,9 +47,9 @@ internal static class TopicCommand
             DefaultValueFactory = _ => [],
         };
         var (server, json) = (ClientCommand.BootstrapServer(), Json());
-        var command = new Command("create", "Create a topic.")
+        var command = new Command("create", "Create topics.")
         {
-            name, partitions, replicationFactor, assignment, configs, server, json,
+            names, partitions, replicationFactor, assignment, configs, server, json,
         };
         command.Validators.Add(result =>
         {
@@ -61,17 +62,29 @@ internal static class TopicCommand
         });
         command.SetRun(async (parsed, cancellationToken) =>
         {
-            var topic = new NewTopic(
-                parsed.GetRequiredValue(name), parsed.GetValue(partitions), parsed.GetValue(replicationFactor))
+            var topic = new NewTopic("", parsed.GetValue(partitions), parsed.GetValue(replicationFactor))
             {
                 Configs = parsed.GetValue(configs)!.Select(text => KeyValueText.Parse(text, "--config")).ToDictionary(),
                 Replicas = ReplicaAssignment.Parse(parsed.GetValue(assignment)),
             };
             await using var admin = ClientCommand.Connect(parsed);
-            var created = await admin.CreateTopicAsync(topic, cancellationToken: cancellationToken)
+            List<CreatedTopic> created = [];
+            var exitCode = await SeveralNames.ForEachAsync(parsed, names, CreateAsync, cancellationToken)
                 .ConfigureAwait(false);
-            TopicOutput.Created(created, parsed.GetValue(json));
-            return 0;
+            if (parsed.GetRequiredValue(names).Length > 1)
+            {
+                TopicOutput.Created(created, parsed.GetValue(json));
+            }
+            else if (created is [var only])
+            {
+                TopicOutput.Created(only, parsed.GetValue(json));
+            }
+
+            return exitCode;
+
+            async Task CreateAsync(string name) => created.Add(await admin
+                .CreateTopicAsync(topic with { Name = name }, cancellationToken: cancellationToken)
+                .ConfigureAwait(false));
         });
         return command;
     }
@@ -106,17 +119,17 @@ internal static class TopicCommand
 
     private static Command DescribeTopics()
     {
-        var name = new Argument<string?>("name")
+        var names = new Argument<string[]>("name")
         {
-            Description = "The topic. Without it, all topics.",
+            Description = "The topics. Without any, all topics.",
             HelpName = "NAME",
-            Arity = ArgumentArity.ZeroOrOne,
+            Arity = ArgumentArity.ZeroOrMore,
         };
         var (server, json) = (ClientCommand.BootstrapServer(), Json());
         var command = new Command(
             "describe", "Show partitions, leaders, replicas, offsets and the configs that were set.")
         {
-            name, server, json,
+            names, server, json,
         };
         var troubles = new TroubleOptions();
         troubles.AddTo(command, "Show only partitions, those of internal topics too, that");
@@ -124,8 +137,9 @@ internal static class TopicCommand
         {
             await using var admin = ClientCommand.Connect(parsed);
             var asked = troubles.In(parsed);
-            IReadOnlyList<TopicMetadata> topics = parsed.GetValue(name) is { } one
-                ? [await admin.DescribeTopicAsync(one, cancellationToken).ConfigureAwait(false)]
+            IReadOnlyList<TopicMetadata> topics = parsed.GetValue(names) is { Length: > 0 } named
+                ? await Task.WhenAll(named.Distinct().Select(name => admin.DescribeTopicAsync(name, cancellationToken)))
+                    .ConfigureAwait(false)
                 : [.. (await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
                     .Where(topic => !topic.IsInternal || asked.Count > 0)];
             var states = await PartitionState.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false);
@@ -149,15 +163,19 @@ internal static class TopicCommand
 
     private static Command DeleteTopic()
     {
-        var name = Name();
+        var names = Names();
         var server = ClientCommand.BootstrapServer();
-        var command = new Command("delete", "Delete a topic and all its records.") { name, server };
+        var command = new Command("delete", "Delete topics and all their records.") { names, server };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
-            await admin.DeleteTopicAsync(parsed.GetRequiredValue(name), cancellationToken).ConfigureAwait(false);
-            Console.WriteLine($"deleted topic {parsed.GetValue(name)}");
-            return 0;
+            return await SeveralNames.ForEachAsync(parsed, names, DeleteAsync, cancellationToken).ConfigureAwait(false);
+
+            async Task DeleteAsync(string name)
+            {
+                await admin.DeleteTopicAsync(name, cancellationToken).ConfigureAwait(false);
+                Console.WriteLine($"deleted topic {name}");
+            }
         });
         return command;
     }
@@ -187,6 +205,8 @@ internal static class TopicCommand
     }
 
     private static Argument<string> Name() => new("name") { Description = "The topic.", HelpName = "NAME" };
+
+    private static Argument<string[]> Names() => SeveralNames.Argument("name", "The topics.");
 
     private static Option<bool> Json() => ClientCommand.Json();
 }

@@ -7,15 +7,11 @@ namespace FastLog.Server.Commands;
 /// <summary>Prints topics: tables for people, JSON for programs.</summary>
 internal static class TopicOutput
 {
-    public static void Created(CreatedTopic topic, bool isJson, TextWriter? writer = null) => CommandOutput.Write(
-        new CreatedDocument(topic.Name, UuidText.Format(topic.Id), topic.PartitionsCount, topic.ReplicationFactor),
-        isJson,
-        static (created, to) =>
-        {
-            var partitions = created.Partitions >= 0 ? $" with {created.Partitions} partitions" : "";
-            to.WriteLine($"created topic {created.Name}{partitions}");
-        },
-        writer);
+    public static void Created(CreatedTopic topic, bool isJson, TextWriter? writer = null) =>
+        CommandOutput.Write(ToDocument(topic), isJson, WriteForPeople, writer);
+
+    public static void Created(List<CreatedTopic> topics, bool isJson) => CommandOutput.Write(
+        topics.ConvertAll(ToDocument), isJson, static (all, to) => all.ForEach(one => WriteForPeople(one, to)));
 
     public static void List(IReadOnlyList<TopicMetadata> topics, bool isJson, TextWriter? writer = null) => CommandOutput.Write(
         topics.Select(topic => new ListedDocument(
@@ -45,6 +41,15 @@ internal static class TopicOutput
                 }
             },
             writer);
+
+    private static CreatedDocument ToDocument(CreatedTopic topic) =>
+        new(topic.Name, UuidText.Format(topic.Id), topic.PartitionsCount, topic.ReplicationFactor);
+
+    private static void WriteForPeople(CreatedDocument topic, TextWriter writer)
+    {
+        var partitions = topic.Partitions >= 0 ? $" with {topic.Partitions} partitions" : "";
+        writer.WriteLine($"created topic {topic.Name}{partitions}");
+    }
 
     private static void WriteForPeople(DescribedDocument topic, TextWriter writer)
     {

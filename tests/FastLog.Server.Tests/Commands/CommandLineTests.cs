@@ -81,6 +81,7 @@ public class CommandLineTests
     [InlineData("consume t --last 5 --from start")]
     [InlineData("consume t --last -1")]
     [InlineData("config delete --topic t k --dryrun")]
+    [InlineData("topic delete t -n")]
     [InlineData("cluster")]
     [InlineData("cluster describe x")]
     [InlineData("cluster describe -b a:1 --bootstrap-controller b:1")]
@@ -125,7 +126,7 @@ public class CommandLineTests
     [InlineData("topic lst", "unknown command lst; did you mean list?")]
     [InlineData("consume t --nonsense", "unknown option --nonsense")]
     [InlineData("consume t --count x", "Cannot parse argument 'x' for option '--count'")]
-    [InlineData("cluster", "a command is missing: describe, quorum, elect, reassign, drain, balance, features, "
+    [InlineData("cluster", "a command is missing: describe, health, quorum, elect, reassign, drain, balance, features, "
         + "add-controller, remove-controller, unregister, demo")]
     public void A_mistake_is_named(string line, string mistake) => Assert.Equal(mistake, CommandLine.Mistake(Root.Parse(line)));
 

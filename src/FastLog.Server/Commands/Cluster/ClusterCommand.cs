@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Server.Commands.Demo;
+using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Moves;
 
 namespace FastLog.Server.Commands;
@@ -12,6 +13,7 @@ internal static class ClusterCommand
         "cluster", "Show what the cluster is made of; change its controllers, leaders, replicas and feature levels.")
     {
         Describe(),
+        ClusterHealthCommand.Create(),
         Quorum(),
         ElectCommand.Create(),
         ReassignCommand.Create(),

@@ -71,7 +71,7 @@ internal static class GroupCommand
 
     private static Command Delete()
     {
-        var group = Group();
+        var groups = SeveralNames.Argument("group", "The groups.", "GROUP");
         var topics = new Option<string[]>("--topic")
         {
             Description = "Delete only the offsets of this topic (T) or of some of its partitions (T:0,1); may be repeated.",
@@ -79,30 +79,40 @@ internal static class GroupCommand
             DefaultValueFactory = _ => [],
         };
         var server = ClientCommand.BootstrapServer();
-        var command = new Command("delete", "Delete a group that has no members, or some of its offsets.") { group, topics, server };
+        var command = new Command("delete", "Delete groups that have no members, or some of their offsets.")
+        {
+            groups, topics, server,
+        };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
-            var groupId = parsed.GetRequiredValue(group);
             var wanted = parsed.GetValue(topics)!.Select(TopicPartitions.Parse).ToList();
-            if (wanted.Count == 0)
+            return await SeveralNames
+                .ForEachAsync(parsed, groups, wanted.Count == 0 ? DeleteAsync : DeleteOffsetsAsync, cancellationToken)
+                .ConfigureAwait(false);
+
+            async Task DeleteAsync(string groupId)
             {
                 await admin.DeleteGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
                 Console.WriteLine($"deleted group {groupId}");
-                return 0;
             }
 
-            var committed = (await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false))[groupId];
-            List<TopicAndPartition> partitions = [.. committed.Keys.Where(partition => wanted.Exists(topic =>
-                topic.Topic == partition.Topic && (topic.Partitions.Count == 0 || topic.Partitions.Contains(partition.Partition))))];
-            if (partitions.Count > 0)
+            async Task DeleteOffsetsAsync(string groupId)
             {
-                await admin.DeleteGroupOffsetsAsync(groupId, partitions, cancellationToken).ConfigureAwait(false);
+                var committed = await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false);
+                var partitions = committed[groupId].Keys.Where(IsWanted).ToList();
+                if (partitions.Count > 0)
+                {
+                    await admin.DeleteGroupOffsetsAsync(groupId, partitions, cancellationToken).ConfigureAwait(false);
+                }
+
+                Console.WriteLine(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"deleted the offsets of {partitions.Count} partitions of group {groupId}"));
             }
 
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"deleted the offsets of {partitions.Count} partitions of group {groupId}"));
-            return 0;
+            bool IsWanted(TopicAndPartition partition) => wanted.Exists(topic => topic.Topic == partition.Topic
+                && (topic.Partitions.Count == 0 || topic.Partitions.Contains(partition.Partition)));
         });
         return command;
     }

@@ -4,8 +4,8 @@ using System.Text;
 namespace FastLog.Server.Commands.Output;
 
 /// <summary>
-/// A table for people: aligned columns under a line of headers, numbers to the right. Never coloured and never wrapped,
-/// so that what is piped is what was seen.
+/// A table for people: aligned columns under a line of headers, numbers to the right. Never wrapped, so that
+/// what is piped is what was seen.
 /// </summary>
 internal sealed class TextTable
 {
@@ -48,14 +48,15 @@ internal sealed class TextTable
         var widths = _columns
             .Select((column, index) => _rows.Select(row => row[index].Length).Append(column.Header.Length).Max())
             .ToArray();
-        WriteLine(writer, indent, widths, [.. _columns.Select(column => column.Header)]);
+        var headers = Line(indent, widths, [.. _columns.Select(column => column.Header)]);
+        writer.WriteLine(Colours.Paint(headers, Colour.Bold, writer));
         foreach (var row in _rows)
         {
-            WriteLine(writer, indent, widths, row);
+            writer.WriteLine(Line(indent, widths, row));
         }
     }
 
-    private void WriteLine(TextWriter writer, string indent, int[] widths, string[] cells)
+    private string Line(string indent, int[] widths, string[] cells)
     {
         var line = new StringBuilder(indent);
         for (var i = 0; i < cells.Length; i++)
@@ -64,7 +65,7 @@ internal sealed class TextTable
             line.Append(_columns[i].IsNumber ? cells[i].PadLeft(widths[i]) : cells[i].PadRight(widths[i]));
         }
 
-        writer.WriteLine(line.ToString().TrimEnd());
+        return line.ToString().TrimEnd();
     }
 
     private static string Show(object? cell) => cell switch

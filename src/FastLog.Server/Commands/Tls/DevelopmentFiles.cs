@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using FastLog.Security.Tls;
 
 namespace FastLog.Server.Commands.Tls;
@@ -34,7 +33,7 @@ internal sealed class DevelopmentFiles(string folder)
         using var authority = OpenAuthority(end);
         Issue(authority, "broker", "CN=localhost,O=FastLog development", [.. hosts.Distinct()], end);
         Issue(authority, "client", "CN=client,O=FastLog development", [], end);
-        WriteSecret("server.properties", $"""
+        SecretFile.Write(PathOf("server.properties"), $"""
             # Start with: fastlog server {PathOf("server.properties")}
             listeners=SSL://localhost:{Port}
             log.dirs={PathOf("data")}
@@ -46,7 +45,7 @@ internal sealed class DevelopmentFiles(string folder)
             ssl.client.auth=required
 
             """);
-        WriteSecret("client.properties", $"""
+        SecretFile.Write(PathOf("client.properties"), $"""
             # For Kafka's clients, and for fastlog's with --command-config.
             security.protocol=SSL
             ssl.truststore.type=PEM
@@ -73,7 +72,7 @@ internal sealed class DevelopmentFiles(string folder)
         }
 
         var authority = CertificateAuthority.Create("CN=FastLog development authority", end);
-        WriteSecret("ca-key.pem", PemOf(authority.Certificate));
+        SecretFile.Write(PathOf("ca-key.pem"), PemOf(authority.Certificate));
         File.WriteAllText(PathOf("ca.pem"), authority.Certificate.ExportCertificatePem() + "\n");
         return authority;
     }
@@ -84,33 +83,16 @@ internal sealed class DevelopmentFiles(string folder)
         var last = authority.Certificate.NotAfter.ToUniversalTime();
         using var certificate = authority.Issue(
             name, hosts, authority.Certificate.NotBefore.ToUniversalTime(), end < last ? end : last);
-        WriteSecret($"{file}.pem", PemOf(certificate));
+        SecretFile.Write(PathOf($"{file}.pem"), PemOf(certificate));
         X509Certificate2Collection chain =
             [certificate, X509CertificateLoader.LoadCertificate(authority.Certificate.RawData)];
-        WriteSecret($"{file}.p12", chain.Export(X509ContentType.Pkcs12, StorePassword)!);
+        SecretFile.Write(PathOf($"{file}.p12"), chain.Export(X509ContentType.Pkcs12, StorePassword)!);
     }
 
     private static string PemOf(X509Certificate2 certificate)
     {
         using var key = certificate.GetECDsaPrivateKey()!;
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
-    }
-
-    private void WriteSecret(string name, string text) => WriteSecret(name, Encoding.UTF8.GetBytes(text));
-
-    /// <summary>Writes a file that only its owner reads.</summary>
-    private void WriteSecret(string name, byte[] bytes)
-    {
-        // A file that is there keeps its rights, so it is made anew.
-        File.Delete(PathOf(name));
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        using var file = new FileStream(PathOf(name), options);
-        file.Write(bytes);
     }
 
     private string PathOf(string name) => Path.Combine(folder, name);

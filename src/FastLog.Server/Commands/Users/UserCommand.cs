@@ -100,27 +100,31 @@ internal static class UserCommand
 
     private static Command Delete()
     {
-        var name = Name();
+        var names = SeveralNames.Argument("name", "The users.");
         var mechanisms = Mechanism("Take away only the password for this mechanism; may be repeated.");
         var server = ClientCommand.BootstrapServer();
-        var command = new Command("delete", "Delete a user, or one of his passwords.") { name, mechanisms, server };
+        var command = new Command("delete", "Delete users, or one of their passwords.") { names, mechanisms, server };
         command.SetRun(async (parsed, cancellationToken) =>
         {
-            var user = parsed.GetRequiredValue(name);
             await using var admin = ClientCommand.Connect(parsed);
-            var chosen = parsed.GetValue(mechanisms)!;
-            if (chosen.Length == 0)
-            {
-                var users = await admin.DescribeUsersAsync(cancellationToken).ConfigureAwait(false);
-                var found = users.FirstOrDefault(known => known.Name == user)
-                    ?? throw new KafkaException(
-                        ErrorCode.ResourceNotFound, $"user {ShownText.Of(user)} does not exist");
-                chosen = [.. found.Credentials.Select(credential => credential.Mechanism)];
-            }
+            return await SeveralNames.ForEachAsync(parsed, names, DeleteAsync, cancellationToken).ConfigureAwait(false);
 
-            await admin.DeletePasswordAsync(user, chosen, cancellationToken).ConfigureAwait(false);
-            Console.WriteLine($"user {ShownText.Of(user)} has no password any more for {string.Join(", ", chosen)}");
-            return 0;
+            async Task DeleteAsync(string user)
+            {
+                var chosen = parsed.GetValue(mechanisms)!;
+                if (chosen.Length == 0)
+                {
+                    var users = await admin.DescribeUsersAsync(cancellationToken).ConfigureAwait(false);
+                    var found = users.FirstOrDefault(known => known.Name == user)
+                        ?? throw new KafkaException(
+                            ErrorCode.ResourceNotFound, $"user {ShownText.Of(user)} does not exist");
+                    chosen = [.. found.Credentials.Select(credential => credential.Mechanism)];
+                }
+
+                await admin.DeletePasswordAsync(user, chosen, cancellationToken).ConfigureAwait(false);
+                Console.WriteLine(
+                    $"user {ShownText.Of(user)} has no password any more for {string.Join(", ", chosen)}");
+            }
         });
         return command;
     }

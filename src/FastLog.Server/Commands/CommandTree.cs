@@ -1,0 +1,80 @@
+using System.CommandLine;
+using FastLog.Server.Commands.Acls;
+using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Profiles;
+using FastLog.Server.Commands.Quotas;
+using FastLog.Server.Commands.Shell;
+using FastLog.Server.Commands.Storage;
+using FastLog.Server.Commands.Tls;
+using FastLog.Server.Commands.Transactions;
+using FastLog.Server.Commands.Users;
+using FastLog.Server.Hosting;
+using LoadCommands = FastLog.Load.Commands.LoadCommands;
+
+namespace FastLog.Server.Commands;
+
+/// <summary>All commands of <c>fastlog</c>. Help, man pages and completion are made from this tree.</summary>
+internal static class CommandTree
+{
+    /// <summary>The tree with <c>fastlog server</c> alone.</summary>
+    public static RootCommand OfServer()
+    {
+        var root = new RootCommand(
+            "FastLog: a log broker that speaks the Kafka protocol and acknowledges what is on disk.")
+        {
+            ServerCommand.Create(),
+        };
+        ExitCodeHelp.AddTo(root);
+        return root;
+    }
+
+    /// <summary>The whole tree.</summary>
+    public static RootCommand Create()
+    {
+        var root = OfServer();
+        root.Add(TopicCommand.Create());
+        root.Add(ConfigCommand.Create());
+        root.Add(QuotaCommand.Create());
+        root.Add(ProduceCommand.Create());
+        root.Add(ConsumeCommand.Create());
+        root.Add(GroupCommand.Create());
+        root.Add(TransactionCommand.Create());
+        root.Add(ClusterCommand.Create());
+        root.Add(AclCommand.Create());
+        root.Add(StorageCommand.Create());
+        root.Add(TlsCommand.Create());
+        root.Add(UserCommand.Create());
+        root.Add(TokenCommand.Create());
+        root.Add(LogDirsCommand.Create());
+        root.Add(LogCommand.Create());
+        root.Add(LoadCommands.Bench());
+        root.Add(DoctorCommand.Create());
+        root.Add(ProfileCommand.Create());
+        root.Add(CompletionCommand.Create());
+        root.Add(ManPages.CreateCommand());
+        foreach (var command in Walk(root))
+        {
+            OutputOption.AddTo(command);
+            ProfileOption.AddTo(command);
+        }
+
+        return root;
+    }
+
+    /// <summary>A command and all below it that are not hidden.</summary>
+    public static IEnumerable<Command> Walk(Command command) =>
+        command.Subcommands.Where(subcommand => !subcommand.Hidden).SelectMany(Walk).Prepend(command);
+
+    /// <summary>The words that call a command, such as "fastlog topic list".</summary>
+    public static string PathOf(Command command) =>
+        command.Parents.FirstOrDefault() is Command parent ? $"{PathOf(parent)} {command.Name}" : "fastlog";
+
+    /// <summary>The value that the command line itself gives an option; null for a default, or no such
+    /// option.</summary>
+    public static string? Given(this ParseResult parsed, string optionName) =>
+        parsed.CommandResult.Command.Options.FirstOrDefault(option => option.Name == optionName) is { } found
+        && parsed.GetResult(found) is { Implicit: false, Tokens: [.., var last] }
+            ? last.Value
+            : null;
+}

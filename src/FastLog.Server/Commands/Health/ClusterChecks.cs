@@ -1,0 +1,75 @@
+using FastLog.Client;
+using FastLog.Cluster.Health;
+using FastLog.Protocol;
+
+namespace FastLog.Server.Commands.Health;
+
+/// <summary>Judges a cluster by what its admin APIs say; asks nobody.</summary>
+internal static class ClusterChecks
+{
+    private const long VoterSilenceMsMax = 10_000;
+
+    /// <summary>Whether all voters follow the active controller.</summary>
+    public static HealthCheck Quorum(QuorumDescription quorum)
+    {
+        // The leader's own time is its present, whatever the clock says here.
+        var nowMs = quorum.Voters.Max(voter => voter.LastFetchMs);
+        var behind = quorum.Voters
+            .Where(voter => voter.NodeId != quorum.LeaderId && nowMs - voter.LastCaughtUpMs > VoterSilenceMsMax)
+            .Select(voter => voter.NodeId).ToList();
+        return behind.Count == 0
+            ? HealthCheck.Ok("quorum", $"node {quorum.LeaderId} leads; voters in sync: {quorum.Voters.Count}")
+            : HealthCheck.Warning(
+                "quorum",
+                $"voters that do not keep up with node {quorum.LeaderId}: {HealthCheck.Some(behind)}",
+                "Start them before you stop another controller; 'fastlog cluster quorum' shows their lag.");
+    }
+
+    /// <summary>Whether all registered brokers serve.</summary>
+    public static HealthCheck Brokers(IReadOnlyCollection<BrokerDescription> brokers)
+    {
+        var fenced = brokers.Where(broker => broker.IsFenced).Select(broker => broker.NodeId).ToList();
+        return fenced.Count == 0
+            ? HealthCheck.Ok("brokers", $"{brokers.Count} of {brokers.Count} serve")
+            : HealthCheck.Warning(
+                "brokers",
+                $"{brokers.Count - fenced.Count} of {brokers.Count} serve; fenced: {HealthCheck.Some(fenced)}",
+                "Start them, or remove those that are gone for good with 'fastlog cluster unregister'.");
+    }
+
+    /// <summary>Whether all partitions have leaders and replicas.</summary>
+    public static IEnumerable<HealthCheck> Partitions(IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics)
+    {
+        var total = topics.Values.Sum(partitions => partitions.Count);
+        return
+        [
+            Check("offline", PartitionTrouble.Offline, HealthStatus.Failed, "have no leader"),
+            Check("under-min-isr", PartitionTrouble.UnderMinIsr, HealthStatus.Failed, "refuse acks=all"),
+            Check("under-replicated", PartitionTrouble.UnderReplicated, HealthStatus.Warning, "lack in-sync replicas"),
+        ];
+
+        HealthCheck Check(string name, PartitionTrouble trouble, HealthStatus status, string what)
+        {
+            var found = topics.SelectMany(topic => topic.Value.Where(state => state.Has(trouble))
+                .Select(state => $"{topic.Key}-{state.Partition.Index}")).ToList();
+            var reason = $"{found.Count} of {total} partitions {what}";
+            return found.Count == 0
+                ? HealthCheck.Ok(name, reason)
+                : new HealthCheck(
+                    name,
+                    status,
+                    $"{reason}: {HealthCheck.Some(found)}",
+                    $"'fastlog topic describe --{name}' shows which brokers they miss.");
+        }
+    }
+
+    /// <summary>Whether a log directory is online and has room; null when the broker does not say.</summary>
+    public static HealthCheck? Directory(LogDirectoryDescription directory)
+    {
+        var where = $"{directory.Path} of broker {directory.BrokerId}";
+        return directory.ErrorCode == ErrorCode.None
+            ? new DirectoryHealth(where, Online: true, directory.TotalBytes, directory.UsableBytes).CheckSpace()
+            : HealthCheck.Failed(
+                "log-directories", $"{where} is offline", "Repair or replace the disk, then restart the broker.");
+    }
+}

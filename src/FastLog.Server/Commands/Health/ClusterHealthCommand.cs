@@ -1,0 +1,105 @@
+using System.CommandLine;
+using System.Diagnostics;
+using FastLog.Client;
+using FastLog.Cluster.Health;
+
+namespace FastLog.Server.Commands.Health;
+
+/// <summary><c>fastlog cluster health</c>: checks quorum, brokers, partitions and disks.</summary>
+internal static class ClusterHealthCommand
+{
+    private const int AnswerTimeoutMs = 10_000;
+
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var wait = new Option<uint?>("--wait")
+        {
+            Description = "Check again until all checks pass, for so long at most: for rolling restarts.",
+            HelpName = "SECONDS",
+        };
+        var json = ClientCommand.Json();
+        var command = new Command("health", "Check the quorum, brokers, partitions and disks, and say what to do.")
+        {
+            wait, ClientCommand.BootstrapServer(), json,
+        };
+        command.SetRun(async (parsed, cancellationToken) =>
+        {
+            var (started, seconds) = (Stopwatch.GetTimestamp(), parsed.GetValue(wait) ?? 0);
+            var options = ClientCommand.Options(parsed);
+            try
+            {
+                var report = await CheckAsync(options, cancellationToken).ConfigureAwait(false);
+                while (report.Status != HealthStatus.Ok && Stopwatch.GetElapsedTime(started).TotalSeconds < seconds)
+                {
+                    await Task.Delay(LookPeriod, cancellationToken).ConfigureAwait(false);
+                    report = await CheckAsync(options, cancellationToken).ConfigureAwait(false);
+                }
+
+                return report.Write(parsed.GetValue(json));
+            }
+            catch (OperationCanceledException)
+            {
+                // Exit code 0 would have a script go on and stop the next broker.
+                return CommandLine.Fail("interrupted before all checks passed", CommandLine.FailedExitCode);
+            }
+        });
+        return command;
+    }
+
+    /// <summary>Checks once. A question that is not answered is a failed check, and the others go on.</summary>
+    public static async Task<CheckReport> CheckAsync(ClientOptions options, CancellationToken cancellationToken)
+    {
+        await using var admin = new AdminClient(
+            options with { RequestTimeoutMs = AnswerTimeoutMs, ApiTimeoutMs = AnswerTimeoutMs });
+        List<HealthCheck> checks = [];
+        if (await AskAsync("brokers", admin.DescribeBrokersAsync(cancellationToken)).ConfigureAwait(false)
+            is not { } brokers)
+        {
+            return CheckReport.Of(checks);
+        }
+
+        checks.Add(ClusterChecks.Brokers(brokers));
+        if (await AskAsync("quorum", admin.DescribeQuorumAsync(cancellationToken)).ConfigureAwait(false) is { } quorum)
+        {
+            checks.Add(ClusterChecks.Quorum(quorum));
+        }
+
+        if (await AskAsync("partitions", ReadPartitionsAsync()).ConfigureAwait(false) is { } partitions)
+        {
+            checks.AddRange(ClusterChecks.Partitions(partitions));
+        }
+
+        foreach (var broker in brokers.Where(broker => !broker.IsFenced))
+        {
+            var asked = admin.DescribeLogDirsAsync(broker.NodeId, null, cancellationToken);
+            var directories = await AskAsync("log-directories", asked).ConfigureAwait(false) ?? [];
+            checks.AddRange(directories.Select(ClusterChecks.Directory).OfType<HealthCheck>());
+        }
+
+        return CheckReport.Of(checks);
+
+        async Task<IReadOnlyDictionary<string, IReadOnlyList<PartitionState>>> ReadPartitionsAsync()
+        {
+            var topics = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+            return await PartitionState.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false);
+        }
+
+        async Task<T?> AskAsync<T>(string name, Task<T> answer)
+            where T : class
+        {
+            try
+            {
+                return await answer.ConfigureAwait(false);
+            }
+            catch (KafkaException e)
+            {
+                checks.Add(HealthCheck.Failed(
+                    name, e.Message, "Check that the nodes run, and that this user may describe the cluster."));
+                return null;
+            }
+        }
+    }
+}

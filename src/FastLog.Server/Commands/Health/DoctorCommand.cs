@@ -1,0 +1,97 @@
+using System.CommandLine;
+using FastLog.Cluster.Health;
+using FastLog.Configs;
+using FastLog.Storage;
+
+namespace FastLog.Server.Commands.Health;
+
+/// <summary><c>fastlog doctor</c>: checks this machine against a broker's configuration.</summary>
+internal static class DoctorCommand
+{
+    private const string InstalledFile = "/etc/fastlog/server.properties";
+
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var file = new Argument<string?>("server.properties")
+        {
+            Description = $"The broker's configuration. Default: {InstalledFile} if it exists.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var overrides = new Option<string[]>("--override")
+        {
+            Description = "A property that overrides the file; may be repeated.",
+            HelpName = "key=value",
+        };
+        var json = ClientCommand.Json();
+        var command = new Command(
+            "doctor", "Check kernel settings, limits, clock, disks and listeners, and say what to change.")
+        {
+            file, overrides, json,
+        };
+        command.SetRun((parsed, _) =>
+        {
+            var path = parsed.GetValue(file) ?? (File.Exists(InstalledFile) ? InstalledFile : null);
+            var properties = path is null ? ServerProperties.Empty : ServerProperties.ReadFile(path);
+            var read = BrokerConfig.Parse(properties.With(parsed.GetValue(overrides)!), Environment.MachineName);
+            return Task.FromResult(Examine(read, path).Write(parsed.GetValue(json)));
+        });
+        return command;
+    }
+
+    /// <summary>Makes all checks; a broker may run meanwhile.</summary>
+    public static CheckReport Examine(BrokerConfigResult read, string? path)
+    {
+        var config = read.Config;
+        var directories = (config.IsBroker ? config.LogDirs : []).Prepend(config.MetadataLog.Directory);
+        return CheckReport.Of(
+        [
+            .. read.Warnings
+                .Select(warning => new HealthCheck("configuration", HealthStatus.Warning, warning))
+                .DefaultIfEmpty(HealthCheck.Ok("configuration", $"{path ?? "the default configuration"} is valid")),
+            MachineChecks.OpenFiles(OpenFilesLimit.OfProcess()),
+            MachineChecks.Swap(Machine.HasSwap(), Machine.Sysctl("vm.swappiness")),
+            .. MachineChecks.KernelLimits(config, Machine.Sysctl),
+            MachineChecks.Clock(Machine.IsClockSynchronized()),
+            .. directories.Select(Path.GetFullPath).Distinct().SelectMany(ExamineDisk).OfType<HealthCheck>(),
+            .. config.Listeners.Union(config.ControllerListeners)
+                .Select(listener => MachineChecks.Listener(listener, config, Machine.IsPortInUse(listener.Port))),
+            .. config.HttpListeners
+                .Select(endPoint => MachineChecks.HttpListener(endPoint, config, Machine.IsPortInUse(endPoint.Port))),
+        ]);
+    }
+
+    private static HealthCheck?[] ExamineDisk(string directory)
+    {
+        // A directory that the broker has yet to make will be on the disk of the nearest one above it.
+        var existing = directory;
+        while (!Path.Exists(existing))
+        {
+            existing = Path.GetDirectoryName(existing)!;
+        }
+
+        try
+        {
+            var files = new PosixFileSystem();
+            FormatFile.Check(files, directory);
+            var path = Path.Combine(existing, $"fastlog-doctor-{Guid.NewGuid():N}.tmp");
+            using var probe = files.Open(path, FileOpenMode.CreateOrTruncate);
+            // Deleted while it is open, so that not even a kill leaves it behind.
+            files.DeleteFile(path);
+            var (totalBytes, freeBytes) = files.SpaceOf(existing);
+            return
+            [
+                Machine.MountOf(probe) is { } mount ? MachineChecks.FileSystem(directory, mount) : null,
+                new DirectoryHealth(directory, Online: true, totalBytes, freeBytes).CheckSpace(),
+                MachineChecks.SyncTime(directory, Machine.MeasureSyncs(probe)),
+            ];
+        }
+        catch (IOException e)
+        {
+            var advice = e is DiskException
+                ? $"The broker must be able to write to {directory}. Run this check as the broker's user."
+                : null;
+            return [new HealthCheck("log-directories", HealthStatus.Failed, e.Message, advice)];
+        }
+    }
+}

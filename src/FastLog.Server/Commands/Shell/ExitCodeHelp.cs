@@ -1,0 +1,56 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Invocation;
+
+namespace FastLog.Server.Commands.Shell;
+
+/// <summary><c>--help</c> with the command's exit codes at its end.</summary>
+internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineAction
+{
+    /// <inheritdoc/>
+    public override bool ClearsParseErrors => true;
+
+    /// <summary>Makes this the help of all commands.</summary>
+    public static void AddTo(RootCommand root)
+    {
+        var option = root.Options.OfType<HelpOption>().Single();
+        option.Action = new ExitCodeHelp((HelpAction)option.Action!);
+    }
+
+    /// <summary>The exit codes of a command.</summary>
+    public static IReadOnlyList<(int Code, string Meaning)> Of(Command command)
+    {
+        var done = (0, "Done.");
+        var failed = (CommandLine.FailedExitCode, "It could not be done; stderr says why.");
+        var usage = (CommandLine.UsageExitCode, "The command line is wrong.");
+        return CommandTree.PathOf(command).Split(' ')[1..] switch
+        {
+            ["doctor"] or ["cluster", "health"] =>
+            [
+                (0, "All checks passed."),
+                (CommandLine.FailedExitCode, "A check failed, or the checks could not be made."),
+                usage,
+                (CommandLine.WarningExitCode, "No check failed, but there are warnings."),
+            ],
+            ["storage", "info"] => [done, (CommandLine.FailedExitCode, "A directory has a problem."), usage],
+            ["log", "verify"] =>
+                [done, failed, (CommandLine.UsageExitCode, "Damage was found, or the command line is wrong.")],
+            ["bench", ..] => [done, failed, usage, (130, "Ctrl-C ended the load.")],
+            _ => [done, failed, usage],
+        };
+    }
+
+    /// <inheritdoc/>
+    public override int Invoke(ParseResult parseResult)
+    {
+        var exitCode = help.Invoke(parseResult);
+        var output = parseResult.InvocationConfiguration.Output;
+        output.WriteLine("Exit codes:");
+        foreach (var (code, meaning) in Of(parseResult.CommandResult.Command))
+        {
+            output.WriteLine($"  {code,-3}  {meaning}");
+        }
+
+        return exitCode;
+    }
+}

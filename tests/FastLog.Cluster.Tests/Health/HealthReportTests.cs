@@ -1,0 +1,70 @@
+using FastLog.Cluster.Health;
+using FastLog.Storage;
+
+namespace FastLog.Cluster.Tests.Health;
+
+public sealed class HealthReportTests
+{
+    private const long GiB = 1L << 30;
+
+    private static readonly BrokerImage Broker =
+        new() { Id = 1, Epoch = 1, IncarnationId = Guid.Empty, EndPoints = [], IsFenced = false };
+
+    private static readonly NodeFacts Well =
+        new(1, 2, [new("/a", true, 100 * GiB, 50 * GiB)], new(10, 100)) { IsBroker = true, Registration = Broker };
+
+    private static readonly Dictionary<string, NodeFacts> ByReason = new()
+    {
+        ["no active controller is known"] = Well with { ControllerId = -1 },
+        ["the broker is not registered"] = Well with { Registration = null },
+        ["the broker is fenced"] = Well with { Registration = Broker with { IsFenced = true } },
+        ["no leader: t-0, t-1, t-2, t-3, t-4 and 2 more"] =
+            Well with { Leaderless = [.. Enumerable.Range(0, 7).Select(index => new TopicPartition("t", index))] },
+        ["not in sync on this broker: t-0"] = Well with { OutOfSync = [new("t", 0)] },
+        ["/a has 1,024 of 20,480 MiB free (5%)"] = Well with { Directories = [new("/a", true, 20 * GiB, GiB)] },
+        ["/a has 0 of 1,024 MiB free (0%)"] = Well with { Directories = [new("/a", true, GiB, 0)] },
+        ["95 of 100 file descriptors are open"] = Well with { Descriptors = new(95, 100) },
+    };
+
+    [Theory]
+    [InlineData("no active controller is known", HealthStatus.Failed, false)]
+    [InlineData("the broker is not registered", HealthStatus.Failed, false)]
+    [InlineData("the broker is fenced", HealthStatus.Failed, false)]
+    [InlineData("no leader: t-0, t-1, t-2, t-3, t-4 and 2 more", HealthStatus.Failed, false)]
+    [InlineData("not in sync on this broker: t-0", HealthStatus.Warning, true)]
+    [InlineData("/a has 1,024 of 20,480 MiB free (5%)", HealthStatus.Warning, true)]
+    [InlineData("/a has 0 of 1,024 MiB free (0%)", HealthStatus.Failed, true)]
+    [InlineData("95 of 100 file descriptors are open", HealthStatus.Warning, true)]
+    public void Each_trouble_has_its_reason(string reason, HealthStatus status, bool isReady)
+    {
+        var report = HealthReport.Of(ByReason[reason]);
+
+        Assert.Equal((status, isReady), (report.Status, report.Ready));
+        Assert.Equal(reason, Assert.Single(report.Checks, check => check.Advice is not null).Reason);
+    }
+
+    [Fact]
+    public void A_controller_needs_no_registration_as_a_broker() =>
+        Assert.Equal(HealthStatus.Ok, HealthReport.Of(Well with { IsBroker = false, Registration = null }).Status);
+
+    [Fact]
+    public async Task A_node_whose_disk_fails_is_not_ready_and_says_what_is_lost()
+    {
+        var files = new SimulatedFileSystem(seed: 7);
+        var test = await new TestNode(files, "/a", "/b").Start();
+        await test.Create("t", 2);
+        Assert.True(await test.Produce("t", 0) && await test.Produce("t", 1));
+        Assert.True(HealthReport.Of(NodeFacts.Read(test.Node)).Ready);
+
+        files.Fault = (call, path) => call == "fdatasync" && path.StartsWith("/b", StringComparison.Ordinal)
+            ? DiskException.InputOutputError
+            : 0;
+        Assert.NotEqual(await test.Produce("t", 0), await test.Produce("t", 1));
+        await Wait.UntilAsync(() => NodeFacts.Read(test.Node).Leaderless.Count == 1);
+
+        var report = HealthReport.Of(NodeFacts.Read(test.Node));
+        Assert.False(report.Ready);
+        Assert.Contains(report.Checks, check => check.Reason == "offline: /b");
+        await test.Stop();
+    }
+}

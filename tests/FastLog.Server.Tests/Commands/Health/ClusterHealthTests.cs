@@ -1,0 +1,40 @@
+using FastLog.Client;
+using FastLog.Cluster.Health;
+using FastLog.Server.Commands.Health;
+using FastLog.Testing.Brokers;
+
+namespace FastLog.Server.Tests.Commands.Health;
+
+public sealed class ClusterHealthTests : IAsyncLifetime
+{
+    private readonly BrokerCluster _cluster = new(3, _ => []);
+
+    private ClientOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
+
+    public Task InitializeAsync() => _cluster.InitializeAsync();
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task A_stopped_broker_is_named_with_its_partitions_until_it_is_back()
+    {
+        await using var admin = new AdminClient(Options);
+        await admin.CreateTopicAsync(new NewTopic("t") { Replicas = [[3]] });
+        await admin.CreateTopicAsync(new NewTopic("u") { Replicas = [[1, 3]] });
+
+        await _cluster.StopAsync(3);
+        await UntilAsync(checks => Has(checks, HealthStatus.Warning, "2 of 3 serve; fenced: 3")
+            && Has(checks, HealthStatus.Failed, "1 of 2 partitions have no leader: t-0")
+            && Has(checks, HealthStatus.Warning, "u-0"));
+
+        await _cluster.StartAsync(3);
+        // How full the disk is under the tests is not theirs to judge.
+        await UntilAsync(checks => checks.All(check => check.Status == HealthStatus.Ok || check.Name == "disk-space"));
+    }
+
+    private static bool Has(IReadOnlyList<HealthCheck> checks, HealthStatus status, string reason) =>
+        checks.Any(check => check.Status == status && check.Reason.Contains(reason, StringComparison.Ordinal));
+
+    private Task UntilAsync(Func<IReadOnlyList<HealthCheck>, bool> isSo) => Wait.UntilAsync(async () =>
+        isSo((await ClusterHealthCommand.CheckAsync(Options, CancellationToken.None)).Checks));
+}
