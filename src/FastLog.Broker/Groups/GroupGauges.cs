@@ -53,22 +53,37 @@ internal sealed class GroupGauges(
     }
 
     /// <summary>Records behind the high watermark, by group and partition.</summary>
-    public IEnumerable<Measurement<long>> LagByPartition()
+    public IEnumerable<Measurement<long>> LagByPartition() => ByPartition(ForEachLag);
+
+    /// <summary>Committed offsets, by group and partition, whoever leads the partition.</summary>
+    public IEnumerable<Measurement<long>> OffsetsByPartition() => ByPartition(ForEachOffset);
+
+    private List<Measurement<long>> ByPartition(Action<Action<string, string, int, long>> forEach)
     {
-        var lags = new List<Measurement<long>>();
+        var figures = new List<Measurement<long>>();
         if (HiddenOffsetsCount == 0)
         {
-            ForEachLag((group, topic, partition, records) => lags.Add(new Measurement<long>(
-                records,
+            forEach((group, topic, partition, figure) => figures.Add(new Measurement<long>(
+                figure,
                 new("group", group),
                 new("topic", topic),
                 new KeyValuePair<string, object?>("partition", partition.ToString(CultureInfo.InvariantCulture)))));
         }
 
-        return lags;
+        return figures;
     }
 
-    private void ForEachLag(Action<string, string, int, long> take) => LookAtAll(shard =>
+    private void ForEachLag(Action<string, string, int, long> take) => ForEachOffset((group, topic, index, offset) =>
+    {
+        // Only a leader knows the high watermark. For the other partitions, Prometheus joins the offsets with it.
+        if (replicas.Find(topic, index) is { } found)
+        {
+            // What retention took can be consumed no more, so it is not behind.
+            take(group, topic, index, Math.Max(0, found.HighWatermark - Math.Max(offset, found.LogStartOffset)));
+        }
+    });
+
+    private void ForEachOffset(Action<string, string, int, long> take) => LookAtAll(shard =>
     {
         foreach (var (group, offsets) in shard.Offsets.Groups)
         {
@@ -76,13 +91,7 @@ internal sealed class GroupGauges(
             {
                 foreach (var (partition, offset) in partitions)
                 {
-                    // What another broker leads is that broker's to tell.
-                    if (replicas.Find(topic, partition) is { } found)
-                    {
-                        // What retention took can be consumed no more, so it is not behind.
-                        var next = Math.Max(offset.Offset, found.LogStartOffset);
-                        take(group, topic, partition, Math.Max(0, found.HighWatermark - next));
-                    }
+                    take(group, topic, partition, offset.Offset);
                 }
             }
         }

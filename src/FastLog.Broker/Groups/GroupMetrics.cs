@@ -29,6 +29,9 @@ internal static class GroupMetrics
             "fastlog.group.lag", figures.LagByPartition, null,
             "Records between a committed offset and the high watermark, by group and partition.");
         meter.CreateObservableGauge(
+            "fastlog.group.committed.offset", figures.OffsetsByPartition, null,
+            "The committed offset, by group and partition; also of partitions that other brokers lead.");
+        meter.CreateObservableGauge(
             "fastlog.group.series.hidden", () => figures.HiddenGroupsCount, null,
             "Groups without series of their own since there are too many.");
         meter.CreateObservableGauge(

@@ -11,6 +11,9 @@ internal static class TestRunPaths
     /// <summary>The project that the executable is built from.</summary>
     public static string ServerProject { get; } = Metadata("ServerProjectPath");
 
+    /// <summary>The top folder of the repository.</summary>
+    public static string Repository { get; } = Path.GetFullPath(Path.Combine(ServerProject, "..", ".."));
+
     /// <summary>The example that reads, transforms and writes.</summary>
     public static string ExactlyOnce { get; } = Metadata("ExactlyOncePath");
 

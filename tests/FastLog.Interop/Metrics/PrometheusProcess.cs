@@ -5,7 +5,7 @@ using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Metrics;
 
-/// <summary>A running Prometheus that scrapes one address, with its data in a folder of its own.</summary>
+/// <summary>A running Prometheus that scrapes some addresses, with its data in a folder of its own.</summary>
 internal sealed class PrometheusProcess : IAsyncDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
@@ -16,7 +16,7 @@ internal sealed class PrometheusProcess : IAsyncDisposable
     private readonly HttpClient _client;
     private readonly Process _process;
 
-    private PrometheusProcess(string target)
+    private PrometheusProcess(string[] targets)
     {
         int port = LoopbackPort.Free();
         string config = Path.Combine(_data.Path, "prometheus.yml");
@@ -27,7 +27,7 @@ internal sealed class PrometheusProcess : IAsyncDisposable
             scrape_configs:
               - job_name: fastlog
                 static_configs:
-                  - targets: ['{target}']
+                  - targets: ['{string.Join("', '", targets)}']
             """);
         _client = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port.ToString(CultureInfo.InvariantCulture)}") };
         _process = new Process
@@ -48,7 +48,7 @@ internal sealed class PrometheusProcess : IAsyncDisposable
     }
 
     /// <summary>Starts one.</summary>
-    public static PrometheusProcess Start(string target) => new(target);
+    public static PrometheusProcess Start(params string[] targets) => new(targets);
 
     /// <summary>Asks until the query's only result satisfies the condition.</summary>
     public async Task<double> WaitForAsync(string query, Func<double, bool> condition)

@@ -1,0 +1,245 @@
+# For `promtool test rules`. In each case all is well for ten minutes, and then the trouble begins.
+rule_files:
+  - alerts.yml
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="fastlog",instance="a"}
+        values: 1x9 0x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogDown
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "a does not answer."
+              action: "Read 'journalctl -u fastlog' there, and start the node."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_ready{job="fastlog",instance="a"}
+        values: 1x9 0x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogNotReady
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "a is not ready."
+              action: "Read the reasons on the node's /health page."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_controller_active{job="fastlog",instance="a"}
+        values: 1x9 0x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogNoActiveController
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "The cluster does not have exactly one active controller."
+              action: "Start a majority of the controllers, and check the network between them."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_partitions_offline{job="fastlog",instance="a"}
+        values: 0x9 2x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogOfflinePartitions
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "Partitions have no leader."
+              action: "Start the brokers that 'fastlog topic describe --offline' names."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_partitions_under_min_isr{job="fastlog",instance="a"}
+        values: 0x9 2x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogUnderMinIsr
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "Partitions refuse writes with acks=all."
+              action: "Bring back the replicas that 'fastlog topic describe --under-min-isr' shows as missing."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_partitions_under_replicated{job="fastlog",instance="a"}
+        values: 0x9 2x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogUnderReplicated
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog }
+            exp_annotations:
+              summary: "Partitions have replicas that are not in sync."
+              action: "Find the missing or slow broker with 'fastlog cluster health', and stop no other."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_leader_elections_unclean_total{job="fastlog",instance="a"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogUncleanElection
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog }
+            exp_annotations:
+              summary: "A replica that was not in sync became leader."
+              action: "Tell the owners of the topics that acknowledged records may be lost."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_log_directories_offline{job="fastlog",instance="a"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogLogDirectoryOffline
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "A log directory of a is offline."
+              action: "Repair or replace the disk that 'fastlog log-dirs' shows, then restart the broker."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_disk_free_bytes{job="fastlog",instance="a",directory="/data"}
+        values: 50x9 5x60
+      - series: fastlog_disk_size_bytes{job="fastlog",instance="a",directory="/data"}
+        values: 100x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogDiskAlmostFull
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, instance: a, directory: /data }
+            exp_annotations:
+              summary: "/data on a has less than 10% free."
+              action: "Make room with 'fastlog topic delete-records', or shorten retention."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_disk_free_bytes{job="fastlog",instance="a",directory="/data"}
+        values: 1000x9 1000-10x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogDiskFillingUp
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a, directory: /data }
+            exp_annotations:
+              summary: "/data on a will be full within six hours."
+              action: "Find the growing topic with 'fastlog log-dirs --details', and set its retention.bytes."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_commit_seconds_bucket{job="fastlog",instance="a",directory="/data",le="0.1"}
+        values: 0+10x9 90x60
+      - series: fastlog_commit_seconds_bucket{job="fastlog",instance="a",directory="/data",le="1"}
+        values: 0+10x70
+      - series: fastlog_commit_seconds_bucket{job="fastlog",instance="a",directory="/data",le="+Inf"}
+        values: 0+10x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogSlowDisk
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a, directory: /data }
+            exp_annotations:
+              summary: "Group commits in /data on a are slow."
+              action: "Measure the disk with 'fastlog doctor', and move other writers off it."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_request_seconds_bucket{job="fastlog",instance="a",api="Produce",phase="total",le="0.1"}
+        values: 0+10x9 90x60
+      - series: fastlog_request_seconds_bucket{job="fastlog",instance="a",api="Produce",phase="total",le="5"}
+        values: 0+10x70
+      - series: fastlog_request_seconds_bucket{job="fastlog",instance="a",api="Produce",phase="total",le="+Inf"}
+        values: 0+10x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogSlowProduce
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "Produce requests to a are slow."
+              action: "See the dashboard's phases: remote is the disk or the followers, local is the CPU."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_group_committed_offset{job="fastlog",instance="a",group="billing",topic="orders",partition="0"}
+        values: 0+5000x9 45000x60
+      - series: fastlog_partition_high_watermark{job="fastlog",instance="b",topic="orders",partition="0"}
+        values: 0+5000x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogConsumerLagGrowing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, group: billing }
+            exp_annotations:
+              summary: "Group billing is falling behind."
+              action: "Look for stuck members with 'fastlog group describe', or add consumers."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_transaction_age_max_seconds{job="fastlog",instance="a"}
+        values: 0+60x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogTransactionStuck
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "A transaction on a holds up readers of committed records."
+              action: "Find its producer with 'fastlog transaction list --state Ongoing'."
+
+  - interval: 1m
+    input_series:
+      - series: process_open_fds{job="fastlog",instance="a"}
+        values: 10x9 95x60
+      - series: process_max_fds{job="fastlog",instance="a"}
+        values: 100x70
+      - series: fastlog_ready{job="fastlog",instance="a"}
+        values: 1x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogFileDescriptorsLow
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "a is running out of file descriptors."
+              action: "Raise LimitNOFILE, or cap clients that leak connections with max.connections.per.ip."

@@ -1,0 +1,148 @@
+# Alert rules for Prometheus. They expect one scrape job for each cluster, and FastLogDown that it is named "fastlog".
+groups:
+  - name: fastlog
+    rules:
+      # A group's coordinator knows its offsets, and each partition's leader the high watermark. Where there are too
+      # many partitions for series of their own, the coordinator's sum over the partitions it leads stands in.
+      - record: group:fastlog_lag:sum
+        expr: |
+          sum by (job, group) (clamp_min(
+            max by (job, topic, partition) (fastlog_partition_high_watermark)
+            - on (job, topic, partition) group_right ()
+            max by (job, group, topic, partition) (fastlog_group_committed_offset), 0))
+          or sum by (job, group) (fastlog_group_lag_total)
+
+      - alert: FastLogDown
+        expr: up{job="fastlog"} == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+          action: "Read 'journalctl -u fastlog' there, and start the node."
+
+      - alert: FastLogNotReady
+        expr: fastlog_ready == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is not ready."
+          action: "Read the reasons on the node's /health page."
+
+      - alert: FastLogNoActiveController
+        expr: sum by (job) (fastlog_controller_active) != 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cluster does not have exactly one active controller."
+          action: "Start a majority of the controllers, and check the network between them."
+
+      - alert: FastLogOfflinePartitions
+        expr: max by (job) (fastlog_partitions_offline) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions have no leader."
+          action: "Start the brokers that 'fastlog topic describe --offline' names."
+
+      - alert: FastLogUnderMinIsr
+        expr: sum by (job) (fastlog_partitions_under_min_isr) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions refuse writes with acks=all."
+          action: "Bring back the replicas that 'fastlog topic describe --under-min-isr' shows as missing."
+
+      - alert: FastLogUnderReplicated
+        expr: sum by (job) (fastlog_partitions_under_replicated) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Partitions have replicas that are not in sync."
+          action: "Find the missing or slow broker with 'fastlog cluster health', and stop no other."
+
+      - alert: FastLogUncleanElection
+        expr: max by (job) (increase(fastlog_leader_elections_unclean_total[1h])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "A replica that was not in sync became leader."
+          action: "Tell the owners of the topics that acknowledged records may be lost."
+
+      - alert: FastLogLogDirectoryOffline
+        expr: fastlog_log_directories_offline > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "A log directory of {{ $labels.instance }} is offline."
+          action: "Repair or replace the disk that 'fastlog log-dirs' shows, then restart the broker."
+
+      - alert: FastLogDiskAlmostFull
+        expr: fastlog_disk_free_bytes / fastlog_disk_size_bytes < 0.1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.directory }} on {{ $labels.instance }} has less than 10% free."
+          action: "Make room with 'fastlog topic delete-records', or shorten retention."
+
+      - alert: FastLogDiskFillingUp
+        expr: predict_linear(fastlog_disk_free_bytes[1h], 6 * 3600) < 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.directory }} on {{ $labels.instance }} will be full within six hours."
+          action: "Find the growing topic with 'fastlog log-dirs --details', and set its retention.bytes."
+
+      - alert: FastLogSlowDisk
+        expr: histogram_quantile(0.99, rate(fastlog_commit_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group commits in {{ $labels.directory }} on {{ $labels.instance }} are slow."
+          action: "Measure the disk with 'fastlog doctor', and move other writers off it."
+
+      - alert: FastLogSlowProduce
+        expr: |
+          histogram_quantile(0.99, sum by (job, instance, le) (
+            rate(fastlog_request_seconds_bucket{api="Produce",phase="total"}[5m]))) > 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Produce requests to {{ $labels.instance }} are slow."
+          action: "See the dashboard's phases: remote is the disk or the followers, local is the CPU."
+
+      - alert: FastLogConsumerLagGrowing
+        expr: group:fastlog_lag:sum > 10000 and deriv(group:fastlog_lag:sum[15m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} is falling behind."
+          action: "Look for stuck members with 'fastlog group describe', or add consumers."
+
+      - alert: FastLogTransactionStuck
+        expr: fastlog_transaction_age_max_seconds > 1200
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A transaction on {{ $labels.instance }} holds up readers of committed records."
+          action: "Find its producer with 'fastlog transaction list --state Ongoing'."
+
+      - alert: FastLogFileDescriptorsLow
+        expr: process_open_fds / process_max_fds > 0.9 and on (job, instance) fastlog_ready
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is running out of file descriptors."
+          action: "Raise LimitNOFILE, or cap clients that leak connections with max.connections.per.ip."
