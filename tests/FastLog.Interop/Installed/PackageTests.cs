@@ -1,0 +1,44 @@
+using FastLog.Interop.Harness;
+
+namespace FastLog.Interop.Installed;
+
+/// <summary>The packages, made of the build under test and only unpacked; tools/package-check.sh installs
+/// them.</summary>
+public sealed class PackageTests
+{
+    [Fact]
+    public async Task The_packages_hold_a_program_that_serves_with_the_sample_configuration()
+    {
+        using var folder = new DataDirectory();
+        var environment = new Dictionary<string, string> { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot };
+        await ExternalProgram.SucceedAsync(
+            "bash",
+            [
+                Path.Combine(TestRunPaths.Repository, "tools/packaging/assemble.sh"),
+                Path.GetDirectoryName(TestRunPaths.Server)!, folder.Path,
+            ],
+            environment: environment);
+        await ExternalProgram.SucceedAsync(
+            "env", ["-C", folder.Path, "sh", "-ec", "dpkg-deb -R *.deb deb; tar -xzf *.gz; diff -r fastlog deb/usr"]);
+        var root = Path.Combine(folder.Path, "deb");
+        Assert.All(
+            [
+                "DEBIAN/postinst", "lib/systemd/system/fastlog.service", "usr/share/fastlog/alerts.yml",
+                "usr/share/man/man1/fastlog-topic-alter.1.gz", "usr/share/zsh/vendor-completions/_fastlog",
+            ],
+            (string file) => Assert.NotEqual(0, new FileInfo(Path.Combine(root, file)).Length));
+
+        var (fastlog, port) = (Path.Combine(root, "usr/bin/fastlog"), LoopbackPort.Free());
+        await using var server = RunningProgram.Start(
+            fastlog,
+            ["server", $"{root}/etc/fastlog/server.properties", .. BrokerProcess.Arguments(port, $"{root}/data")],
+            _ => { },
+            environment);
+        Assert.NotNull(await server.Output
+            .FirstAsync(line => line.Contains("ready on", StringComparison.Ordinal)).WaitAsync(Wait.Limit));
+        string[] topic = ["greetings", "-b", $"127.0.0.1:{port}"];
+        await ExternalProgram.SucceedAsync(fastlog, ["produce", .. topic], "hello\n"u8.ToArray(), environment);
+        var read = await ExternalProgram.SucceedAsync(fastlog, ["consume", .. topic], environment: environment);
+        Assert.Equal("hello\n", read.Text);
+    }
+}

@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# Makes the archive, the Debian package and the container's build folder from a program that is built already.
+#
+#   tools/packaging/assemble.sh PROGRAM_FOLDER OUTPUT_FOLDER
+set -euo pipefail
+umask 022
+
+program=${1:?the folder with the executable fastlog is missing}
+output=${2:?the folder for the packages is missing}
+sources=$(cd "$(dirname "$0")" && pwd)
+top=$sources/../..
+version=$("$program/fastlog" --version)
+architecture=$(dpkg --print-architecture)
+stage=$(mktemp -d)
+trap 'rm -rf "$stage"' EXIT
+
+# Writes standard input to a file, and makes the folders above it.
+put() { mkdir -p "$(dirname "$1")" && cat >"$1"; }
+
+# Both packages hold this tree: the archive at its top, the Debian package under /usr.
+make_prefix() {
+  local prefix=$1 fastlog=$1/bin/fastlog share=$1/share
+  mkdir -p "$prefix"/{bin,lib/fastlog} "$share"/{fastlog,doc/fastlog}
+  cp -r --no-preserve=mode "$program/." "$prefix/lib/fastlog"
+  # The tracing provider would make LTTng a dependency.
+  rm -f "$prefix"/lib/fastlog/{*.xml,libcoreclrtraceptprovider.so}
+  find "$prefix/lib/fastlog" -type f \( -name fastlog -o -name createdump \) -exec chmod 755 {} +
+  ln -s ../lib/fastlog/fastlog "$fastlog"
+
+  # The pages show defaults, which must not be those of whoever builds them.
+  env -u FASTLOG_BOOTSTRAP_SERVER "$fastlog" man "$share/man/man1"
+  gzip -9n "$share"/man/man1/*.1
+  "$fastlog" completion bash | put "$share/bash-completion/completions/fastlog"
+  "$fastlog" completion zsh | put "$share/zsh/vendor-completions/_fastlog"
+  "$fastlog" completion fish | put "$share/fish/vendor_completions.d/fastlog.fish"
+  install -m 644 "$top"/docs/*.md "$share/doc/fastlog"
+  install -m 644 "$sources"/{server.properties,fastlog.service} "$top/tools/prometheus/alerts.yml" "$share/fastlog"
+  install -m 644 "$top/tools/grafana/fastlog.json" "$share/fastlog/dashboard.json"
+}
+
+make_deb() {
+  local prefix=$1 root=$stage/deb
+  mkdir -p "$root/DEBIAN"
+  mv "$prefix" "$root/usr"
+  install -D -m 644 -t "$root/etc/fastlog" "$sources/server.properties"
+  install -D -m 644 -t "$root/lib/systemd/system" "$sources/fastlog.service"
+  install -m 755 "$sources"/debian/{postinst,prerm,postrm} "$root/DEBIAN"
+  echo /etc/fastlog/server.properties >"$root/DEBIAN/conffiles"
+  (cd "$root" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
+  # For dpkg, 1.0.0~rc1 comes before 1.0.0.
+  sed -e "s/@VERSION@/${version/-/\~}/" -e "s/@ARCHITECTURE@/$architecture/" \
+    -e "s/@SIZE@/$(du -sk "$root" | cut -f1)/" "$sources/debian/control" >"$root/DEBIAN/control"
+  dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$output" >/dev/null
+}
+
+mkdir -p "$output"
+make_prefix "$stage/fastlog"
+tar -C "$stage" --sort=name --owner=0 --group=0 -czf "$output/fastlog-$version-linux-$architecture.tar.gz" fastlog
+make_deb "$stage/fastlog"
+install -m 644 "$sources"/{Containerfile,container.properties} "$output"
