@@ -23,15 +23,16 @@ internal static class CommandLine
     /// <summary>Runs a command line to its end and returns its exit code.</summary>
     public static async Task<int> RunAsync(RootCommand root, string[] args)
     {
-        var parsed = root.Parse(args);
-        if (HasMistake(parsed))
-        {
-            var path = CommandTree.PathOf(parsed.CommandResult.Command);
-            return Fail($"{Mistake(parsed)}; see {path} --help", UsageExitCode);
-        }
-
+        ParseResult parsed;
         try
         {
+            parsed = Parse(root, args);
+            if (HasMistake(parsed))
+            {
+                var path = CommandTree.PathOf(parsed.CommandResult.Command);
+                return Fail($"{Mistake(parsed)}; see {path} --help", UsageExitCode);
+            }
+
             parsed = Expand(parsed, args);
         }
         catch (Exception e) when (ExitCodeOf(e) is { } exitCode)
@@ -64,6 +65,20 @@ internal static class CommandLine
         {
             // A defect: whoever reports it needs the trace.
             return Fail($"unexpected: {e}", FailedExitCode);
+        }
+    }
+
+    /// <summary>Parses a command line.</summary>
+    /// <exception cref="FormatException">A validator read an option whose value is missing or malformed.</exception>
+    public static ParseResult Parse(Command root, string[] args)
+    {
+        try
+        {
+            return root.Parse(args);
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new FormatException(InOneLine(e.Message), e);
         }
     }
 

@@ -1,4 +1,5 @@
 using FastLog.Cluster.Health;
+using FastLog.Cluster.Tests.Node;
 using FastLog.Storage;
 
 namespace FastLog.Cluster.Tests.Health;

@@ -17,6 +17,16 @@ public sealed class ShellTests(CommandBroker broker) : IClassFixture<CommandBrok
         Assert.Contains("missing", result.Errors, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("consume t -g", "Required argument missing for option: '-g'")]
+    [InlineData("topic list --json --output yaml", "--json contradicts --output yaml")]
+    public async Task A_wrong_option_is_one_line(string line, string message)
+    {
+        var result = await broker.ShellAsync($"$fastlog {line}");
+
+        Assert.Equal((2, $"fastlog: {message}\n"), (result.ExitCode, result.Errors));
+    }
+
     [Fact]
     public async Task Alter_changes_all_that_was_asked_or_nothing()
     {

@@ -81,7 +81,7 @@ internal static class CompletionCommand
             var text = parsed.GetRequiredValue(line).Replace('\'', '"');
             string[] words = [.. CommandLineParser.SplitCommandLine(text).Skip(1).Select(ExpandHome)];
             var (before, typed) = text.EndsWith(' ') || words.Length == 0 ? (words, "") : (words[..^1], words[^1]);
-            var begun = parsed.RootCommandResult.Command.Parse(before);
+            var begun = Completions.ParseBeginning(parsed.RootCommandResult.Command, before);
             var found = Completions.After(begun, typed);
             var names = await LookUpAsync(found.Names, begun, cancellationToken).ConfigureAwait(false);
             foreach (var (word, description) in found.Words.Concat(names.Select(name => (name, (string?)null))))

@@ -19,6 +19,17 @@ internal enum NameKind
 /// <param name="Names">Which names may stand there too.</param>
 internal sealed record Completions(IEnumerable<(string Word, string? Description)> Words, NameKind Names = default)
 {
+    /// <summary>Parses a line that is not finished. The tree loses its validators, which expect whole lines.</summary>
+    public static ParseResult ParseBeginning(Command root, string[] words)
+    {
+        foreach (var command in CommandTree.Walk(root))
+        {
+            command.Validators.Clear();
+        }
+
+        return CommandLine.Parse(root, words);
+    }
+
     /// <summary>Looks it up in the tree.</summary>
     /// <param name="parsed">The words before the one that is being typed.</param>
     /// <param name="typed">The beginning of that word.</param>

@@ -33,6 +33,7 @@ public sealed class CompletionsTests
     public void Hidden_commands_are_not_offered() =>
         Assert.DoesNotContain(After("cluster", "").Words, found => found.Word == "demo-node");
 
-    private static Completions After(string before, string typed) =>
-        Completions.After(CommandTree.Create().Parse(before), typed);
+    private static Completions After(string before, string typed) => Completions.After(
+        Completions.ParseBeginning(CommandTree.Create(), before.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+        typed);
 }
