@@ -48,9 +48,11 @@ boot() {
   local part=$1 root=$scratch/$1
   mkdir -p "$root/check"
   tar -C "$root" -xf "$debian.tar"
+  echo localhost >"$root/etc/hostname"
+  echo 127.0.0.1 localhost >"$root/etc/hosts"
   cp -r tools/packaging/check/. docs "$packages"/*.{deb,tar.gz} "$root/check"
   [ "$part" != deb ] || make_older_deb "$root/check/older.deb"
-  timeout 600 systemd-nspawn --quiet --directory "$root" --hostname localhost --private-network --register=no \
+  timeout 600 systemd-nspawn --quiet --directory "$root" --private-network --register=no \
     --keep-unit --link-journal=no --console=read-only --boot -- \
     "systemd.run=\"/bin/bash -lc 'cd /check && bash $part.sh >log 2>&1 && touch passed'\"" \
     >"$scratch/console" 2>&1 || true

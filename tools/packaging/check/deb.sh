@@ -41,6 +41,19 @@ check_shells() {
     zsh type.zsh 'zsh -f' 'autoload compinit; compinit -u' $'fastlog cons\tgr\t'
 }
 
+# The tables of command-line.md that one open broker is enough for. Commands that wait for more records are stopped.
+check_examples() {
+  local heading example
+  quietly fastlog topic create orders orders-copy
+  seq 10 >orders.txt
+  for heading in Records Groups Quotas Configs; do
+    while read -r example; do
+      quietly timeout --preserve-status 15 bash -o pipefail -c "$example" </dev/null
+    done < <(examples command-line.md $heading)
+    echo "ok  ran $(examples command-line.md $heading | wc -l) examples of command-line.md: $heading"
+  done
+}
+
 check_service() {
   echo log.retention.ms=86400000 >>$config
   follow install.md "The service"
@@ -98,6 +111,7 @@ check_removal() {
 
 check_first_use
 check_shells
+check_examples
 check_service
 check_upgrade
 check_removal

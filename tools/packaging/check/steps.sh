@@ -42,3 +42,8 @@ follow() {
   quietly bash -euo pipefail -c "$(commands "$1" "$2")"
   echo "ok  followed $1: $2"
 }
+
+# examples PAGE HEADING: prints the commands in the tables under a heading, one on each line.
+examples() {
+  sed -n "/^## $2\$/,/^## /{/^|/p}" "/check/docs/$1" | grep -o "\`[^\`]*fastlog [^\`]*\`" | tr -d '`' | sed 's/\\|/|/g'
+}
