@@ -1,6 +1,8 @@
 using FastLog.Broker;
 using FastLog.Client;
 using FastLog.Configs;
+using FastLog.Operations.Groups;
+using FastLog.Operations.Moves;
 using FastLog.Protocol;
 using FastLog.Server.Commands;
 using Microsoft.Extensions.Logging.Abstractions;

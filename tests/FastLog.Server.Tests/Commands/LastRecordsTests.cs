@@ -1,5 +1,5 @@
 using FastLog.Client;
-using FastLog.Server.Commands;
+using FastLog.Operations;
 
 namespace FastLog.Server.Tests.Commands;
 

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Protocol;
 
 namespace FastLog.Server.Commands;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Output;
 
@@ -35,7 +36,7 @@ internal static class ReassignCommand
         {
             Description = "Show progress until all is done; then remove what throttled it.",
         };
-        var (execute, throttle) = (Preview.Execute(), ReplicationThrottle.Option());
+        var (execute, throttle) = (Preview.Execute(), MoveOptions.Throttle());
         throttle.Description += " Waits for that.";
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());
         var command = new Command(
@@ -88,7 +89,7 @@ internal static class ReassignCommand
 
             reassignment = reassignment.With(
                 partitions, await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
-            var run = new MoveRun(admin, parsed.GetValue(throttle));
+            var run = new MoveRun(admin, parsed.GetValue(throttle), () => new MoveLine());
             if (parsed.GetValue(execute))
             {
                 reassignment = isCancelled

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations.Groups;
 
 namespace FastLog.Server.Commands;
 

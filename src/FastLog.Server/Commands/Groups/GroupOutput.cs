@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations.Groups;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
@@ -111,9 +112,7 @@ internal static class GroupOutput
         lag.Group.Assignor,
         Known(lag.Group.Epoch),
         Known(lag.Group.AssignmentEpoch),
-        lag.Partitions.Any(partition => partition.Lag is not null)
-            ? lag.Partitions.Sum(partition => partition.Lag ?? 0)
-            : null,
+        lag.Total,
         [.. lag.Group.Members.Select(member => new MemberDocument(
             member.MemberId,
             member.InstanceId,

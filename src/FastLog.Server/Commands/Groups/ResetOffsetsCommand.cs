@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations.Groups;
 
 namespace FastLog.Server.Commands;
 
@@ -55,7 +57,7 @@ internal static class ResetOffsetsCommand
             var target = new ResetTarget(
                 parsed.GetValue(earliest) ? StartPosition.Earliest
                     : parsed.GetValue(latest) ? StartPosition.Latest
-                    : parsed.GetValue(timestamp) is { } time ? ResetTarget.Timestamp(time)
+                    : parsed.GetValue(timestamp) is { } time ? Timestamp(time)
                     : parsed.GetValue(offset) is { } to ? StartPosition.AtOffset(to)
                     : null,
                 parsed.GetValue(shift) ?? 0);
@@ -76,4 +78,13 @@ internal static class ResetOffsetsCommand
         });
         return command;
     }
+
+    /// <summary>A position in time: ISO 8601, UTC when no zone is given, or milliseconds since 1970.</summary>
+    /// <exception cref="FormatException">It is neither.</exception>
+    public static StartPosition Timestamp(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var timestampMs)
+            ? StartPosition.AtTimestamp(timestampMs)
+            : ConsumeStart.Parse(text) is { Offset: null } position && position != StartPosition.Earliest && position != StartPosition.Latest
+                ? position
+                : throw new FormatException($"--to-timestamp {text}: not an ISO 8601 time or milliseconds since 1970");
 }

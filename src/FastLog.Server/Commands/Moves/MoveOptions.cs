@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations.Moves;
 
 namespace FastLog.Server.Commands.Moves;
 
@@ -13,7 +15,7 @@ internal sealed class MoveOptions
         Description = "Take back such moves that are in progress.",
     };
 
-    private readonly Option<long?> _throttle = ReplicationThrottle.Option();
+    private readonly Option<long?> _throttle = Throttle();
     private readonly Option<string> _server = ClientCommand.BootstrapServer();
     private readonly Option<bool> _json = ClientCommand.Json();
 
@@ -33,6 +35,24 @@ internal sealed class MoveOptions
             }
         });
     }
+
+    /// <summary><c>--throttle</c>.</summary>
+    public static Option<long?> Throttle() => new("--throttle")
+    {
+        Description = "Copy at most so many bytes a second from and to each broker, until all moves are done.",
+        HelpName = "BYTES",
+        CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) && bytes > 0)
+            {
+                return bytes;
+            }
+
+            result.AddError($"--throttle {text}: not a number of bytes above 0");
+            return null;
+        },
+    };
 
     /// <summary>Shows a plan, and carries it out when that is asked for.</summary>
     /// <param name="parsed">The command line.</param>
@@ -59,7 +79,7 @@ internal sealed class MoveOptions
             return ExitCodeOf(moves);
         }
 
-        var run = new MoveRun(admin, parsed.GetValue(_throttle));
+        var run = new MoveRun(admin, parsed.GetValue(_throttle), () => new MoveLine());
         if (cancels)
         {
             moves = await run.CancelAsync(moves, cancellationToken).ConfigureAwait(false);

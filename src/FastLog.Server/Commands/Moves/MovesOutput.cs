@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands.Moves;

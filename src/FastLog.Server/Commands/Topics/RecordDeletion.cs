@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 
 namespace FastLog.Server.Commands;
 
@@ -29,7 +30,7 @@ internal sealed record RecordDeletion(bool Executed, IReadOnlyList<PartitionDele
         StartPosition before,
         CancellationToken cancellationToken)
     {
-        var found = await TopicPartitions.FindAsync(admin, [topic], cancellationToken).ConfigureAwait(false);
+        var found = await PartitionLookup.FindAsync(admin, [topic], cancellationToken).ConfigureAwait(false);
         var starts = await AskAsync(StartPosition.Earliest).ConfigureAwait(false);
         var ends = await AskAsync(StartPosition.Latest).ConfigureAwait(false);
         var asked = before.Offset is null ? await AskAsync(before).ConfigureAwait(false) : ends;

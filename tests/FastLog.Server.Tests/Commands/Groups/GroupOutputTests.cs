@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FastLog.Client;
+using FastLog.Operations.Groups;
 using FastLog.Server.Commands;
 
 namespace FastLog.Server.Tests.Commands.Groups;

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations.Groups;
 using FastLog.Server.Commands;
 
 namespace FastLog.Server.Tests.Commands.Groups;
@@ -34,9 +35,9 @@ public class ResetTargetTests
     [Fact]
     public void Times_are_iso_or_milliseconds()
     {
-        Assert.Equal(StartPosition.AtTimestamp(1_000), ResetTarget.Timestamp("1000"));
-        Assert.Equal(StartPosition.AtTimestamp(1_000), ResetTarget.Timestamp("1970-01-01T00:00:01Z"));
-        Assert.Throws<FormatException>(() => ResetTarget.Timestamp("end"));
+        Assert.Equal(StartPosition.AtTimestamp(1_000), ResetOffsetsCommand.Timestamp("1000"));
+        Assert.Equal(StartPosition.AtTimestamp(1_000), ResetOffsetsCommand.Timestamp("1970-01-01T00:00:01Z"));
+        Assert.Throws<FormatException>(() => ResetOffsetsCommand.Timestamp("end"));
     }
 
     [Fact]

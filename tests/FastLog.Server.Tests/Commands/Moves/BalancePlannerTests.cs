@@ -1,5 +1,5 @@
 using FastLog.Client;
-using FastLog.Server.Commands.Moves;
+using FastLog.Operations.Moves;
 using FsCheck;
 using FsCheck.Fluent;
 

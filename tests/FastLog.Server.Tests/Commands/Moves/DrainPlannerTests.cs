@@ -1,4 +1,4 @@
-using FastLog.Server.Commands.Moves;
+using FastLog.Operations.Moves;
 using FsCheck;
 using FsCheck.Fluent;
 

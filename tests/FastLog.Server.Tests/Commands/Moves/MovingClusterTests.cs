@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using FastLog.Client;
+using FastLog.Operations.Moves;
 using FastLog.Server.Commands;
-using FastLog.Server.Commands.Moves;
 using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Moves;
@@ -39,7 +39,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
         using var stopping = new CancellationTokenSource();
         var writing = WriteAsync(stopping.Token);
 
-        var drained = await MoveAsync(layout => DrainCommand.Plan(layout, Drained));
+        var drained = await MoveAsync(layout => MovePlans.Drain(layout, Drained));
         Assert.NotEmpty(drained.Partitions);
         Assert.All(await PartitionsAsync(), partition =>
         {
@@ -47,13 +47,13 @@ public sealed class MovingClusterTests : IAsyncLifetime
             Assert.DoesNotContain(Drained, partition.Replicas);
         });
 
-        var balanced = await MoveAsync(BalanceCommand.Plan);
+        var balanced = await MoveAsync(MovePlans.Balance);
         Assert.NotEmpty(balanced.Partitions);
         var held = Enumerable.Range(1, 4)
             .Select(id => PartitionsAsync().Result.Count(partition => partition.Replicas.Contains(id))).ToList();
         Assert.Equal(6, held.Min());
         Assert.Equal(6, held.Max());
-        Assert.Empty(BalanceCommand.Plan(await ClusterLayout.ReadAsync(_admin, Wait.Timeout())).Partitions);
+        Assert.Empty(MovePlans.Balance(await ClusterLayout.ReadAsync(_admin, Wait.Timeout())).Partitions);
 
         await stopping.CancelAsync();
         var written = await writing;
@@ -64,7 +64,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
     public async Task A_throttle_is_there_while_partitions_move_and_gone_after()
     {
         var layout = await ClusterLayout.ReadAsync(_admin, Wait.Timeout());
-        var plan = DrainCommand.Plan(layout, Drained);
+        var plan = MovePlans.Drain(layout, Drained);
         await ReplicationThrottle.SetAsync(_admin, plan.Partitions, 1234, Wait.Timeout());
         Assert.Equal("1234", await ConfigAsync(ConfigResourceType.Broker, "1", "follower.replication.throttled.rate"));
         Assert.Contains(
@@ -92,8 +92,8 @@ public sealed class MovingClusterTests : IAsyncLifetime
 
         // The broker that does not run cannot be drained of it, nor anything be evened out.
         var layout = await ClusterLayout.ReadAsync(_admin, Wait.Timeout());
-        Assert.Contains(DrainCommand.Plan(layout, coming).Partitions, move => move.Error is not null);
-        Assert.Throws<KafkaException>(() => BalanceCommand.Plan(layout));
+        Assert.Contains(MovePlans.Drain(layout, coming).Partitions, move => move.Error is not null);
+        Assert.Throws<KafkaException>(() => MovePlans.Balance(layout));
 
         var cancelled = await run.CancelAsync(Reassignment.Cancel(layout.Ongoing), Wait.Timeout());
         Assert.Null(Assert.Single(cancelled.Partitions).Error);

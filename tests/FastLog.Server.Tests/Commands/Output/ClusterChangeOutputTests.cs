@@ -1,8 +1,9 @@
 using System.Text.Json;
 using FastLog.Client;
+using FastLog.Operations;
+using FastLog.Operations.Moves;
 using FastLog.Protocol;
 using FastLog.Server.Commands;
-using FastLog.Server.Commands.Moves;
 
 namespace FastLog.Server.Tests.Commands.Output;
 

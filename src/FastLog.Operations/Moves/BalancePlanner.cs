@@ -1,11 +1,11 @@
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>
 /// Plans how replicas, their sizes and leadership are shared evenly by the brokers that run. First partitions are
 /// spread over as many racks as they can be. Then a replica is moved only where two brokers differ by more than one, so
 /// that no move can be left out; sizes decide which one. Leadership moves last, and costs no copy.
 /// </summary>
-internal static class BalancePlanner
+public static class BalancePlanner
 {
     /// <summary>Sizes that differ by less are not worth a copy.</summary>
     public const long UnevenBytesMin = 256L << 20;

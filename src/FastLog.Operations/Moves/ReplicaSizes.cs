@@ -1,9 +1,9 @@
 using FastLog.Client;
 
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>How large the replicas are that brokers hold.</summary>
-internal sealed class ReplicaSizes
+public sealed class ReplicaSizes
 {
     private const long Unknown = -1;
 

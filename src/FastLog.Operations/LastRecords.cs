@@ -1,12 +1,12 @@
 using FastLog.Client;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations;
 
 /// <summary>
 /// Finds where the last records of a topic begin: the newest by their timestamps, over all partitions. Offsets alone do
 /// not say it, because logs have gaps where records were compacted away, aborted, or are markers.
 /// </summary>
-internal static class LastRecords
+public static class LastRecords
 {
     /// <summary>The offset in each partition from which on there are <paramref name="count"/> records in all.</summary>
     /// <param name="options">How to read.</param>
@@ -54,7 +54,7 @@ internal static class LastRecords
     /// <param name="tails">The last records of each partition, in the order of offsets.</param>
     /// <param name="count">How many to take.</param>
     /// <returns>The first offset taken of each partition, or null.</returns>
-    internal static Dictionary<TopicAndPartition, long?> Choose(
+    public static Dictionary<TopicAndPartition, long?> Choose(
         IReadOnlyDictionary<TopicAndPartition, List<(long Offset, long TimestampMs)>> tails, long count)
     {
         var starts = tails.ToDictionary(tail => tail.Key, _ => (long?)null);

@@ -1,37 +1,18 @@
-using System.CommandLine;
 using System.Globalization;
 using FastLog.Client;
 
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>
 /// Bounds what moves may take of the network, in the way of kafka-reassign-partitions (KIP-73): each broker has a rate,
 /// and each topic says for which of its replicas it holds. Replicas that are in sync are never held back.
 /// </summary>
-internal static class ReplicationThrottle
+public static class ReplicationThrottle
 {
     private const string LeaderReplicas = "leader.replication.throttled.replicas";
     private const string FollowerReplicas = "follower.replication.throttled.replicas";
     private const string LeaderRate = "leader.replication.throttled.rate";
     private const string FollowerRate = "follower.replication.throttled.rate";
-
-    /// <summary><c>--throttle</c>.</summary>
-    public static Option<long?> Option() => new("--throttle")
-    {
-        Description = "Copy at most so many bytes a second from and to each broker, until all moves are done.",
-        HelpName = "BYTES",
-        CustomParser = result =>
-        {
-            var text = result.Tokens[0].Value;
-            if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) && bytes > 0)
-            {
-                return bytes;
-            }
-
-            result.AddError($"--throttle {text}: not a number of bytes above 0");
-            return null;
-        },
-    };
 
     /// <summary>Sets the throttle; to be called before the moves begin.</summary>
     public static async Task SetAsync(

@@ -1,18 +1,18 @@
 using FastLog.Client;
 
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>A broker, as planners see it.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Rack">Its rack, or null.</param>
 /// <param name="IsRunning">Whether replicas can be moved to it.</param>
-internal sealed record PlacedBroker(int Id, string? Rack, bool IsRunning = true);
+public sealed record PlacedBroker(int Id, string? Rack, bool IsRunning = true);
 
 /// <summary>A partition, as planners see it.</summary>
 /// <param name="Partition">Topic and number.</param>
 /// <param name="Replicas">The brokers that hold it, the preferred leader first.</param>
 /// <param name="SizeInBytes">The size of one replica.</param>
-internal sealed record PlacedPartition(
+public sealed record PlacedPartition(
     TopicAndPartition Partition, IReadOnlyList<int> Replicas, long SizeInBytes);
 
 /// <summary>Where partitions lie while somebody plans. It knows what each running broker holds, and keeps to the rule

@@ -1,4 +1,4 @@
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>What a broker holds while somebody plans.</summary>
 internal sealed class BrokerLoad(int id, string? rack)

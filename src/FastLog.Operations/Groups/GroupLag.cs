@@ -1,14 +1,14 @@
 using FastLog.Client;
 using FastLog.Protocol;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations.Groups;
 
 /// <summary>How far a group is in one partition.</summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Committed">The offset it has committed; null for none.</param>
 /// <param name="End">The end of the log; null when its leader does not answer.</param>
 /// <param name="Owner">The member that reads it, or null.</param>
-internal sealed record PartitionLag(
+public sealed record PartitionLag(
     TopicAndPartition Partition, long? Committed, long? End, GroupMemberDescription? Owner)
 {
     /// <summary>How many offsets are not read yet; null where one side is not known. Behind a log that was cut it is 0.
@@ -19,8 +19,11 @@ internal sealed record PartitionLag(
 /// <summary>A group, and how far it is in every partition that it has committed for or that a member owns.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Partitions">Its partitions, by topic and number.</param>
-internal sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag> Partitions)
+public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag> Partitions)
 {
+    /// <summary>The sum of the lags that are known; null when none is.</summary>
+    public long? Total => Partitions.Any(item => item.Lag is not null) ? Partitions.Sum(item => item.Lag) : null;
+
     /// <summary>Asks for all that is needed.</summary>
     /// <exception cref="KafkaException">GroupIdNotFound, ...</exception>
     public static async Task<GroupLag> ReadAsync(AdminClient admin, string groupId, CancellationToken cancellationToken)

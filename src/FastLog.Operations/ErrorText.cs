@@ -1,10 +1,10 @@
 using FastLog.Client;
 using FastLog.Protocol;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations;
 
 /// <summary>Says what was not done, and why.</summary>
-internal static class ErrorText
+public static class ErrorText
 {
     /// <summary>Null when it was done, or needed not to be.</summary>
     public static string? Of(PartitionOutcome outcome) => outcome.ErrorCode switch

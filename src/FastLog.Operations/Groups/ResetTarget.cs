@@ -1,22 +1,13 @@
 using System.Globalization;
 using FastLog.Client;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations.Groups;
 
 /// <summary>Where a group's offsets are to go: to a position, or by a number of records.</summary>
 /// <param name="Position">The position, or null.</param>
 /// <param name="ShiftBy">The number of offsets, when there is no position.</param>
-internal sealed record ResetTarget(StartPosition? Position, long ShiftBy)
+public sealed record ResetTarget(StartPosition? Position, long ShiftBy)
 {
-    /// <summary>A position in time: ISO 8601, UTC when no zone is given, or milliseconds since 1970.</summary>
-    /// <exception cref="FormatException">It is neither.</exception>
-    public static StartPosition Timestamp(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var timestampMs)
-            ? StartPosition.AtTimestamp(timestampMs)
-            : ConsumeStart.Parse(text) is { Offset: null } position && position != StartPosition.Earliest && position != StartPosition.Latest
-                ? position
-                : throw new FormatException($"--to-timestamp {text}: not an ISO 8601 time or milliseconds since 1970");
-
     /// <summary>What becomes of one partition.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="current">What is committed, or null.</param>
@@ -27,7 +18,7 @@ internal sealed record ResetTarget(StartPosition? Position, long ShiftBy)
     {
         if (Position is null && current is null)
         {
-            throw new InvalidDataException($"--shift-by: nothing is committed for {partition}");
+            throw new InvalidDataException($"nothing is committed for {partition} to shift from");
         }
 
         var isTooLate = Position is { Offset: null } && asked < 0;

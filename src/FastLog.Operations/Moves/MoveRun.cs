@@ -1,11 +1,12 @@
 using FastLog.Client;
 
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>Has partitions moved, and stays until they have.</summary>
 /// <param name="admin">Whom to tell.</param>
 /// <param name="throttleBytesPerSecond">What they may take of the network; null for all of it.</param>
-internal sealed class MoveRun(AdminClient admin, long? throttleBytesPerSecond)
+/// <param name="show">Makes the display of a wait; null for none.</param>
+public sealed class MoveRun(AdminClient admin, long? throttleBytesPerSecond, Func<IMoveDisplay>? show = null)
 {
     /// <summary>Begins.</summary>
     /// <returns>What moves, and what does not and why.</returns>
@@ -22,7 +23,8 @@ internal sealed class MoveRun(AdminClient admin, long? throttleBytesPerSecond)
     /// <summary>Takes moves back, and removes the throttle.</summary>
     public async Task<Reassignment> CancelAsync(Reassignment plan, CancellationToken cancellationToken)
     {
-        var cancelled = await new MoveWatch(admin, isCancelled: true)
+        using var display = show?.Invoke();
+        var cancelled = await new MoveWatch(admin, display, isCancelled: true)
             .WaitAsync(
                 await plan.ExecuteAsync(admin, isCancelled: true, cancellationToken).ConfigureAwait(false),
                 cancellationToken)
@@ -39,16 +41,15 @@ internal sealed class MoveRun(AdminClient admin, long? throttleBytesPerSecond)
     public async Task<Reassignment> FinishAsync(
         Reassignment begun, bool removesThrottle, CancellationToken cancellationToken)
     {
+        using var display = show?.Invoke();
         Reassignment moved;
         try
         {
-            moved = await new MoveWatch(admin).WaitAsync(begun, cancellationToken).ConfigureAwait(false);
+            moved = await new MoveWatch(admin, display).WaitAsync(begun, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(
-                "fastlog: the partitions go on moving; fastlog cluster reassign --wait shows how far they are, "
-                + "and removes a throttle at the end").ConfigureAwait(false);
+            display?.Abandon();
             throw;
         }
 

@@ -1,15 +1,15 @@
 using FastLog.Client;
 
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>Stays with moves until they are done, and shows how far they are.</summary>
 /// <param name="admin">Whom to ask.</param>
+/// <param name="display">Shows how far they are; null when nobody looks.</param>
 /// <param name="isCancelled">Whether they are taken back: then replicas are back at once, in sync or not.</param>
-internal sealed class MoveWatch(AdminClient admin, bool isCancelled = false)
+internal sealed class MoveWatch(AdminClient admin, IMoveDisplay? display, bool isCancelled = false)
 {
     private const int PauseMsMin = 50;
     private const int PauseMsMax = 1000;
-    private const int PlainPeriodMs = 10_000;
 
     /// <summary>So long a broker may not have heard of moves that the controller has begun.</summary>
     private const long LagMsMax = 5_000;
@@ -17,7 +17,6 @@ internal sealed class MoveWatch(AdminClient admin, bool isCancelled = false)
     /// <summary>So long no broker may answer: they may be restarting.</summary>
     private const long SilenceMsMax = 60_000;
 
-    private readonly MoveProgress _progress = new();
     private readonly long _startedAtMs = Environment.TickCount64;
 
     /// <summary>Waits.</summary>
@@ -26,7 +25,6 @@ internal sealed class MoveWatch(AdminClient admin, bool isCancelled = false)
     /// <returns>The same; those that somebody has called off say so.</returns>
     public async Task<Reassignment> WaitAsync(Reassignment moves, CancellationToken cancellationToken)
     {
-        using var line = ProgressLine.Start(_ => _progress.Text, () => 0, plainPeriodMs: PlainPeriodMs);
         var heardAtMs = _startedAtMs;
         for (var pauseMs = PauseMsMin; ; pauseMs = Math.Min(2 * pauseMs, PauseMsMax))
         {
@@ -53,7 +51,7 @@ internal sealed class MoveWatch(AdminClient admin, bool isCancelled = false)
     {
         var ongoing = (await admin.ListPartitionReassignmentsAsync(cancellationToken).ConfigureAwait(false))
             .Select(move => move.Partition).ToHashSet();
-        var partitions = await TopicPartitions.FindAllAsync(admin, cancellationToken).ConfigureAwait(false);
+        var partitions = await PartitionLookup.FindAllAsync(admin, cancellationToken).ConfigureAwait(false);
         var known = partitions.ToDictionary(item => item.Partition, item => item.Metadata);
         var nowMs = Environment.TickCount64;
         List<PartitionMove> left = [];
@@ -77,9 +75,13 @@ internal sealed class MoveWatch(AdminClient admin, bool isCancelled = false)
             return moves with { Partitions = ended };
         }
 
-        var measured = new Reassignment(true, left).With(
-            partitions, await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
-        _progress.Add(nowMs, left.Count, measured.Partitions.Sum(move => Math.Max(0, move.CopyBytes)));
+        if (display is not null)
+        {
+            var measured = new Reassignment(true, left).With(
+                partitions, await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
+            display.Show(nowMs, left.Count, measured.Partitions.Sum(move => Math.Max(0, move.CopyBytes)));
+        }
+
         return null;
     }
 }

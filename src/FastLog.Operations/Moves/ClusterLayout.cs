@@ -1,13 +1,13 @@
 using FastLog.Client;
 
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>Which broker holds which partition, and how large they are.</summary>
 /// <param name="Brokers">All registered brokers.</param>
 /// <param name="Partitions">All partitions, those of the brokers' own topics too.</param>
 /// <param name="Ongoing">Moves that have begun and are not done.</param>
 /// <param name="Sizes">How large the replicas are.</param>
-internal sealed record ClusterLayout(
+public sealed record ClusterLayout(
     IReadOnlyList<PlacedBroker> Brokers,
     IReadOnlyList<(TopicAndPartition Partition, PartitionMetadata Metadata)> Partitions,
     IReadOnlyList<PartitionReassignment> Ongoing,
@@ -19,7 +19,7 @@ internal sealed record ClusterLayout(
         var brokers = await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
         return new(
             [.. brokers.Select(broker => new PlacedBroker(broker.NodeId, broker.Rack, !broker.IsFenced))],
-            await TopicPartitions.FindAllAsync(admin, cancellationToken).ConfigureAwait(false),
+            await PartitionLookup.FindAllAsync(admin, cancellationToken).ConfigureAwait(false),
             await admin.ListPartitionReassignmentsAsync(cancellationToken).ConfigureAwait(false),
             await ReplicaSizes.ReadAsync(admin, cancellationToken).ConfigureAwait(false));
     }
@@ -74,7 +74,7 @@ internal sealed record ClusterLayout(
 /// <param name="NewLeaders">Those that it will lead.</param>
 /// <param name="SizeBytes">Size of what it holds.</param>
 /// <param name="NewSizeBytes">Size of what it will hold.</param>
-internal sealed record BrokerShare(
+public sealed record BrokerShare(
     int Broker,
     string? Rack,
     int Replicas,

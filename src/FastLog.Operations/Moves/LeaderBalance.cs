@@ -1,4 +1,4 @@
-namespace FastLog.Server.Commands.Moves;
+namespace FastLog.Operations.Moves;
 
 /// <summary>Shares leadership evenly without moving a replica.</summary>
 internal static class LeaderBalance

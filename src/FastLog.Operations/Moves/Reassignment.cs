@@ -1,7 +1,6 @@
 using FastLog.Client;
-using FastLog.Server.Commands.Moves;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations.Moves;
 
 /// <summary>One partition that is to move, or moves.</summary>
 /// <param name="Topic">The topic.</param>
@@ -9,7 +8,7 @@ namespace FastLog.Server.Commands;
 /// <param name="Replicas">Who holds it.</param>
 /// <param name="NewReplicas">Who is to hold it, the preferred leader first.</param>
 /// <param name="Error">Why it does not move, or null.</param>
-internal sealed record PartitionMove(
+public sealed record PartitionMove(
     string Topic, int Partition, IReadOnlyList<int> Replicas, IReadOnlyList<int> NewReplicas, string? Error)
 {
     /// <summary>Who leads it; -1 for nobody, or when it is not known.</summary>
@@ -33,7 +32,7 @@ internal sealed record PartitionMove(
 /// <summary>Partitions that are to move to other brokers, or move.</summary>
 /// <param name="Executed">Whether brokers were told so.</param>
 /// <param name="Partitions">The partitions.</param>
-internal sealed record Reassignment(bool Executed, IReadOnlyList<PartitionMove> Partitions)
+public sealed record Reassignment(bool Executed, IReadOnlyList<PartitionMove> Partitions)
 {
     /// <summary>Moves that have begun and are not done.</summary>
     public static Reassignment Ongoing(IEnumerable<PartitionReassignment> ongoing) =>

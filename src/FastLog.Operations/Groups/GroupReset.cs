@@ -2,7 +2,7 @@ using System.Globalization;
 using FastLog.Client;
 using FastLog.Protocol;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations.Groups;
 
 /// <summary>One partition of a reset.</summary>
 /// <param name="Topic">The topic.</param>
@@ -10,14 +10,14 @@ namespace FastLog.Server.Commands;
 /// <param name="CurrentOffset">What is committed; null for nothing.</param>
 /// <param name="NewOffset">What is to be committed.</param>
 /// <param name="Note">What else there is to say, or null.</param>
-internal sealed record ResetPartition(string Topic, int Partition, long? CurrentOffset, long NewOffset, string? Note);
+public sealed record ResetPartition(string Topic, int Partition, long? CurrentOffset, long NewOffset, string? Note);
 
 /// <summary>Which offsets a group is to have.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="Executed">Whether they were committed.</param>
 /// <param name="MembersCount">How many members it has: they would go on from where they are, so they must stop first.</param>
 /// <param name="Partitions">The partitions.</param>
-internal sealed record GroupReset(
+public sealed record GroupReset(
     string GroupId, bool Executed, int MembersCount, IReadOnlyList<ResetPartition> Partitions)
 {
     /// <summary>Looks at the logs and works out the new offsets.</summary>
@@ -39,7 +39,7 @@ internal sealed record GroupReset(
         var committed = (await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false))[groupId];
         var wanted = topics is null
             ? committed.Keys
-            : (await TopicPartitions.FindAsync(admin, topics, cancellationToken).ConfigureAwait(false))
+            : (await PartitionLookup.FindAsync(admin, topics, cancellationToken).ConfigureAwait(false))
                 .Select(found => found.Partition);
         TopicAndPartition[] partitions =
             [.. wanted.OrderBy(item => item.Topic, StringComparer.Ordinal).ThenBy(item => item.Partition)];

@@ -1,0 +1,100 @@
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Moves;
+
+/// <summary>Turns what an operator wants into the moves that it takes.</summary>
+public static class MovePlans
+{
+    /// <summary>What has to move, or to be led by another replica.</summary>
+    /// <exception cref="KafkaException">A broker does not run.</exception>
+    public static Reassignment Balance(ClusterLayout layout)
+    {
+        if (layout.Brokers.FirstOrDefault(broker => !broker.IsRunning) is { } missing)
+        {
+            throw new KafkaException(
+                ErrorCode.BrokerNotAvailable,
+                $"broker {missing.Id} does not run, and what it holds cannot be counted on: start it, "
+                + $"or move its partitions with fastlog cluster drain {missing.Id}");
+        }
+
+        var wanted = BalancePlanner.Plan(layout.Brokers, layout.Placed());
+        return To(layout, wanted.ToDictionary(placed => placed.Partition, placed => placed.Replicas));
+    }
+
+    /// <summary>Where the broker's partitions go, and why some cannot.</summary>
+    /// <exception cref="KafkaException">There is no such broker.</exception>
+    public static Reassignment Drain(ClusterLayout layout, int brokerId)
+    {
+        if (layout.Brokers.All(broker => broker.Id != brokerId))
+        {
+            throw new KafkaException(
+                ErrorCode.BrokerIdNotRegistered,
+                $"there is no broker {brokerId}: {string.Join(", ", layout.Brokers.Select(broker => broker.Id))}");
+        }
+
+        var running = layout.Brokers.Where(broker => broker.IsRunning).Select(broker => broker.Id).ToHashSet();
+        var wanted = DrainPlanner.Plan(brokerId, layout.Brokers, layout.Placed());
+        return new(false, [.. layout.Partitions
+            .Zip(wanted, (item, placed) => (item.Partition, item.Metadata, placed.Replicas))
+            .Where(item => item.Metadata.Replicas.Contains(brokerId))
+            .Select(item => new PartitionMove(
+                item.Partition.Topic,
+                item.Partition.Partition,
+                item.Metadata.Replicas,
+                item.Replicas,
+                WhyNot(item.Metadata, item.Replicas)).With(item.Metadata, layout.Sizes))]);
+
+        string? WhyNot(PartitionMetadata metadata, IReadOnlyList<int> replicas) =>
+            replicas.Contains(brokerId)
+                ? $"needs {replicas.Count} brokers, and {running.Count(id => id != brokerId)} others run"
+                : metadata.LeaderId < 0
+                    ? "has no leader that it could be copied from"
+                    : replicas.FirstOrDefault(id => !running.Contains(id), -1) is >= 0 and var missing
+                        ? $"cannot be completed while broker {missing} does not run"
+                        : null;
+    }
+
+    /// <summary>Has every partition led by its first replica.</summary>
+    public static Reassignment PreferredLeaders(ClusterLayout layout) =>
+        To(layout, layout.Placed().ToDictionary(placed => placed.Partition, placed => placed.Replicas));
+
+    /// <summary>Puts partitions back where they were before they moved.</summary>
+    public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved) => To(
+        layout, moved.ToDictionary(move => new TopicAndPartition(move.Topic, move.Partition), move => move.Replicas));
+
+    /// <summary>Puts one partition on these brokers, and has the first one lead it.</summary>
+    /// <exception cref="KafkaException">There is no such partition, or it cannot lie there.</exception>
+    public static Reassignment Place(ClusterLayout layout, TopicAndPartition partition, IReadOnlyList<int> replicas)
+    {
+        var brokers = layout.Brokers.Select(broker => broker.Id).ToList();
+        if (replicas.Count == 0 || replicas.Intersect(brokers).Count() != replicas.Count)
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidReplicaAssignment,
+                $"replicas must be different brokers out of {string.Join(", ", brokers)}");
+        }
+
+        return layout.Partitions.Any(item => item.Partition == partition)
+            ? To(layout, new() { [partition] = replicas })
+            : throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"there is no partition {partition}");
+    }
+
+    private static Reassignment To(ClusterLayout layout, Dictionary<TopicAndPartition, IReadOnlyList<int>> wanted) =>
+        new(false, [.. layout.Partitions
+            .Where(item => wanted.ContainsKey(item.Partition))
+            .Select(item => (item.Partition, item.Metadata, Replicas: wanted[item.Partition]))
+            .Where(item => !item.Metadata.Replicas.SequenceEqual(item.Replicas)
+                || item.Metadata.LeaderId != item.Replicas[0])
+            .Select(item => new PartitionMove(
+                item.Partition.Topic,
+                item.Partition.Partition,
+                item.Metadata.Replicas,
+                item.Replicas,
+                item.Metadata.LeaderId < 0 ? "has no leader that it could be copied from" : null)
+                .With(item.Metadata, layout.Sizes) with
+            {
+                // The preferred leader is elected when all is copied.
+                NewLeader = item.Replicas[0],
+            })]);
+}
