@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
 # Builds everything with warnings as errors, checks dialect and formatting, runs every test project one after another and
-# closes with one line: "N passed, M failed". Needs the .NET SDK; installs with apt and npm, or unpacks, what the interop
-# tests need where it is missing. Exit code 0 only when every project ran and nothing failed.
+# closes with one line: "N passed, M failed". Needs the .NET SDK and, for the console, Node.js 20.19 or newer; installs
+# with apt and npm, or unpacks, what the tests need where it is missing.
+# Exit code 0 only when every project ran and nothing failed.
 #
 #   ./tools/test.sh                 everything
 #   ./tools/test.sh Storage Interop only the test projects whose names contain one of the words
+#
+# tools/package-check.sh installs, upgrades and purges the packages in a bare Debian; it is too slow to run here.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -22,10 +25,11 @@ give_up() { printf '\n%s\n0 passed, 1 failed\n' "$*"; exit 1; }
 as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi; }
 
 # Debian packages that are missing here: the clients we did not write, what makes a disk slow, and the native libraries of
-# two codecs, which the tests hold against the managed ones.
+# two codecs, which the tests hold against the managed ones; and a browser for the console.
 missing_packages() {
   local libraries
   libraries=$(ldconfig -p)
+  command -v chromium >/dev/null || echo chromium
   command -v kcat >/dev/null || echo kcat
   command -v node >/dev/null || echo nodejs
   command -v npm >/dev/null || echo npm
@@ -46,8 +50,8 @@ install_clients() {
       </dev/null >/dev/null || give_up "apt-get install failed for:" $packages
   fi
   local folder
-  for folder in kafkajs platformatic; do
-    (cd "tests/FastLog.Interop/$folder" && npm ci --silent </dev/null) || give_up "npm ci failed in $folder"
+  for folder in FastLog.Interop/kafkajs FastLog.Interop/platformatic FastLog.Console.Tests/browser; do
+    (cd "tests/$folder" && npm ci --silent </dev/null) || give_up "npm ci failed in $folder"
   done
 }
 
@@ -107,6 +111,8 @@ install_clients
 unpack_prometheus
 say "build"
 build || give_up "the build failed"
+say "types and formatting of the console's page"
+npm run --silent --prefix src/FastLog.Console/Page check </dev/null || give_up "npm run check fails in src/FastLog.Console/Page"
 say "dialect"
 dotnet run tools/dialect.cs </dev/null || give_up "files are not in the dialect: dotnet run tools/dialect.cs -- --mend"
 say "formatting"

@@ -85,7 +85,7 @@ public sealed class TidyTests
 
     [Fact]
     public void No_lock_file_holds_a_download_address() =>
-        Assert.All(Repository.Files("tests", "package-lock.json"), path =>
+        Assert.All(SourceFolders.SelectMany(folder => Repository.Files(folder, "package-lock.json")), path =>
         {
             string text = File.ReadAllText(path);
             Assert.DoesNotContain("\"resolved\"", text, StringComparison.Ordinal);

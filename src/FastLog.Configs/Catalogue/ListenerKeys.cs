@@ -27,9 +27,14 @@ internal static class ListenerKeys
             "Security protocol among brokers, when no listener name is given for it.")
             .Protecting("connections are neither encrypted nor authenticated").Used(),
         TextKey("http.listeners", "http://127.0.0.1:9644", Any, Medium, ReadOnly,
-            "FastLog's own: addresses of the HTTP endpoint with /metrics, as http://host:port, separated by commas; "
+            "FastLog's own: addresses of the console and /metrics, as http://host:port, separated by commas; "
             + "empty for none. One that is given and cannot be bound stops the start, the default one only warns.")
             .Used(),
+        TextKey("http.console", "on", OneOf("on", "read-only", "off"), Medium, ReadOnly,
+            "FastLog's own: whether the web console and its API are served, and may change anything. Unless it is "
+            + "set, they serve only this machine.").Used(),
+        ListKey("http.console.hosts", "", Any, Low, ReadOnly,
+            "FastLog's own: more host names under which browsers reach the console, such as a proxy's.").Used(),
         TextKey("early.start.listeners", null, Any, High, ReadOnly,
             "Listeners that accept before the authorizer is ready."),
     ];

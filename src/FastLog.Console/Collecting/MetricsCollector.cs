@@ -31,12 +31,15 @@ internal sealed class MetricsCollector : IDisposable
     private readonly MeterListener _listener = new();
     private readonly object _scope;
     private readonly ILogger _logger;
+    private readonly Func<Instrument, bool>? _isWanted;
 
     /// <summary>Starts to listen.</summary>
     /// <param name="scope">The scope of the broker's meters.</param>
     /// <param name="logger">Hears of instruments that fail when they are asked.</param>
-    public MetricsCollector(object scope, ILogger logger)
+    /// <param name="isWanted">Chooses instruments; null for all.</param>
+    public MetricsCollector(object scope, ILogger logger, Func<Instrument, bool>? isWanted = null)
     {
+        _isWanted = isWanted;
         _scope = scope;
         _logger = logger;
         _listener.InstrumentPublished = Register;
@@ -75,6 +78,25 @@ internal sealed class MetricsCollector : IDisposable
         }
     }
 
+    /// <summary>The families of one meter of observable instruments, without asking any other.</summary>
+    public IReadOnlyList<MetricFamily> CollectMeter(string name)
+    {
+        using var ofMeter = new MetricsCollector(_scope, _logger, instrument => instrument.Meter.Name == name);
+        return ofMeter.Collect();
+    }
+
+    /// <summary>The series of one histogram, without asking any instrument.</summary>
+    public List<MetricSeries> Recorded(string name)
+    {
+        List<MetricSeries> series = [];
+        foreach (var state in States().Where(state => state is HistogramState && state.Name == name))
+        {
+            state.AddTo(series);
+        }
+
+        return series;
+    }
+
     /// <summary>Ends the listening: nobody records any more.</summary>
     public void Dispose() => _listener.Dispose();
 
@@ -106,7 +128,7 @@ internal sealed class MetricsCollector : IDisposable
     {
         bool isRuntime = instrument.Meter is { Name: RuntimeMeterName, Scope: null }
             && RuntimeInstruments.Contains(instrument.Name);
-        if (!isRuntime && !ReferenceEquals(instrument.Meter.Scope, _scope))
+        if ((!isRuntime && !ReferenceEquals(instrument.Meter.Scope, _scope)) || _isWanted?.Invoke(instrument) == false)
         {
             return;
         }

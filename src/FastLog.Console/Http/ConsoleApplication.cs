@@ -2,13 +2,14 @@ using System.IO.Pipelines;
 using System.Text;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Exposition;
+using FastLog.WebConsole.Health;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace FastLog.WebConsole.Http;
 
-/// <summary>What the console answers: <c>/metrics</c>, <c>/healthz</c>, and at <c>/</c> where to look.</summary>
+/// <summary>Answers <c>/metrics</c> and <c>/healthz</c>, and hands other requests to whom they are for.</summary>
 /// <param name="collector">Has the metrics.</param>
 /// <param name="guard">Decides who may read them; null when everybody may. Whether the process lives everybody may
 /// know.</param>
@@ -22,6 +23,12 @@ internal sealed class ConsoleApplication(MetricsCollector collector, Func<HttpRe
 
     private const string PlainText = "text/plain; charset=utf-8";
 
+    /// <summary>The page and its API, which have a login of their own; null when they are off.</summary>
+    public ConsoleSite? Site { get; init; }
+
+    /// <summary>Answers probes, which have no password.</summary>
+    public HealthEndpoint? Probes { get; init; }
+
     public IFeatureCollection CreateContext(IFeatureCollection contextFeatures) => contextFeatures;
 
     public void DisposeContext(IFeatureCollection context, Exception? exception)
@@ -30,6 +37,21 @@ internal sealed class ConsoleApplication(MetricsCollector collector, Func<HttpRe
 
     public async Task ProcessRequestAsync(IFeatureCollection context)
     {
+        if (Site is not null && ConsoleSite.Has(context.GetRequiredFeature<IHttpRequestFeature>()))
+        {
+            await Site.ServeAsync(context).ConfigureAwait(false);
+            return;
+        }
+
+        var http = new DefaultHttpContext(context);
+        if (Probes is not null && HealthEndpoint.Serves(http.Request))
+        {
+            var withDetails = guard is null
+                || await guard(BasicAuthentication.Read(context)).ConfigureAwait(false) == HttpAccess.Allowed;
+            await Probes.AnswerAsync(http, withDetails).ConfigureAwait(false);
+            return;
+        }
+
         if (guard is null || context.GetRequiredFeature<IHttpRequestFeature>().Path == Health)
         {
             await ServeAsync(context).ConfigureAwait(false);

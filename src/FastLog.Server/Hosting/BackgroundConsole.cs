@@ -2,8 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using FastLog.Broker;
 using FastLog.Broker.Authorization;
+using FastLog.Cluster;
 using FastLog.Configs;
 using FastLog.Network;
+using FastLog.WebConsole;
 using FastLog.WebConsole.Http;
 using Microsoft.Extensions.Logging;
 
@@ -20,14 +22,16 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(1);
 
     private readonly HttpSockets? _sockets;
+    private readonly BrokerConfig _config;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
     private Task<HttpConsole?>? _starting;
     private bool _isDisposed;
 
-    private BackgroundConsole(HttpSockets? sockets, ILogger log)
+    private BackgroundConsole(HttpSockets? sockets, BrokerConfig config, ILogger log)
     {
         _sockets = sockets;
+        _config = config;
         _log = log;
     }
 
@@ -38,12 +42,12 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     {
         if (config.HttpListeners.Count == 0)
         {
-            return new BackgroundConsole(null, log);
+            return new BackgroundConsole(null, config, log);
         }
 
         try
         {
-            return new BackgroundConsole(Listen(config.HttpListeners), log);
+            return new BackgroundConsole(Listen(config.HttpListeners), config, log);
         }
         catch (IOException failure) when (config.AreHttpListenersGiven)
         {
@@ -52,7 +56,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         catch (IOException failure)
         {
             log.LogWarning("Metrics are not served over HTTP: {Reason}; set http.listeners to another address", failure.Message);
-            return new BackgroundConsole(null, log);
+            return new BackgroundConsole(null, config, log);
         }
     }
 
@@ -67,12 +71,17 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             return;
         }
 
+        var node = new ConsoleNode(_config, server.EndPoints, () => AclImage.Of(server.Image).All);
         foreach (var endPoint in EndPoints)
         {
             _log.LogInformation("Metrics on http://{EndPoint}/metrics", endPoint);
+            if (!node.IsOff && _config.IsBroker)
+            {
+                _log.LogInformation("Console on http://{EndPoint}/", endPoint);
+            }
         }
 
-        _starting = StartLaterAsync(_sockets, server);
+        _starting = StartLaterAsync(_sockets, server, node);
     }
 
     /// <summary>Ends it at once. To be called before the broker ends; a second call does nothing.</summary>
@@ -127,13 +136,14 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             };
     }
 
-    private async Task<HttpConsole?> StartLaterAsync(HttpSockets sockets, BrokerServer server)
+    private async Task<HttpConsole?> StartLaterAsync(HttpSockets sockets, BrokerServer server, ConsoleNode node)
     {
 #pragma warning disable CA1031 // Whatever is wrong with the console, the broker serves on.
         try
         {
             await Task.Delay(StartDelay, _stop.Token).ConfigureAwait(false);
-            return await HttpConsole.StartAsync(sockets, server.AttachMetrics(), _log, GuardOf(server))
+            return await HttpConsole.StartAsync(
+                sockets, server.AttachMetrics(), _log, GuardOf(server), node, BrokerHealth.EndpointOf(server))
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException)

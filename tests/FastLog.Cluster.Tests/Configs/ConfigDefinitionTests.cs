@@ -21,7 +21,8 @@ public sealed class ConfigDefinitionTests
     [Fact]
     public void Every_key_of_kafka_4_is_known()
     {
-        string[] own = ["cluster.id", "http.listeners", "log.flush.journal.bytes"];
+        string[] own =
+            ["cluster.id", "http.console", "http.console.hosts", "http.listeners", "log.flush.journal.bytes"];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
         Assert.Equal(300, BrokerConfigDefinitions.All.Count - own.Length);
         Assert.Equal(33, TopicConfigDefinitions.All.Count);

@@ -1,0 +1,48 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using FastLog.Client;
+using FastLog.Protocol;
+using Microsoft.AspNetCore.Http;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>Why a request failed, with Kafka's name of the error where a broker refused it.</summary>
+internal sealed record ApiError(string Message, string? Code = null);
+
+/// <summary>A request that the console refuses.</summary>
+internal sealed class ApiException(int status, string message) : Exception(message)
+{
+    public int Status => status;
+
+    public static ApiException NoLogin() => new(StatusCodes.Status401Unauthorized, "Log in first.");
+
+    public static void Require([DoesNotReturnIf(false)] bool holds, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new ApiException(StatusCodes.Status400BadRequest, otherwise);
+        }
+    }
+
+    /// <summary>The answer to a request that ended with an exception.</summary>
+    public static (int Status, ApiError Error) Describe(Exception failure) => failure switch
+    {
+        ApiException e => (e.Status, new(e.Message)),
+        KafkaException e => (StatusOf(e.ErrorCode), new(e.Message, e.ErrorCode.Name())),
+        BadHttpRequestException { InnerException: JsonException json } e => (e.StatusCode, new(json.Message)),
+        BadHttpRequestException e => (e.StatusCode, new(e.Message)),
+        FormatException or InvalidDataException or ArgumentException or ProtocolException =>
+            (StatusCodes.Status400BadRequest, new(failure.Message)),
+        _ => (StatusCodes.Status500InternalServerError, new("The console failed. The broker's log says why.")),
+    };
+
+    private static int StatusOf(ErrorCode error) => error switch
+    {
+        ErrorCode.SaslAuthenticationFailed => StatusCodes.Status401Unauthorized,
+        ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
+            or ErrorCode.TransactionalIdAuthorizationFailed => StatusCodes.Status403Forbidden,
+        ErrorCode.UnknownTopicOrPartition or ErrorCode.GroupIdNotFound => StatusCodes.Status404NotFound,
+        ErrorCode.TopicAlreadyExists or ErrorCode.NonEmptyGroup => StatusCodes.Status409Conflict,
+        _ => error.IsRetriable() ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest,
+    };
+}

@@ -1,0 +1,154 @@
+using System.ComponentModel;
+using FastLog.Client;
+using FastLog.Operations.Groups;
+using FastLog.WebConsole.Browsing;
+using FastLog.WebConsole.Sessions;
+using FastLog.WebConsole.Views;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>A group of the type classic, consumer or share. What cannot be read is null.</summary>
+internal sealed record GroupRow(
+    string Id, string Type, string State, int? Members, IReadOnlyList<string> Topics, long? Lag);
+
+/// <summary>How far a group is in a partition. 'behindMs' is the age of the first record it has not read.</summary>
+internal sealed record LagRow(
+    string Topic, int Partition, long? Committed, long? End, long? Lag, long? BehindMs, string? ClientId);
+
+/// <summary>A group with a page of its partitions, and its lag since it was first asked for.</summary>
+internal sealed record GroupState(GroupRow Group, Paged<LagRow> Partitions, IReadOnlyList<LagSample> History);
+
+/// <summary>Where a group's offsets are to go.</summary>
+internal sealed record ResetQuery(
+    string Id,
+    [Description("earliest, latest, time, offset or shift.")] string To,
+    [Description("The time in ms since 1970, the offset, or the number to shift by.")] long At = 0,
+    [Description("Only this topic; otherwise all that the group has committed for.")] string? Topic = null,
+    [Description("Only this partition of the topic.")] int? Partition = null);
+
+/// <summary>The offset that a group is to go on from in a partition.</summary>
+internal sealed record OffsetRequest(string Topic, int Partition, long NewOffset);
+
+/// <summary>Groups. Their ids may hold any character, so they are in the query and not in the path.</summary>
+internal static class GroupApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/groups", ListAsync);
+        api.MapGet("/group", DescribeAsync);
+        api.MapDelete("/group", DeleteAsync);
+        api.MapGet("/group/members", MembersAsync);
+        api.MapGet("/group/reset", PlanResetAsync);
+        api.MapPost("/group/reset", ResetAsync);
+    }
+
+    /// <summary>Lists groups with their lag.</summary>
+    public static async Task<Paged<GroupRow>> ListAsync(
+        Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+    {
+        var page = query.Cut(await session.GroupsAsync(), group => group.GroupId);
+        return page.With(await Task.WhenAll(page.Items.Select(async group =>
+            await Optional.ReadAsync(token => GroupLag.ReadAsync(session.Admin, group.GroupId, token), cancellationToken)
+                is { } lag
+                ? RowOf(lag)
+                : new GroupRow(group.GroupId, group.Type, group.State, null, [], null))));
+    }
+
+    /// <summary>Describes a group's lag: by partition, as time, and its samples after 'afterMs'.</summary>
+    public static async Task<GroupState> DescribeAsync(
+        Session session,
+        string id,
+        [AsParameters] PageQuery query,
+        long afterMs = 0,
+        CancellationToken cancellationToken = default)
+    {
+        var lag = await GroupLag.ReadAsync(session.Admin, id, cancellationToken);
+        var page = query.Cut(lag.Partitions, partition => partition.Partition.ToString());
+        var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null })
+            .ToDictionary(item => item.Partition, item => (item.Committed!.Value, item.End!.Value));
+        var options = session.Options with { MaxPartitionFetchBytes = 16 << 10 };
+        var heads = await Optional.ReadAsync(
+            token => RecordRanges.HeadsAsync(options, unread, 1, token), cancellationToken);
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return new(
+            RowOf(lag),
+            page.With(page.Items.Select(item => new LagRow(
+                item.Partition.Topic,
+                item.Partition.Partition,
+                item.Committed,
+                item.End,
+                item.Lag,
+                BehindMs(item),
+                item.Owner?.ClientId))),
+            [.. session.Lags.Watch(lag, nowMs).Where(sample => sample.AtMs > afterMs)]);
+
+        long? BehindMs(PartitionLag item) => item.Lag == 0 ? 0 : heads?.GetValueOrDefault(item.Partition) switch
+        {
+            // Only transaction markers are left.
+            [] => 0,
+            [{ TimestampMs: >= 0 } first] => Math.Max(0, nowMs - first.TimestampMs),
+            _ => null,
+        };
+    }
+
+    /// <summary>Lists a group's members with their assignments.</summary>
+    public static async Task<Paged<GroupMemberDescription>> MembersAsync(
+        Session session, string id, [AsParameters] PageQuery query, CancellationToken cancellationToken) => query.Cut(
+        (await session.Admin.DescribeGroupAsync(id, cancellationToken)).Members,
+        member => $"{member.ClientId} {member.MemberId} {member.Host}");
+
+    /// <summary>Deletes a group that has no members, with its offsets.</summary>
+    public static async Task<NoContent> DeleteAsync(Session session, string id)
+    {
+        await session.Admin.DeleteGroupAsync(id, session.Ended);
+        return TypedResults.NoContent();
+    }
+
+    /// <summary>Works out the offsets of a reset, and changes nothing.</summary>
+    public static Task<GroupReset> PlanResetAsync(
+        Session session, [AsParameters] ResetQuery query, CancellationToken cancellationToken)
+    {
+        ApiException.Require(query.At >= 0 || query.To == "shift", "An offset or a time cannot be below 0.");
+        ApiException.Require(query.Partition is null || query.Topic is not null, "A partition needs its topic.");
+        StartPosition? position = query.To switch
+        {
+            "earliest" => StartPosition.Earliest,
+            "latest" => StartPosition.Latest,
+            "time" => StartPosition.AtTimestamp(query.At),
+            "offset" => StartPosition.AtOffset(query.At),
+            "shift" => null,
+            _ => throw new FormatException("'to' must be earliest, latest, time, offset or shift."),
+        };
+        return GroupReset.PlanAsync(
+            session.Admin,
+            query.Id,
+            new ResetTarget(position, query.At),
+            query.Topic is null ? null : [(query.Topic, query.Partition is { } only ? [only] : [])],
+            cancellationToken);
+    }
+
+    /// <summary>Commits offsets, such as the partitions of a preview, for a group that has no members.</summary>
+    public static async Task<NoContent> ResetAsync(Session session, string id, List<OffsetRequest> offsets)
+    {
+        ApiException.Require(
+            offsets.Count > 0 && offsets.All(offset => offset is { NewOffset: >= 0 }),
+            "A reset needs offsets, and none can be below 0.");
+        // The coordinator itself refuses the commit while there are members.
+        var reset = new GroupReset(id, Executed: false, MembersCount: 0, [.. offsets.Select(offset =>
+            new ResetPartition(offset.Topic, offset.Partition, null, offset.NewOffset, null))]);
+        await reset.ExecuteAsync(session.Admin, session.Ended);
+        return TypedResults.NoContent();
+    }
+
+    private static GroupRow RowOf(GroupLag lag) => new(
+        lag.Group.GroupId,
+        lag.Group.Type,
+        lag.Group.State,
+        lag.Group.Members.Count,
+        [.. lag.Partitions.Select(partition => partition.Partition.Topic).Distinct()],
+        lag.Total);
+}

@@ -1,0 +1,129 @@
+using System.ComponentModel;
+using FastLog.Client;
+using FastLog.Operations;
+using FastLog.Operations.Moves;
+using FastLog.WebConsole.Sessions;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Hosting;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>What is to be planned.</summary>
+internal sealed record PlanQuery(
+    [Description("balance, drain (a broker), leaders (the preferred ones), partition, or undo.")] string Plan,
+    int? Broker = null,
+    string? Topic = null,
+    int? Partition = null,
+    [Description("The partition's brokers, separated by commas. The first one will lead.")] string Replicas = "");
+
+/// <summary>What would move, and what each broker would hold afterwards.</summary>
+internal sealed record MovePlan(IReadOnlyList<PartitionMove> Partitions, IReadOnlyList<BrokerShare> Brokers);
+
+/// <summary>The partitions of a plan, and how many bytes a second each broker may copy for them.</summary>
+internal sealed record MoveRequest(IReadOnlyList<PartitionMove> Partitions, long? ThrottleBytesPerSecond = null);
+
+/// <summary>The reassignment that this session began last, with the first reason why a part of it failed.</summary>
+internal sealed record LastMove(bool Running, int Partitions, int Failed, long CopyBytes, string? Error);
+
+/// <summary>The partitions that are moving, whoever moves them, and what they still have to copy.</summary>
+internal sealed record MovesState(Paged<PartitionMove> Moving, long CopyBytes, LastMove? Last);
+
+/// <summary>Moving replicas and leaders. A request that lists all topics has a client of its own.</summary>
+internal static class MoveApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/reassignments", DescribeAsync);
+        api.MapGet("/reassignments/plan", PlanAsync);
+        api.MapPost("/reassignments", BeginAsync);
+        api.MapDelete("/reassignments", CancelAsync);
+    }
+
+    /// <summary>Tells how far the moves are.</summary>
+    public static async Task<MovesState> DescribeAsync(
+        Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+    {
+        var last = session.Move.Last;
+        var moving = Reassignment.Ongoing(await session.Admin.ListPartitionReassignmentsAsync(cancellationToken));
+        if (moving.Partitions.Count > 0)
+        {
+            var layout = await ReadLayoutAsync(session, cancellationToken);
+            moving = moving.With(layout.Partitions, layout.Sizes);
+        }
+
+        var failed = last?.Moves.Partitions.Where(move => move.Error is not null).ToList() ?? [];
+        return new(query.Cut(moving.Partitions, move => move.Topic), BytesOf(moving), last is null ? null : new(
+            last.Running,
+            last.Moves.Partitions.Count,
+            failed.Count,
+            BytesOf(last.Moves),
+            last.Error ?? failed.Select(move => $"{move.Topic}-{move.Partition}: {move.Error}").FirstOrDefault()));
+
+        static long BytesOf(Reassignment moves) => moves.Partitions.Sum(move => Math.Max(0, move.CopyBytes));
+    }
+
+    /// <summary>Plans moves, and changes nothing.</summary>
+    public static async Task<MovePlan> PlanAsync(
+        Session session, [AsParameters] PlanQuery query, CancellationToken cancellationToken)
+    {
+        var layout = await ReadLayoutAsync(session, cancellationToken);
+        var plan = query switch
+        {
+            { Plan: "balance" } => MovePlans.Balance(layout),
+            { Plan: "drain", Broker: { } broker } => MovePlans.Drain(layout, broker),
+            { Plan: "leaders" } => MovePlans.PreferredLeaders(layout),
+            { Plan: "undo" } => MovePlans.Undo(layout, session.Move.Last?.Moves.Partitions ?? []),
+            { Plan: "partition", Topic: { } topic, Partition: { } partition } =>
+                MovePlans.Place(layout, new(topic, partition), [.. query.Replicas.Split(',').Select(BrokerOf)]),
+            _ => throw new FormatException(
+                "'plan' must be balance, leaders, undo, drain with a broker, or partition with topic and partition."),
+        };
+        return new(plan.Partitions, layout.SharesAfter(plan.Partitions));
+
+        static int BrokerOf(string text) => int.TryParse(text, out var id)
+            ? id
+            : throw new FormatException("Replicas are broker ids, separated by commas.");
+    }
+
+    /// <summary>Begins the moves of a plan. It is refused if one of its partitions has moved since.</summary>
+    public static async Task<Accepted> BeginAsync(Session session, MoveRequest moves, IHostApplicationLifetime lifetime)
+    {
+        ApiException.Require(moves.ThrottleBytesPerSecond is not <= 0, "The throttle must be above 0.");
+        ApiException.Require(
+            moves.Partitions.Count > 0 && moves.Partitions.All(move => move is { NewReplicas.Count: > 0 }),
+            "A plan needs partitions, and each of them needs new replicas.");
+        await using var admin = new AdminClient(session.Options);
+        var now = (await PartitionLookup.FindAllAsync(admin, session.Ended)).ToDictionary();
+        foreach (var move in moves.Partitions)
+        {
+            if (!now.Remove(new(move.Topic, move.Partition), out var found)
+                || !found.Replicas.SequenceEqual(move.Replicas))
+            {
+                throw new ApiException(
+                    StatusCodes.Status409Conflict,
+                    $"{move.Topic}-{move.Partition} has changed since the preview. Plan again.");
+            }
+        }
+
+        await session.Move.BeginAsync(
+            new(false, moves.Partitions), moves.ThrottleBytesPerSecond, lifetime.ApplicationStopping);
+        return TypedResults.Accepted("reassignments");
+    }
+
+    /// <summary>Cancels all moves that are not done, and removes the throttle.</summary>
+    public static async Task<Reassignment> CancelAsync(Session session)
+    {
+        await using var admin = new AdminClient(session.Options);
+        var plan = Reassignment.Cancel(await admin.ListPartitionReassignmentsAsync(session.Ended));
+        return await new MoveRun(admin, null).CancelAsync(plan, session.Ended);
+    }
+
+    private static async Task<ClusterLayout> ReadLayoutAsync(Session session, CancellationToken cancellationToken)
+    {
+        await using var admin = new AdminClient(session.Options);
+        return await ClusterLayout.ReadAsync(admin, cancellationToken);
+    }
+}

@@ -1,0 +1,71 @@
+using FastLog.WebConsole.Sessions;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>Who uses the console. The token is null until he has logged in, the user also where nobody must.</summary>
+internal sealed record SessionState(string? User, string? Token, bool ReadOnly, int Node);
+
+/// <summary>A user of the broker. This is no record, whose text would show the password.</summary>
+internal sealed class Credentials
+{
+    public required string User { get; init; }
+
+    public required string Password { get; init; }
+
+    public void Check() =>
+        ApiException.Require(User.Length > 0 && Password.Length > 0, "A user name and a password are needed.");
+}
+
+/// <summary>Logging in and out.</summary>
+internal static class SessionApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/session", Describe).AllowAnonymous();
+        api.MapPost("/session", LogInAsync).AllowAnonymous();
+        api.MapDelete("/session", LogOutAsync).AllowAnonymous();
+    }
+
+    public static string? IdOf(HttpContext context) => context.Request.Cookies[CookieName(context)];
+
+    /// <summary>Tells who is logged in, and the token that changes need.</summary>
+    public static SessionState Describe(HttpContext context, SessionTable sessions, ConsoleNode node) =>
+        StateOf(sessions.Find(IdOf(context)), node);
+
+    /// <summary>Logs in as a user of SCRAM or PLAIN, and sets the session's cookie.</summary>
+    public static async Task<SessionState> LogInAsync(
+        Credentials login, HttpContext context, SessionTable sessions, ConsoleNode node)
+    {
+        login.Check();
+        var id = await sessions.LogInAsync(login.User, login.Password, context.RequestAborted);
+        context.Response.Cookies.Append(CookieName(context), id, new CookieOptions
+        {
+            HttpOnly = true,
+            SameSite = SameSiteMode.Strict,
+            Secure = context.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal),
+        });
+        return StateOf(sessions.Find(id), node);
+    }
+
+    /// <summary>Logs out.</summary>
+    public static async Task<NoContent> LogOutAsync(HttpContext context, SessionTable sessions)
+    {
+        if (IdOf(context) is { Length: > 0 } id)
+        {
+            await sessions.EndAsync(id);
+        }
+
+        context.Response.Cookies.Delete(CookieName(context));
+        return TypedResults.NoContent();
+    }
+
+    // Browsers keep cookies by host, and one host may run several brokers.
+    private static string CookieName(HttpContext context) => $"fastlog-session{context.Request.Host.Port}";
+
+    private static SessionState StateOf(Session? session, ConsoleNode node) =>
+        new(session?.User, session?.Token, node.IsReadOnly, node.Config.NodeId);
+}

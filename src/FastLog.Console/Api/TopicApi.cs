@@ -1,0 +1,111 @@
+using FastLog.Client;
+using FastLog.Operations.Moves;
+using FastLog.WebConsole.Sessions;
+using FastLog.WebConsole.Views;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>A topic to create. What is left out gets the broker's default.</summary>
+internal sealed record TopicRequest(
+    string Name, int? Partitions = null, short? Replicas = null, Dictionary<string, string>? Configs = null);
+
+/// <summary>How many partitions a topic is to have in all.</summary>
+internal sealed record PartitionsRequest(int Count);
+
+/// <summary>A partition. Its leader is -1 while it is offline; what cannot be read is null.</summary>
+internal sealed record PartitionRow(
+    int Partition,
+    int Leader,
+    IReadOnlyList<int> Replicas,
+    IReadOnlyList<int> Isr,
+    long? StartOffset,
+    long? EndOffset,
+    long? SizeBytes);
+
+/// <summary>A topic with a page of its partitions.</summary>
+internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions);
+
+/// <summary>Topics and their partitions.</summary>
+internal static class TopicApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/topics", ListAsync);
+        api.MapPost("/topics", CreateAsync);
+        api.MapGet("/topics/{topic}", DescribeAsync);
+        api.MapDelete("/topics/{topic}", DeleteAsync);
+        api.MapPost("/topics/{topic}/partitions", AddPartitionsAsync);
+    }
+
+    /// <summary>Lists topics. 'show' is user, all, under-replicated or offline; 'sort' is name, size or partitions.
+    /// </summary>
+    public static async Task<Paged<TopicRow>> ListAsync(
+        Session session, [AsParameters] PageQuery query, string show = "user", string sort = "name")
+    {
+        Func<TopicRow, bool> isShown = show switch
+        {
+            "user" => topic => !topic.Internal,
+            "all" => _ => true,
+            "under-replicated" => topic => topic.UnderReplicated > 0,
+            "offline" => topic => topic.Offline > 0,
+            _ => throw new FormatException("'show' must be user, all, under-replicated or offline."),
+        };
+        var topics = (await session.ClusterAsync()).Topics.Where(isShown);
+        var sorted = sort switch
+        {
+            "name" => topics,
+            "size" => topics.OrderByDescending(topic => topic.SizeBytes),
+            "partitions" => topics.OrderByDescending(topic => topic.Partitions),
+            _ => throw new FormatException("'sort' must be name, size or partitions."),
+        };
+        return query.Cut(sorted, topic => topic.Name);
+    }
+
+    /// <summary>Creates a topic.</summary>
+    public static Task<CreatedTopic> CreateAsync(Session session, TopicRequest topic) => session.Admin.CreateTopicAsync(
+        new(topic.Name, topic.Partitions ?? -1, topic.Replicas ?? -1) { Configs = topic.Configs ?? [] },
+        cancellationToken: session.Ended);
+
+    /// <summary>Describes a topic and its partitions: leaders, replicas, offsets and sizes.</summary>
+    public static async Task<TopicState> DescribeAsync(
+        Session session, string topic, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+    {
+        var admin = session.Admin;
+        var metadata = await admin.DescribeTopicAsync(topic, cancellationToken);
+        var page = query.Cut(metadata.Partitions, partition => $"{partition.Index}");
+        var led = page.Items.Where(partition => partition.LeaderId >= 0).Select(KeyOf).ToList();
+        var starts = await Optional.OffsetsAsync(admin, led, StartPosition.Earliest, cancellationToken);
+        var ends = await Optional.OffsetsAsync(admin, led, StartPosition.Latest, cancellationToken);
+        var leaders = metadata.Partitions.Select(partition => partition.LeaderId).Where(id => id >= 0).Distinct();
+        var sizes = new ReplicaSizes(
+            await ClusterView.ReadDirectoriesAsync(admin, leaders, [topic], cancellationToken));
+        return new(ClusterView.RowOf(metadata, sizes), page.With(page.Items.Select(partition => new PartitionRow(
+            partition.Index,
+            partition.LeaderId,
+            partition.Replicas,
+            partition.Isr,
+            starts.GetValueOrDefault(KeyOf(partition)),
+            ends.GetValueOrDefault(KeyOf(partition)),
+            ClusterView.SizeOf(topic, partition, sizes)))));
+
+        TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic, partition.Index);
+    }
+
+    /// <summary>Deletes a topic with all its records.</summary>
+    public static async Task<NoContent> DeleteAsync(Session session, string topic)
+    {
+        await session.Admin.DeleteTopicAsync(topic, session.Ended);
+        return TypedResults.NoContent();
+    }
+
+    /// <summary>Adds partitions to a topic.</summary>
+    public static async Task<NoContent> AddPartitionsAsync(Session session, string topic, PartitionsRequest partitions)
+    {
+        await session.Admin.CreatePartitionsAsync(topic, partitions.Count, cancellationToken: session.Ended);
+        return TypedResults.NoContent();
+    }
+}

@@ -1,0 +1,45 @@
+using System.ComponentModel;
+using System.Globalization;
+using FastLog.WebConsole.Api;
+
+namespace FastLog.WebConsole.Browsing;
+
+/// <summary>Which records of a topic are asked for.</summary>
+internal sealed record RecordQuery(
+    string Topic,
+    [Description("newest, oldest, offset, time, or tail for what is written from now on.")] string From = "newest",
+    [Description("The offset, or the time in ms since 1970, to begin at.")] long At = 0,
+    [Description("The time in ms since 1970 to end before.")] long? Until = null,
+    int? Partition = null,
+    [Description("Text that a record must contain. Upper and lower case differ.")] string? Search = null,
+    [Description("Where to search: any, key, value or header.")] string In = "any",
+    [Description("Whether open and aborted transactions are left out.")] bool Committed = false,
+    [Description("The 'next' of the page before.")] string? Cursor = null,
+    int Limit = 50)
+{
+    public const int LimitMax = 500;
+
+    public static string? CursorOf(IEnumerable<(int Partition, long Offset)> positions) =>
+        string.Join('_', positions.Select(at => $"{at.Partition}.{at.Offset}")) is { Length: > 0 } text ? text : null;
+
+    public void Check()
+    {
+        ApiException.Require(
+            From is "newest" or "oldest" or "offset" or "time" or "tail",
+            "'from' must be newest, oldest, offset, time or tail.");
+        ApiException.Require(In is "any" or "key" or "value" or "header", "'in' must be any, key, value or header.");
+        ApiException.Require(Limit is > 0 and <= LimitMax, $"'limit' must be from 1 to {LimitMax}.");
+        ApiException.Require(
+            At >= 0 && Until is not < 0 && Partition is not < 0, "Offsets, times and partitions cannot be below 0.");
+    }
+
+    /// <summary>Where each partition goes on; one that is not named has no more records.</summary>
+    public Dictionary<int, long>? ReadCursor() => Cursor?.Split('_')
+        .Select(part => part.Split('.') is [var left, var right]
+            && int.TryParse(left, NumberStyles.None, null, out var partition)
+            && long.TryParse(right, NumberStyles.None, null, out var offset)
+                ? (partition, offset)
+                : throw new FormatException("'cursor' is not the 'next' of a page."))
+        .DistinctBy(position => position.partition)
+        .ToDictionary();
+}

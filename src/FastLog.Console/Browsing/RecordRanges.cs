@@ -1,0 +1,87 @@
+using FastLog.Client;
+using FastLog.Operations;
+using Ranges = System.Collections.Generic.Dictionary<FastLog.Client.TopicAndPartition, (long First, long End)>;
+
+namespace FastLog.WebConsole.Browsing;
+
+/// <summary>Finds the offsets that a query means in each partition.</summary>
+internal static class RecordRanges
+{
+    /// <summary>All that the query covers, from its cursor on.</summary>
+    public static async Task<Ranges> FindAsync(
+        AdminClient admin,
+        RecordQuery query,
+        IsolationLevel isolation,
+        bool goesBack,
+        CancellationToken cancellationToken)
+    {
+        var cursor = query.ReadCursor();
+        var partitions = (await PartitionLookup.FindAsync(
+                admin, [(query.Topic, query.Partition is { } only ? [only] : [])], cancellationToken))
+            .Select(found => found.Partition)
+            .Where(partition => cursor?.ContainsKey(partition.Partition) ?? true)
+            .ToList();
+        var firsts = await AskAsync(
+            query.From == "time" ? StartPosition.AtTimestamp(query.At) : StartPosition.Earliest);
+        var ends = await AskAsync(StartPosition.Latest);
+        var untils = query.Until is { } until ? await AskAsync(StartPosition.AtTimestamp(until)) : ends;
+        return partitions.ToDictionary(partition => partition, RangeOf);
+
+        (long First, long End) RangeOf(TopicAndPartition partition)
+        {
+            // A time that no record reaches has the offset -1.
+            var end = untils[partition].Offset < 0 ? ends[partition].Offset : untils[partition].Offset;
+            var first = firsts[partition].Offset < 0 ? end : firsts[partition].Offset;
+            first = Math.Min(end, Math.Max(first, query.From == "offset" ? query.At : 0));
+            return query.From == "tail" ? (end, long.MaxValue)
+                : cursor is null ? (first, end)
+                : goesBack ? (first, Math.Clamp(cursor[partition.Partition], first, end))
+                : (Math.Clamp(cursor[partition.Partition], first, end), end);
+        }
+
+        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
+            admin.ListOffsetsAsync(partitions.ToDictionary(key => key, _ => position), isolation, cancellationToken);
+    }
+
+    /// <summary>The ends of the ranges that hold the newest records of all.</summary>
+    public static async Task<Ranges> NewestAsync(
+        ConsumerOptions options, Ranges ranges, int count, CancellationToken cancellationToken)
+    {
+        var starts = await LastRecords.FindAsync(options, ranges, count, cancellationToken);
+        return ranges.ToDictionary(range => range.Key, range => (starts[range.Key], range.Value.End));
+    }
+
+    /// <summary>The beginnings of the ranges that hold the oldest records of all.</summary>
+    public static async Task<Ranges> OldestAsync(
+        ConsumerOptions options, Ranges ranges, int count, CancellationToken cancellationToken)
+    {
+        // The oldest records are the last ones when order and time are turned round.
+        var heads = await HeadsAsync(options, ranges, count, cancellationToken);
+        var lasts = LastRecords.Choose(
+            heads.ToDictionary(
+                head => head.Key, head => head.Value.Select(at => (at.Offset, -at.TimestampMs)).Reverse().ToList()),
+            count);
+        return ranges.ToDictionary(
+            range => range.Key, range => (range.Value.First, lasts[range.Key] + 1 ?? range.Value.First));
+    }
+
+    /// <summary>Offsets and times of the first records of each range.</summary>
+    public static async Task<Dictionary<TopicAndPartition, List<(long Offset, long TimestampMs)>>> HeadsAsync(
+        ConsumerOptions options, Ranges ranges, int count, CancellationToken cancellationToken)
+    {
+        var heads = ranges.ToDictionary(range => range.Key, _ => new List<(long Offset, long TimestampMs)>());
+        await using var reader = new RangeReader(options, ranges);
+        while (!reader.IsDone)
+        {
+            await reader.ReadAsync(
+                (partition, record) =>
+                {
+                    heads[partition].Add((record.Offset, record.TimestampMs));
+                    return heads[partition].Count < count;
+                },
+                cancellationToken);
+        }
+
+        return heads;
+    }
+}

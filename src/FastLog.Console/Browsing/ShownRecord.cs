@@ -1,0 +1,59 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
+using FastLog.Records;
+
+namespace FastLog.WebConsole.Browsing;
+
+/// <summary>Bytes as text where they are readable UTF-8, and as hex otherwise. Long ones are cut.</summary>
+internal sealed record ShownBytes(int Size, bool Cut, string? Text, string? Hex)
+{
+    private static readonly SearchValues<byte> Unreadable = SearchValues.Create(
+        [.. Enumerable.Range(0, ' ').Where(code => code is not ('\t' or '\n' or '\r')).Select(code => (byte)code)]);
+
+    public static ShownBytes Of(ReadOnlySpan<byte> bytes, int bytesMax)
+    {
+        var shown = bytes[..Math.Min(bytes.Length, bytesMax)];
+        return Utf8.IsValid(bytes) && !bytes.ContainsAny(Unreadable)
+            ? new(bytes.Length, bytes.Length > bytesMax, Encoding.UTF8.GetString(shown), null)
+            : new(bytes.Length, bytes.Length > bytesMax, null, Convert.ToHexStringLower(shown));
+    }
+}
+
+/// <summary>A header of a record.</summary>
+internal sealed record ShownHeader(ShownBytes Key, ShownBytes? Value);
+
+/// <summary>A record with its first headers.</summary>
+internal sealed record ShownRecord(
+    int Partition,
+    long Offset,
+    long TimestampMs,
+    ShownBytes? Key,
+    ShownBytes? Value,
+    int HeadersCount,
+    IReadOnlyList<ShownHeader> Headers)
+{
+    private const int BytesMax = 32 * 1024;
+    private const int HeaderBytesMax = 1024;
+    private const int HeadersMax = 100;
+
+    public static ShownRecord Of(int partition, in RecordView record)
+    {
+        List<ShownHeader> headers = [];
+        for (var all = record.Headers; headers.Count < HeadersMax && all.MoveNext();)
+        {
+            headers.Add(new(
+                ShownBytes.Of(all.Current.Key, HeaderBytesMax),
+                all.Current.ValueIsNull ? null : ShownBytes.Of(all.Current.Value, HeaderBytesMax)));
+        }
+
+        return new(
+            partition,
+            record.Offset,
+            record.TimestampMs,
+            record.KeyIsNull ? null : ShownBytes.Of(record.Key, BytesMax),
+            record.ValueIsNull ? null : ShownBytes.Of(record.Value, BytesMax),
+            record.HeaderCount,
+            headers);
+    }
+}

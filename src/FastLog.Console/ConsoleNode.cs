@@ -1,0 +1,36 @@
+using System.Net;
+using FastLog.Configs;
+using FastLog.Security.Authorization;
+
+namespace FastLog.WebConsole;
+
+/// <summary>What the console must be told of its node. Everything else it asks for like any Kafka client.</summary>
+/// <param name="Config">The configuration that the node started with.</param>
+/// <param name="EndPoints">The addresses that its Kafka listeners are bound to, by their names.</param>
+/// <param name="Acls">The ACLs in force.</param>
+public sealed record ConsoleNode(
+    BrokerConfig Config,
+    IReadOnlyList<(string Name, IPEndPoint EndPoint)> EndPoints,
+    Func<IReadOnlyList<AclBinding>> Acls)
+{
+    private const string ModeKey = "http.console";
+
+    /// <summary>Whether neither the page nor the API is served.</summary>
+    public bool IsOff => Value(ModeKey) == "off";
+
+    internal bool IsReadOnly => Value(ModeKey) == "read-only";
+
+    // Opening http.listeners for Prometheus must not hand out records and a delete button by the way.
+    internal bool ServesOtherMachines => Config.Values.IsSet(ModeKey);
+
+    internal IEnumerable<string> HostNames =>
+    [
+        "localhost",
+        Config.MachineHostName,
+        .. Config.HttpListeners.Select(listener => listener.Host),
+        .. Config.AdvertisedListeners.Select(listener => listener.Host),
+        .. Value("http.console.hosts").Split(',', StringSplitOptions.TrimEntries),
+    ];
+
+    private string Value(string key) => Config.Values.Get(key).Value?.Trim() ?? "";
+}

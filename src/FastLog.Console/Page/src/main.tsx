@@ -1,0 +1,146 @@
+import { type ComponentType, render } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { refresh, send, type Session, SessionContext, useApi } from "./api";
+import logo from "./logo.svg";
+import { Field, Form } from "./parts/forms";
+import { Badge, Heading, Loaded } from "./parts/layout";
+import { link, route } from "./route";
+import "./styles/base.css";
+import "./styles/frame.css";
+import "./styles/parts.css";
+import { ClientMetrics, Transactions } from "./views/clients";
+import { Broker, Cluster } from "./views/cluster";
+import { Group, Groups } from "./views/groups";
+import { Reassignments } from "./views/reassignments";
+import { Security } from "./views/security";
+import { Topic, Topics } from "./views/topics";
+
+type Section = { title: string; icon: string; All: ComponentType; One?: ComponentType<{ id: string }> };
+
+const sections: Section[] = [
+  { title: "Cluster", icon: "M3 4h14v5H3zM3 12h14v5H3zM6 6.5h.1M6 14.5h.1", All: Cluster, One: Broker },
+  { title: "Topics", icon: "M3 5h14M3 10h10M3 15h12", All: Topics, One: Topic },
+  {
+    title: "Groups",
+    icon: "M8 3a3 3 0 100 6 3 3 0 000-6M2 17c0-6 12-6 12 0M14 4c2 1 2 3 0 4M16 13q2 1 2 4",
+    All: Groups,
+    One: Group,
+  },
+  { title: "Reassignments", icon: "M3 6h14l-3-3M17 14H3l3 3", All: Reassignments },
+  { title: "Transactions", icon: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4", All: Transactions },
+  { title: "Security", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", All: Security },
+  { title: "Client metrics", icon: "M2 10h3l3-6 4 12 3-6h3", All: ClientMetrics },
+];
+
+const pathOf = (section: Section) => section.title.toLowerCase().replace(" ", "-");
+
+function useEvent(name: string, listener: (event: Event) => void) {
+  useLayoutEffect(() => {
+    addEventListener(name, listener);
+    return () => removeEventListener(name, listener);
+  }, []);
+}
+
+function setTheme(theme: string) {
+  document.documentElement.dataset.theme = localStorage.theme = theme;
+  refresh();
+}
+
+function Announcement() {
+  const [text, setText] = useState("");
+  useEvent("announce", (event) => setText((event as CustomEvent).detail));
+  useEffect(() => {
+    const timer = setTimeout(() => setText(""), 6000);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return <div role="status">{text && <p class="toast">{text}</p>}</div>;
+}
+
+function Frame({ session }: { session: Session }) {
+  const [, setHash] = useState(location.hash);
+  useEvent("hashchange", () => setHash(location.hash));
+  useEvent("logged-out", () => location.reload());
+  const { path, query } = route();
+  const current = sections.find((section) => pathOf(section) === path);
+  const view = `${path}/${query.id}`;
+  const main = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    main.current!.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [view]);
+  return (
+    <SessionContext.Provider value={session}>
+      <div class="frame">
+        <aside>
+          <a class="brand" href={link("cluster")}>
+            <img src={logo} alt="" /> FastLog
+          </a>
+          <nav aria-label="Sections">
+            {sections.map((section) => (
+              <a href={link(pathOf(section))} aria-current={section === current && "page"}>
+                <svg viewBox="0 0 20 20" aria-hidden="true">
+                  <path d={section.icon} />
+                </svg>
+                {section.title}
+              </a>
+            ))}
+          </nav>
+          <div class="row account">
+            {session.readOnly && <Badge tone="warn">Read-only</Badge>}
+            {session.user && (
+              <button onClick={() => send("DELETE", "session").finally(() => location.reload())}>
+                Log out {session.user}
+              </button>
+            )}
+            <select
+              aria-label="Theme"
+              value={localStorage.theme}
+              onChange={(event) => setTheme(event.currentTarget.value)}
+            >
+              <option value="system">System</option>
+              <option value="light">Light</option>
+              <option value="dark">Dark</option>
+            </select>
+            <a href="api">API</a>
+          </div>
+        </aside>
+        <main class="stack" key={view} ref={main} tabIndex={-1}>
+          {!current ? (
+            <Heading title="No such page" about="Choose a section from the menu." />
+          ) : current.One && query.id ? (
+            <current.One id={query.id} />
+          ) : (
+            <current.All />
+          )}
+        </main>
+        <Announcement />
+      </div>
+    </SessionContext.Provider>
+  );
+}
+
+function App() {
+  const answer = useApi<Session>("session", {}, 0);
+  if (answer.data?.token) return <Frame session={answer.data} />;
+  return (
+    <main class="card stack login">
+      <h1 class="brand">
+        <img src={logo} alt="" /> FastLog
+      </h1>
+      <Loaded answer={answer}>
+        {() => (
+          <Form submit="Log in" run={async (values) => void (await send("POST", "session", values))}>
+            <p class="muted">Log in as one of the broker's users. You see and do what your ACLs allow.</p>
+            <Field label="User" name="user" autocomplete="username" required />
+            <Field label="Password" name="password" type="password" autocomplete="current-password" required />
+          </Form>
+        )}
+      </Loaded>
+    </main>
+  );
+}
+
+setTheme(localStorage.theme ?? "system");
+const app = document.getElementById("app")!;
+app.replaceChildren();
+render(<App />, app);

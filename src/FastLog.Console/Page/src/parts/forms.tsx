@@ -1,0 +1,154 @@
+import type { ComponentChildren as Children } from "preact";
+import { useContext, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type Failure, refresh, SessionContext } from "../api";
+import { Problem } from "./layout";
+
+export type Values = Record<string, string>;
+
+export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Values;
+
+export const announce = (detail: string) => dispatchEvent(new CustomEvent("announce", { detail }));
+
+type FieldProps = {
+  label: string;
+  name: string;
+  initial?: string | number | null;
+  hint?: string | null;
+  placeholder?: string;
+  required?: boolean;
+  type?: "number" | "password" | "datetime-local";
+  min?: number;
+  step?: number | "any";
+  autocomplete?: string;
+  rows?: number;
+  options?: string[] | Record<string, string>;
+  onValue?: (value: string) => void;
+};
+
+export function Field({ label, initial, hint, options, rows, type, onValue, ...rest }: FieldProps) {
+  const id = useId();
+  const choices = Array.isArray(options) ? options.map((name) => [name, name]) : options && Object.entries(options);
+  const [value, setValue] = useState(`${initial ?? choices?.[0]?.[0] ?? ""}`);
+  function onInput(event: Event) {
+    const { value } = event.target as HTMLInputElement;
+    setValue(value);
+    onValue?.(value);
+  }
+  const shared = {
+    id,
+    value,
+    onInput,
+    autocomplete: "off",
+    "aria-describedby": hint ? `${id}-hint` : undefined,
+    ...rest,
+  };
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {choices ? (
+        <select {...shared}>
+          {choices.map(([value, text]) => (
+            <option value={value}>{text}</option>
+          ))}
+        </select>
+      ) : rows ? (
+        <textarea {...shared} rows={rows} spellcheck={false} />
+      ) : (
+        <input {...shared} type={type as "text"} spellcheck={false} />
+      )}
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  );
+}
+
+export const Check = ({ name, label, initial }: { name: string; label: string; initial?: boolean }) => (
+  <label class="check">
+    <input type="checkbox" name={name} value="true" defaultChecked={initial} /> {label}
+  </label>
+);
+
+type FormProps = {
+  submit: string;
+  /** Does it, and may return a sentence that says what was done. */
+  run: (values: Values) => Promise<string | void> | void;
+  /** The name that must be typed first, because the step cannot be undone. */
+  confirm?: string;
+  children?: Children;
+};
+
+export function Form({ submit, run, confirm, close, children }: FormProps & { close?: () => void }) {
+  const [error, setError] = useState<Failure | undefined>(undefined);
+  const [busy, setBusy] = useState(false);
+  const [typed, setTyped] = useState("");
+  async function onSubmit(event: Event) {
+    event.preventDefault();
+    setBusy(true);
+    try {
+      const done = await run(valuesOf(event.target as HTMLFormElement));
+      if (done) announce(done);
+      setError(undefined);
+      close?.();
+      refresh();
+    } catch (failure) {
+      setError(failure as Failure);
+    }
+    setBusy(false);
+  }
+  return (
+    <form class="stack" onSubmit={onSubmit}>
+      {children}
+      {confirm && <Field label={`Type “${confirm}” to confirm`} name="confirm" onValue={setTyped} />}
+      <Problem error={error} />
+      <div class="row end">
+        {close && (
+          <button type="button" onClick={close}>
+            Close
+          </button>
+        )}
+        <button class={confirm ? "primary danger" : "primary"} disabled={busy || typed !== (confirm ?? "")}>
+          {submit}
+        </button>
+      </div>
+    </form>
+  );
+}
+
+export function Dialog(props: {
+  title: string;
+  wide?: boolean;
+  onClose: () => void;
+  children: (close: () => void) => Children;
+}) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current!.showModal(), []);
+  return (
+    <dialog ref={dialog} class={props.wide ? "wide" : ""} aria-label={props.title} onClose={props.onClose}>
+      <h2>{props.title}</h2>
+      {props.children(() => dialog.current?.close())}
+    </dialog>
+  );
+}
+
+/** A button that opens a form. A read-only console has none. */
+export function Action({
+  label,
+  title = label,
+  submit = label,
+  primary,
+  ...form
+}: Omit<FormProps, "submit"> & { label: string; title?: string; submit?: string; primary?: boolean }) {
+  const [open, setOpen] = useState(false);
+  if (useContext(SessionContext).readOnly) return null;
+  return (
+    <>
+      <button class={primary ? "primary" : form.confirm ? "danger" : ""} onClick={() => setOpen(true)}>
+        {label}
+      </button>
+      {open && (
+        <Dialog title={title} onClose={() => setOpen(false)}>
+          {(close) => <Form {...form} submit={submit} close={close} />}
+        </Dialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,190 @@
+import { get, lastHour, type Paged, send, usePolled } from "../api";
+import { compact, count, duration, plural } from "../format";
+import { Chart } from "../parts/chart";
+import { Action } from "../parts/forms";
+import { Badge, Bar, Heading, Loaded, Tabs } from "../parts/layout";
+import { List, PagedTable } from "../parts/tables";
+import { go, link, route } from "../route";
+import { Configs } from "./configs";
+import { Reset } from "./reset";
+
+type GroupRow = {
+  id: string;
+  type: string;
+  state: string;
+  members: number | null;
+  topics: string[];
+  lag: number | null;
+};
+export type TopicPartition = { topic: string; partition: number };
+type LagRow = TopicPartition &
+  Record<"committed" | "end" | "lag" | "behindMs", number | null> & { clientId: string | null };
+type Sample = { atMs: number; total: number; partitions: Record<string, number> };
+type GroupState = { group: GroupRow; partitions: Paged<LagRow>; history: Sample[] };
+type Member = {
+  memberId: string;
+  instanceId: string | null;
+  clientId: string;
+  host: string;
+  assignment: TopicPartition[];
+};
+
+const some = (names: string[], max: number) =>
+  names.slice(0, max).join(", ") + (names.length > max ? ` and ${names.length - max} more` : "") || "–";
+
+export const partitionNames = (partitions: TopicPartition[]) =>
+  some(
+    partitions.map(({ topic, partition }) => `${topic}-${partition}`),
+    30,
+  );
+
+const State = ({ state }: GroupRow) => (
+  <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{state}</Badge>
+);
+
+export const Groups = () => (
+  <>
+    <Heading title="Groups" />
+    <List<GroupRow>
+      label="groups"
+      path="groups"
+      periodMs={10_000}
+      empty={
+        <>
+          No groups yet. Start a consumer: <code>fastlog consume TOPIC --group NAME</code>
+        </>
+      }
+      columns={[
+        ["Group", ({ id }) => <a href={link("groups", { id })}>{id}</a>, "wrap"],
+        ["State", State],
+        ["Type", (group) => group.type],
+        ["Topics", (group) => some(group.topics, 3), "wrap"],
+        ["Members", (group) => count(group.members), "number"],
+        ["Lag", (group) => <b>{count(group.lag)}</b>, "number"],
+      ]}
+    />
+  </>
+);
+
+export function Group({ id }: { id: string }) {
+  const { page } = route().query;
+  const answer = usePolled<GroupState>(`${page}`, async (signal, last) => {
+    const state = await get<GroupState>("group", { id, page, afterMs: last?.history.at(-1)?.atMs }, signal);
+    return { ...state, history: lastHour([...(last?.history ?? []), ...state.history]) };
+  });
+  const group = answer.data?.group;
+  async function remove() {
+    await send("DELETE", "group", undefined, { id });
+    go("groups");
+    return `Deleted ${id}.`;
+  }
+  return (
+    <>
+      <Heading
+        parent="Groups"
+        title={id}
+        about={
+          group && (
+            <>
+              <State {...group} /> {group.type} group · {plural(group.members ?? 0, "member")} · lag {count(group.lag)}
+            </>
+          )
+        }
+      >
+        {group && (
+          <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
+            <p>The group's offsets are deleted with it. Its members must have stopped.</p>
+          </Action>
+        )}
+      </Heading>
+      <Loaded answer={answer}>
+        {(state) => (
+          <Tabs
+            keep={{ id }}
+            tabs={{
+              Lag: <Lag {...state} />,
+              Members: <Members id={id} />,
+              ...(state.group.type !== "share" && { "Reset offsets": <Reset id={id} topics={state.group.topics} /> }),
+              Configuration: <Configs type="group" name={id} />,
+            }}
+          />
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function Lag({ group, partitions, history }: GroupState) {
+  const furthest = Object.keys(history.at(-1)?.partitions ?? {})
+    .slice(0, 6)
+    .sort();
+  const lagMax = Math.max(...partitions.items.map((row) => row.lag ?? 0));
+  return (
+    <>
+      {history.length > 0 && (
+        <div class="columns">
+          <Chart title="Total lag" samples={history} format={compact} series={{ Records: (at) => at.total }} />
+          <Chart
+            title="Partitions furthest behind"
+            samples={history}
+            format={compact}
+            series={Object.fromEntries(furthest.map((name) => [name, (at: Sample) => at.partitions[name] ?? null]))}
+          />
+        </div>
+      )}
+      <section class="card">
+        <PagedTable
+          label="Lag by partition"
+          paged={partitions}
+          empty="The group has no offsets yet. They appear when a member commits."
+          columns={[
+            [
+              "Partition",
+              ({ topic, partition, committed }) => (
+                <a href={link("topics", { id: topic, partition, from: "offset", at: committed ?? 0 })}>
+                  {topic}-{partition}
+                </a>
+              ),
+            ],
+            ["Consumer", (row) => row.clientId ?? "–"],
+            [group.type === "share" ? "Start offset" : "Committed", (row) => count(row.committed), "number"],
+            ["End offset", (row) => count(row.end), "number"],
+            [
+              "Lag",
+              (row) => (
+                <>
+                  <b>{count(row.lag)}</b> <Bar share={(row.lag ?? 0) / lagMax} />
+                </>
+              ),
+              "number",
+            ],
+            ["Time behind", (row) => (row.behindMs === 0 ? "caught up" : duration(row.behindMs)), "number"],
+          ]}
+        />
+      </section>
+    </>
+  );
+}
+
+const Members = ({ id }: { id: string }) => (
+  <List<Member>
+    label="members"
+    path="group/members"
+    query={{ id }}
+    empty="The group has no members. Start a consumer with this group id."
+    columns={[
+      [
+        "Member",
+        (member) => (
+          <>
+            <b>{member.clientId}</b>
+            <small>{member.instanceId ?? member.memberId}</small>
+          </>
+        ),
+        "wrap",
+      ],
+      ["Host", (member) => member.host],
+      ["Assignment", (member) => partitionNames(member.assignment), "wrap"],
+    ]}
+  />
+);

@@ -1,0 +1,191 @@
+import { type Paged, send, useApi } from "../api";
+import { bytes, count, plural, sum } from "../format";
+import { Action, Field, type Values } from "../parts/forms";
+import { Badge, Card, Heading, Loaded, Replicas } from "../parts/layout";
+import { type Column, LongTable, PagedTable } from "../parts/tables";
+import { go, link, route } from "../route";
+
+type Move = {
+  topic: string;
+  partition: number;
+  replicas: number[];
+  newReplicas: number[];
+  leader: number;
+  newLeader: number;
+  copyBytes: number;
+  error: string | null;
+};
+type Share = Record<
+  "broker" | "replicas" | "newReplicas" | "leaders" | "newLeaders" | "sizeBytes" | "newSizeBytes",
+  number
+>;
+type LastMove = { running: boolean; partitions: number; failed: number; copyBytes: number; error: string | null };
+
+const change = (before: string, after: string) =>
+  before === after ? (
+    before
+  ) : (
+    <>
+      <span class="muted">{before} →</span> <b>{after}</b>
+    </>
+  );
+
+const moveColumns: Column<Move>[] = [
+  [
+    "Partition",
+    (move) => (
+      <a href={link("topics", { id: move.topic, tab: "partitions" })}>
+        {move.topic}-{move.partition}
+      </a>
+    ),
+  ],
+  ["Replicas now", (move) => <Replicas ids={move.replicas} />],
+  ["Replicas after", (move) => <Replicas ids={move.newReplicas} />],
+  ["Leader", (move) => change(move.leader < 0 ? "none" : `${move.leader}`, `${move.newLeader}`)],
+  ["To copy", (move) => (move.error ? <Badge tone="bad">{move.error}</Badge> : bytes(move.copyBytes)), "number"],
+];
+
+export const Reassignments = () => (
+  <>
+    <Heading
+      title="Reassignments"
+      about="Move replicas and leaders between brokers. You see the plan before anything moves."
+    >
+      <a class="button" href={link("reassignments", { plan: "leaders" })}>
+        Plan preferred leaders
+      </a>
+      <a class="button" href={link("reassignments", { plan: "balance" })}>
+        Plan a balance
+      </a>
+    </Heading>
+    {route().query.plan ? <Preview key={location.hash} /> : <Progress />}
+  </>
+);
+
+function Preview() {
+  const answer = useApi<{ partitions: Move[]; brokers: Share[] }>("reassignments/plan", route().query, 0);
+  return (
+    <Loaded answer={answer}>
+      {({ partitions, brokers }) => (
+        <>
+          <Card title="Preview" tools={<Start partitions={partitions.filter((move) => !move.error)} />}>
+            <LongTable label="Planned moves" rows={partitions} columns={moveColumns} empty="Nothing needs to move." />
+          </Card>
+          <Card title="Brokers afterwards">
+            <LongTable
+              label="Brokers"
+              rows={brokers}
+              columns={[
+                ["Broker", (share) => `Broker ${share.broker}`],
+                ["Replicas", (share) => change(count(share.replicas), count(share.newReplicas)), "number"],
+                ["Leaders", (share) => change(count(share.leaders), count(share.newLeaders)), "number"],
+                ["Size", (share) => change(bytes(share.sizeBytes), bytes(share.newSizeBytes)), "number"],
+              ]}
+            />
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Start({ partitions }: { partitions: Move[] }) {
+  if (!partitions.length) return null;
+  const summary = `${plural(partitions.length, "partition")}, ${bytes(sum(partitions, (move) => Math.max(0, move.copyBytes)))} to copy`;
+  const shrinking = partitions.find((move) => move.newReplicas.length < move.replicas.length);
+  async function run({ throttle }: Values) {
+    await send("POST", "reassignments", {
+      partitions,
+      throttleBytesPerSecond: throttle ? Math.ceil(+throttle * 2 ** 20) : null,
+    });
+    go("reassignments");
+  }
+  return (
+    <div class="row">
+      <span class="muted">{summary}</span>
+      <Action primary label="Start" title="Start the reassignment" confirm={shrinking?.topic} run={run}>
+        <p>{summary}. The moves go on when you close this page.</p>
+        {shrinking && (
+          <p class="notice warn">
+            {shrinking.topic}-{shrinking.partition} will have fewer replicas.
+          </p>
+        )}
+        <Field
+          label="Throttle in MiB/s"
+          name="throttle"
+          type="number"
+          min={0}
+          step="any"
+          placeholder="No limit"
+          hint="For each broker. It is removed when the moves are done."
+        />
+      </Action>
+    </div>
+  );
+}
+
+function Progress() {
+  const answer = useApi<{ moving: Paged<Move>; copyBytes: number; last: LastMove | null }>(
+    "reassignments",
+    { page: route().query.page },
+    2000,
+  );
+  async function cancel() {
+    const { partitions } = await send<{ partitions: Move[] }>("DELETE", "reassignments");
+    return `Cancelled ${plural(partitions.filter((move) => !move.error).length, "move")}.`;
+  }
+  return (
+    <Loaded answer={answer}>
+      {({ moving, copyBytes, last }) => (
+        <>
+          {last && !last.running && (
+            <div class={last.error ? "notice warn" : "notice good"}>
+              <p>
+                The last reassignment moved {count(last.partitions - last.failed)} of{" "}
+                {plural(last.partitions, "partition")}. {last.error}
+              </p>
+              {last.failed < last.partitions && (
+                <a class="button" href={link("reassignments", { plan: "undo" })}>
+                  Plan the way back
+                </a>
+              )}
+            </div>
+          )}
+          <Card
+            title="Moving now"
+            tools={
+              moving.total > 0 && (
+                <div class="row">
+                  {last?.running && (
+                    <progress
+                      aria-label="Copied"
+                      max={last.copyBytes || 1}
+                      value={Math.max(0, last.copyBytes - copyBytes)}
+                    />
+                  )}
+                  <span class="muted">
+                    {plural(moving.total, "partition")}, {bytes(copyBytes)} left
+                  </span>
+                  <Action label="Cancel moves" run={cancel}>
+                    <p>All partitions that are still moving go back to their old replicas.</p>
+                  </Action>
+                </div>
+              )
+            }
+          >
+            <PagedTable
+              label="Moving partitions"
+              paged={moving}
+              columns={moveColumns}
+              empty={
+                last?.running
+                  ? "Finishing…"
+                  : "Nothing is moving. Plan a balance here, drain a broker from its page, or reassign a partition from its topic."
+              }
+            />
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}

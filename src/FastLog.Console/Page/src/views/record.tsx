@@ -1,0 +1,123 @@
+import { useRef, useState } from "preact/hooks";
+import { apiUrl } from "../api";
+import { bytes, hexDump, prettyJson, spacedHex, time } from "../format";
+import { Dialog } from "../parts/forms";
+import { Badge } from "../parts/layout";
+import { LongTable } from "../parts/tables";
+import { link } from "../route";
+
+type Data = { size: number; cut: boolean; text: string | null; hex: string | null };
+export type ShownRecord = {
+  partition: number;
+  offset: number;
+  timestampMs: number;
+  key: Data | null;
+  value: Data | null;
+  headersCount: number;
+  headers: { key: Data; value: Data | null }[];
+};
+
+export function Excerpt({ data, length = 1024 }: { data: Data | null; length?: number }) {
+  if (!data?.size) return <i class="muted">{data ? "empty" : "null"}</i>;
+  const text = data.text ?? spacedHex(data.hex!.slice(0, length));
+  return (
+    <>
+      {data.hex && <Badge>hex</Badge>}
+      <code>
+        {text.slice(0, length)}
+        {(data.cut || text.length > length) && "…"}
+      </code>
+    </>
+  );
+}
+
+const hexOf = (text: string) =>
+  Array.from(new TextEncoder().encode(text), (byte) => byte.toString(16).padStart(2, "0")).join("");
+
+function Part({ title, data, url }: { title: string; data: Data | null; url: string }) {
+  const [asHex, setAsHex] = useState(data?.text == null);
+  const [copied, setCopied] = useState(false);
+  const shown = useRef<HTMLPreElement>(null);
+  if (!data?.size)
+    return (
+      <h3>
+        {title} <Excerpt data={data} />
+      </h3>
+    );
+  const content = asHex ? (data.hex ?? hexOf(data.text!)) : data.text!;
+  function copy() {
+    if (navigator.clipboard) return navigator.clipboard.writeText(content).then(() => setCopied(true));
+    // Browsers offer the clipboard only to localhost and HTTPS.
+    getSelection()!.selectAllChildren(shown.current!);
+    setCopied(document.execCommand("copy"));
+  }
+  return (
+    <section aria-label={title}>
+      <div class="row">
+        <h3>
+          {title} <span class="muted">{bytes(data.size)}</span>
+        </h3>
+        {data.text && <button onClick={() => setAsHex(!asHex)}>{asHex ? "Text" : "Hex"}</button>}
+        {!data.cut && <button onClick={copy}>{copied ? "Copied" : "Copy"}</button>}
+        <a class="button" href={url} download>
+          Download
+        </a>
+      </div>
+      <pre ref={shown} tabIndex={0} class={asHex ? "" : "wrap"}>
+        {asHex ? hexDump(content) : prettyJson(content)}
+      </pre>
+      {data.cut && <small>This is only the beginning. Download it to see all.</small>}
+    </section>
+  );
+}
+
+export function RecordDialog({
+  topic,
+  path,
+  record,
+  onClose,
+}: {
+  topic: string;
+  path: string;
+  record: ShownRecord;
+  onClose: () => void;
+}) {
+  const { partition, offset, headers, headersCount } = record;
+  const url = apiUrl(`${path}/${partition}/${offset}`);
+  return (
+    <Dialog wide title={`Offset ${offset} of ${topic}-${partition}`} onClose={onClose}>
+      {(close) => (
+        <div class="stack">
+          <p class="muted">
+            {time(record.timestampMs)} · timestamp {record.timestampMs}
+          </p>
+          <Part title="Key" data={record.key} url={`${url}/key`} />
+          <Part title="Value" data={record.value} url={`${url}/value`} />
+          {headersCount > 0 && (
+            <div class="card">
+              <LongTable
+                label="Headers"
+                rows={headers}
+                columns={[
+                  ["Header", (header) => <Excerpt data={header.key} />, "wrap"],
+                  ["Value", (header) => <Excerpt data={header.value} />, "wrap"],
+                ]}
+              />
+            </div>
+          )}
+          {headersCount > headers.length && <small>{headersCount - headers.length} more headers are not shown.</small>}
+          <div class="row end">
+            <a
+              class="button"
+              onClick={close}
+              href={link("topics", { id: topic, from: "offset", at: offset, partition, limit: 1 })}
+            >
+              Link to this record
+            </a>
+            <button onClick={close}>Close</button>
+          </div>
+        </div>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,142 @@
+import { useState } from "preact/hooks";
+import { send, useApi } from "../api";
+import { count, plural, sum, time } from "../format";
+import { Action, Field, valuesOf } from "../parts/forms";
+import { Card, Loaded } from "../parts/layout";
+import { LongTable } from "../parts/tables";
+import { go, here, link, route } from "../route";
+
+type Offset = {
+  topic: string;
+  partition: number;
+  currentOffset: number | null;
+  newOffset: number;
+  note: string | null;
+};
+
+const shiftOf = (row: Offset) => row.newOffset - (row.currentOffset ?? row.newOffset);
+const again = (row: Offset) => Math.max(0, -shiftOf(row));
+const skipped = (row: Offset) => Math.max(0, shiftOf(row));
+
+export function Reset({ id, topics }: { id: string; topics: string[] }) {
+  const { query } = route();
+  const [to, setTo] = useState(query.to ?? "earliest");
+  const at = to === query.to ? query.at : undefined;
+  function onSubmit(event: Event) {
+    event.preventDefault();
+    const { since, ...values } = valuesOf(event.target as HTMLFormElement);
+    location.assign(here({ ...values, at: since ? Date.parse(since) : values.at }));
+  }
+  return (
+    <>
+      <form class="filters" onSubmit={onSubmit}>
+        <Field
+          label="Reset to"
+          name="to"
+          initial={to}
+          onValue={setTo}
+          options={{ earliest: "Earliest", latest: "Latest", time: "A time", offset: "An offset", shift: "Shift by" }}
+        />
+        {to === "time" && (
+          <Field
+            label="Time"
+            name="since"
+            type="datetime-local"
+            step={1}
+            initial={at && time(+at).replace(" ", "T")}
+            required
+          />
+        )}
+        {(to === "offset" || to === "shift") && (
+          <Field label={to === "shift" ? "Records" : "Offset"} name="at" type="number" initial={at} required />
+        )}
+        <Field
+          label="Topic"
+          name="topic"
+          initial={query.topic ?? ""}
+          options={{ "": "All topics", ...Object.fromEntries(topics.map((name) => [name, name])) }}
+        />
+        <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={query.partition} />
+        <button>Preview</button>
+      </form>
+      {query.to ? (
+        <Preview key={location.hash} id={id} />
+      ) : (
+        <p class="card empty">Choose where the group should go on. Nothing changes until you confirm the preview.</p>
+      )}
+    </>
+  );
+}
+
+function Preview({ id }: { id: string }) {
+  const answer = useApi<{ membersCount: number; partitions: Offset[] }>("group/reset", route().query, 0);
+  async function run() {
+    await send("POST", "group/reset", answer.data!.partitions, { id });
+    go("groups", { id });
+    return `Reset the offsets of ${id}.`;
+  }
+  return (
+    <Loaded answer={answer}>
+      {({ membersCount, partitions }) => {
+        const summary = `${plural(sum(partitions, again), "record")} will be read again, ${count(sum(partitions, skipped))} skipped`;
+        return (
+          <>
+            {membersCount > 0 && (
+              <p class="notice warn">
+                The group has {plural(membersCount, "member")}. Stop its consumers, then reload this page.
+              </p>
+            )}
+            <Card
+              title={summary}
+              tools={
+                !membersCount &&
+                partitions.length > 0 && (
+                  <Action primary label="Reset" title={`Reset the offsets of ${id}`} confirm={id} run={run}>
+                    <p>{summary}.</p>
+                  </Action>
+                )
+              }
+            >
+              <LongTable
+                label="New offsets"
+                rows={partitions}
+                empty="The group has no offsets to reset."
+                columns={[
+                  [
+                    "Partition",
+                    (row) => (
+                      <>
+                        {row.topic}-{row.partition}
+                        <small>{row.note}</small>
+                      </>
+                    ),
+                  ],
+                  ["Committed", (row) => count(row.currentOffset), "number"],
+                  ["New offset", (row) => <b>{count(row.newOffset)}</b>, "number"],
+                  ["Read again", (row) => count(again(row)), "number"],
+                  ["Skipped", (row) => count(skipped(row)), "number"],
+                  [
+                    "Actions",
+                    (row) => (
+                      <a
+                        href={link("topics", {
+                          id: row.topic,
+                          partition: row.partition,
+                          from: "offset",
+                          at: row.newOffset,
+                        })}
+                      >
+                        Show records
+                      </a>
+                    ),
+                    "actions",
+                  ],
+                ]}
+              />
+            </Card>
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

@@ -1,0 +1,190 @@
+import { send } from "../api";
+import { bytes, count } from "../format";
+import { Action, Field, type Values } from "../parts/forms";
+import { Badge, Heading, Tabs } from "../parts/layout";
+import { List } from "../parts/tables";
+
+type Acl = Record<
+  "resourceType" | "resourceName" | "patternType" | "principal" | "host" | "operation" | "permission",
+  string
+>;
+type User = { name: string; credentials: { mechanism: string }[] };
+type Quota = { entity: Record<string, string | null>; key: string; value: number };
+
+const operations =
+  "Read Write Create Delete Alter Describe DescribeConfigs AlterConfigs ClusterAction IdempotentWrite CreateTokens DescribeTokens All";
+const limits =
+  "producer_byte_rate consumer_byte_rate request_percentage controller_mutation_rate connection_creation_rate";
+
+export const Security = () => (
+  <>
+    <Heading title="Security" />
+    <Tabs tabs={{ Users: <Users />, ACLs: <Acls />, Quotas: <Quotas /> }} />
+  </>
+);
+
+const setPassword = (login: Values) => send("PUT", "users", login).then(() => `Set the password of ${login.user}.`);
+
+const NewPassword = () => (
+  <Field label="Password" name="password" type="password" autocomplete="new-password" required />
+);
+
+const Users = () => (
+  <List<User>
+    label="users"
+    path="users"
+    keyOf={(user) => user.name}
+    empty="No SCRAM users yet. Add one to let a client log in with a password."
+    tools={
+      <Action primary label="Add user" run={setPassword}>
+        <Field label="Name" name="user" required hint="A user who exists already gets the new password." />
+        <NewPassword />
+      </Action>
+    }
+    columns={[
+      ["User", (user) => <b>{user.name}</b>, "wrap"],
+      ["Mechanisms", (user) => user.credentials.map(({ mechanism }) => <Badge>{mechanism}</Badge>)],
+      [
+        "Actions",
+        ({ name }) => (
+          <>
+            <Action
+              label="Set password"
+              title={`New password for ${name}`}
+              run={({ password }) => setPassword({ user: name, password })}
+            >
+              <NewPassword />
+            </Action>
+            <Action
+              label="Delete"
+              title={`Delete ${name}`}
+              confirm={name}
+              run={() => send("DELETE", "users", undefined, { name }).then(() => `Deleted ${name}.`)}
+            >
+              <p>The user can no longer log in. ACLs and quotas stay.</p>
+            </Action>
+          </>
+        ),
+        "actions",
+      ],
+    ]}
+  />
+);
+
+const AddAcl = () => (
+  <Action primary label="Add ACL" run={(acl) => send("POST", "acls", acl).then(() => "Added the ACL.")}>
+    <div class="pair">
+      <Field label="Principal" name="principal" initial="User:" required />
+      <Field label="Host" name="host" initial="*" required />
+      <Field label="Permission" name="permission" options={["Allow", "Deny"]} />
+      <Field label="Operation" name="operation" options={operations.split(" ")} />
+      <Field
+        label="Resource type"
+        name="resourceType"
+        options={["Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"]}
+      />
+      <Field label="Pattern" name="patternType" options={["Literal", "Prefixed"]} />
+    </div>
+    <Field
+      label="Resource name"
+      name="resourceName"
+      required
+      hint="* means all. The cluster's name is kafka-cluster."
+    />
+  </Action>
+);
+
+const Acls = () => (
+  <List<Acl>
+    label="ACLs"
+    path="acls"
+    keyOf={(acl) => JSON.stringify(acl)}
+    empty="No ACLs yet. Add one to give a user access."
+    tools={<AddAcl />}
+    columns={[
+      ["Principal", (acl) => <b>{acl.principal}</b>, "wrap"],
+      ["Permission", ({ permission }) => <Badge tone={permission === "Allow" ? "good" : "bad"}>{permission}</Badge>],
+      ["Operation", (acl) => acl.operation],
+      [
+        "Resource",
+        (acl) => (
+          <>
+            {acl.resourceType} <code>{acl.resourceName}</code> {acl.patternType === "Prefixed" && <Badge>prefix</Badge>}
+          </>
+        ),
+      ],
+      ["Host", (acl) => acl.host],
+      [
+        "Actions",
+        (acl) => (
+          <Action
+            label="Delete"
+            title="Delete the ACL"
+            confirm={acl.principal}
+            run={() => send("DELETE", "acls", undefined, acl).then(() => "Deleted the ACL.")}
+          >
+            <p>
+              {acl.permission} {acl.principal} to {acl.operation} {acl.resourceType} {acl.resourceName}
+            </p>
+          </Action>
+        ),
+        "actions",
+      ],
+    ]}
+  />
+);
+
+async function setQuota({ key, value, ...names }: Values) {
+  const parts = Object.entries(names).filter(([, name]) => name);
+  const entity = Object.fromEntries(parts.map(([type, name]) => [type, name === "*" ? null : name]));
+  await send("PUT", "quotas", { entity, key, value: +value });
+  return `Set ${key}.`;
+}
+
+const entityOf = (quota: Quota) =>
+  Object.entries(quota.entity)
+    .map(([type, name]) => (name ? `${type} ${name}` : `every ${type}`))
+    .join(", ");
+
+const Quotas = () => (
+  <List<Quota>
+    label="quotas"
+    path="quotas"
+    keyOf={(quota) => entityOf(quota) + quota.key}
+    empty="No quotas. Set one to keep a client from crowding out others."
+    tools={
+      <Action primary label="Set quota" run={setQuota}>
+        <p class="muted">Name a user, a client id, both, or an address. * sets the default for all.</p>
+        <div class="pair">
+          <Field label="User" name="user" />
+          <Field label="Client id" name="client-id" />
+        </div>
+        <Field label="IP address" name="ip" />
+        <div class="pair">
+          <Field label="Quota" name="key" options={limits.split(" ")} />
+          <Field label="Limit" name="value" type="number" min={0} step="any" required />
+        </div>
+      </Action>
+    }
+    columns={[
+      ["Applies to", (quota) => <b>{entityOf(quota)}</b>, "wrap"],
+      ["Quota", (quota) => <code>{quota.key}</code>],
+      ["Limit", ({ key, value }) => (key.includes("byte") ? `${bytes(value)}/s` : count(value)), "number"],
+      [
+        "Actions",
+        (quota) => (
+          <Action
+            label="Remove"
+            title="Remove the quota"
+            run={() => send("PUT", "quotas", { ...quota, value: null }).then(() => "Removed the quota.")}
+          >
+            <p>
+              {quota.key} of {entityOf(quota)}
+            </p>
+          </Action>
+        ),
+        "actions",
+      ],
+    ]}
+  />
+);

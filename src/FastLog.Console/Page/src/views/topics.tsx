@@ -1,0 +1,250 @@
+import { type Paged, send, useApi } from "../api";
+import { bytes, count, optionalNumber, pairs, plural } from "../format";
+import { Action, Field, type Values } from "../parts/forms";
+import { Badge, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
+import { Filter, List, PagedTable } from "../parts/tables";
+import { go, link, route } from "../route";
+import { Configs } from "./configs";
+import { Produce, Records } from "./records";
+
+type TopicRow = {
+  name: string;
+  internal: boolean;
+  partitions: number;
+  replicas: number;
+  underReplicated: number;
+  offline: number;
+  sizeBytes: number | null;
+};
+type Partition = {
+  partition: number;
+  leader: number;
+  replicas: number[];
+  isr: number[];
+  startOffset: number | null;
+  endOffset: number | null;
+  sizeBytes: number | null;
+};
+
+function Health({ offline, underReplicated }: TopicRow) {
+  if (offline) return <Badge tone="bad">{offline} offline</Badge>;
+  return underReplicated ? (
+    <Badge tone="warn">{underReplicated} under-replicated</Badge>
+  ) : (
+    <Badge tone="good">In sync</Badge>
+  );
+}
+
+export function Topics() {
+  const { show, sort } = route().query;
+  const inTrouble = show && show !== "all";
+  return (
+    <>
+      <Heading title="Topics">
+        <CreateTopic />
+      </Heading>
+      <List<TopicRow>
+        label="topics"
+        path="topics"
+        query={{ show, sort }}
+        empty={inTrouble ? `No partition is ${show}.` : "No topics yet. Create one to start writing records."}
+        tools={
+          <>
+            <Filter
+              name="show"
+              label="Show"
+              options={{
+                "": "Without internal",
+                all: "All topics",
+                "under-replicated": "Under-replicated",
+                offline: "Offline",
+              }}
+            />
+            <Filter
+              name="sort"
+              label="Sort"
+              options={{ "": "By name", size: "Largest first", partitions: "Most partitions first" }}
+            />
+          </>
+        }
+        columns={[
+          [
+            "Topic",
+            (topic) => (
+              <>
+                <a href={link("topics", { id: topic.name, tab: inTrouble ? "partitions" : null })}>{topic.name}</a>{" "}
+                {topic.internal && <Badge>internal</Badge>}
+              </>
+            ),
+            "wrap",
+          ],
+          ["State", Health],
+          ["Partitions", (topic) => count(topic.partitions), "number"],
+          ["Replicas", (topic) => topic.replicas, "number"],
+          ["Size", (topic) => bytes(topic.sizeBytes), "number"],
+        ]}
+      />
+    </>
+  );
+}
+
+function CreateTopic() {
+  async function run({ name, partitions, replicas, policy, hours, more }: Values) {
+    const configs = {
+      "cleanup.policy": policy || undefined,
+      "retention.ms": hours ? `${+hours * 3_600_000}` : undefined,
+      ...pairs(more),
+    };
+    await send("POST", "topics", {
+      name,
+      partitions: optionalNumber(partitions),
+      replicas: optionalNumber(replicas),
+      configs,
+    });
+    go("topics", { id: name, tab: "partitions" });
+    return `Created ${name}.`;
+  }
+  const number = { type: "number", min: 1, placeholder: "Broker's default" } as const;
+  return (
+    <Action primary label="Create topic" run={run}>
+      <Field label="Name" name="name" required />
+      <div class="pair">
+        <Field label="Partitions" name="partitions" {...number} />
+        <Field label="Replicas" name="replicas" {...number} />
+        <Field
+          label="Cleanup policy"
+          name="policy"
+          options={{
+            "": "Broker's default",
+            delete: "Delete",
+            compact: "Compact",
+            "compact,delete": "Compact and delete",
+          }}
+        />
+        <Field label="Retention in hours" name="hours" {...number} />
+      </div>
+      <Field label="More configs" name="more" rows={2} hint="One name=value on each line." />
+    </Action>
+  );
+}
+
+export function Topic({ id }: { id: string }) {
+  const path = `topics/${encodeURIComponent(id)}`;
+  const answer = useApi<{ topic: TopicRow; partitions: Paged<Partition> }>(path, { page: route().query.page });
+  const topic = answer.data?.topic;
+  async function grow(values: Values) {
+    await send("POST", `${path}/partitions`, { count: +values.count });
+    return `${id} has ${values.count} partitions now.`;
+  }
+  async function remove() {
+    await send("DELETE", path);
+    go("topics");
+    return `Deleted ${id}.`;
+  }
+  return (
+    <>
+      <Heading
+        parent="Topics"
+        title={id}
+        about={
+          topic && (
+            <>
+              <Health {...topic} /> {plural(topic.partitions, "partition")} · {plural(topic.replicas, "replica")} ·{" "}
+              {bytes(topic.sizeBytes)}
+            </>
+          )
+        }
+      >
+        {topic && !topic.internal && (
+          <>
+            <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
+              <p>All its records are deleted on every broker. This cannot be undone.</p>
+            </Action>
+            <Action label="Add partitions" run={grow}>
+              <Field
+                label="Partitions in all"
+                name="count"
+                type="number"
+                min={topic.partitions + 1}
+                initial={topic.partitions + 1}
+                required
+                hint="Keys will map to other partitions than before, and partitions cannot be removed again."
+              />
+            </Action>
+            <Produce path={`${path}/records`} />
+          </>
+        )}
+      </Heading>
+      <Loaded answer={answer}>
+        {({ partitions }) => (
+          <Tabs
+            keep={{ id }}
+            tabs={{
+              Records: <Records topic={id} path={`${path}/records`} />,
+              Partitions: <Partitions topic={id} paged={partitions} />,
+              Configuration: <Configs type="topic" name={id} />,
+            }}
+          />
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+const Partitions = ({ topic, paged }: { topic: string; paged: Paged<Partition> }) => (
+  <section class="card">
+    <PagedTable
+      label="Partitions"
+      paged={paged}
+      keyOf={(row) => row.partition}
+      columns={[
+        ["Partition", ({ partition }) => <a href={link("topics", { id: topic, partition })}>Partition {partition}</a>],
+        ["Leader", (row) => (row.leader < 0 ? <Badge tone="bad">Offline</Badge> : `Broker ${row.leader}`)],
+        ["Replicas", (row) => <Replicas ids={row.replicas} isr={row.isr} />],
+        ["In sync", (row) => `${row.isr.length} of ${row.replicas.length}`],
+        ["First offset", (row) => count(row.startOffset), "number"],
+        ["End offset", (row) => count(row.endOffset), "number"],
+        ["Size", (row) => bytes(row.sizeBytes), "number"],
+        ["Actions", (row) => <MovePartition topic={topic} {...row} />, "actions"],
+      ]}
+    />
+  </section>
+);
+
+function MovePartition({ topic, partition, leader, replicas, isr }: Partition & { topic: string }) {
+  const preview = (replicas: string) => go("reassignments", { plan: "partition", topic, partition, replicas });
+  const followers = isr.filter((id) => id !== leader).map(String);
+  return (
+    <>
+      {followers.length > 0 && (
+        <Action
+          label="Change leader"
+          title={`Change the leader of ${topic}-${partition}`}
+          submit="Preview"
+          run={(values) => preview([...new Set([+values.leader, ...replicas])].join())}
+        >
+          <Field
+            label="New leader"
+            name="leader"
+            options={followers}
+            hint="It becomes the preferred leader. Nothing is copied."
+          />
+        </Action>
+      )}
+      <Action
+        label="Reassign"
+        title={`Reassign ${topic}-${partition}`}
+        submit="Preview"
+        run={(values) => preview(values.replicas)}
+      >
+        <Field
+          label="Replicas"
+          name="replicas"
+          initial={replicas.join(", ")}
+          required
+          hint="Broker ids, separated by commas. The first one will lead."
+        />
+      </Action>
+    </>
+  );
+}

@@ -1,0 +1,88 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Security.Cryptography;
+using System.Text;
+using FastLog.Security.Authorization;
+using FastLog.WebConsole.Api;
+using Microsoft.AspNetCore.Http;
+
+namespace FastLog.WebConsole.Sessions;
+
+/// <summary>Refuses requests that the broker's authorizer cannot judge, since it does not see the browser.</summary>
+internal sealed class RequestRules(ConsoleNode node)
+{
+    public const string TokenHeader = "X-FastLog-Token";
+
+    private readonly HashSet<string> _hostNames = new(node.HostNames, StringComparer.OrdinalIgnoreCase);
+    private readonly Lazy<HashSet<string>> _ownAddresses = new(() =>
+    [
+        .. NetworkInterface.GetAllNetworkInterfaces()
+            .SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(own => ClientHost.Of(own.Address)),
+    ]);
+
+    /// <summary>Checks where any request comes from.</summary>
+    public void CheckOrigin(HttpContext context)
+    {
+        var (host, headers) = (context.Request.Host, context.Request.Headers);
+        if (!node.ServesOtherMachines && !IPAddress.IsLoopback(AddressOf(context)))
+        {
+            throw Refuse("The console serves only its own machine. Set http.console=on or read-only to serve others.");
+        }
+
+        // Another site can point its own name at this address (DNS rebinding), and would then be the same origin.
+        if (!_hostNames.Contains(host.Host) && !IPAddress.TryParse(host.Host, out _))
+        {
+            throw Refuse($"The console does not know the host name {host.Host}. Add it to http.console.hosts.");
+        }
+
+        var isOwnOrigin = headers.Origin.Count == 0
+            || headers.Origin == $"http://{host}" || headers.Origin == $"https://{host}";
+        if (!isOwnOrigin || headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site")
+        {
+            throw Refuse("The request comes from a page of another site. A proxy must pass the Host header on.");
+        }
+    }
+
+    /// <summary>Checks a request that acts as somebody.</summary>
+    public void CheckUse(HttpContext context, Session session)
+    {
+        if (node.Config.Authorization.IsEnabled && FindBypassedAcl(session.User, AddressOf(context)) is { } acl)
+        {
+            throw Refuse(
+                $"An ACL of {acl.Principal} depends on the client's address, but brokers see the console's address "
+                + "instead of yours. Log in as a user whose ACLs hold for all hosts.");
+        }
+
+        if (HttpMethods.IsGet(context.Request.Method))
+        {
+            return;
+        }
+
+        if (node.IsReadOnly)
+        {
+            throw Refuse("The console is read-only (http.console=read-only).");
+        }
+
+        var token = Encoding.UTF8.GetBytes(context.Request.Headers[TokenHeader].ToString());
+        if (!CryptographicOperations.FixedTimeEquals(token, Encoding.UTF8.GetBytes(session.Token)))
+        {
+            throw Refuse($"A change needs the header {TokenHeader} with the token from GET /api/v1/session.");
+        }
+    }
+
+    private static IPAddress AddressOf(HttpContext context) => context.Connection.RemoteIpAddress ?? IPAddress.None;
+
+    private static ApiException Refuse(string why) => new(StatusCodes.Status403Forbidden, why);
+
+    // An ACL by which the user would have more rights from this machine than from his own.
+    private AclBinding? FindBypassedAcl(string? user, IPAddress address)
+    {
+        var (principal, host) = ($"User:{user ?? "ANONYMOUS"}", ClientHost.Of(address));
+        return IPAddress.IsLoopback(address) ? null : node.Acls().FirstOrDefault(acl =>
+            (acl.Principal == principal || acl.Principal == AclBinding.Everyone)
+            && IPAddress.TryParse(acl.Host, out var named)
+            && (acl.Permission == AclPermissionType.Deny
+                ? ClientHost.Of(named) == host
+                : ClientHost.Of(named) != host && _ownAddresses.Value.Contains(ClientHost.Of(named))));
+    }
+}

@@ -1,0 +1,59 @@
+using FastLog.Client;
+using FastLog.Operations.Moves;
+using FastLog.WebConsole.Api;
+using Microsoft.AspNetCore.Http;
+
+namespace FastLog.WebConsole.Views;
+
+/// <summary>The reassignment that a session began last.</summary>
+internal sealed record MoveOutcome(bool Running, Reassignment Moves, string? Error = null);
+
+/// <summary>Stays with a reassignment when the page is closed: its end removes the throttle and elects.</summary>
+internal sealed class BackgroundMove(ClientOptions options)
+{
+    private MoveOutcome? _last;
+
+    public MoveOutcome? Last => Volatile.Read(ref _last);
+
+    /// <summary>Returns when the brokers have been told.</summary>
+    public async Task BeginAsync(Reassignment plan, long? throttleBytesPerSecond, CancellationToken stopping)
+    {
+        var before = Last;
+        if (before is { Running: true }
+            || !ReferenceEquals(Interlocked.CompareExchange(ref _last, new(true, plan), before), before))
+        {
+            throw new ApiException(
+                StatusCodes.Status409Conflict, "Partitions are still moving. Wait for them, or cancel the moves.");
+        }
+
+        var admin = new AdminClient(options);
+        var run = new MoveRun(admin, throttleBytesPerSecond);
+        try
+        {
+            _ = FinishAsync(admin, run, await run.BeginAsync(plan, stopping), stopping);
+        }
+        catch
+        {
+            Volatile.Write(ref _last, before);
+            await admin.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task FinishAsync(AdminClient admin, MoveRun run, Reassignment moves, CancellationToken stopping)
+    {
+        string? error = null;
+        try
+        {
+            moves = await run.FinishAsync(moves, removesThrottle: false, stopping);
+            moves = await run.ElectAsync(moves, stopping);
+        }
+        catch (Exception e)
+        {
+            error = e.Message;
+        }
+
+        Volatile.Write(ref _last, new(false, moves, error));
+        await admin.DisposeAsync();
+    }
+}

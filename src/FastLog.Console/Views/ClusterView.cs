@@ -1,0 +1,87 @@
+using FastLog.Client;
+using FastLog.Operations.Moves;
+
+namespace FastLog.WebConsole.Views;
+
+/// <summary>A topic in the list. Its size counts one replica of each partition, and is null when unknown.</summary>
+internal sealed record TopicRow(
+    string Name, bool Internal, int Partitions, int Replicas, int UnderReplicated, int Offline, long? SizeBytes);
+
+/// <summary>A broker, and what it holds of the topics that the user may see.</summary>
+internal sealed record BrokerRow(int Id, string Address, string? Rack, bool Fenced, int Leaders, int Replicas);
+
+/// <summary>A log directory and its file system.</summary>
+internal sealed record DiskRow(int Broker, string Path, bool Online, long LogBytes, long TotalBytes, long FreeBytes);
+
+/// <summary>A voter of the metadata quorum, and how many records it is behind.</summary>
+internal sealed record ControllerRow(int Id, bool Leader, long? Lag);
+
+/// <summary>The whole cluster as one user sees it. Disks and controllers take the right to describe it.</summary>
+internal sealed record ClusterView(
+    string? Id,
+    IReadOnlyList<BrokerRow> Brokers,
+    IReadOnlyList<ControllerRow> Controllers,
+    IReadOnlyList<DiskRow> Disks,
+    IReadOnlyList<TopicRow> Topics,
+    int PartitionsCount)
+{
+    public static async Task<ClusterView> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
+    {
+        var topics = await admin.ListTopicsAsync(cancellationToken);
+        var cluster = await admin.DescribeClusterAsync(cancellationToken);
+        var brokers = await admin.DescribeBrokersAsync(cancellationToken);
+        var quorum = Optional.ReadAsync(admin.DescribeQuorumAsync, cancellationToken);
+        var directories = await ReadDirectoriesAsync(
+            admin, cluster.Brokers.Select(broker => broker.NodeId), null, cancellationToken);
+        var sizes = new ReplicaSizes(directories);
+        var partitions = topics.SelectMany(topic => topic.Partitions).ToList();
+        return new(
+            cluster.ClusterId,
+            [
+                .. brokers.Select(broker => new BrokerRow(
+                    broker.NodeId,
+                    broker.Endpoint.ToString(),
+                    broker.Rack,
+                    broker.IsFenced,
+                    partitions.Count(partition => partition.LeaderId == broker.NodeId),
+                    partitions.Count(partition => partition.Replicas.Contains(broker.NodeId)))),
+            ],
+            await quorum is { } known ? [.. known.Voters.Select(voter => RowOf(voter, known))] : [],
+            [.. directories.Select(RowOf)],
+            [.. topics.Select(topic => RowOf(topic, sizes))],
+            partitions.Count);
+    }
+
+    public static async Task<IReadOnlyList<LogDirectoryDescription>> ReadDirectoriesAsync(
+        AdminClient admin, IEnumerable<int> brokers, string[]? topics, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(brokers.Select(broker =>
+            Optional.ReadAsync(token => admin.DescribeLogDirsAsync(broker, topics, token), cancellationToken)));
+        return [.. answers.SelectMany(directories => directories ?? [])];
+    }
+
+    public static TopicRow RowOf(TopicMetadata topic, ReplicaSizes sizes) => new(
+        topic.Name,
+        topic.IsInternal,
+        topic.Partitions.Count,
+        topic.Partitions.Min(partition => partition.Replicas.Count),
+        topic.Partitions.Count(partition => partition.Isr.Count < partition.Replicas.Count),
+        topic.Partitions.Count(partition => partition.LeaderId < 0),
+        topic.Partitions.Aggregate((long?)0, (sum, partition) => sum + SizeOf(topic.Name, partition, sizes)));
+
+    public static long? SizeOf(string topic, PartitionMetadata partition, ReplicaSizes sizes) =>
+        sizes.Of(new(topic, partition.Index), partition) is >= 0 and var size ? size : null;
+
+    private static ControllerRow RowOf(QuorumReplica voter, QuorumDescription quorum) => new(
+        voter.NodeId,
+        voter.NodeId == quorum.LeaderId,
+        voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset));
+
+    private static DiskRow RowOf(LogDirectoryDescription directory) => new(
+        directory.BrokerId,
+        directory.Path,
+        directory.ErrorCode == Protocol.ErrorCode.None,
+        directory.Replicas.Sum(replica => replica.SizeInBytes),
+        directory.TotalBytes,
+        directory.UsableBytes);
+}

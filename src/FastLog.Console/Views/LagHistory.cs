@@ -1,0 +1,70 @@
+using FastLog.Client;
+using FastLog.Operations.Groups;
+
+namespace FastLog.WebConsole.Views;
+
+/// <summary>A group's lag at one moment: in all, and in the partitions that are furthest behind.</summary>
+internal sealed record LagSample(long AtMs, long Total, IReadOnlyDictionary<string, long> Partitions);
+
+/// <summary>The last hour of the groups that were looked at last. They are sampled on after the page closes.</summary>
+internal sealed class LagHistory
+{
+    public const int GroupsMax = 10;
+
+    private const int PartitionsMax = 12;
+    private const int PeriodMsMin = 4_000;
+    private const int AgeMsMax = 3_600_000;
+
+    private readonly Lock _gate = new();
+    private readonly OrderedDictionary<string, List<LagSample>> _groups = [];
+
+    /// <summary>Notes that somebody looks at a group, and returns its samples.</summary>
+    public IReadOnlyList<LagSample> Watch(GroupLag lag, long nowMs)
+    {
+        lock (_gate)
+        {
+            var samples = _groups.Remove(lag.Group.GroupId, out var known) ? known : [];
+            _groups.Add(lag.Group.GroupId, samples);
+            if (_groups.Count > GroupsMax)
+            {
+                _groups.RemoveAt(0);
+            }
+
+            Add(samples, lag, nowMs);
+            return [.. samples];
+        }
+    }
+
+    public async Task SampleAsync(AdminClient admin, CancellationToken cancellationToken)
+    {
+        KeyValuePair<string, List<LagSample>>[] groups;
+        lock (_gate)
+        {
+            groups = [.. _groups];
+        }
+
+        foreach (var (id, samples) in groups)
+        {
+            if (await Optional.ReadAsync(token => GroupLag.ReadAsync(admin, id, token), cancellationToken) is { } lag)
+            {
+                lock (_gate)
+                {
+                    Add(samples, lag, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+                }
+            }
+        }
+    }
+
+    private static void Add(List<LagSample> samples, GroupLag lag, long nowMs)
+    {
+        samples.RemoveAll(sample => nowMs - sample.AtMs > AgeMsMax);
+        if (lag.Total is { } total && (samples.Count == 0 || nowMs - samples[^1].AtMs >= PeriodMsMin))
+        {
+            samples.Add(new(nowMs, total, lag.Partitions
+                .Where(partition => partition.Lag is not null)
+                .OrderByDescending(partition => partition.Lag)
+                .Take(PartitionsMax)
+                .ToDictionary(partition => partition.Partition.ToString(), partition => partition.Lag!.Value)));
+        }
+    }
+}

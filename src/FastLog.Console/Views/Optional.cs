@@ -1,0 +1,40 @@
+using FastLog.Client;
+
+namespace FastLog.WebConsole.Views;
+
+/// <summary>Reads the parts that a view can do without: people look at a console most when brokers are down.</summary>
+internal static class Optional
+{
+    private const int WaitMsMax = 3_000;
+
+    /// <summary>The answer; null when it is refused or does not come soon.</summary>
+    public static async Task<T?> ReadAsync<T>(
+        Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+        where T : class
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(WaitMsMax);
+        try
+        {
+            return await read(deadline.Token);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    /// <summary>The offsets of partitions at a position; none when they cannot be read.</summary>
+    public static async Task<Dictionary<TopicAndPartition, long?>> OffsetsAsync(
+        AdminClient admin,
+        IEnumerable<TopicAndPartition> partitions,
+        StartPosition position,
+        CancellationToken cancellationToken)
+    {
+        var wanted = partitions.ToDictionary(partition => partition, _ => position);
+        var found = await ReadAsync(
+            token => admin.ListOffsetsAsync(wanted, cancellationToken: token), cancellationToken);
+        return found?.ToDictionary(entry => entry.Key, entry => (long?)entry.Value.Offset) ?? [];
+    }
+}

@@ -1,0 +1,41 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.InteropServices;
+
+namespace FastLog.WebConsole.Tests;
+
+/// <summary>Runs the Playwright tests in <c>browser/</c>, which drive Chromium against the executable.</summary>
+[Collection(nameof(BrowserTests))]
+[CollectionDefinition(nameof(BrowserTests), DisableParallelization = true)]
+public sealed class BrowserTests
+{
+    public static TheoryData<string> Specs =>
+        new(Directory.GetFiles(Metadata("BrowserPath"), "*.spec.js").Select(path => Path.GetFileName(path)));
+
+    [Theory]
+    [MemberData(nameof(Specs))]
+    public async Task The_console_works_in_a_browser(string spec)
+    {
+        using var playwright = Process.Start(
+            new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test", spec])
+            {
+                WorkingDirectory = Metadata("BrowserPath"),
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                Environment =
+                {
+                    ["FASTLOG_SERVER"] = Environment.GetEnvironmentVariable("FASTLOG_SERVER") ?? Metadata("ServerPath"),
+                    ["DOTNET_ROOT"] = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory()),
+                },
+            })!;
+
+        var output = await Task.WhenAll(
+            playwright.StandardOutput.ReadToEndAsync(), playwright.StandardError.ReadToEndAsync());
+        await playwright.WaitForExitAsync();
+
+        Assert.True(playwright.ExitCode == 0, string.Concat(output));
+    }
+
+    private static string Metadata(string key) => typeof(BrowserTests).Assembly
+        .GetCustomAttributes<AssemblyMetadataAttribute>().Single(attribute => attribute.Key == key).Value!;
+}

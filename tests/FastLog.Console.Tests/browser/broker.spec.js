@@ -1,0 +1,135 @@
+import { expect } from "@playwright/test";
+import { readFileSync } from "node:fs";
+import { finish, orders, startBroker, stopAll } from "./brokers.js";
+import { test } from "./user.js";
+
+let broker;
+
+test.beforeAll(async () => {
+  broker = await startBroker();
+  await broker.api("POST", "topics", { name: "orders", partitions: 3 });
+  await broker.produce("orders", orders(600));
+});
+test.afterAll(stopAll);
+
+test("a topic is created by keyboard, grown, configured and deleted", async ({ page, user }) => {
+  await page.goto(`${broker.url}#/topics`);
+  await user.sees("orders");
+  const loaded = await page.evaluate(() => performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0));
+  expect(loaded).toBeLessThan(300_000);
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Enter");
+  await expect(user.dialog.getByLabel("Name")).toBeFocused();
+  await page.keyboard.type("invoices");
+  await user.fill({ Partitions: 2, "Retention in hours": 48 }, user.dialog);
+  await user.inspect("create-topic");
+  await page.keyboard.press("Enter");
+  await expect(user.rows("Partitions")).toHaveCount(2);
+  await user.act("Add partitions", { "Partitions in all": 27 });
+  await user.click("Next");
+  await expect(user.rows("Partitions")).toHaveText([/Partition 25/, /Partition 26/]);
+
+  await user.click("Configuration");
+  await user.fill({ Show: "Different from the default", "Search configs": "retention" });
+  await expect(user.rows("configs")).toHaveText([/retention.ms.*172800000 \(2 d\).*This topic/]);
+  await user.click("Edit");
+  await user.submit({ Value: "soon" });
+  await user.sees("Not a number");
+  await user.submit({ Value: 3_600_000 });
+  await user.sees("(1 h)");
+
+  await user.click("Delete");
+  await expect(user.dialog.getByRole("button", { name: "Delete" })).toBeDisabled();
+  await user.submit({ confirm: "invoices" });
+  await expect(user.rows("topics")).toHaveText([/orders.*KiB/]);
+});
+
+test("records are browsed and searched, at addresses that can be sent", async ({ page, user }) => {
+  await page.goto(`${broker.url}#/topics?id=orders`);
+  const rows = user.rows("Records");
+  const show = (fields) => user.fill(fields).then(() => user.click("Show"));
+  await expect(rows).toHaveCount(50);
+  await expect(rows.first()).toContainText("order-1599");
+  await user.inspect("records");
+  await user.click("Older");
+  await expect(rows.first()).toContainText("order-1549");
+  const time = (await rows.first().locator("td").nth(2).textContent()).replace(" ", "T").replace(/:00$/, "");
+  await show({ "Start at": "Time range", From: time });
+  await expect(rows.last()).toContainText("order-1598");
+  await show({ "Start at": "Offset", Offset: 198, Partition: 1 });
+  await expect(rows).toHaveText([/order-1595/, /order-1598/]);
+  await show({ "Start at": "Oldest", Partition: "", "Search for": "span-1234", "Search in": "Headers" });
+  await user.sees("1 record found in 600 of 600 offsets");
+  await page.reload();
+  await expect(rows).toHaveText([/order-1234/]);
+});
+
+test("the tail shows what is produced, and text stays text", async ({ page, user }) => {
+  const value = '{"id":12345678901234567890,"note":"<img src=x>, <b>bold</b>","tags":[]}';
+  await broker.api("POST", "topics", { name: "notes" });
+  await page.goto(`${broker.url}#/topics?id=notes&from=tail`);
+  await expect(page.getByText("Live", { exact: true })).toBeVisible();
+  await user.act("Produce", { Key: "note-1", Value: value, Headers: "source=console" });
+  await user.act("Produce", { Value: "00 ff 41", "Key and value are hex": true });
+  await expect(user.rows("Records")).toHaveText([/null.*00 ff 41/, /<img src=x>/]);
+  await user.click("Stop");
+  await expect(page.getByText("Live", { exact: true })).toBeHidden();
+
+  await user.click("0");
+  const shown = user.dialog.getByRole("region", { name: "Value" });
+  expect(await shown.locator("pre").textContent()).toBe('{\n  "id": 12345678901234567890,\n  "note": "<img src=x>, <b>bold</b>",\n  "tags": []\n}');
+  await expect(page.locator("main img")).toHaveCount(0);
+  await user.inspect("record");
+  await user.click("Copy", shown);
+  await user.sees("Copied");
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(value);
+  const [download] = await Promise.all([page.waitForEvent("download"), user.click("Download", shown)]);
+  expect(readFileSync(await download.path(), "utf8")).toBe(value);
+});
+
+test("a group shows members and lag, is reset and deleted", async ({ page, user }) => {
+  const id = "billing/eu 1";
+  const consumer = broker.client("consume", "orders", "--group", id, "--from", "start", "--follow");
+  await expect.poll(() => consumer.output.match(/EUR/g)?.length).toBe(600);
+  await page.goto(`${broker.url}#/groups`);
+  await user.click(id);
+  await user.click("Members");
+  await expect(user.rows("members")).toHaveText([/orders-2/]);
+  consumer.kill("SIGTERM");
+  await consumer.ended;
+
+  await user.click("Reset offsets");
+  await user.fill({ "Reset to": "Shift by", Records: -100 });
+  await user.click("Preview");
+  await user.sees("300 records will be read again, 0 skipped");
+  await user.inspect("reset");
+  await user.act("Reset", { confirm: id });
+  await expect(user.rows("Lag by partition")).toHaveText(Array(3).fill(/100200100 [\d.]+ min/));
+  await expect(page.getByRole("img", { name: "Chart: Total lag" })).toBeVisible();
+  await user.inspect("group");
+  await user.act("Delete", { confirm: id });
+  await user.sees("No groups yet");
+});
+
+test("transactions and subscriptions to client metrics are listed", async ({ page, user }) => {
+  await finish(broker.client("produce", "ledger", "--transactional-id", "ledger-writer"), "entry\n");
+  await page.goto(`${broker.url}#/transactions`);
+  await expect(user.rows("transactions")).toHaveText([/ledger-writer.*CompleteCommit/]);
+  await user.click("Client metrics");
+  await user.sees("No client has pushed metrics");
+  await user.act("Add subscription", { Name: "everything" });
+  await user.click("Subscriptions");
+  await user.click("everything");
+  await user.sees("30000 (30 s)");
+  await user.act("Delete", { confirm: "everything" });
+  await user.sees("No subscriptions");
+});
+
+test("an open tail does not keep the broker from stopping, and the page says that it is gone", async ({ page, user }) => {
+  await page.goto(`${broker.url}#/topics?id=orders&from=tail`);
+  await expect(page.getByText("Live", { exact: true })).toBeVisible();
+  broker.child.kill("SIGTERM");
+  expect(await broker.child.ended).toBe(0);
+  await user.click("Cluster");
+  await user.sees("The broker does not answer");
+});

@@ -1,0 +1,77 @@
+import { expect } from "@playwright/test";
+import { finish, orders, startCluster, stopAll } from "./brokers.js";
+import { test } from "./user.js";
+
+let nodes, first;
+
+const partitionsOf = async (topic) => (await first.api("GET", `topics/${topic}`)).partitions.items;
+const eventually = (check) => expect(check).toPass({ timeout: 60_000, intervals: [100] });
+
+test.describe.configure({ mode: "serial" });
+test.beforeAll(async () => {
+  [first] = nodes = await startCluster("auto.leader.rebalance.enable=false", "broker.session.timeout.ms=30000");
+  await eventually(async () => expect((await first.api("GET", "cluster")).brokers.filter((broker) => !broker.fenced)).toHaveLength(3));
+  await finish(first.client("topic", "create", "orders", "--replica-assignment", "1:2:3,2:3:1,3:1:2"));
+  await finish(first.client("topic", "create", "archive", "--replica-assignment", "1,1,1"));
+  await first.produce("orders", orders(300));
+  await first.produce("archive", Array(120).fill({ partition: 0, value: "x".repeat(100_000) }));
+});
+test.afterAll(stopAll);
+
+test("the overview shows nodes, disks, charts and configuration", async ({ page, user }) => {
+  await page.goto(first.url);
+  await user.sees("Brokers online 3 of 3");
+  await expect(user.rows("Controllers").filter({ hasText: "Leader" })).toHaveCount(1);
+  await expect(user.rows("Disks")).toHaveCount(3);
+  await expect(page.locator("canvas")).toHaveCount(4);
+  await user.inspect("cluster");
+  await eventually(async () => expect((await first.api("GET", "traffic")).some((at) => at.receivedBytesPerSecond && at.produceMsP99 && at.commitMsP99)).toBe(true));
+  await user.click("Broker 2");
+  await expect(user.rows("configs").filter({ hasText: "auto.leader.rebalance.enable" })).toHaveText([/false.*Default: true.*Properties file/]);
+  await user.inspect("configs");
+});
+
+test("a leader is changed, and changed back", async ({ page, user }) => {
+  await page.goto(`${first.url}#/topics?id=orders&tab=partitions`);
+  await user.act("Change leader", { "New leader": "3" }, user.rows("Partitions").first());
+  await user.sees("1 → 3");
+  await user.act("Start");
+  await eventually(async () => expect((await partitionsOf("orders"))[0].leader).toBe(3));
+  await user.click("Plan the way back");
+  await user.act("Start");
+  await user.sees("moved 1 of 1 partition");
+  await eventually(async () => expect((await partitionsOf("orders"))[0]).toMatchObject({ leader: 1, replicas: [1, 2, 3] }));
+});
+
+test("a throttled move shows progress and is cancelled; a balance evens out", async ({ page, user }) => {
+  await page.goto(`${first.url}#/topics?id=archive&tab=partitions`);
+  await user.act("Reassign", { Replicas: "2" }, user.rows("Partitions").first());
+  await user.act("Start", { "Throttle in MiB/s": 0.01 });
+  await expect(user.rows("Moving partitions")).toHaveText([/archive-0.*MiB/]);
+  await expect(page.getByRole("progressbar")).toBeVisible();
+  await user.inspect("moving");
+  await user.act("Cancel moves");
+  await user.sees("moved 0 of 1 partition");
+  await eventually(async () => {
+    expect((await partitionsOf("archive"))[0].replicas).toEqual([1]);
+    expect((await first.api("GET", "configs/broker?name=1&changed=true&search=throttled")).items).toEqual([]);
+  });
+
+  await user.click("Plan a balance");
+  await user.sees("6 → 4");
+  await user.inspect("balance");
+  await user.act("Start");
+  await eventually(async () => expect((await partitionsOf("archive")).flatMap(({ replicas }) => replicas).sort()).toEqual([1, 2, 3]));
+});
+
+test("a lost broker leads from the overview to its partitions", async ({ page, user }) => {
+  nodes[2].child.kill("SIGTERM");
+  await nodes[2].child.ended;
+  await page.goto(first.url);
+  await user.sees(/Brokers online 2 of 3.*Offline partitions 1/);
+  await user.inspect("trouble");
+  await user.click(/Under-replicated/);
+  await user.click("orders");
+  await expect(user.rows("Partitions")).toHaveText(Array(3).fill(/3 out of sync/));
+  await user.inspect("partitions");
+});

@@ -1,0 +1,19 @@
+import { execSync } from "node:child_process";
+
+export default {
+  outputDir: "../../../artifacts/console-tests",
+  reporter: "list",
+  workers: 1,
+  timeout: 240_000,
+  expect: { timeout: 60_000 },
+  use: {
+    actionTimeout: 60_000,
+    viewport: { width: 1280, height: 800 },
+    screenshot: "only-on-failure",
+    permissions: ["clipboard-read", "clipboard-write"],
+    launchOptions: {
+      executablePath: process.env.CHROMIUM ?? execSync("command -v chromium").toString().trim(),
+      args: ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+    },
+  },
+};
