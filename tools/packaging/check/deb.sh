@@ -27,6 +27,7 @@ check_first_use() {
   expect "systemd finds no fault in the unit" "" systemd-analyze verify fastlog.service
   systemd-analyze security --offline=true /lib/systemd/system/fastlog.service | tail -1
   follow operations.md "Health"
+  expect "the web console is in the package" "*<script*" curl -fsSL --compressed -H Accept:text/html 127.0.0.1:9644
   follow command-line.md "Profiles"
   expect "doctor measures the disk" "*fdatasync for $data takes*" sudo -u fastlog fastlog doctor
 }
