@@ -20,7 +20,8 @@ public static class PartitionLookup
         List<(TopicAndPartition Partition, PartitionMetadata Metadata)> found = [];
         foreach (var (topic, numbers) in topics)
         {
-            var partitions = (await admin.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Partitions;
+            var partitions = (await admin.DescribeTopicAsync(topic, cancellationToken)
+                .ConfigureAwait(false)).Partitions;
             if (numbers.FirstOrDefault(number => number >= partitions.Count, -1) is >= 0 and var missing)
             {
                 throw new KafkaException(

@@ -81,7 +81,8 @@ internal static class ClusterApi
     }
 
     /// <summary>Names the subscriptions that ask clients for metrics. They are changed as configs.</summary>
-    public static Task<IReadOnlyList<string>> SubscriptionsAsync(Session session, CancellationToken cancellationToken) =>
+    public static Task<IReadOnlyList<string>> SubscriptionsAsync(
+        Session session, CancellationToken cancellationToken) =>
         session.Admin.ListConfigResourcesAsync(cancellationToken);
 
     // Metrics do not come through Kafka's protocol, so the broker is asked something that takes the same right.

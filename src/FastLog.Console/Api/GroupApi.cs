@@ -25,10 +25,14 @@ internal sealed record GroupState(GroupRow Group, Paged<LagRow> Partitions, IRea
 /// <summary>Where a group's offsets are to go.</summary>
 internal sealed record ResetQuery(
     string Id,
-    [Description("earliest, latest, time, offset or shift.")] string To,
-    [Description("The time in ms since 1970, the offset, or the number to shift by.")] long At = 0,
-    [Description("Only this topic; otherwise all that the group has committed for.")] string? Topic = null,
-    [Description("Only this partition of the topic.")] int? Partition = null);
+    [property: Description("earliest, latest, time, offset or shift.")]
+    string To,
+    [property: Description("The time in ms since 1970, the offset, or the number to shift by.")]
+    long At = 0,
+    [property: Description("Only this topic; otherwise all that the group has committed for.")]
+    string? Topic = null,
+    [property: Description("Only this partition of the topic.")]
+    int? Partition = null);
 
 /// <summary>The offset that a group is to go on from in a partition.</summary>
 internal sealed record OffsetRequest(string Topic, int Partition, long NewOffset);
@@ -52,7 +56,8 @@ internal static class GroupApi
     {
         var page = query.Cut(await session.GroupsAsync(), group => group.GroupId);
         return page.With(await Task.WhenAll(page.Items.Select(async group =>
-            await Optional.ReadAsync(token => GroupLag.ReadAsync(session.Admin, group.GroupId, token), cancellationToken)
+            await Optional.ReadAsync(
+                token => GroupLag.ReadAsync(session.Admin, group.GroupId, token), cancellationToken)
                 is { } lag
                 ? RowOf(lag)
                 : new GroupRow(group.GroupId, group.Type, group.State, null, [], null))));

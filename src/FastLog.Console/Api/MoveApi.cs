@@ -13,11 +13,13 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>What is to be planned.</summary>
 internal sealed record PlanQuery(
-    [Description("balance, drain (a broker), leaders (the preferred ones), partition, or undo.")] string Plan,
+    [property: Description("balance, drain (a broker), leaders (the preferred ones), partition, or undo.")]
+    string Plan,
     int? Broker = null,
     string? Topic = null,
     int? Partition = null,
-    [Description("The partition's brokers, separated by commas. The first one will lead.")] string Replicas = "");
+    [property: Description("The partition's brokers, separated by commas. The first one will lead.")]
+    string Replicas = "");
 
 /// <summary>What would move, and what each broker would hold afterwards.</summary>
 internal sealed record MovePlan(IReadOnlyList<PartitionMove> Partitions, IReadOnlyList<BrokerShare> Brokers);

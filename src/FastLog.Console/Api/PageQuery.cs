@@ -10,9 +10,12 @@ internal sealed record Paged<T>(IReadOnlyList<T> Items, int Total, int Page, int
 
 /// <summary>Which page of a list is asked for.</summary>
 internal sealed record PageQuery(
-    [Description("Only items whose name contains this, in upper or lower case.")] string Search = "",
-    [Description("Counts from 1. Beyond the end it means the last page.")] int Page = 1,
-    [Description("Items on a page, at most 500.")] int Size = 25)
+    [property: Description("Only items whose name contains this, in upper or lower case.")]
+    string Search = "",
+    [property: Description("Counts from 1. Beyond the end it means the last page.")]
+    int Page = 1,
+    [property: Description("Items on a page, at most 500.")]
+    int Size = 25)
 {
     private const int SizeMax = 500;
 

@@ -124,7 +124,8 @@ internal static class RecordApi
         ? new(Encoding.UTF8.GetBytes(key))
         : new(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value));
 
-    private static async ValueTask<object?> BoundAsync(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    private static async ValueTask<object?> BoundAsync(
+        EndpointFilterInvocationContext call, EndpointFilterDelegate next)
     {
         if (!await Readers.WaitAsync(0))
         {

@@ -7,14 +7,21 @@ namespace FastLog.WebConsole.Browsing;
 /// <summary>Which records of a topic are asked for.</summary>
 internal sealed record RecordQuery(
     string Topic,
-    [Description("newest, oldest, offset, time, or tail for what is written from now on.")] string From = "newest",
-    [Description("The offset, or the time in ms since 1970, to begin at.")] long At = 0,
-    [Description("The time in ms since 1970 to end before.")] long? Until = null,
+    [property: Description("newest, oldest, offset, time, or tail for what is written from now on.")]
+    string From = "newest",
+    [property: Description("The offset, or the time in ms since 1970, to begin at.")]
+    long At = 0,
+    [property: Description("The time in ms since 1970 to end before.")]
+    long? Until = null,
     int? Partition = null,
-    [Description("Text that a record must contain. Upper and lower case differ.")] string? Search = null,
-    [Description("Where to search: any, key, value or header.")] string In = "any",
-    [Description("Whether open and aborted transactions are left out.")] bool Committed = false,
-    [Description("The 'next' of the page before.")] string? Cursor = null,
+    [property: Description("Text that a record must contain. Upper and lower case differ.")]
+    string? Search = null,
+    [property: Description("Where to search: any, key, value or header.")]
+    string In = "any",
+    [property: Description("Whether open and aborted transactions are left out.")]
+    bool Committed = false,
+    [property: Description("The 'next' of the page before.")]
+    string? Cursor = null,
     int Limit = 50)
 {
     public const int LimitMax = 500;

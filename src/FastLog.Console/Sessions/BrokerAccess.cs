@@ -65,7 +65,8 @@ internal sealed class BrokerAccess(ConsoleNode node)
     private ClientCertificates CertificatesOf(Listener listener) =>
         node.Config.ListenerTls.GetValueOrDefault(listener.Name)?.ClientCertificates ?? ClientCertificates.None;
 
-    // A single broker needs no trust store. Where the system does not know its authority, it trusts its own certificate.
+    // A single broker needs no trust store. Where the system does not know its authority, it trusts its own
+    // certificate.
     private TlsClientOptions?[] TrustsOf(Listener listener)
     {
         if (!listener.SecurityProtocol.UsesTls())

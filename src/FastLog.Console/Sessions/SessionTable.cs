@@ -64,7 +64,8 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     {
         foreach (var (id, session) in _sessions)
         {
-            var isIdle = time.GetElapsedTime(session.UsedAt) > IdleTimeMax && session.Move.Last is not { Running: true };
+            var isIdle = time.GetElapsedTime(session.UsedAt) > IdleTimeMax
+                && session.Move.Last is not { Running: true };
             if (isIdle || (session.User is not null && await TryConnectAsync(session.Options, cancellationToken)
                 is { ErrorCode: ErrorCode.SaslAuthenticationFailed }))
             {

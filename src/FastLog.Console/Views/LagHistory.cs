@@ -9,8 +9,7 @@ internal sealed record LagSample(long AtMs, long Total, IReadOnlyDictionary<stri
 /// <summary>The last hour of the groups that were looked at last. They are sampled on after the page closes.</summary>
 internal sealed class LagHistory
 {
-    public const int GroupsMax = 10;
-
+    private const int GroupsMax = 10;
     private const int PartitionsMax = 12;
     private const int PeriodMsMin = 4_000;
     private const int AgeMsMax = 3_600_000;
@@ -31,7 +30,8 @@ internal sealed class LagHistory
             }
 
             Add(samples, lag, nowMs);
-            return [.. samples];
+            // The chart ends with the figure that the table shows, even when it is too early to keep another sample.
+            return lag.Total is null ? [.. samples] : [.. samples.Where(at => at.AtMs < nowMs), SampleOf(lag, nowMs)];
         }
     }
 
@@ -58,13 +58,15 @@ internal sealed class LagHistory
     private static void Add(List<LagSample> samples, GroupLag lag, long nowMs)
     {
         samples.RemoveAll(sample => nowMs - sample.AtMs > AgeMsMax);
-        if (lag.Total is { } total && (samples.Count == 0 || nowMs - samples[^1].AtMs >= PeriodMsMin))
+        if (lag.Total is not null && (samples.Count == 0 || nowMs - samples[^1].AtMs >= PeriodMsMin))
         {
-            samples.Add(new(nowMs, total, lag.Partitions
-                .Where(partition => partition.Lag is not null)
-                .OrderByDescending(partition => partition.Lag)
-                .Take(PartitionsMax)
-                .ToDictionary(partition => partition.Partition.ToString(), partition => partition.Lag!.Value)));
+            samples.Add(SampleOf(lag, nowMs));
         }
     }
+
+    private static LagSample SampleOf(GroupLag lag, long nowMs) => new(nowMs, lag.Total ?? 0, lag.Partitions
+        .Where(partition => partition.Lag is not null)
+        .OrderByDescending(partition => partition.Lag)
+        .Take(PartitionsMax)
+        .ToDictionary(partition => partition.Partition.ToString(), partition => partition.Lag!.Value));
 }

@@ -40,7 +40,8 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
         }
 
         var partitions = offsets.Keys.Union(owners.Keys)
-            .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition).ToList();
+            .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)
+            .ToList();
         // The ends after the offsets: the other way round a lag could be negative.
         var ends = await EndsAsync(admin, partitions, cancellationToken).ConfigureAwait(false);
         return new GroupLag(group, [.. partitions.Select(partition => new PartitionLag(
@@ -50,7 +51,8 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
             owners.GetValueOrDefault(partition)))]);
     }
 
-    /// <summary>The ends of those partitions whose topic can be asked: a group may remember topics that are gone.</summary>
+    /// <summary>The ends of those partitions whose topic can be asked: a group may remember topics that are
+    /// gone.</summary>
     private static async Task<Dictionary<TopicAndPartition, long>> EndsAsync(
         AdminClient admin, List<TopicAndPartition> partitions, CancellationToken cancellationToken)
     {

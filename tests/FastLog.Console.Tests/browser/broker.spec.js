@@ -15,7 +15,9 @@ test.afterAll(stopAll);
 test("a topic is created by keyboard, grown, configured and deleted", async ({ page, user }) => {
   await page.goto(`${broker.url}#/topics`);
   await user.sees("orders");
-  const loaded = await page.evaluate(() => performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0));
+  const loaded = await page.evaluate(() =>
+    performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0),
+  );
   expect(loaded).toBeLessThan(300_000);
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
@@ -77,7 +79,9 @@ test("the tail shows what is produced, and text stays text", async ({ page, user
 
   await user.click("0");
   const shown = user.dialog.getByRole("region", { name: "Value" });
-  expect(await shown.locator("pre").textContent()).toBe('{\n  "id": 12345678901234567890,\n  "note": "<img src=x>, <b>bold</b>",\n  "tags": []\n}');
+  expect(await shown.locator("pre").textContent()).toBe(
+    '{\n  "id": 12345678901234567890,\n  "note": "<img src=x>, <b>bold</b>",\n  "tags": []\n}',
+  );
   await expect(page.locator("main img")).toHaveCount(0);
   await user.inspect("record");
   await user.click("Copy", shown);
@@ -106,6 +110,7 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await user.act("Reset", { confirm: id });
   await expect(user.rows("Lag by partition")).toHaveText(Array(3).fill(/100200100 [\d.]+ min/));
   await expect(page.getByRole("img", { name: "Chart: Total lag" })).toBeVisible();
+  await user.sees("Records 300");
   await user.inspect("group");
   await user.act("Delete", { confirm: id });
   await user.sees("No groups yet");
@@ -125,7 +130,10 @@ test("transactions and subscriptions to client metrics are listed", async ({ pag
   await user.sees("No subscriptions");
 });
 
-test("an open tail does not keep the broker from stopping, and the page says that it is gone", async ({ page, user }) => {
+test("an open tail does not keep the broker from stopping, and the page says that it is gone", async ({
+  page,
+  user,
+}) => {
   await page.goto(`${broker.url}#/topics?id=orders&from=tail`);
   await expect(page.getByText("Live", { exact: true })).toBeVisible();
   broker.child.kill("SIGTERM");

@@ -15,7 +15,8 @@ export function start(...args) {
   folder ??= mkdtempSync(`${tmpdir()}/fastlog-`);
   const child = spawn(executable, args, { cwd: folder, env: { ...process.env, DOTNET_EnableDiagnostics: "0" } });
   child.output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => child.emit("output", (child.output += text)));
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (text) => child.emit("output", (child.output += text)));
   child.ended = once(child, "close").then(([code]) => code);
   children.push(child);
   return child;
@@ -35,12 +36,22 @@ export async function stopAll() {
 }
 
 export async function startBroker(...properties) {
-  const child = start("server", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "http.listeners=http://127.0.0.1:0", `log.dirs=data-${children.length + 1}`,
-    "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=1", "group.initial.rebalance.delay.ms=0", ...properties);
-  const said = (pattern) => new Promise((resolve, reject) => {
-    child.on("output", (output) => pattern.test(output) && resolve(pattern.exec(output)[1]));
-    child.ended.then(() => reject(new Error(child.output)));
-  });
+  const child = start(
+    "server",
+    "--override",
+    "listeners=PLAINTEXT://127.0.0.1:0",
+    "http.listeners=http://127.0.0.1:0",
+    `log.dirs=data-${children.length + 1}`,
+    "offsets.topic.num.partitions=3",
+    "transaction.state.log.num.partitions=1",
+    "group.initial.rebalance.delay.ms=0",
+    ...properties,
+  );
+  const said = (pattern) =>
+    new Promise((resolve, reject) => {
+      child.on("output", (output) => pattern.test(output) && resolve(pattern.exec(output)[1]));
+      child.ended.then(() => reject(new Error(child.output)));
+    });
   const [address, url] = await Promise.all([said(/ready on \w+:\/\/(\S+),/), said(/Console on (\S+) /)]);
   const client = (...args) => start(...args, "-b", address);
   async function api(method, path, body) {
@@ -51,7 +62,8 @@ export async function startBroker(...properties) {
     if (!response.ok) throw new Error(text);
     return text && JSON.parse(text);
   }
-  const produce = (topic, records) => finish(client("produce", topic, "--json"), records.map((record) => `${JSON.stringify(record)}\n`).join(""));
+  const produce = (topic, records) =>
+    finish(client("produce", topic, "--json"), records.map((record) => `${JSON.stringify(record)}\n`).join(""));
   return { child, url, client, api, produce };
 }
 
@@ -60,13 +72,32 @@ export async function startCluster(...properties) {
   await Promise.all(servers.map((server) => once(server, "listening")));
   const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
   await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return Promise.all(addresses.map((address, at) => startBroker(`node.id=${at + 1}`, "process.roles=broker,controller", "cluster.id=q7VfT2mXRk6cLw9HbN3sDA",
-    `controller.quorum.voters=${addresses.map((voter, at) => `${at + 1}@${voter}`)}`, "controller.listener.names=CONTROLLER", `listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://${address}`, ...properties)));
+  return Promise.all(
+    addresses.map((address, at) =>
+      startBroker(
+        `node.id=${at + 1}`,
+        "process.roles=broker,controller",
+        "cluster.id=q7VfT2mXRk6cLw9HbN3sDA",
+        `controller.quorum.voters=${addresses.map((voter, at) => `${at + 1}@${voter}`)}`,
+        "controller.listener.names=CONTROLLER",
+        `listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://${address}`,
+        ...properties,
+      ),
+    ),
+  );
 }
 
 /** One order a second up to now, dealt out over three partitions. */
-export const orders = (count, nowMs = Date.now()) => Array.from({ length: count }, (_, at) => ({
-  partition: at % 3, timestampMs: nowMs - (count - at) * 1000, key: `order-${1000 + at}`,
-  value: JSON.stringify({ id: 1000 + at, status: ["placed", "paid", "packed", "shipped"][at % 4], cents: 990 + ((at * 7919) % 20000), currency: "EUR" }),
-  headers: [{ key: "trace", value: `span-${1000 + at}` }],
-}));
+export const orders = (count, nowMs = Date.now()) =>
+  Array.from({ length: count }, (_, at) => ({
+    partition: at % 3,
+    timestampMs: nowMs - (count - at) * 1000,
+    key: `order-${1000 + at}`,
+    value: JSON.stringify({
+      id: 1000 + at,
+      status: ["placed", "paid", "packed", "shipped"][at % 4],
+      cents: 990 + ((at * 7919) % 20000),
+      currency: "EUR",
+    }),
+    headers: [{ key: "trace", value: `span-${1000 + at}` }],
+  }));

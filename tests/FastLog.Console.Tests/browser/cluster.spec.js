@@ -10,7 +10,9 @@ const eventually = (check) => expect(check).toPass({ timeout: 60_000, intervals:
 test.describe.configure({ mode: "serial" });
 test.beforeAll(async () => {
   [first] = nodes = await startCluster("auto.leader.rebalance.enable=false", "broker.session.timeout.ms=30000");
-  await eventually(async () => expect((await first.api("GET", "cluster")).brokers.filter((broker) => !broker.fenced)).toHaveLength(3));
+  await eventually(async () =>
+    expect((await first.api("GET", "cluster")).brokers.filter((broker) => !broker.fenced)).toHaveLength(3),
+  );
   await finish(first.client("topic", "create", "orders", "--replica-assignment", "1:2:3,2:3:1,3:1:2"));
   await finish(first.client("topic", "create", "archive", "--replica-assignment", "1,1,1"));
   await first.produce("orders", orders(300));
@@ -25,9 +27,13 @@ test("the overview shows nodes, disks, charts and configuration", async ({ page,
   await expect(user.rows("Disks")).toHaveCount(3);
   await expect(page.locator("canvas")).toHaveCount(4);
   await user.inspect("cluster");
-  await eventually(async () => expect((await first.api("GET", "traffic")).some((at) => at.receivedBytesPerSecond && at.produceMsP99 && at.commitMsP99)).toBe(true));
+  for (const figure of ["receivedBytesPerSecond", "produceMsP99", "commitMsP99"]) {
+    await eventually(async () => expect((await first.api("GET", "traffic")).some((at) => at[figure] > 0)).toBe(true));
+  }
   await user.click("Broker 2");
-  await expect(user.rows("configs").filter({ hasText: "auto.leader.rebalance.enable" })).toHaveText([/false.*Default: true.*Properties file/]);
+  await expect(user.rows("configs").filter({ hasText: "auto.leader.rebalance.enable" })).toHaveText([
+    /false.*Default: true.*Properties file/,
+  ]);
   await user.inspect("configs");
 });
 
@@ -40,7 +46,9 @@ test("a leader is changed, and changed back", async ({ page, user }) => {
   await user.click("Plan the way back");
   await user.act("Start");
   await user.sees("moved 1 of 1 partition");
-  await eventually(async () => expect((await partitionsOf("orders"))[0]).toMatchObject({ leader: 1, replicas: [1, 2, 3] }));
+  await eventually(async () =>
+    expect((await partitionsOf("orders"))[0]).toMatchObject({ leader: 1, replicas: [1, 2, 3] }),
+  );
 });
 
 test("a throttled move shows progress and is cancelled; a balance evens out", async ({ page, user }) => {
@@ -61,7 +69,9 @@ test("a throttled move shows progress and is cancelled; a balance evens out", as
   await user.sees("6 → 4");
   await user.inspect("balance");
   await user.act("Start");
-  await eventually(async () => expect((await partitionsOf("archive")).flatMap(({ replicas }) => replicas).sort()).toEqual([1, 2, 3]));
+  await eventually(async () =>
+    expect((await partitionsOf("archive")).flatMap(({ replicas }) => replicas).sort()).toEqual([1, 2, 3]),
+  );
 });
 
 test("a lost broker leads from the overview to its partitions", async ({ page, user }) => {
@@ -72,6 +82,6 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
   await user.inspect("trouble");
   await user.click(/Under-replicated/);
   await user.click("orders");
-  await expect(user.rows("Partitions")).toHaveText(Array(3).fill(/3 out of sync/));
+  await expect(user.rows("Partitions")).toHaveText(Array(3).fill(/3 \(out of sync\)/));
   await user.inspect("partitions");
 });

@@ -7,9 +7,18 @@ test.afterEach(stopAll);
 test("people log in, and see and do what their ACLs allow", async ({ page, user }) => {
   await finish(start("tls", "dev", "keys"));
   // The open listener makes its clients super users, as one for brokers would. The console must not use it.
-  const broker = await startBroker("listeners=PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0", "ssl.keystore.location=keys/broker.pem", "sasl.enabled.mechanisms=SCRAM-SHA-512",
-    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:admin;User:ANONYMOUS");
-  await Promise.all([finish(broker.client("user", "add", "admin"), "admin-secret\n"), broker.produce("orders", [{ value: "an order" }]), broker.produce("salaries", [{ value: "a salary" }])]);
+  const broker = await startBroker(
+    "listeners=PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0",
+    "ssl.keystore.location=keys/broker.pem",
+    "sasl.enabled.mechanisms=SCRAM-SHA-512",
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users=User:admin;User:ANONYMOUS",
+  );
+  await Promise.all([
+    finish(broker.client("user", "add", "admin"), "admin-secret\n"),
+    broker.produce("orders", [{ value: "an order" }]),
+    broker.produce("salaries", [{ value: "a salary" }]),
+  ]);
   const logIn = (User, Password) => user.fill({ User, Password }).then(() => user.click("Log in"));
   await page.goto(`${broker.url}#/security`);
   await logIn("admin", "wrong");
@@ -27,7 +36,8 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await user.act("Remove");
   await user.sees("No quotas");
   await user.click("ACLs");
-  for (const topic of ["orders", "salaries"]) await user.act("Add ACL", { Principal: "User:reader", "Resource name": topic });
+  for (const topic of ["orders", "salaries"])
+    await user.act("Add ACL", { Principal: "User:reader", "Resource name": topic });
   await user.act("Delete", { confirm: "User:reader" }, user.rows("ACLs").filter({ hasText: "salaries" }));
   await expect(user.rows("ACLs")).toHaveText([/orders/]);
   await user.inspect("acls");

@@ -3,7 +3,11 @@ import { test as base, expect } from "@playwright/test";
 import axe from "axe-core";
 import { artifacts } from "./brokers.js";
 
-const looks = [["dark", "dark", { width: 1280, height: 800 }], ["phone", "light", { width: 390, height: 800 }], ["light", "light", { width: 1280, height: 800 }]];
+const looks = [
+  ["dark", "dark", { width: 1280, height: 800 }],
+  ["phone", "light", { width: 390, height: 800 }],
+  ["light", "light", { width: 1280, height: 800 }],
+];
 
 class User {
   constructor(page) {
@@ -52,9 +56,15 @@ class User {
     for (const [look, colorScheme, size] of looks) {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize(size);
-      await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(size.width);
+      await expect
+        .poll(() => page.evaluate(() => document.documentElement.scrollWidth))
+        .toBeLessThanOrEqual(size.width);
       if (look !== "light") {
-        const faults = await page.evaluate(async () => (await window.axe.run({ resultTypes: ["violations"] })).violations.filter(({ impact }) => ["serious", "critical"].includes(impact)).map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`));
+        const faults = await page.evaluate(async () =>
+          (await window.axe.run({ resultTypes: ["violations"] })).violations
+            .filter(({ impact }) => ["serious", "critical"].includes(impact))
+            .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`),
+        );
         expect(faults, `${name}, ${look}`).toEqual([]);
       }
       await page.screenshot({ path: `${artifacts}/console-screenshots/${name}-${look}.png` });

@@ -97,7 +97,7 @@ function Frame({ session }: { session: Session }) {
               value={localStorage.theme}
               onChange={(event) => setTheme(event.currentTarget.value)}
             >
-              <option value="system">System</option>
+              <option value="system">Auto theme</option>
               <option value="light">Light</option>
               <option value="dark">Dark</option>
             </select>
@@ -141,6 +141,8 @@ function App() {
 }
 
 setTheme(localStorage.theme ?? "system");
+// Charts are drawn with the colors of the moment.
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", refresh);
 const app = document.getElementById("app")!;
 app.replaceChildren();
 render(<App />, app);

@@ -34,8 +34,13 @@ export function Chart<T extends { atMs: number }>({ title, samples, series, form
         legend: { show: false },
         cursor: { y: false, drag: { x: false } },
         scales: {
-          x: { range: (_, min, max) => [Math.min(min, max - windowSecondsMin), max] },
-          y: { range: (_, __, max) => [0, max ? max * 1.15 : 1] },
+          x: {
+            range: ({ data: [times] }) => {
+              const last = times?.[times.length - 1] ?? 0;
+              return [Math.min(times?.[0] ?? 0, last - windowSecondsMin), last];
+            },
+          },
+          y: { range: (_, __, max) => [0, max ? max * 1.15 : 4] },
         },
         axes: [
           {

@@ -57,7 +57,7 @@ export const Bar = ({ share, tone }: { share: number; tone?: Tone }) => (
 
 /** Broker ids; those that are not among `isr` are marked. */
 export const Replicas = ({ ids, isr = ids }: { ids: number[]; isr?: number[] }) => (
-  <>{ids.map((id) => (isr.includes(id) ? <Badge>{id}</Badge> : <Badge tone="warn">{id} out of sync</Badge>))}</>
+  <>{ids.map((id) => (isr.includes(id) ? <Badge>{id}</Badge> : <Badge tone="warn">{id} (out of sync)</Badge>))}</>
 );
 
 /** Shows the tab that the address names. Of the other parameters only `keep` goes along to another tab. */

@@ -32,8 +32,10 @@ export function Table<T>({ label, columns, rows, empty, keyOf }: Look<T> & { row
         <tbody>
           {rows.map((row) => (
             <tr key={keyOf?.(row)}>
-              {columns.map(([, cell, kind]) => (
-                <td class={kind}>{cell(row)}</td>
+              {columns.map(([title, cell, kind]) => (
+                <td class={kind} data-title={title}>
+                  {cell(row)}
+                </td>
               ))}
             </tr>
           ))}
