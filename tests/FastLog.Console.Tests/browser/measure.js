@@ -45,6 +45,11 @@ try {
   await inBatches(groups, (at) =>
     broker.api("POST", `group/reset?id=group-${at}`, [{ topic: `topic-${at % topics}`, partition: 0, newOffset: 0 }]),
   );
+  // The runtime compiles code again when it has run some dozen times, which takes an open console several minutes.
+  for (let round = 0; round < 150; round++) {
+    const paths = ["cluster", "traffic", "topics", "groups", "group?id=group-0"];
+    await Promise.all([sleep(150), ...paths.map((path) => broker.api("GET", path))]);
+  }
   for (const view of ["cluster", "topics", "groups", "groups?id=group-0"]) {
     const page = await open(view);
     const figures = await page.evaluate(() => ({
