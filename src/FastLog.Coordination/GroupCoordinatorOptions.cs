@@ -42,6 +42,12 @@ public sealed record GroupCoordinatorOptions
     /// </summary>
     public Func<string, ConsumerGroupLimits> ConsumerLimitsOf { get; init; } = static _ => new ConsumerGroupLimits(45_000, 5_000);
 
+    /// <summary><c>group.share.max.size</c>: members of a share group.</summary>
+    public int ShareMembersMax { get; init; } = 200;
+
+    /// <summary><c>share.session.timeout.ms</c> and <c>share.heartbeat.interval.ms</c> of a share group.</summary>
+    public Func<string, ConsumerGroupLimits> ShareLimitsOf { get; init; } = static _ => new(45_000, 5_000);
+
     /// <summary><c>offset.metadata.max.bytes</c>: of the text that is committed with an offset.</summary>
     public int OffsetMetadataBytesMax { get; init; } = 4_096;
 

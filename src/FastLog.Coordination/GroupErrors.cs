@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Share;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -125,6 +126,17 @@ public static class GroupErrors
                 described.ErrorCode = error;
                 described.ErrorMessage = described.ErrorCode.Message();
                 described.Members.Clear();
+                break;
+            case ShareGroupHeartbeatResponse heartbeat:
+                (heartbeat.ErrorCode, heartbeat.ErrorMessage) = (error, error.Message());
+                (heartbeat.MemberEpoch, heartbeat.HeartbeatIntervalMs, heartbeat.Assignment) = (0, 0, null);
+                break;
+            case ShareGroupDescribeResponse.DescribedGroup described:
+                (described.ErrorCode, described.ErrorMessage) = (error, error.Message());
+                described.Members.Clear();
+                break;
+            case ShareAnswer share:
+                share.Error = error;
                 break;
             case MarkerAnswer marker:
                 marker.Error = error;

@@ -29,6 +29,7 @@ public sealed class ApiCatalogTests
             response.ApiKeys.Select(a => (a.ApiKey, a.MinVersion, a.MaxVersion)).Order(),
             ApiCatalog.All
                 .Where(info => info.Listeners.HasFlag(ApiListeners.Broker) && !info.IsUnstable)
+                .Where(info => !info.Name.Contains("Share", StringComparison.Ordinal))
                 .Where(info => !withTelemetryReceiverOnly.Contains(info.Key))
                 .Select(info => ((short)info.Key, info.AdvertisedMinVersion, info.MaxVersion))
                 .Order());

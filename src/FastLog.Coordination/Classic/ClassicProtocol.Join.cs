@@ -39,7 +39,7 @@ public sealed partial class ClassicProtocol
         {
             Join(group, join);
         }
-        else if (found is { IsEmpty: false })
+        else if (found is { IsEmpty: false } or { Type: GroupType.Share })
         {
             join.Refuse(ErrorCode.InconsistentGroupProtocol, request.MemberId);
         }

@@ -4,7 +4,7 @@ using FastLog.Protocol;
 namespace FastLog.Coordination;
 
 /// <summary>
-/// A group: one that follows the classic protocol, or the consumer protocol of KIP-848. Its committed offsets are kept
+/// A group: a classic one, a consumer group (KIP-848) or a share group (KIP-932). Its committed offsets are kept
 /// apart from it (<see cref="OffsetTable"/>), as they outlive its members and its kind.
 /// </summary>
 /// <param name="id">The group's id.</param>
@@ -44,7 +44,7 @@ public abstract class Group(string id)
     public abstract ErrorCode CheckOffsetDelete();
 
     /// <summary>Whether the group may be deleted: NON_EMPTY_GROUP while it has members.</summary>
-    public ErrorCode CheckDelete() => IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
+    public virtual ErrorCode CheckDelete() => IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
 
     /// <summary>Whether a member subscribes to the topic; its offsets may not be deleted and do not expire then.</summary>
     /// <param name="topic">Name of a topic.</param>
@@ -81,6 +81,9 @@ public enum GroupType
 
     /// <summary>ConsumerGroupHeartbeat: the coordinator assigns (KIP-848).</summary>
     Consumer,
+
+    /// <summary>ShareGroupHeartbeat: members share partitions, and acknowledge single records (KIP-932).</summary>
+    Share,
 }
 
 /// <summary>Who wants to commit offsets.</summary>

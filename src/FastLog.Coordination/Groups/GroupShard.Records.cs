@@ -5,7 +5,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Coordination;
 
 /// <content>
-/// Records of <c>__consumer_offsets</c>, with Kafka's own keys and values, and what they do to the state.
+/// Records of <c>__consumer_offsets</c>, and what they do to the state. All but those of share groups are Kafka's.
 /// </content>
 public sealed partial class GroupShard
 {
@@ -21,6 +21,8 @@ public sealed partial class GroupShard
         7 => (new ConsumerGroupTargetAssignmentMemberKey(), new ConsumerGroupTargetAssignmentMemberValue()),
         8 => (new ConsumerGroupCurrentMemberAssignmentKey(), new ConsumerGroupCurrentMemberAssignmentValue()),
         16 => (new ConsumerGroupRegularExpressionKey(), new ConsumerGroupRegularExpressionValue()),
+        20000 => (new StoredShareGroupKey(), new StoredShareGroupValue()),
+        20001 => (new StoredShareMemberKey(), new ShareGroupMemberMetadataValue()),
         _ => null,
     };
 
@@ -59,6 +61,12 @@ public sealed partial class GroupShard
                 break;
             case GroupMetadataKey key:
                 _classic.Replay(key, (GroupMetadataValue?)record.Value);
+                break;
+            case StoredShareGroupKey key:
+                ShareProtocol.Replay(key, (StoredShareGroupValue?)record.Value);
+                break;
+            case StoredShareMemberKey key:
+                ShareProtocol.Replay(key, (ShareGroupMemberMetadataValue?)record.Value);
                 break;
             default:
                 ConsumerProtocol.Replay(record);

@@ -1,5 +1,6 @@
 using FastLog.Coordination.Consumer;
 using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Share;
 using FastLog.Protocol;
 
 namespace FastLog.Coordination;
@@ -28,6 +29,7 @@ public sealed partial class GroupShard : IShard
         _context = new GroupContext(options, new GroupTable(), new DeadlineQueue(), newId);
         _classic = new ClassicProtocol(_context);
         ConsumerProtocol = new ConsumerProtocol(_context, _classic);
+        ShareProtocol = new ShareProtocol(_context);
         OffsetProtocol = new OffsetProtocol(_context, _offsets, _undecided);
     }
 
@@ -39,6 +41,9 @@ public sealed partial class GroupShard : IShard
 
     /// <summary>Answers members of consumer groups.</summary>
     public ConsumerProtocol ConsumerProtocol { get; }
+
+    /// <summary>Answers members of share groups.</summary>
+    public ShareProtocol ShareProtocol { get; }
 
     /// <summary>Answers requests about committed offsets, deletes groups, and lets offsets expire.</summary>
     public OffsetProtocol OffsetProtocol { get; }

@@ -57,7 +57,7 @@ public sealed partial class OffsetProtocol
             (topic, partition, offset) =>
                 IsExpired(turn, group, topic, offset) && !undecided.Contains(groupId, topic, partition),
             TombstonesPerTurnMax);
-        if (isAllGone && group is { IsEmpty: true } && !undecided.Of(groupId).Any())
+        if (isAllGone && group?.CheckDelete() == ErrorCode.None && !undecided.Of(groupId).Any())
         {
             group.WriteTombstones(turn);
         }

@@ -17,7 +17,7 @@ public enum ApiListeners
 /// <summary>What there is to know of an API without decoding it.</summary>
 /// <param name="Key">The key in a request's header.</param>
 /// <param name="Name">Kafka's name.</param>
-/// <param name="Versions">The versions that can be decoded and served.</param>
+/// <param name="Versions">The versions that can be decoded.</param>
 /// <param name="AdvertisedMinVersion">
 /// Lowest version to name in an ApiVersions response. It differs from the lowest served one for Produce alone, which
 /// is advertised from 0: librdkafka before 2.11.1 takes the absence of version 0 for a broker that knows no gzip, snappy
@@ -33,9 +33,12 @@ public sealed record ApiInfo(
     ApiListeners Listeners,
     bool IsUnstable)
 {
-    /// <summary>Lowest version that can be decoded and served.</summary>
-    public short MinVersion => Versions.Lowest;
+    /// <summary>Lowest version that is served. The share APIs of Kafka 4.0, a preview, are only decoded.</summary>
+    public short MinVersion => Math.Max(Versions.Lowest, AdvertisedMinVersion);
 
     /// <summary>Highest version that can be decoded and served.</summary>
     public short MaxVersion => Versions.Highest;
+
+    /// <summary>Whether requests of a version are answered.</summary>
+    public bool Serves(short version) => version >= MinVersion && version <= MaxVersion;
 }

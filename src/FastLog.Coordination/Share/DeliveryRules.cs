@@ -1,0 +1,25 @@
+namespace FastLog.Coordination.Share;
+
+/// <summary>How a share group's records are delivered.</summary>
+/// <param name="LockDurationMs">How long a member holds a record.</param>
+/// <param name="DeliveriesMax">How often a record is delivered before it is given up.</param>
+/// <param name="UnfinishedMax">How many records of a partition may be delivered and not finished.</param>
+public sealed record DeliveryRules(int LockDurationMs, int DeliveriesMax, int UnfinishedMax)
+{
+    /// <summary>How long after its timestamp a batch is first delivered; 0 for at once.</summary>
+    public int DelayMs { get; init; }
+
+    /// <summary>The pause after a record's first failed try; it doubles with each further one.</summary>
+    public int BackoffMs { get; init; }
+
+    /// <summary>Where the doubling ends.</summary>
+    public int BackoffMsMax { get; init; }
+
+    /// <summary>Whether records that are given up go to a dead letter topic before they are archived.</summary>
+    public bool HasDeadLetters { get; init; }
+
+    /// <summary>The pause after so many failed tries.</summary>
+    public long BackoffMsAfter(int deliveryCount) => deliveryCount == 0
+        ? 0
+        : Math.Min((long)BackoffMs << Math.Min(deliveryCount - 1, 31), Math.Max(BackoffMs, BackoffMsMax));
+}

@@ -1,0 +1,157 @@
+namespace FastLog.Coordination.Share;
+
+/// <content>Handing records out: those that came back first, then new ones.</content>
+public sealed partial class SharePartition
+{
+    // Bounds the time of one call, which may meet an aborted transaction of any length.
+    private const int BatchesPerFetchMax = 10_000;
+    private const int UnreadableLogPauseMs = 100;
+    private const long Nothing = long.MaxValue;
+
+    private long? _delayedUntilMs;
+    private long? _stalledUntilMs;
+    private (long Offset, long AtMs) _seenEnd;
+
+    /// <summary>Whether <see cref="Acquire"/> has something to do in a log that may be read up to an offset.</summary>
+    public bool CanAcquire(long logEndOffset) => _stalledUntilMs is null && FindAvailable(0).First < logEndOffset;
+
+    /// <summary>Locks records for a member, and has the log send them.</summary>
+    /// <returns>What the member holds anew, in order.</returns>
+    public List<StateBatch> Acquire(string memberId, FetchBudget budget, IShareLog log, long nowMs)
+    {
+        Expire(nowMs);
+        List<StateBatch> acquired = [];
+        var offset = FindAvailable(0).First;
+        for (var i = 0; i < BatchesPerFetchMax && !budget.IsSpent && offset < log.EndOffset; i++)
+        {
+            if (log.Find(offset) is not { } batch)
+            {
+                _stalledUntilMs = nowMs + UnreadableLogPauseMs;
+                break;
+            }
+
+            if (batch.FirstOffset > offset || !batch.IsDeliverable)
+            {
+                Skip(offset, batch.IsDeliverable ? batch.FirstOffset - 1 : batch.LastOffset);
+            }
+            else if (offset == EndOffset && FirstDeliveryMs(batch, log, nowMs) is var dueMs && dueMs > nowMs)
+            {
+                _delayedUntilMs = dueMs;
+            }
+            else if (budget.HasRecords && IsLastTry(FindAvailable(offset)))
+            {
+                break;
+            }
+            else
+            {
+                var held = new Run(
+                    offset, batch.LastOffset, RunState.Acquired, 0, nowMs + _rules.LockDurationMs, memberId);
+                Lock(held, budget, acquired);
+                budget.Bytes -= log.Send(offset, acquired[^1].LastOffset);
+            }
+
+            offset = FindAvailable(offset).First;
+        }
+
+        return acquired;
+    }
+
+    /// <summary>Archives what retention has removed. Members may still acknowledge what they hold of it.</summary>
+    public void SkipTo(long logStartOffset)
+    {
+        if (StartOffset < logStartOffset)
+        {
+            _delayedUntilMs = null;
+            Skip(StartOffset, logStartOffset - 1);
+        }
+    }
+
+    // A batch is no younger than the moment when it was seen in the log: a timestamp far ahead must not stop the queue.
+    private long FirstDeliveryMs(LogBatch batch, IShareLog log, long nowMs)
+    {
+        _seenEnd = batch.LastOffset < _seenEnd.Offset ? _seenEnd : (log.EndOffset, nowMs);
+        return Math.Min(batch.TimestampMs, _seenEnd.AtMs) + _rules.DelayMs;
+    }
+
+    // A last try is a fetch of its own: a record that kills its workers must not take its neighbours with it.
+    private bool IsLastTry(Run run) => run.DeliveryCount > 0 && run.DeliveryCount + 1 >= _rules.DeliveriesMax;
+
+    /// <summary>The first records from an offset on that may be handed out, if the log has them.</summary>
+    private Run FindAvailable(long offset)
+    {
+        if (_unfinished.CountIn(RunState.Available) > 0)
+        {
+            foreach (var run in _unfinished.From(offset))
+            {
+                if (run.State == RunState.Available)
+                {
+                    return run;
+                }
+            }
+        }
+
+        var room = Math.Min(_rules.UnfinishedMax - _unfinished.Count, Nothing - EndOffset);
+        return room > 0 && _delayedUntilMs is null
+            ? new Run(EndOffset, EndOffset + room - 1, RunState.Available, 0)
+            : new Run(Nothing, Nothing, RunState.Available, 0);
+    }
+
+    /// <summary>Locks those of the wanted records that are available, as far as the budget goes.</summary>
+    private void Lock(Run wanted, FetchBudget budget, List<StateBatch> acquired)
+    {
+        var free = FindAvailable(wanted.First);
+        if (IsLastTry(free))
+        {
+            (wanted, budget.Records) = (wanted with { Last = wanted.First }, 1);
+        }
+
+        while (free.First <= wanted.Last && (budget.Records > 0 || !budget.IsExact)
+            && !(budget.HasRecords && IsLastTry(free)))
+        {
+            var last = Math.Min(free.Last, wanted.Last);
+            var held = wanted with
+            {
+                First = free.First,
+                Last = budget.IsExact ? Math.Min(last, free.First + budget.Records - 1) : last,
+                DeliveryCount = (short)(free.DeliveryCount + 1),
+            };
+            if (held.First == EndOffset)
+            {
+                _unfinished.Append(held);
+                EndOffset = held.Last + 1;
+            }
+            else
+            {
+                _unfinished.Change(held.First, held.Last, _ => held);
+            }
+
+            (budget.Records, budget.HasRecords) = (budget.Records - held.Count, true);
+            _counts.Delivered += held.Count;
+            _counts.Redelivered += free.DeliveryCount > 0 ? held.Count : 0;
+            if (acquired is [.., var before]
+                && before.LastOffset + 1 == held.First && before.DeliveryCount == held.DeliveryCount)
+            {
+                acquired[^1] = before with { LastOffset = held.Last };
+            }
+            else
+            {
+                acquired.Add(new StateBatch(held.First, held.Last, DeliveryState.Acquired, held.DeliveryCount));
+            }
+
+            free = FindAvailable(held.Last + 1);
+        }
+    }
+
+    private void Skip(long first, long last)
+    {
+        _unfinished.Change(
+            first,
+            last,
+            run => run.State is RunState.Available or RunState.Paused ? Finish(run, DeliveryState.Archived) : run);
+        if (EndOffset <= last)
+        {
+            _changes.Add(new StateBatch(EndOffset, last, DeliveryState.Archived, 0));
+            EndOffset = last + 1;
+        }
+    }
+}

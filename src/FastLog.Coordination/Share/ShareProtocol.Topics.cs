@@ -1,0 +1,123 @@
+using FastLog.Coordination.Runtime;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Coordination.Share;
+
+/// <content>Which topics a group has state for. The broker has the share coordinators do what is pending.</content>
+public sealed partial class ShareProtocol
+{
+    // 2025-01-01. Seconds from then on fit a state epoch until 2093.
+    private const long StateEpochsBeginMs = 1_735_689_600_000;
+
+    private int _stateEpoch;
+
+    /// <summary>The topics of a group; GROUP_ID_NOT_FOUND for one that is no share group.</summary>
+    public ShareTopicsAnswer TopicsOf(string groupId) =>
+        Find(groupId) is { } group ? new() { Topics = group.Topics } : new() { Error = ErrorCode.GroupIdNotFound };
+
+    /// <summary>Begins to set the offsets of a group without members, which is made if it is missing.</summary>
+    public ShareTopicsAnswer BeginReset(Turn turn, string groupId, IEnumerable<string> topicNames)
+    {
+        var group = Find(groupId);
+        var error = groupId.Length == 0 ? ErrorCode.InvalidGroupId
+            : IsOfOtherType(groupId) ? ErrorCode.GroupIdNotFound
+            : group is { IsEmpty: false } ? ErrorCode.NonEmptyGroup
+            : ErrorCode.None;
+        if (error != ErrorCode.None)
+        {
+            return new() { Error = error };
+        }
+
+        var topics = Including(turn, group, topicNames);
+        var stateEpoch = NextStateEpoch(turn);
+        WriteGroup(turn, groupId, topics);
+        return new() { Topics = topics, StateEpoch = stateEpoch };
+    }
+
+    /// <summary>Begins to delete the state that a group without members has for some topics.</summary>
+    public ShareTopicsAnswer BeginDeletion(Turn turn, string groupId, Func<Guid, bool> isToGo)
+    {
+        if (Find(groupId) is { IsEmpty: false })
+        {
+            return new() { Error = ErrorCode.NonEmptyGroup };
+        }
+
+        MarkDeleting(turn, groupId, isToGo);
+        return TopicsOf(groupId);
+    }
+
+    /// <summary>Begins to delete a group's state for some topics, whether or not it has members.</summary>
+    /// <returns>Whether that changes anything.</returns>
+    public bool MarkDeleting(Turn turn, string groupId, Func<Guid, bool> isToGo)
+    {
+        if (Find(groupId) is not { } group || !group.Topics.Any(topic => !topic.IsDeleting && isToGo(topic.Id)))
+        {
+            return false;
+        }
+
+        WriteGroup(turn, groupId, group.Topics.Select(t => isToGo(t.Id) ? t with { IsDeleting = true } : t));
+        return true;
+    }
+
+    /// <summary>The share coordinators did what was pending. Topics that changed meanwhile stay pending.</summary>
+    public void Complete(Turn turn, string groupId, IReadOnlySet<ShareTopic> done)
+    {
+        if (Find(groupId) is { } group && group.Topics.Any(done.Contains))
+        {
+            var topics = group.Topics
+                .Where(t => !(t.IsDeleting && done.Contains(t)))
+                .Select(t => done.Contains(t) ? t with { InitializedCount = t.PartitionsCount } : t);
+            WriteGroup(turn, groupId, topics);
+        }
+    }
+
+    internal void Replay(StoredShareGroupKey key, StoredShareGroupValue? value)
+    {
+        if (value is not null)
+        {
+            var group = FindOrCreate(key.GroupId);
+            group.Epoch = value.Epoch;
+            group.Topics =
+            [
+                .. value.Topics.Select(
+                    t => new ShareTopic(t.TopicId, t.StateEpoch, t.PartitionsCount, t.InitializedCount, t.IsDeleting)),
+            ];
+            _stateEpoch = Math.Max(_stateEpoch, value.StateEpoch);
+        }
+        else if (Find(key.GroupId) is { } deleted)
+        {
+            context.Groups.Remove(deleted);
+        }
+    }
+
+    /// <summary>The group's topics together with all partitions that the named ones have now.</summary>
+    private List<ShareTopic> Including(Turn turn, ShareGroup? group, IEnumerable<string> names)
+    {
+        var topics = (group?.Topics ?? []).ToDictionary(topic => topic.Id);
+        foreach (var topic in names.Select(turn.Topics.Find).OfType<GroupTopic>())
+        {
+            var known = topics.GetValueOrDefault(topic.Id) ?? new(topic.Id, NextStateEpoch(turn), 0, 0, false);
+            topics[topic.Id] = known with { PartitionsCount = Math.Max(known.PartitionsCount, topic.PartitionsCount) };
+        }
+
+        return [.. topics.Values];
+    }
+
+    // A leader may still hold the state of a deleted group, so a new group of that name must not repeat its epochs.
+    // The time sees to that when compaction has removed all records of the old one.
+    private int NextStateEpoch(Turn turn) =>
+        _stateEpoch = Math.Max(_stateEpoch + 1, (int)((turn.NowMs - StateEpochsBeginMs) / 1000));
+
+    private void WriteGroup(Turn turn, string groupId, IEnumerable<ShareTopic> topics)
+    {
+        var value = new StoredShareGroupValue { Epoch = (Find(groupId)?.Epoch ?? 0) + 1, StateEpoch = _stateEpoch };
+        foreach (var topic in topics)
+        {
+            var entry = value.Topics.Add();
+            (entry.TopicId, entry.StateEpoch, entry.PartitionsCount, entry.InitializedCount, entry.IsDeleting) = topic;
+        }
+
+        turn.Write(CoordinatorRecord.Of(new StoredShareGroupKey { GroupId = groupId }, value));
+    }
+}

@@ -1,0 +1,182 @@
+using FastLog.Coordination.Consumer;
+using FastLog.Coordination.Runtime;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Coordination.Share;
+
+/// <summary>The share groups of one shard of the group coordinator: who is a member, and of which topics.</summary>
+/// <param name="context">The shard's groups, deadlines and configuration.</param>
+public sealed partial class ShareProtocol(GroupContext context)
+{
+    private const int JoinEpoch = 0;
+    private const int LeaveEpoch = -1;
+
+    // A member whose partitions are about to have their state comes back soon.
+    private const int PendingIntervalMs = 200;
+
+    /// <summary>ShareGroupHeartbeat: joins, stays in and leaves a group.</summary>
+    /// <returns>Whether the share coordinators have something to do for the group.</returns>
+    public bool Heartbeat(
+        Turn turn, RequestOrigin origin, ShareGroupHeartbeatRequest request, Action<ShareGroupHeartbeatResponse> reply)
+    {
+        var response = new ShareGroupHeartbeatResponse();
+        turn.Answer(reply, response);
+        var group = Find(request.GroupId);
+        if ((Check(request) ?? CheckMember(group, request)) is { } refusal)
+        {
+            (response.ErrorCode, response.ErrorMessage) = refusal;
+            return false;
+        }
+
+        response.MemberId = request.MemberId;
+        if (request.MemberEpoch == LeaveEpoch)
+        {
+            response.MemberEpoch = LeaveEpoch;
+            Remove(turn, group!, request.MemberId);
+            return false;
+        }
+
+        var before = group?.Members.GetValueOrDefault(request.MemberId)?.Metadata;
+        var metadata = Update(before, origin, request);
+        var topics = Including(turn, group, metadata.SubscribedTopicNames);
+        var isPending = topics.Exists(topic => topic.IsPending);
+        if (metadata != before || !topics.SequenceEqual(group!.Topics))
+        {
+            WriteGroup(turn, request.GroupId, topics);
+            turn.Write(MemberRecord(request.GroupId, request.MemberId, metadata));
+            turn.OnAppended(_ => Answer(turn, request, response, isPending));
+        }
+        else
+        {
+            Answer(turn, request, response, isPending);
+        }
+
+        return isPending;
+    }
+
+    /// <summary>ShareGroupDescribe, of one group; GROUP_ID_NOT_FOUND for one that is no share group.</summary>
+    public ShareGroupDescribeResponse.DescribedGroup Describe(Turn turn, string groupId)
+    {
+        var described = new ShareGroupDescribeResponse.DescribedGroup { GroupId = groupId };
+        if (Find(groupId) is { } group)
+        {
+            group.Describe(described, turn.Topics);
+        }
+        else
+        {
+            (described.ErrorCode, described.ErrorMessage) = NotFound(groupId);
+        }
+
+        return described;
+    }
+
+    internal void Remove(Turn turn, ShareGroup group, string memberId)
+    {
+        turn.Write(MemberRecord(group.Id, memberId, null));
+        WriteGroup(turn, group.Id, group.Topics);
+    }
+
+    internal void Replay(StoredShareMemberKey key, ShareGroupMemberMetadataValue? value) =>
+        (value is null ? Find(key.GroupId) : FindOrCreate(key.GroupId))?.Apply(key.MemberId, value);
+
+    private static CoordinatorRecord MemberRecord(
+        string groupId, string memberId, ShareGroupMemberMetadataValue? metadata) =>
+        CoordinatorRecord.Of(new StoredShareMemberKey { GroupId = groupId, MemberId = memberId }, metadata);
+
+    private static Refusal? Check(ShareGroupHeartbeatRequest request)
+    {
+        var reason = request switch
+        {
+            { GroupId: "" } => "The group id is empty.",
+            { MemberId: "" } => "The member id is empty: members of share groups choose their own.",
+            { RackId: "" } => "The rack id is empty.",
+            { MemberEpoch: < LeaveEpoch } => $"There is no member epoch {request.MemberEpoch}.",
+            { MemberEpoch: JoinEpoch, SubscribedTopicNames: null or [] } => "A member that joins must name its topics.",
+            _ => null,
+        };
+        return reason is null ? null : new Refusal(ErrorCode.InvalidRequest, reason);
+    }
+
+    /// <returns>The same object when the request changes nothing.</returns>
+    private static ShareGroupMemberMetadataValue Update(
+        ShareGroupMemberMetadataValue? before, RequestOrigin origin, ShareGroupHeartbeatRequest request)
+    {
+        var after = new ShareGroupMemberMetadataValue
+        {
+            RackId = request.RackId ?? before?.RackId,
+            ClientId = origin.ClientId,
+            ClientHost = origin.ClientHost,
+        };
+        var names = request.SubscribedTopicNames ?? before!.SubscribedTopicNames;
+        after.SubscribedTopicNames.AddRange(names.Distinct().Order(StringComparer.Ordinal));
+        return before is not null
+            && (before.RackId, before.ClientId, before.ClientHost) == (after.RackId, after.ClientId, after.ClientHost)
+            && before.SubscribedTopicNames.SequenceEqual(after.SubscribedTopicNames)
+                ? before
+                : after;
+    }
+
+    // An old epoch is no reason to fence a member: it has no partition for itself that it would have to give up.
+    private Refusal? CheckMember(ShareGroup? group, ShareGroupHeartbeatRequest request)
+    {
+        if (IsOfOtherType(request.GroupId))
+        {
+            return NotFound(request.GroupId);
+        }
+
+        if (group is not null && group.Members.ContainsKey(request.MemberId))
+        {
+            return request.MemberEpoch <= group.Epoch
+                ? null
+                : new Refusal(ErrorCode.FencedMemberEpoch, $"The group has not reached epoch {request.MemberEpoch}.");
+        }
+
+        if (request.MemberEpoch != JoinEpoch)
+        {
+            return Refusal.UnknownMember(request.MemberId, request.GroupId);
+        }
+
+        var membersMax = context.Options.ShareMembersMax;
+        return group?.Members.Count >= membersMax
+            ? new Refusal(ErrorCode.GroupMaxSizeReached, $"The group has {membersMax} members (group.share.max.size).")
+            : null;
+    }
+
+    private void Answer(
+        Turn turn, ShareGroupHeartbeatRequest request, ShareGroupHeartbeatResponse response, bool isPending)
+    {
+        var group = Find(request.GroupId)!;
+        var member = group.Members[request.MemberId];
+        var limits = context.Options.ShareLimitsOf(group.Id);
+        member.Session.Set(turn.NowMs + limits.SessionTimeoutMs);
+        response.MemberEpoch = member.Epoch = group.Epoch;
+        response.HeartbeatIntervalMs =
+            Math.Min(limits.HeartbeatIntervalMs, isPending ? PendingIntervalMs : int.MaxValue);
+        if (request.MemberEpoch != group.Epoch || request.SubscribedTopicNames is not null)
+        {
+            response.Assignment = new();
+            foreach (var topic in group.AssignmentOf(member, turn.Topics))
+            {
+                var entry = response.Assignment.TopicPartitions.Add();
+                entry.TopicId = topic.Id;
+                entry.Partitions.AddRange(Enumerable.Range(0, topic.PartitionsCount));
+            }
+        }
+    }
+
+    private Refusal NotFound(string groupId) => new(
+        ErrorCode.GroupIdNotFound,
+        IsOfOtherType(groupId) ? $"Group {groupId} is not a share group." : $"Group {groupId} not found.");
+
+    private bool IsOfOtherType(string groupId) => context.Groups.Find(groupId) is not (null or ShareGroup);
+
+    private ShareGroup? Find(string groupId) => context.Groups.Find(groupId) as ShareGroup;
+
+    private ShareGroup FindOrCreate(string groupId)
+    {
+        var group = Find(groupId) ?? new ShareGroup(groupId, this, context);
+        context.Groups.Put(group);
+        return group;
+    }
+}

@@ -1,0 +1,54 @@
+using FastLog.Protocol;
+using FastLog.Records;
+
+namespace FastLog.Coordination.Share;
+
+/// <summary>Names a share partition: one partition as one share group works on it.</summary>
+/// <param name="GroupId">The group.</param>
+/// <param name="TopicId">The topic.</param>
+/// <param name="Partition">Index of the partition.</param>
+public readonly record struct SharePartitionKey(string GroupId, Guid TopicId, int Partition)
+{
+    /// <summary>Whether a text has the form of <see cref="ToString"/>.</summary>
+    public static bool IsKey(string text) =>
+        text.Split(':') is [_, .., var topicId, var partition]
+        && UuidText.TryParse(topicId, out _) && int.TryParse(partition, out _);
+
+    /// <summary>The key that FindCoordinator takes; its hash chooses the partition of the state topic.</summary>
+    public override string ToString() => $"{GroupId}:{UuidText.Format(TopicId)}:{Partition}";
+}
+
+/// <summary>The durable state of a share partition, or a change of it.</summary>
+/// <param name="StateEpoch">Grows whenever the state is set anew, which fences leaders that hold the old one.</param>
+/// <param name="LeaderEpoch">The epoch of the partition's leader, which fences earlier leaders.</param>
+/// <param name="StartOffset">All below it is finished; <see cref="NoOffset"/> until a leader has chosen it.</param>
+/// <param name="Batches">States from the start offset on. Other offsets are available.</param>
+public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffset, IReadOnlyList<StateBatch> Batches)
+{
+    /// <summary>The start offset of a share partition that nobody has fetched from.</summary>
+    public const long NoOffset = -1;
+
+    /// <summary>The state of a share partition that has none.</summary>
+    public static ShareState None { get; } = new(0, -1, NoOffset, []);
+
+    /// <summary>How many offsets of the batches are finished.</summary>
+    public int CountFinished() =>
+        (int)Math.Min(int.MaxValue, Batches.Sum(batch => batch.IsFinished ? batch.Count : 0));
+}
+
+/// <summary>An answer of a coordinator to another part of the broker.</summary>
+public class ShareAnswer
+{
+    /// <summary>Why the request failed; None when it did not.</summary>
+    public ErrorCode Error { get; set; }
+}
+
+/// <summary>What the share coordinator says of one share partition.</summary>
+public sealed class ShareStateAnswer : ShareAnswer
+{
+    /// <summary>The state, if it was asked for; a summary has no batches.</summary>
+    public ShareState State { get; init; } = ShareState.None;
+
+    /// <summary>In a summary: how many offsets from the start offset on are finished.</summary>
+    public int FinishedCount { get; init; } = -1;
+}

@@ -1,0 +1,85 @@
+using FastLog.Coordination.Share;
+using FastLog.Coordination.Tests.Simulation;
+using FastLog.Protocol;
+using static FastLog.Coordination.Tests.Share.SimulatedShareCoordinator;
+
+namespace FastLog.Coordination.Tests.Share;
+
+public sealed class ShareStateShardTests
+{
+    private readonly SimulatedShareCoordinator _coordinator = new(new SimulatedWorld(1) { IsNoisy = false });
+
+    [Fact]
+    public void A_read_fences_earlier_leaders_and_a_reset_fences_all()
+    {
+        Assert.Equal(ErrorCode.InvalidRequest, Read(1).Error);
+        Initialize(5, 0);
+        Read(2);
+        _coordinator.Crash();
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, Read(1).Error);
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, Write(new(5, 1, 9, [])));
+        Assert.Equal(ErrorCode.None, Write(new(5, 2, 7, [])));
+        Assert.Equal(ErrorCode.None, Write(new(5, 2, 6, [])));
+        Assert.Equal(ErrorCode.InvalidRequest, Write(new(5, 2, 8, [new(9, 9, DeliveryState.Acquired, 1)])));
+        Assert.Equal(ErrorCode.None, Initialize(5, 0));
+        Assert.Equal(ErrorCode.FencedStateEpoch, Initialize(4, 0));
+        Assert.Equal(7, Read(2).State.StartOffset);
+        Initialize(6, 3);
+        Assert.Equal(ErrorCode.FencedStateEpoch, Write(new(5, 2, 8, [])));
+        Assert.Equal(3, Read(2).State.StartOffset);
+        _coordinator.Ask((shard, turn) => shard.Delete(turn, Key));
+        _coordinator.Crash();
+        Assert.Equal(ErrorCode.InvalidRequest, Write(new(6, 2, 8, [])));
+    }
+
+    [Fact]
+    public void Writes_in_any_order_outlast_crashes_and_compaction()
+    {
+        const int Finished = 9;
+        var random = new Random(1);
+        var expected = new int[600];
+        Initialize(1, 0);
+        for (var start = 0; start < 500; start++)
+        {
+            var first = random.Next(expected.Length - 8);
+            var (last, progress) = (first + random.Next(8), random.Next(1, Finished + 1));
+            var state = progress == Finished ? DeliveryState.Acknowledged : DeliveryState.Available;
+            Write(new(1, 0, start, [new(first, last, state, (short)(progress % Finished))]));
+            for (var offset = first; offset <= last; offset++)
+            {
+                expected[offset] = Math.Max(expected[offset], progress);
+            }
+
+            _coordinator.Crash();
+            var stored = new int[expected.Length];
+            foreach (var b in Read(0).State.Batches)
+            {
+                stored.AsSpan((int)b.FirstOffset, (int)b.Count).Fill(b.IsFinished ? Finished : b.DeliveryCount);
+            }
+
+            Assert.Equal([.. new int[start], .. expected[start..]], stored);
+        }
+    }
+
+    [Fact]
+    public void The_bytes_of_a_snapshot_stay_as_they_are()
+    {
+        var record = ShareStateRecords.Snapshot(Key, 1, new(2, 3, 4, [new(7, 8, DeliveryState.Archived, 9)]), 5, 6);
+        Assert.Equal("g:AQIDBAUGBwgJCgsMDQ4PEA:3", Key.ToString());
+        Assert.Equal(
+            "0000" + "000167" + "0102030405060708090A0B0C0D0E0F10" + "00000003",
+            Convert.ToHexString(VersionPrefixed.ToArray(record.Key, record.KeyVersion)));
+        Assert.Equal(
+            $"0000{1:X8}{2:X8}{3:X8}{4:X16}{5:X16}{6:X16}" + $"02{7:X16}{8:X16}04000900" + $"010004{2:X8}",
+            Convert.ToHexString(VersionPrefixed.ToArray(record.Value!, record.ValueVersion)));
+    }
+
+    private ErrorCode Initialize(int stateEpoch, long startOffset) =>
+        _coordinator.Ask((shard, turn) => shard.Initialize(turn, Key, stateEpoch, startOffset)).Error;
+
+    private ShareStateAnswer Read(int leaderEpoch) =>
+        _coordinator.Ask((shard, turn) => shard.Read(turn, Key, leaderEpoch));
+
+    private ErrorCode Write(ShareState change) =>
+        _coordinator.Ask((shard, turn) => shard.Write(turn, Key, change)).Error;
+}
