@@ -5,6 +5,7 @@ using FastLog.Broker.Handlers;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Shares;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Transactions;
 using FastLog.Cluster;
@@ -49,6 +50,7 @@ public sealed class BrokerMetrics : IDisposable
             var coordination = Add(GroupMetrics.MeterName);
             GroupMetrics.Attach(coordination, clients.Groups, node.Replicas);
             TransactionMetrics.Attach(coordination, clients.Transactions.Coordinator, time);
+            ShareMetrics.Attach(coordination, clients.Shares);
             Attach(meter, clients.Counts);
             QuotaMetrics.Attach(meter, clients.Counts.Quotas);
             _pushed = new PushedMeters(this, clients.Counts.Telemetry);

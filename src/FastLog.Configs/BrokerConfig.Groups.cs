@@ -42,4 +42,7 @@ public sealed partial record BrokerConfig
     /// <summary><c>group.consumer.migration.policy</c>: which way a group with members may change its
     /// protocol.</summary>
     public required GroupMigrationPolicy GroupConsumerMigrationPolicy { get; init; }
+
+    /// <summary>How share groups are coordinated.</summary>
+    public required ShareConfig Shares { get; init; }
 }

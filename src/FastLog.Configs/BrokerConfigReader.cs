@@ -115,6 +115,16 @@ internal sealed partial class BrokerConfigReader
             GroupConsumerMembersMax = Int("group.consumer.max.size"),
             GroupConsumerMigrationPolicy = Enum.Parse<GroupMigrationPolicy>(
                 (string)Read("group.consumer.migration.policy"), ignoreCase: true),
+            Shares = new ShareConfig(
+                Int("group.share.max.size"),
+                Int("group.share.max.share.sessions"),
+                Int("share.coordinator.load.buffer.size"),
+                Int("share.coordinator.write.timeout.ms"),
+                Int("share.coordinator.state.topic.compression.codec"),
+                Int("share.coordinator.state.topic.num.partitions"),
+                (short)Int("share.coordinator.state.topic.replication.factor"),
+                Int("share.coordinator.state.topic.min.isr"),
+                Int("share.coordinator.state.topic.segment.bytes")),
             Quotas = Quotas(listeners),
             Transactions = new TransactionConfig
             {

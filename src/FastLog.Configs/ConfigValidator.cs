@@ -23,6 +23,9 @@ public abstract record ConfigValidator
     /// <summary>Where a share group starts: earliest, latest, or by_duration: with an ISO 8601 duration.</summary>
     public static ConfigValidator OffsetReset { get; } = new OffsetResetRule();
 
+    /// <summary>Nothing, or the name of a topic that cannot be one of the cluster's own.</summary>
+    public static ConfigValidator OptionalUserTopic { get; } = new UserTopicRule();
+
     /// <summary>Null when the value is allowed, otherwise the reason as Kafka words it.</summary>
     public abstract string? Check(object value);
 
@@ -132,6 +135,17 @@ public abstract record ConfigValidator
                 && !pair.AsSpan(0, colon).ContainsAnyExceptInRange('0', '9')
                 && !pair.AsSpan(colon + 1).ContainsAnyExceptInRange('0', '9');
         }
+    }
+
+    private sealed record UserTopicRule : ConfigValidator
+    {
+        public override string Expected => "a topic name that does not begin with __";
+
+        public override string? Check(object value) =>
+            value is string { Length: <= 249 } name and not ("." or ".." or ['_', '_', ..])
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
+                ? null
+                : $"Invalid value, must be {Expected}";
     }
 
     private sealed record OffsetResetRule : ConfigValidator

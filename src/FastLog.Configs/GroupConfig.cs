@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Xml;
 using FastLog.Configs.Catalogue;
 
 namespace FastLog.Configs;
@@ -6,6 +7,9 @@ namespace FastLog.Configs;
 /// <summary>The configuration of groups: own values over the broker's, bounded by the broker's group.* keys.</summary>
 public static class GroupConfig
 {
+    /// <summary>The key that names a share group's dead letter topic.</summary>
+    public const string DeadLetterTopicKey = "fastlog.share.dead.letter.topic";
+
     private static readonly (string Name, string Bounds)[] Bounded =
     [
         ("consumer.session.timeout.ms", "group.consumer.{0}.session.timeout.ms"),
@@ -53,6 +57,27 @@ public static class GroupConfig
             (int)Clamped(broker, overrides, Bounded[0].Name, Bounded[0].Bounds),
             (int)Clamped(broker, overrides, Bounded[1].Name, Bounded[1].Bounds));
 
+    /// <summary>The same for a share group.</summary>
+    public static ShareGroupSettings ShareSettingsOf(
+        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides) =>
+        new(
+            (int)Clamped(broker, overrides, Bounded[2].Name, Bounded[2].Bounds),
+            (int)Clamped(broker, overrides, Bounded[3].Name, Bounded[3].Bounds),
+            (int)Clamped(broker, overrides, Bounded[4].Name, Bounded[4].Bounds),
+            (int)Number(broker, overrides, "share.delivery.count.limit"),
+            (int)Number(broker, overrides, "share.partition.max.record.locks"),
+            (string)Value(broker, overrides, "share.auto.offset.reset") switch
+            {
+                "latest" => null,
+                "earliest" => TimeSpan.MaxValue,
+                var byDuration => XmlConvert.ToTimeSpan(byDuration.Split(':', 2)[1]),
+            },
+            Value(broker, overrides, "share.isolation.level") is "read_committed",
+            (string)Value(broker, overrides, DeadLetterTopicKey),
+            (int)Number(broker, overrides, "fastlog.share.delivery.delay.ms"),
+            (int)Number(broker, overrides, "fastlog.share.retry.backoff.ms"),
+            (int)Number(broker, overrides, "fastlog.share.retry.backoff.max.ms"));
+
     private static long Clamped(
         BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name, string bounds) =>
         Math.Clamp(
@@ -82,12 +107,15 @@ public static class GroupConfig
     }
 
     private static long Number(
-        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name)
+        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name) =>
+        (long)Value(broker, overrides, name);
+
+    private static object Value(BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name)
     {
         var definition = Catalog[name];
         return overrides.TryGetValue(name, out var own) && definition.TryParse(own, out var parsed, out _)
-            ? (long)parsed
-            : (long)definition.Parse(broker.Get(definition.BrokerKey!).Value!);
+            ? parsed
+            : definition.Parse(definition.BrokerKey is { } key ? broker.Get(key).Value! : definition.Default!);
     }
 
     private static long BrokerNumber(BrokerConfigValues broker, string bounds, string end)

@@ -25,7 +25,7 @@ internal static class GroupKeyChecks
         CheckBetween(values, "share", "record.lock.duration.ms");
     }
 
-    /// <summary>The protocols that are offered; one that FastLog does not have is warned of.</summary>
+    /// <summary>The protocols that are offered; share, which needs no switch, is warned of.</summary>
     /// <exception cref="ConfigException">The classic protocol is not among them.</exception>
     public static IReadOnlyList<string> RebalanceProtocols(BrokerConfigValues values, List<string> warnings)
     {
@@ -38,7 +38,7 @@ internal static class GroupKeyChecks
 
         if (names.Contains("share"))
         {
-            warnings.Add($"{ProtocolsKey}: share groups are not supported, so share has no effect");
+            warnings.Add($"{ProtocolsKey}: share groups are always served, so share has no effect");
         }
 
         return [.. names.Where(name => name != "share").Distinct()];

@@ -25,7 +25,7 @@ internal sealed class ApiRights
         [ApiKey.CreatePartitions] = Parts(Topic(Alter)),
 
         // Groups and their offsets.
-        [ApiKey.FindCoordinator] = Parts(Group(Describe), TransactionalId(Describe)),
+        [ApiKey.FindCoordinator] = Parts(Group(Describe), TransactionalId(Describe), Cluster(ClusterAction)),
         [ApiKey.JoinGroup] = Parts(Group(Read)),
         [ApiKey.SyncGroup] = Parts(Group(Read)),
         [ApiKey.Heartbeat] = Parts(Group(Read)),
@@ -38,6 +38,20 @@ internal sealed class ApiRights
         [ApiKey.DescribeGroups] = Parts(Group(Describe)),
         [ApiKey.ConsumerGroupDescribe] = Parts(Group(Describe), Topic(Describe)),
         [ApiKey.DeleteGroups] = Parts(Group(Delete)),
+
+        // Share groups, and what brokers ask their coordinators.
+        [ApiKey.ShareGroupHeartbeat] = Parts(Group(Read), Topic(Describe)),
+        [ApiKey.ShareGroupDescribe] = Parts(Group(Describe), Topic(Describe)),
+        [ApiKey.ShareFetch] = Parts(Group(Read), Topic(Read)),
+        [ApiKey.ShareAcknowledge] = Parts(Group(Read), Topic(Read)),
+        [ApiKey.DescribeShareGroupOffsets] = Parts(Group(Describe), Topic(Describe)),
+        [ApiKey.AlterShareGroupOffsets] = Parts(Group(Read), Topic(Read)),
+        [ApiKey.DeleteShareGroupOffsets] = Parts(Group(Delete), Topic(Read)),
+        [ApiKey.InitializeShareGroupState] = Parts(Cluster(ClusterAction)),
+        [ApiKey.ReadShareGroupState] = Parts(Cluster(ClusterAction)),
+        [ApiKey.WriteShareGroupState] = Parts(Cluster(ClusterAction)),
+        [ApiKey.DeleteShareGroupState] = Parts(Cluster(ClusterAction)),
+        [ApiKey.ReadShareGroupStateSummary] = Parts(Cluster(ClusterAction)),
 
         // Transactions.
         [ApiKey.InitProducerId] = Parts(TransactionalId(Write), Cluster(IdempotentWrite)),

@@ -37,6 +37,7 @@ internal sealed class GroupService : IAsyncDisposable
         {
             IsConsumerEnabled = () => isConsumerNamed && node.Image.Features.GetValueOrDefault(FeatureLevels.GroupVersion) > 0,
             ConsumerLimitsOf = LimitsOf,
+            ShareLimitsOf = ShareLimitsOf,
         };
         Coordinator = new GroupCoordinator(options, CurrentTopics, Guid.NewGuid, runnerOptions);
         node.Metadata.Published += Follow;
@@ -65,6 +66,7 @@ internal sealed class GroupService : IAsyncDisposable
         InitialRebalanceDelayMs = config.GroupInitialRebalanceDelayMs,
         ClassicMembersMax = config.GroupMembersMax,
         ConsumerMembersMax = config.GroupConsumerMembersMax,
+        ShareMembersMax = config.Shares.MembersMax,
         ConsumerAssignors = config.GroupConsumerAssignors,
         MayUpgrade = config.GroupConsumerMigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade),
         MayDowngrade = config.GroupConsumerMigrationPolicy.HasFlag(GroupMigrationPolicy.Downgrade),
@@ -77,6 +79,12 @@ internal sealed class GroupService : IAsyncDisposable
     {
         var settings = _node.LiveConfig.GroupSettingsIn(_node.Image, groupId);
         return new ConsumerGroupLimits(settings.ConsumerSessionTimeoutMs, settings.ConsumerHeartbeatIntervalMs);
+    }
+
+    private ConsumerGroupLimits ShareLimitsOf(string groupId)
+    {
+        var settings = _node.LiveConfig.ShareSettingsIn(_node.Image, groupId);
+        return new ConsumerGroupLimits(settings.SessionTimeoutMs, settings.HeartbeatIntervalMs);
     }
 
     private ImageTopics CurrentTopics()

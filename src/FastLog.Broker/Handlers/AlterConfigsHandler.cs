@@ -41,7 +41,8 @@ internal sealed class AlterConfigsHandler(Controller controller)
     private static bool IsRefused(
         in RequestContext context, AlterConfigsRequest.AlterConfigsResource resource, AlterConfigsResponse response)
     {
-        var refusal = ConfigAnswers.Check(context, resource.ResourceType, resource.ResourceName);
+        var values = resource.Configs.Select(config => (config.Name, config.Value));
+        var refusal = ConfigAnswers.Check(context, resource.ResourceType, resource.ResourceName, values);
         if (refusal == ErrorCode.None)
         {
             return false;

@@ -1,6 +1,7 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Cluster;
+using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -27,6 +28,19 @@ internal static class ConfigAnswers
             ConfigResourceType.Group => context.Check(AclResourceType.Group, name),
             _ => context.CheckCluster(),
         };
+
+    /// <summary>The same for a change. Who names a dead letter topic has the broker write to it, so must be allowed to
+    /// write there.</summary>
+    public static ErrorCode Check(
+        RequestContext context, sbyte resourceType, string name, IEnumerable<(string Key, string? Value)> values)
+    {
+        var refusal = Check(context, resourceType, name);
+        return refusal == ErrorCode.None && values.Any(IsForbidden) ? ErrorCode.TopicAuthorizationFailed : refusal;
+
+        bool IsForbidden((string Key, string? Value) set) =>
+            set.Key == GroupConfig.DeadLetterTopicKey && set.Value?.Trim() is { Length: > 0 } topic
+            && !context.Allows(AclOperation.Write, AclResourceType.Topic, topic);
+    }
 
     /// <summary>Adds what became of it.</summary>
     public static void Add(IncrementalAlterConfigsResponse response, ConfigAlterationResult result)

@@ -20,7 +20,8 @@ internal sealed class ControllerConfigsHandler(Controller controller)
         foreach (var resource in request.Resources)
         {
             var alteration = ConfigAnswers.ToAlteration(resource);
-            var refusal = ConfigAnswers.Check(context, resource.ResourceType, resource.ResourceName);
+            var values = resource.Configs.Select(config => (config.Name, config.Value));
+            var refusal = ConfigAnswers.Check(context, resource.ResourceType, resource.ResourceName, values);
             if (refusal == ErrorCode.None)
             {
                 alterations.Add(alteration);

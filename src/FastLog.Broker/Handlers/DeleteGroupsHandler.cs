@@ -1,6 +1,7 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Groups;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Shares;
 using FastLog.Coordination;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -9,7 +10,7 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Handlers;
 
 /// <summary>DeleteGroups: groups without members, with their offsets.</summary>
-internal sealed class DeleteGroupsHandler(GroupCoordinator groups)
+internal sealed class DeleteGroupsHandler(GroupCoordinator groups, ShareGroups shareGroups)
     : RequestHandler<DeleteGroupsRequest, DeleteGroupsResponse>
 {
     public override ApiKey ApiKey => ApiKey.DeleteGroups;
@@ -26,11 +27,20 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator groups)
         return response;
     }
 
-    private Task<DeleteGroupsResponse.DeletableGroupResult> DeleteAsync(string id, RequestContext context) =>
-        context.Check(AclResourceType.Group, id) is not ErrorCode.None and var refusal
-            ? Task.FromResult(new DeleteGroupsResponse.DeletableGroupResult { GroupId = id, ErrorCode = refusal })
-            : groups.AskAsync<DeleteGroupsResponse.DeletableGroupResult>(
+    private async Task<DeleteGroupsResponse.DeletableGroupResult> DeleteAsync(string id, RequestContext context)
+    {
+        var refusal = context.Check(AclResourceType.Group, id);
+        if (refusal == ErrorCode.None)
+        {
+            // A share group's state goes first. Groups of other types are not found by this.
+            refusal = (await shareGroups.DeleteStateAsync(id, _ => true).ConfigureAwait(false)).Error;
+        }
+
+        return refusal is not (ErrorCode.None or ErrorCode.GroupIdNotFound)
+            ? new() { GroupId = id, ErrorCode = refusal }
+            : await groups.AskAsync<DeleteGroupsResponse.DeletableGroupResult>(
                 id,
                 (shard, turn, reply) => shard.OffsetProtocol.DeleteGroup(turn, id, reply),
-                error => new() { GroupId = id, ErrorCode = error });
+                error => new() { GroupId = id, ErrorCode = error }).ConfigureAwait(false);
+    }
 }

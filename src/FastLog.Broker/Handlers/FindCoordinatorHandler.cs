@@ -5,6 +5,7 @@ using FastLog.Broker.Topics;
 using FastLog.Broker.Transactions;
 using FastLog.Cluster;
 using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Share;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -12,8 +13,8 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Handlers;
 
 /// <summary>
-/// FindCoordinator: the leader of the partition that keeps a group or a transactional id. Creates the coordinator's
-/// topic when it is asked for the first time.
+/// FindCoordinator: the leader of the partition that keeps a group, a transactional id or a share partition. Creates
+/// the coordinator's topic when it is asked for the first time.
 /// </summary>
 internal sealed class FindCoordinatorHandler(
     IBrokerView broker, TopicCreation topics, GroupService groups, TransactionService transactions)
@@ -21,6 +22,8 @@ internal sealed class FindCoordinatorHandler(
 {
     private const sbyte GroupKey = 0;
     private const sbyte TransactionKey = 1;
+    private const sbyte ShareKey = 2;
+    private const short ShareVersionMin = 6;
 
     public override ApiKey ApiKey => ApiKey.FindCoordinator;
 
@@ -57,6 +60,8 @@ internal sealed class FindCoordinatorHandler(
         {
             GroupKey => InternalTopics.ConsumerOffsets,
             TransactionKey => InternalTopics.TransactionState,
+            ShareKey when context.Version >= ShareVersionMin && SharePartitionKey.IsKey(key) =>
+                InternalTopics.ShareGroupState,
             _ => null,
         };
         if (topic is null)
@@ -65,15 +70,13 @@ internal sealed class FindCoordinatorHandler(
         }
 
         var resource = keyType == GroupKey ? AclResourceType.Group : AclResourceType.TransactionalId;
-        if (context.Check(resource, key) is not ErrorCode.None and var refusal)
+        var refusal = keyType == ShareKey ? context.CheckCluster() : context.Check(resource, key);
+        if (refusal != ErrorCode.None)
         {
             return Coordinator.None(refusal);
         }
 
-        if (broker.Image.FindTopic(topic) is null)
-        {
-            await topics.CreateInternalAsync(context, topic).ConfigureAwait(false);
-        }
+        await topics.EnsureInternalAsync(context, topic).ConfigureAwait(false);
 
         // Who is told where the coordinator is finds it ready, also when another client has just had the topic made.
         await (keyType == GroupKey ? groups.Followed : transactions.Followed).ConfigureAwait(false);

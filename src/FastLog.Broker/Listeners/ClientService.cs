@@ -9,6 +9,7 @@ using FastLog.Broker.Loggers;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Shares;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Topics;
 using FastLog.Broker.Transactions;
@@ -72,6 +73,7 @@ internal sealed class ClientService : IAsyncDisposable
         _telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
         Groups = new GroupService(node, config, loggers, time);
         Transactions = new TransactionService(node, config, Groups.Coordinator, _producerIds, loggers, time);
+        Shares = new ShareService(node, config.Shares, Groups.Coordinator, loggers, time);
         var handlers = CreateHandlers();
         var quotas = new ClientQuotas(config.Quotas, time);
         node.Metadata.Published += delta => quotas.Follow(_quotas.In(delta.After));
@@ -103,6 +105,9 @@ internal sealed class ClientService : IAsyncDisposable
     /// <summary>The transaction coordinator.</summary>
     public TransactionService Transactions { get; }
 
+    /// <summary>The share coordinator, and the share partitions that are led here.</summary>
+    public ShareService Shares { get; }
+
     /// <summary>What was done with requests.</summary>
     public RequestCounts Counts { get; }
 
@@ -126,6 +131,7 @@ internal sealed class ClientService : IAsyncDisposable
     {
         // Fetches that wait for records are answered with what there is, so that draining does not wait for them.
         _wheel.Stop();
+        await Shares.DisposeAsync().ConfigureAwait(false);
         await Transactions.DisposeAsync().ConfigureAwait(false);
         await Groups.DisposeAsync().ConfigureAwait(false);
         await Listener.DisposeAsync().ConfigureAwait(false);
@@ -176,6 +182,7 @@ internal sealed class ClientService : IAsyncDisposable
             new DescribeDelegationTokenHandler(_logins.Users),
             .. GroupHandlers(topics),
             .. TransactionHandlers(topics, partitions),
+            .. ShareHandlers(topics, hints),
             .. ForwardingHandlers(),
         ];
         apiVersions.Advertise(handlers);
@@ -199,7 +206,7 @@ internal sealed class ClientService : IAsyncDisposable
             new ListGroupsHandler(groups),
             new DescribeGroupsHandler(groups),
             new ConsumerGroupDescribeHandler(groups),
-            new DeleteGroupsHandler(groups),
+            new DeleteGroupsHandler(groups, Shares.Groups),
         ];
     }
 
@@ -213,6 +220,22 @@ internal sealed class ClientService : IAsyncDisposable
         new TxnOffsetCommitHandler(_node, Groups.Coordinator, partitions),
         new DescribeTransactionsHandler(_view, Transactions),
         new ListTransactionsHandler(Transactions),
+    ];
+
+    private List<RequestHandler> ShareHandlers(TopicCreation topics, LeaderHints hints) =>
+    [
+        new ShareGroupHeartbeatHandler(Groups.Coordinator, Shares, topics),
+        new ShareGroupDescribeHandler(Groups.Coordinator),
+        new ShareFetchHandler(Shares, hints, _config.FetchBytesMax),
+        new ShareAcknowledgeHandler(Shares, hints),
+        new DescribeShareGroupOffsetsHandler(Shares),
+        new AlterShareGroupOffsetsHandler(Shares, topics),
+        new DeleteShareGroupOffsetsHandler(Shares),
+        new InitializeShareGroupStateHandler(Shares.Store),
+        new ReadShareGroupStateHandler(Shares.Store),
+        new WriteShareGroupStateHandler(Shares.Store),
+        new DeleteShareGroupStateHandler(Shares.Store),
+        new ReadShareGroupStateSummaryHandler(Shares.Store),
     ];
 
     private List<RequestHandler> ForwardingHandlers() =>

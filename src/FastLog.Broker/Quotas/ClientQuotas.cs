@@ -104,6 +104,20 @@ internal sealed class ClientQuotas
         return Throttle(fetch.Meter, fetch.Meter.TryAdd(bytes, fetch.PerSecond, NowMs));
     }
 
+    /// <summary>Counts records that leave in any case, since they are locked for the client.</summary>
+    /// <returns>How many milliseconds it is to wait after them.</returns>
+    public int CountFetched(in RequestContext context, long bytes)
+    {
+        if (bytes == 0 || context.HasNoQuota || MetersOf(context)?.Fetch is not { } fetch)
+        {
+            return 0;
+        }
+
+        var nowMs = NowMs;
+        fetch.Meter.Add(bytes, nowMs);
+        return Throttle(fetch.Meter, fetch.Meter.WaitMs(fetch.PerSecond, nowMs));
+    }
+
     /// <summary>How many bytes a fetch may ask for: no more than the client may have in a whole window.</summary>
     public int FetchBytesMax(in RequestContext context, int bytesMax) =>
         !context.HasNoQuota && MetersOf(context)?.Fetch is { } fetch

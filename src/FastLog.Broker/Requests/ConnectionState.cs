@@ -56,6 +56,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>The offset commit being handled; valid until its handler returns.</summary>
     public OffsetCommitRequest OffsetCommit { get; } = new();
 
+    /// <summary>Ends the share sessions of the connection; null while it has had none.</summary>
+    public Action<Connection>? OnDisconnected { get; set; }
+
     /// <summary>The client's address.</summary>
     public string AddressOf(Connection connection) => _address ??= ClientHost.Of(connection.RemoteEndPoint.Address);
 

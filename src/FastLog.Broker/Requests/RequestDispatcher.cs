@@ -70,9 +70,8 @@ public sealed class RequestDispatcher : IRequestProcessor
     }
 
     /// <inheritdoc/>
-    public void OnDisconnected(Connection connection)
-    {
-    }
+    public void OnDisconnected(Connection connection) =>
+        (connection.State as ConnectionState)?.OnDisconnected?.Invoke(connection);
 
     /// <inheritdoc/>
     public RequestStream? StreamOf(in ReadOnlySequence<byte> frame)
@@ -108,7 +107,7 @@ public sealed class RequestDispatcher : IRequestProcessor
 
         // ApiVersions itself answers a request in a version that it does not know, so that clients learn which it
         // knows.
-        if (handler.ApiKey != ApiKey.ApiVersions && !ApiCatalog.Get(handler.ApiKey).Versions.Contains(header.ApiVersion))
+        if (handler.ApiKey != ApiKey.ApiVersions && !ApiCatalog.Get(handler.ApiKey).Serves(header.ApiVersion))
         {
             response.CloseConnection($"{handler.ApiKey} version {header.ApiVersion} is not supported");
             return;

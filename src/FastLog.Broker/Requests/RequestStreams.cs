@@ -21,6 +21,12 @@ internal static class RequestStreams
     public static RequestStream Groups { get; } = new();
 
     /// <summary>
+    /// Acknowledgements of share groups, and the writes of their state. They count before the handler returns, and
+    /// only the waits for the disk or for records overlap. So closing a session ends the fetch that waits before it.
+    /// </summary>
+    public static RequestStream Shares { get; } = new();
+
+    /// <summary>
     /// What nodes ask a controller, each request for itself: a fetch of the metadata log waits for records, and neither
     /// a vote nor a heartbeat behind it may wait for them too.
     /// </summary>

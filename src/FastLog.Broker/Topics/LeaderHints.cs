@@ -79,6 +79,49 @@ internal sealed class LeaderHints(IBrokerView view)
         }
     }
 
+    /// <summary>Says of every partition of a ShareFetch who leads it, if that helps, and else -1.</summary>
+    public void AddTo(ShareFetchResponse response, in RequestContext context)
+    {
+        var image = view.Image;
+        foreach (var topic in response.Responses)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var known = image.FindTopic(topic.TopicId)?.FindPartition(partition.PartitionIndex);
+                var (id, epoch) = FindLeader(known, partition.ErrorCode)
+                    ?? FindLeader(known, partition.AcknowledgeErrorCode) ?? (-1, -1);
+                (partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch) = (id, epoch);
+                if (id >= 0 && response.NodeEndpoints.All(node => node.NodeId != id)
+                    && ShownBrokers.Find(image, id, context.Connection.ListenerName) is var (broker, at))
+                {
+                    response.NodeEndpoints.Add(
+                        new() { NodeId = id, Host = at.Host, Port = at.Port, Rack = broker.Rack });
+                }
+            }
+        }
+    }
+
+    /// <summary>Says of every partition of a ShareAcknowledge who leads it, if that helps, and else -1.</summary>
+    public void AddTo(ShareAcknowledgeResponse response, in RequestContext context)
+    {
+        var image = view.Image;
+        foreach (var topic in response.Responses)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var known = image.FindTopic(topic.TopicId)?.FindPartition(partition.PartitionIndex);
+                var (id, epoch) = FindLeader(known, partition.ErrorCode) ?? (-1, -1);
+                (partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch) = (id, epoch);
+                if (id >= 0 && response.NodeEndpoints.All(node => node.NodeId != id)
+                    && ShownBrokers.Find(image, id, context.Connection.ListenerName) is var (broker, at))
+                {
+                    response.NodeEndpoints.Add(
+                        new() { NodeId = id, Host = at.Host, Port = at.Port, Rack = broker.Rack });
+                }
+            }
+        }
+    }
+
     private (int Id, int Epoch)? FindLeader(PartitionImage? partition, ErrorCode error)
     {
         if (partition is not { Leader: >= 0 } || !Helps(error))

@@ -54,6 +54,10 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
     public async ValueTask CreateInternalAsync(RequestContext context, string name) =>
         await AutoCreateAsync(context.OfThisNode(), [name]).ConfigureAwait(false);
 
+    /// <summary>The same, unless this broker knows the topic.</summary>
+    public ValueTask EnsureInternalAsync(RequestContext context, string name) =>
+        broker.Image.FindTopic(name) is null ? CreateInternalAsync(context, name) : ValueTask.CompletedTask;
+
     private async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateElsewhereAsync(
         RequestContext context, List<NewTopic> topics)
     {
@@ -119,6 +123,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
             config.OffsetsTopicSegmentBytes,
             "producer"),
         InternalTopics.TransactionState => TransactionState(),
+        InternalTopics.ShareGroupState => ShareGroupState(config.Shares),
         _ => new NewTopic { Name = name, NumPartitions = -1, ReplicationFactor = -1 },
     };
 
@@ -132,6 +137,17 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
             "uncompressed");
         Configure(
             topic, "min.insync.replicas", config.Transactions.InSyncReplicasMin.ToString(CultureInfo.InvariantCulture));
+        return topic;
+    }
+
+    private NewTopic ShareGroupState(ShareConfig shares)
+    {
+        var topic = Coordinator(
+            InternalTopics.ShareGroupState, shares.PartitionsCount, shares.ReplicationFactor, shares.SegmentBytes,
+            "producer");
+        Configure(topic, "min.insync.replicas", shares.InSyncReplicasMin.ToString(CultureInfo.InvariantCulture));
+        // A snapshot takes up to 40 bytes for each of share.partition.max.record.locks.
+        Configure(topic, "max.message.bytes", "8388608");
         return topic;
     }
 

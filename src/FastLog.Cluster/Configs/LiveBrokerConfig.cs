@@ -84,6 +84,11 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         return own.Count == 0 ? In(image).GroupDefaults : GroupConfig.SettingsOf(In(image).Values, own);
     }
 
+    /// <summary>What holds for a share group.</summary>
+    public ShareGroupSettings ShareSettingsIn(MetadataImage image, string groupId) =>
+        GroupConfig.ShareSettingsOf(
+            In(image).Values, image.FindConfigs(new ConfigResource(ConfigResourceType.Group, groupId)));
+
     /// <summary>Why values in the metadata are left out, one line each.</summary>
     public IReadOnlyList<string> FaultsIn(MetadataImage image)
     {

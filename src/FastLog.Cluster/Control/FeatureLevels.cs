@@ -24,6 +24,12 @@ public static class FeatureLevels
     /// </summary>
     public const string KRaftVersion = "kraft.version";
 
+    /// <summary>
+    /// Name of the feature that stands for share groups. They are served at any level once all brokers support it, and
+    /// only an operator raises it: at 1 it keeps out brokers that lack it, Kafka 4.0 among them.
+    /// </summary>
+    public const string ShareVersion = "share.version";
+
     /// <summary>metadata.version 25 is what Kafka calls 4.0-IV3.</summary>
     public const short NewestMetadataVersion = 25;
 
@@ -66,6 +72,7 @@ public static class FeatureLevels
         new(TransactionVersion, 0, 2),
         new(EligibleLeaderReplicasVersion, 0, 1),
         new(KRaftVersion, 0, 1),
+        new(ShareVersion, 0, 1),
         new(MetadataVersion, OldestMetadataVersion, NewestMetadataVersion),
     ];
 

@@ -26,6 +26,10 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
     // What they need depends on whose tokens they are: see TokenRightsTests.
     private static readonly ApiKey[] TestedWithTokens = [ApiKey.CreateDelegationToken, ApiKey.DescribeDelegationToken];
 
+    // Their topics take a session or a share group to be asked about: see ShareRightsTests.
+    private static readonly ApiKey[] TestedWithShareGroups =
+        [ApiKey.ShareFetch, ApiKey.ShareAcknowledge, ApiKey.ShareGroupDescribe, ApiKey.DeleteShareGroupOffsets];
+
     public static TheoryData<string, ApiKey, int> Rows()
     {
         var rows = new TheoryData<string, ApiKey, int>();
@@ -39,7 +43,11 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
             {
                 for (var i = 0; i < RightsOf(rights, api).Count; i++)
                 {
-                    rows.Add(listener, api, i);
+                    if (!TestedWithShareGroups.Contains(api)
+                        || RightsOf(rights, api)[i].Resource != AclResourceType.Topic)
+                    {
+                        rows.Add(listener, api, i);
+                    }
                 }
             }
         }

@@ -63,6 +63,8 @@ internal static class ApiSamples
                 wanted.Name = topic;
                 wanted.PartitionIndexes.Add(0);
                 return (fetched, 9);
+            case ApiKey.FindCoordinator when ofCluster:
+                return (new FindCoordinatorRequest { KeyType = 2, CoordinatorKeys = { ShareSamples.Key } }, 6);
             case ApiKey.FindCoordinator:
                 var isGroup = right.Resource == AclResourceType.Group;
                 var find = new FindCoordinatorRequest { KeyType = (sbyte)(isGroup ? 0 : 1) };
@@ -187,7 +189,9 @@ internal static class ApiSamples
                 partitions.Topics.Add().Name = topic;
                 return (partitions, 0);
             default:
-                return ForCluster(api);
+                return ShareSamples.For(api, group, topic) is { } share
+                    ? (share, ApiCatalog.Get(api).MaxVersion)
+                    : ForCluster(api);
         }
     }
 

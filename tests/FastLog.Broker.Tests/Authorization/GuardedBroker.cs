@@ -33,6 +33,7 @@ public sealed class GuardedBroker : IAsyncLifetime
             "super.users=User:root;User:ANONYMOUS",
             "offsets.topic.num.partitions=1",
             "transaction.state.log.num.partitions=1",
+            "share.coordinator.state.topic.num.partitions=1",
             "group.initial.rebalance.delay.ms=0",
             "delegation.token.secret.key=only-for-tests");
         _admin = _broker.Connect();

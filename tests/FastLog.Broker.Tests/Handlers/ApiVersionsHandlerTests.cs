@@ -6,7 +6,7 @@ namespace FastLog.Broker.Tests.Handlers;
 
 public sealed class ApiVersionsHandlerTests(BrokerFixture fixture) : HandlerTests(fixture)
 {
-    /// <summary>What Kafka 4.0 serves of the APIs that have a handler here.</summary>
+    /// <summary>What Kafka 4.0 serves of the APIs that have a handler here, and 4.2 of share groups.</summary>
     private static readonly (short Key, short Min, short Max)[] Expected =
     [
         (0, 0, 12), (1, 4, 17), (2, 1, 10), (3, 0, 13), (18, 0, 4), (19, 2, 7), (20, 1, 6), (21, 0, 2),
@@ -18,6 +18,8 @@ public sealed class ApiVersionsHandlerTests(BrokerFixture fixture) : HandlerTest
         (65, 0, 0), (66, 0, 1), (80, 0, 0), (81, 0, 0),
         (17, 0, 1), (36, 0, 2), (38, 1, 3), (39, 1, 2), (40, 1, 2), (41, 1, 3), (50, 0, 0), (51, 0, 0),
         (29, 1, 3), (30, 1, 3), (31, 1, 3), (33, 0, 2), (44, 0, 1), (71, 0, 0), (72, 0, 0), (74, 0, 0),
+        (76, 1, 1), (77, 1, 1), (78, 1, 2), (79, 1, 2), (90, 0, 1), (91, 0, 0), (92, 0, 0),
+        (83, 0, 0), (84, 0, 0), (85, 0, 1), (86, 0, 0), (87, 1, 1),
     ];
 
     [Theory]

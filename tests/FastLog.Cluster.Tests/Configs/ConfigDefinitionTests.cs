@@ -23,7 +23,8 @@ public sealed class ConfigDefinitionTests
     {
         string[] own = ["cluster.id", "http.listeners", "log.flush.journal.bytes"];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
-        Assert.Equal(300, BrokerConfigDefinitions.All.Count - own.Length);
+        // Those of Kafka 4.0, and group.share.max.share.sessions of 4.1.
+        Assert.Equal(301, BrokerConfigDefinitions.All.Count - own.Length);
         Assert.Equal(33, TopicConfigDefinitions.All.Count);
         Assert.All(
             BrokerConfigDefinitions.All.Concat(TopicConfigDefinitions.All),

@@ -22,6 +22,8 @@ internal sealed class SocketNetwork : INodeNetwork
     private readonly PeerConnections _forHeartbeats;
     private readonly PeerConnections _forBrokers;
     private readonly PeerConnections _forMarkers;
+    private readonly PeerConnections _forShareState;
+    private readonly PeerConnections _forDeadLetters;
     private readonly ClientSecurity _toBrokers;
     private readonly int _connectTimeoutMs;
 
@@ -47,6 +49,8 @@ internal sealed class SocketNetwork : INodeNetwork
         };
         _forBrokers = new PeerConnections(listenerName: null, toBrokers, _pool);
         _forMarkers = new PeerConnections(listenerName: null, toBrokers, _pool);
+        _forShareState = new PeerConnections(listenerName: null, toBrokers, _pool);
+        _forDeadLetters = new PeerConnections(listenerName: null, toBrokers, _pool);
         Quorum = new RaftTransport(_forQuorum);
     }
 
@@ -71,8 +75,14 @@ internal sealed class SocketNetwork : INodeNetwork
         where TResponse : class, IResponse, new()
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        // A marker waits for all in-sync replicas of its partition: no other transaction is to begin later for that.
-        var connections = request is WriteTxnMarkersRequest ? _forMarkers : _forBrokers;
+        // Each of these waits for all in-sync replicas of a partition, and must not hold up requests of another kind.
+        var connections = request.ApiKey switch
+        {
+            ApiKey.WriteTxnMarkers => _forMarkers,
+            >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary => _forShareState,
+            ApiKey.Produce => _forDeadLetters,
+            _ => _forBrokers,
+        };
         return connections
             .To(endPoint.Host, endPoint.Port)
             .AskAsync<TResponse, TResponse>(request.ApiKey, _ => request, static response => response, cancellation);
@@ -128,6 +138,8 @@ internal sealed class SocketNetwork : INodeNetwork
         await _forHeartbeats.DisposeAsync().ConfigureAwait(false);
         await _forBrokers.DisposeAsync().ConfigureAwait(false);
         await _forMarkers.DisposeAsync().ConfigureAwait(false);
+        await _forShareState.DisposeAsync().ConfigureAwait(false);
+        await _forDeadLetters.DisposeAsync().ConfigureAwait(false);
         _pool.Dispose();
     }
 

@@ -1,0 +1,174 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using FastLog.Cluster;
+using FastLog.Coordination.Share;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Broker.Shares;
+
+/// <summary>Copies records that a share group has given up to its dead letter topic, as a producer with acks=all.</summary>
+/// <param name="groupId">The group.</param>
+/// <param name="source">The partition that has the records.</param>
+/// <param name="context">The broker.</param>
+internal sealed class DeadLetterWriter(string groupId, Partition source, ShareContext context) : IDisposable
+{
+    private const string HeaderPrefix = "fastlog.dead.letter.";
+    private const int BatchBytesMax = 256 * 1024;
+    private const int UnpackedBytesMax = 100 * 1024 * 1024;
+    private const int TimeoutMs = 30_000;
+
+    private readonly ShareLogReader _reader = new(source, isReadCommitted: false);
+    private readonly RecordBatchBuilder _batch = new();
+    private ErrorCode _lastError;
+    private bool _wasTooLarge;
+
+    /// <summary>Writes the first of the letters, as many as fit a batch.</summary>
+    /// <returns>How many are done with, and how many of those the log still had. None when that failed.</returns>
+    public async Task<(int DoneCount, int WrittenCount)> WriteAsync(string topic, List<DeadLetter> letters)
+    {
+        // The added headers may take a record beyond the size that it just had: it then goes alone and compressed.
+        _batch.Begin(
+            compression: _wasTooLarge ? CompressionType.Gzip : CompressionType.None,
+            sizeMaxBytes: _wasTooLarge ? 0 : BatchBytesMax);
+        var doneCount = letters.TakeWhile(TryAppend).Count();
+        var writtenCount = _batch.RecordsCount;
+        var error = writtenCount > 0 ? await ProduceAsync(topic, _batch.Build().ToArray()).ConfigureAwait(false)
+            : doneCount == 0 ? _reader.Error
+            : ErrorCode.None;
+        if (error == ErrorCode.MessageTooLarge && !_wasTooLarge)
+        {
+            _wasTooLarge = true;
+            return await WriteAsync(topic, letters).ConfigureAwait(false);
+        }
+
+        if (error != ErrorCode.None && error != _lastError && !context.Stopping.IsCancellationRequested)
+        {
+            context.Logger.LogWarning(
+                "Share group {GroupId} cannot copy offset {Offset} of {Partition} to its dead letter topic {Topic}: "
+                + "{Error}. Its dead letters wait, and are tried again",
+                groupId, letters[0].Offset, source, topic, error.Name());
+        }
+
+        _lastError = error;
+        return error == ErrorCode.None ? (doneCount, writtenCount) : (0, 0);
+    }
+
+    public void Dispose()
+    {
+        _reader.Dispose();
+        _batch.Dispose();
+    }
+
+    private static RecordHeader Header(string name, IConvertible value) => new(
+        Encoding.UTF8.GetBytes(HeaderPrefix + name),
+        Encoding.UTF8.GetBytes(value.ToString(CultureInfo.InvariantCulture)));
+
+    /// <returns>Whether the letter is in the batch, or gone from the log.</returns>
+    private bool TryAppend(DeadLetter letter)
+    {
+        var found = _reader.Find(letter.Offset);
+        if (found is not { IsDeliverable: true } batch || batch.FirstOffset > letter.Offset)
+        {
+            return found is not null;
+        }
+
+        using PooledBufferWriter slice = new(), scratch = new();
+        _reader.Output = slice;
+        _reader.Send(letter.Offset, letter.Offset);
+        foreach (var record in new RecordBatchView(slice.WrittenSpan).Records(scratch, UnpackedBytesMax))
+        {
+            if (record.Offset == letter.Offset)
+            {
+                // With its old timestamp, retention might remove it at once.
+                return _batch.TryAppend(
+                    context.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+                    record.Key, record.KeyIsNull, record.Value, record.ValueIsNull, HeadersOf(record, letter));
+            }
+        }
+
+        return true;
+    }
+
+    private RecordHeader[] HeadersOf(RecordView record, DeadLetter letter)
+    {
+        List<RecordHeader> own = [];
+        foreach (var header in record.Headers)
+        {
+            if (!header.KeyText.StartsWith(HeaderPrefix, StringComparison.Ordinal))
+            {
+                var key = header.Key.ToArray();
+                own.Add(header.ValueIsNull ? new RecordHeader(key) : new RecordHeader(key, header.Value.ToArray()));
+            }
+        }
+
+        return
+        [
+            .. own,
+            Header("reason", letter.IsRejected ? "rejected" : "delivery-limit"),
+            Header("delivery.count", letter.DeliveryCount),
+            Header("group", groupId),
+            Header("topic", source.Topic),
+            Header("partition", source.Index),
+            Header("offset", letter.Offset),
+        ];
+    }
+
+    private async Task<ErrorCode> ProduceAsync(string name, byte[] batch)
+    {
+        if (context.Node.Image.FindTopic(name) is not { } topic)
+        {
+            return ErrorCode.UnknownTopicOrPartition;
+        }
+
+        var index = source.Index % topic.PartitionsCount;
+        if (context.Node.Replicas.Find(name, index) is { } partition)
+        {
+            return await AppendAsync(partition, batch).ConfigureAwait(false);
+        }
+
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = TimeoutMs };
+        var entry = request.TopicData.Add();
+        entry.Name = name;
+        entry.PartitionData.Add(new() { Index = index, Records = new RecordsField(batch) });
+        var leader = topic.Partitions[index].Leader;
+        var response = await context.AskBrokerAsync(leader, request, TimeoutMs).ConfigureAwait(false);
+        return response?.Responses[0].PartitionResponses[0].ErrorCode ?? ErrorCode.LeaderNotAvailable;
+    }
+
+    private async Task<ErrorCode> AppendAsync(Partition partition, byte[] batch)
+    {
+        if (partition.Failure != ErrorCode.None || !partition.HasEnoughInSyncReplicas)
+        {
+            return partition.Failure != ErrorCode.None ? partition.Failure : ErrorCode.NotEnoughReplicas;
+        }
+
+        var result = partition.AppendAsLeader(new ReadOnlySequence<byte>(batch));
+        var error = AppendErrors.ToErrorCode(result.Error);
+        var committed = new Committed();
+        if (error != ErrorCode.None || !partition.TryWaitForHighWatermark(committed, result.LastOffset + 1))
+        {
+            return error;
+        }
+
+        if (await context.WaitAsync(committed.Task, TimeoutMs).ConfigureAwait(false))
+        {
+            return await committed.Task.ConfigureAwait(false);
+        }
+
+        partition.RemoveWaiter(committed);
+        return ErrorCode.RequestTimedOut;
+    }
+
+    private sealed class Committed()
+        : TaskCompletionSource<ErrorCode>(TaskCreationOptions.RunContinuationsAsynchronously), IOffsetWaiter
+    {
+        public void OnOffsetReached(Partition p) =>
+            TrySetResult(p.HasEnoughInSyncReplicas ? ErrorCode.None : ErrorCode.NotEnoughReplicasAfterAppend);
+
+        public void OnPartitionFailed(Partition p, ErrorCode error) => TrySetResult(error);
+    }
+}

@@ -1,0 +1,212 @@
+using FastLog.Coordination.Share;
+using FastLog.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Broker.Shares;
+
+/// <content>
+/// Loading and storing. One write is under way at a time and carries all changes since the one before, so any number of
+/// members wait for the disk together.
+/// </content>
+internal sealed partial class LedSharePartition
+{
+    private const int RetryPauseMs = 500;
+    private const int DeadLettersPerWriteMax = 1_000;
+
+    private Task? _loading;
+    private TaskCompletionSource<ErrorCode>? _nextWrite;
+    private bool _isWriting;
+    private bool _isWritingDeadLetters;
+
+    /// <summary>
+    /// Loads the state, or asks whether the one in memory is still the group's: nobody tells a leader when offsets are
+    /// reset or deleted. <see cref="Failure"/> has the outcome.
+    /// </summary>
+    public Task ConfirmAsync()
+    {
+        lock (_gate)
+        {
+            return _state is null ? _loading ??= Start(LoadAsync) : StoreAsync();
+        }
+    }
+
+    /// <summary>Runs something in the background. If it breaks, the next fetch starts from the stored state.</summary>
+    private Task Start(Func<Task> work) => Task.Run(async () =>
+    {
+        try
+        {
+            await work().ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _context.Logger.LogError(e, "{SharePartition} met an unexpected error, and is loaded anew", this);
+            lock (_gate)
+            {
+                Close(ErrorCode.UnknownServerError);
+                _nextWrite?.TrySetResult(ErrorCode.UnknownServerError);
+            }
+        }
+    });
+
+    private async Task LoadAsync()
+    {
+        var answer = await _store.ReadAsync(Key, _partition.LeaderEpoch).ConfigureAwait(false);
+        var stored = answer.State;
+        if (answer.Error == ErrorCode.None && stored.StartOffset == ShareState.NoOffset)
+        {
+            // Stored before anything is delivered: the next leader's "latest" would lie behind those records.
+            stored = stored with { StartOffset = ChooseStartOffset() };
+            answer = await _store.WriteAsync(Key, stored).ConfigureAwait(false);
+        }
+
+        lock (_gate)
+        {
+            if (answer.Error == ErrorCode.None)
+            {
+                _state = new SharePartition(stored, Rules, NowMs);
+                Refresh();
+                return;
+            }
+
+            Close(answer.Error switch
+            {
+                ErrorCode.RequestTimedOut => Outdated,
+                ErrorCode.InvalidRequest => ErrorCode.UnknownTopicOrPartition,
+                ErrorCode.FencedLeaderEpoch => ErrorCode.NotLeaderOrFollower,
+                _ => answer.Error,
+            });
+        }
+    }
+
+    private long ChooseStartOffset()
+    {
+        var end = LogEndOffset;
+        if (_settings.StartsBack is not { } back)
+        {
+            return end;
+        }
+
+        var sinceMs = NowMs - (long)back.TotalMilliseconds;
+        var offset = sinceMs <= 0 ? _partition.LogStartOffset : _partition.Log.OffsetForTimestamp(sinceMs).Offset;
+        return offset < 0 ? end : Math.Min(offset, end);
+    }
+
+    private void StartWrites(SharePartition state)
+    {
+        if (state.HasChanges)
+        {
+            _ = StoreAsync();
+        }
+
+        if (state.ArchivingCount > 0 && !_isWritingDeadLetters)
+        {
+            _isWritingDeadLetters = true;
+            _ = Start(() => WriteDeadLettersAsync(state));
+        }
+    }
+
+    /// <summary>Completes when all changes so far are durable, or with the error that members are told.</summary>
+    private Task<ErrorCode> StoreAsync()
+    {
+        _nextWrite ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (!_isWriting)
+        {
+            _isWriting = true;
+            _ = Start(WriteAllAsync);
+        }
+
+        return _nextWrite.Task;
+    }
+
+    private async Task WriteAllAsync()
+    {
+        while (TakeWrite() is var (changes, written))
+        {
+            var error = ErrorCode.UnknownServerError;
+            try
+            {
+                error = OnWritten(changes, (await _store.WriteAsync(Key, changes).ConfigureAwait(false)).Error);
+            }
+            finally
+            {
+                written.TrySetResult(error);
+            }
+
+            if (error != ErrorCode.None && Failure == ErrorCode.None)
+            {
+                await _context.PauseAsync(RetryPauseMs).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private (ShareState Changes, TaskCompletionSource<ErrorCode> Written)? TakeWrite()
+    {
+        lock (_gate)
+        {
+            (var written, _nextWrite) = (_nextWrite, null);
+            _isWriting = written is not null;
+            return written is null ? null : (_state!.TakeChanges(), written);
+        }
+    }
+
+    private ErrorCode OnWritten(ShareState changes, ErrorCode error)
+    {
+        switch (error)
+        {
+            case ErrorCode.None:
+                return error;
+            case ErrorCode.FencedStateEpoch or ErrorCode.InvalidRequest:
+                Close(Outdated);
+                return ErrorCode.InvalidRecordState;
+            case ErrorCode.FencedLeaderEpoch:
+                Close(ErrorCode.NotLeaderOrFollower);
+                return ErrorCode.NotLeaderOrFollower;
+            default:
+                // The state stays in memory, so that the members' locks outlast a coordinator that is away.
+                lock (_gate)
+                {
+                    _state!.Restore(changes);
+                    Settle();
+                }
+
+                return error;
+        }
+    }
+
+    private async Task WriteDeadLettersAsync(SharePartition state)
+    {
+        using var writer = new DeadLetterWriter(Key.GroupId, _partition, _context);
+        while (true)
+        {
+            List<DeadLetter> letters;
+            Task<ErrorCode> stored;
+            string? topic;
+            lock (_gate)
+            {
+                letters = state.FindDeadLetters(DeadLettersPerWriteMax);
+                if (letters.Count == 0 || Failure != ErrorCode.None)
+                {
+                    _isWritingDeadLetters = false;
+                    return;
+                }
+
+                (stored, topic) = (StoreAsync(), Rules.HasDeadLetters ? _settings.DeadLetterTopic : null);
+            }
+
+            // That a record is given up is durable first, so no dead letter is delivered again after a crash.
+            var (doneCount, writtenCount) = await stored.ConfigureAwait(false) != ErrorCode.None ? (0, 0)
+                : topic is null ? (letters.Count, 0)
+                : await writer.WriteAsync(topic, letters).ConfigureAwait(false);
+            lock (_gate)
+            {
+                state.Archive(letters.Take(doneCount), writtenCount);
+                Refresh();
+            }
+
+            if (doneCount == 0)
+            {
+                await _context.PauseAsync(RetryPauseMs).ConfigureAwait(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,311 @@
+using FastLog.Cluster;
+using FastLog.Configs;
+using FastLog.Coordination.Share;
+using FastLog.Protocol;
+using FastLog.Records;
+
+namespace FastLog.Broker.Shares;
+
+/// <summary>
+/// The shell around a <see cref="SharePartition"/> whose partition this broker leads: gives it the lock, the clock and
+/// the log, wakes fetches, and has its changes stored. Any thread may call it.
+/// </summary>
+internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
+{
+    /// <summary>The <see cref="Failure"/> of one that is to be loaded anew, as after a reset of its offsets.</summary>
+    public const ErrorCode Outdated = ErrorCode.FencedStateEpoch;
+
+    // How often it asks whether its state is still the group's, and gives back the memory of its reader.
+    private const int UpkeepIntervalMs = 5_000;
+    private const int SkippedBatchesMax = 100;
+
+    private readonly Lock _gate = new();
+    private readonly Partition _partition;
+    private readonly ShareContext _context;
+    private readonly ShareStateStore _store;
+    private readonly Action<LedSharePartition> _onClosed;
+    private readonly ITimer _timer;
+    private readonly List<TaskCompletionSource> _fetches = [];
+    private SharePartition? _state;
+    private ShareGroupSettings _settings;
+    private MetadataImage _image;
+    private ShareLogReader? _reader;
+    private volatile ErrorCode _failure;
+    private long _timerAtMs = long.MaxValue;
+    private long _upkeepAtMs;
+    private bool _isWatchingLog;
+
+    /// <summary>Makes one that is not loaded yet: see <see cref="ConfirmAsync"/>.</summary>
+    public LedSharePartition(
+        SharePartitionKey key,
+        Partition partition,
+        ShareContext context,
+        ShareStateStore store,
+        Action<LedSharePartition> onClosed)
+    {
+        (Key, _partition, _context, _store, _onClosed) = (key, partition, context, store, onClosed);
+        _image = context.Node.Image;
+        _settings = context.Node.LiveConfig.ShareSettingsIn(_image, key.GroupId);
+        _upkeepAtMs = NowMs + UpkeepIntervalMs;
+        _timer = context.Time.CreateTimer(_ => OnTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    public SharePartitionKey Key { get; }
+
+    /// <summary>Why it serves no more; None while it does.</summary>
+    public ErrorCode Failure => _failure != ErrorCode.None ? _failure : _partition.Failure;
+
+    private long NowMs => _context.Clock.NowMs;
+
+    private long LogEndOffset => _settings.IsReadCommitted ? _partition.LastStableOffset : _partition.HighWatermark;
+
+    private DeliveryRules Rules => new(_settings.LockDurationMs, _settings.DeliveriesMax, _settings.RecordLocksMax)
+    {
+        DelayMs = _settings.DelayMs,
+        BackoffMs = _settings.BackoffMs,
+        BackoffMsMax = _settings.BackoffMsMax,
+        // A group that reads its own dead letter topic would else fill it for ever.
+        HasDeadLetters = _settings.DeadLetterTopic.Length > 0 && _settings.DeadLetterTopic != _partition.Topic,
+    };
+
+    /// <summary>Locks records for the member of a session, and writes their batches.</summary>
+    /// <returns>What it holds anew; if that is nothing, perhaps why the log cannot be read.</returns>
+    public (IReadOnlyList<StateBatch> Acquired, ErrorCode Error) Acquire(
+        ShareSession session, FetchBudget budget, PooledBufferWriter output)
+    {
+        lock (_gate)
+        {
+            // What a closed session took now, nobody would release.
+            if (Current() is not { } state || session.IsClosed || !state.CanAcquire(LogEndOffset))
+            {
+                Settle();
+                return ([], ErrorCode.None);
+            }
+
+            var before = output.WrittenCount;
+            _reader ??= new ShareLogReader(_partition, _settings.IsReadCommitted);
+            _reader.Output = output;
+            var acquired = state.Acquire(session.MemberId, budget, _reader, NowMs);
+            var error = acquired.Count > 0 ? ErrorCode.None : _reader.Error;
+            _partition.CountFetched(output.WrittenCount - before);
+            Settle();
+            return (acquired, error);
+        }
+    }
+
+    /// <summary>Takes acknowledgements before it returns, and completes when they are durable.</summary>
+    public Task<ErrorCode> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> acknowledgements)
+    {
+        lock (_gate)
+        {
+            var error = Current()?.Acknowledge(memberId, acknowledgements, NowMs) ?? ErrorCode.InvalidRecordState;
+            Settle();
+            return error == ErrorCode.None ? StoreAsync() : Task.FromResult(error);
+        }
+    }
+
+    /// <summary>Releases all that a member holds.</summary>
+    public void Release(string memberId)
+    {
+        lock (_gate)
+        {
+            Current()?.ReleaseAll(memberId, NowMs);
+            Settle();
+        }
+    }
+
+    /// <summary>
+    /// Has a fetch woken when there is something for it. Only the one that has waited longest is woken; the next one is
+    /// when that one stops waiting and something is left.
+    /// </summary>
+    public void Wait(TaskCompletionSource fetch)
+    {
+        lock (_gate)
+        {
+            _fetches.Add(fetch);
+            Settle();
+        }
+    }
+
+    public void StopWaiting(TaskCompletionSource fetch)
+    {
+        lock (_gate)
+        {
+            _fetches.Remove(fetch);
+            Settle();
+        }
+    }
+
+    /// <summary>Follows a change of the partition's leader or of the group's configuration.</summary>
+    public void Refresh()
+    {
+        lock (_gate)
+        {
+            Current();
+            Settle();
+        }
+    }
+
+    /// <summary>What the metrics show of it; null unless it serves.</summary>
+    public ShareFigures? Measure()
+    {
+        lock (_gate)
+        {
+            return _state is { } state && Failure == ErrorCode.None
+                ? new ShareFigures(
+                    _partition.Topic, state.Counts, state.AcquiredCount, state.ArchivingCount,
+                    state.LagBehind(LogEndOffset), state.StartOffset)
+                : null;
+        }
+    }
+
+    /// <summary>How old the first record to deliver from an offset on is; 0 when there is none.</summary>
+    public long AgeMsFrom(long offset)
+    {
+        using var reader = new ShareLogReader(_partition, _settings.IsReadCommitted);
+        for (var i = 0; i < SkippedBatchesMax && reader.Find(offset) is { } batch; i++)
+        {
+            if (batch.IsDeliverable)
+            {
+                return batch.TimestampMs < 0 ? 0 : Math.Max(0, NowMs - batch.TimestampMs);
+            }
+
+            offset = batch.LastOffset + 1;
+        }
+
+        return 0;
+    }
+
+    public void Dispose() => Close(ErrorCode.NotLeaderOrFollower);
+
+    public override string ToString() => $"Share group {Key.GroupId} on {_partition}";
+
+    // The flusher calls, and must not wait for the lock while another thread reads the disk under it.
+    void IOffsetWaiter.OnOffsetReached(Partition p) =>
+        ThreadPool.UnsafeQueueUserWorkItem(static led => led.OnLogChanged(), this, preferLocal: false);
+
+    void IOffsetWaiter.OnPartitionFailed(Partition p, ErrorCode error) => ((IOffsetWaiter)this).OnOffsetReached(p);
+
+    /// <summary>The state as of now, under the configuration of now; null unless it serves.</summary>
+    private SharePartition? Current()
+    {
+        if (_state is null || Failure != ErrorCode.None)
+        {
+            return null;
+        }
+
+        if (_context.Node.Image is var image && !ReferenceEquals(image, _image))
+        {
+            _image = image;
+            if (_context.Node.LiveConfig.ShareSettingsIn(image, Key.GroupId) is var settings && settings != _settings)
+            {
+                _settings = settings;
+                _state.Follow(Rules);
+                DropReader();
+                _partition.RemoveWaiter(this);
+                _isWatchingLog = false;
+            }
+        }
+
+        _state.Expire(NowMs);
+        _state.SkipTo(_partition.LogStartOffset);
+        return _state;
+    }
+
+    /// <summary>Starts whatever the state asks for. Every change ends with this.</summary>
+    private void Settle()
+    {
+        if (Failure != ErrorCode.None)
+        {
+            Close(Failure);
+        }
+        else if (_state is { } state)
+        {
+            StartWrites(state);
+            WakeFetch(state);
+            var dueMs = Math.Min(state.DueMs, _upkeepAtMs);
+            if (dueMs < _timerAtMs)
+            {
+                _timerAtMs = dueMs;
+                _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, dueMs - NowMs)), Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private void WakeFetch(SharePartition state)
+    {
+        if (_fetches.Count == 0)
+        {
+            return;
+        }
+
+        var end = LogEndOffset;
+        if (state.CanAcquire(end))
+        {
+            _fetches[0].TrySetResult();
+        }
+        else if (!_isWatchingLog)
+        {
+            _isWatchingLog = true;
+            var isWaiting = _settings.IsReadCommitted
+                ? _partition.TryWaitForLastStable(this, end + 1)
+                : _partition.TryWaitForHighWatermark(this, end + 1);
+            if (!isWaiting)
+            {
+                ((IOffsetWaiter)this).OnOffsetReached(_partition);
+            }
+        }
+    }
+
+    private void OnLogChanged()
+    {
+        lock (_gate)
+        {
+            _isWatchingLog = false;
+            Settle();
+        }
+    }
+
+    private void OnTime()
+    {
+        lock (_gate)
+        {
+            _timerAtMs = long.MaxValue;
+            if (Current() is not null && NowMs >= _upkeepAtMs)
+            {
+                _upkeepAtMs = NowMs + UpkeepIntervalMs;
+                DropReader();
+                _ = StoreAsync();
+            }
+
+            Settle();
+        }
+    }
+
+    private void DropReader()
+    {
+        _reader?.Dispose();
+        _reader = null;
+    }
+
+    private void Close(ErrorCode reason)
+    {
+        lock (_gate)
+        {
+            if (_failure == ErrorCode.None)
+            {
+                _failure = reason;
+                _timer.Dispose();
+                DropReader();
+                _partition.RemoveWaiter(this);
+                _onClosed(this);
+            }
+
+            _fetches.ForEach(fetch => fetch.TrySetResult());
+        }
+    }
+}
+
+/// <summary>What the metrics show of a share partition.</summary>
+internal sealed record ShareFigures(
+    string Topic, ShareCounts Counts, long AcquiredCount, long ArchivingCount, long Lag, long StartOffset);

@@ -1,0 +1,127 @@
+using FastLog.Cluster;
+using FastLog.Coordination.Share;
+using FastLog.Protocol;
+using FastLog.Records;
+using FastLog.Storage;
+
+namespace FastLog.Broker.Shares;
+
+/// <summary>
+/// Reads a partition for a share group. It keeps the batches of its last read, since the next members take the next
+/// records. Share consumers do not filter transactions, so that is done here. One thread at a time.
+/// </summary>
+internal sealed class ShareLogReader(Partition partition, bool isReadCommitted) : IShareLog, IDisposable
+{
+    private const int ReadBytesMax = 64 * 1024;
+
+    private readonly PooledBufferWriter _bytes = new();
+    private readonly BatchSlicer _slicer = new();
+    private readonly List<long> _lastOffsets = [];
+    private readonly List<(int Position, bool IsDeliverable)> _batches = [];
+    private long _firstOffset;
+    private int _found;
+
+    public long EndOffset => isReadCommitted ? partition.LastStableOffset : partition.HighWatermark;
+
+    /// <summary>Where <see cref="Send"/> writes.</summary>
+    public PooledBufferWriter? Output { get; set; }
+
+    /// <summary>Why the last <see cref="Find"/> could not read the log; None when it could.</summary>
+    public ErrorCode Error { get; private set; }
+
+    private RecordBatchView Found => new(_bytes.WrittenSpan[_batches[_found].Position..]);
+
+    public LogBatch? Find(long offset)
+    {
+        Error = ErrorCode.None;
+        if (partition.LogStartOffset is var start && offset < start)
+        {
+            return new LogBatch(offset, start - 1, RecordBatchHeader.NoTimestamp, IsDeliverable: false);
+        }
+
+        if ((_batches.Count == 0 || offset < _firstOffset || offset > _lastOffsets[^1]) && !TryRead(offset))
+        {
+            return null;
+        }
+
+        var index = _lastOffsets.BinarySearch(offset);
+        _found = index < 0 ? ~index : index;
+        var header = Found.Header;
+        var isThinned = header.RecordsCount <= header.LastOffsetDelta;
+        var first = isThinned && _slicer.TryOpen(Found) ? _slicer.FindRecord(offset) : header.BaseOffset;
+        return new LogBatch(
+            first ?? offset, header.LastOffset, header.MaxTimestamp, first.HasValue && _batches[_found].IsDeliverable);
+    }
+
+    public int Send(long firstOffset, long lastOffset)
+    {
+        var batch = Found;
+        var before = Output!.WrittenCount;
+        if ((firstOffset > batch.Header.BaseOffset || lastOffset < batch.Header.LastOffset) && _slicer.TryOpen(batch))
+        {
+            _slicer.Write(firstOffset, lastOffset, Output);
+        }
+        else
+        {
+            Output.Write(batch.Bytes);
+        }
+
+        return Output.WrittenCount - before;
+    }
+
+    public void Dispose()
+    {
+        _bytes.Dispose();
+        _slicer.Dispose();
+    }
+
+    private bool TryRead(long offset)
+    {
+        _bytes.Clear();
+        _batches.Clear();
+        _lastOffsets.Clear();
+        _firstOffset = offset;
+        try
+        {
+            List<AbortedTransaction> aborted = [];
+            var read = isReadCommitted
+                ? partition.Log.ReadCommitted(offset, ReadBytesMax, EndOffset, atLeastOneBatch: true, aborted)
+                : partition.Log.Read(offset, ReadBytesMax, EndOffset, atLeastOneBatch: true);
+            Error = read.Status switch
+            {
+                ReadStatus.Corrupt => ErrorCode.CorruptMessage,
+                ReadStatus.StorageError => ErrorCode.KafkaStorageError,
+                _ => ErrorCode.None,
+            };
+            read.ReadInto(_bytes.GetSpan(read.SizeInBytes));
+            _bytes.Advance(read.SizeInBytes);
+            Index(aborted);
+        }
+        catch (Exception e) when (e is IOException or LogUnavailableException or RecordFormatException)
+        {
+            Error = e is RecordFormatException ? ErrorCode.CorruptMessage : ErrorCode.KafkaStorageError;
+        }
+
+        return _batches.Count > 0;
+    }
+
+    private void Index(List<AbortedTransaction> aborted)
+    {
+        for (var position = 0; position < _bytes.WrittenCount;)
+        {
+            var header = new RecordBatchView(_bytes.WrittenSpan[position..]).Header;
+            var transaction = header.IsTransactional ? IndexIn(aborted, header) : -1;
+            if (transaction >= 0 && header.IsControl)
+            {
+                aborted.RemoveAt(transaction);
+            }
+
+            _batches.Add((position, transaction < 0 && header is { IsControl: false, RecordsCount: > 0 }));
+            _lastOffsets.Add(header.LastOffset);
+            position += (int)header.TotalSizeInBytes;
+        }
+    }
+
+    private static int IndexIn(List<AbortedTransaction> aborted, RecordBatchHeader batch) =>
+        aborted.FindIndex(open => open.ProducerId == batch.ProducerId && open.FirstOffset <= batch.LastOffset);
+}

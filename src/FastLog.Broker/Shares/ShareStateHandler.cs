@@ -1,0 +1,38 @@
+using FastLog.Broker.Authorization;
+using FastLog.Broker.Requests;
+using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Share;
+using FastLog.Network;
+using FastLog.Protocol;
+
+namespace FastLog.Broker.Shares;
+
+/// <summary>A handler of what brokers ask a share coordinator: each partition gets a turn in its shard.</summary>
+internal abstract class ShareStateHandler<TRequest, TResponse>(ShareStateStore store)
+    : RequestHandler<TRequest, TResponse>
+    where TRequest : class, IRequest, new()
+    where TResponse : class, IResponse, new()
+{
+    public sealed override RequestStream? Stream => RequestStreams.Shares;
+
+    internal sealed override async ValueTask<TResponse> HandleAsync(RequestContext context, TRequest request)
+    {
+        var response = new TResponse();
+        var refusal = context.CheckCluster();
+        await Task.WhenAll(PartsOf(request, response).Select(part => RunAsync(part, refusal))).ConfigureAwait(false);
+        return response;
+    }
+
+    protected sealed override bool IsOfNode(TRequest request) => true;
+
+    /// <summary>Adds an entry to the response for each partition of the request.</summary>
+    protected abstract IEnumerable<Part> PartsOf(TRequest request, TResponse response);
+
+    private async Task RunAsync(Part part, ErrorCode refusal) => part.Fill(refusal == ErrorCode.None
+        ? await store.AskHereAsync(part.Key, part.Decide).ConfigureAwait(false)
+        : new() { Error = refusal });
+
+    /// <summary>One partition of a request: what its shard is to do, and where the answer goes.</summary>
+    protected sealed record Part(
+        SharePartitionKey Key, Func<ShareStateShard, Turn, ShareStateAnswer> Decide, Action<ShareStateAnswer> Fill);
+}

@@ -1,0 +1,104 @@
+using FastLog.Cluster;
+using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Share;
+using FastLog.Protocol;
+
+namespace FastLog.Broker.Shares;
+
+/// <summary>
+/// The way to the share coordinators: the shard here if this broker has it, else the broker that does. A request is
+/// repeated while its coordinator moves or loads, and ends with REQUEST_TIMED_OUT if that takes too long.
+/// </summary>
+/// <param name="context">The broker.</param>
+/// <param name="shards">The shards that are led here.</param>
+/// <param name="timeoutMs"><c>share.coordinator.write.timeout.ms</c>.</param>
+internal sealed class ShareStateStore(ShareContext context, ShardTable<ShareStateShard> shards, int timeoutMs)
+{
+    private const int BackoffMs = 50;
+
+    public Task<ShareStateAnswer> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => AskAsync(
+        key,
+        (shard, turn) => shard.Initialize(turn, key, stateEpoch, startOffset),
+        () => ShareStateMessages.Initialize(key, stateEpoch, startOffset),
+        response => new() { Error = response.Results[0].Partitions[0].ErrorCode });
+
+    public Task<ShareStateAnswer> ReadAsync(SharePartitionKey key, int leaderEpoch) => AskAsync(
+        key,
+        (shard, turn) => shard.Read(turn, key, leaderEpoch),
+        () => ShareStateMessages.Read(key, leaderEpoch),
+        response => ShareStateMessages.AnswerOf(response.Results[0].Partitions[0], leaderEpoch));
+
+    public Task<ShareStateAnswer> WriteAsync(SharePartitionKey key, ShareState change) => AskAsync(
+        key,
+        (shard, turn) => shard.Write(turn, key, change),
+        () => ShareStateMessages.Write(key, change),
+        response => new() { Error = response.Results[0].Partitions[0].ErrorCode });
+
+    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionKey key) => AskAsync(
+        key,
+        (shard, _) => shard.Summarize(key),
+        () => ShareStateMessages.Summarize(key),
+        response => ShareStateMessages.AnswerOf(response.Results[0].Partitions[0]));
+
+    public Task<ShareStateAnswer> DeleteAsync(SharePartitionKey key) => AskAsync(
+        key,
+        (shard, turn) => shard.Delete(turn, key),
+        () => ShareStateMessages.Delete(key),
+        response => new() { Error = response.Results[0].Partitions[0].ErrorCode });
+
+    /// <summary>One turn of a shard of this broker. It has run when this returns, and only its answer waits.</summary>
+    public async Task<ShareStateAnswer> AskHereAsync(
+        SharePartitionKey key, Func<ShareStateShard, Turn, ShareStateAnswer> decide)
+    {
+        var answer = new TaskCompletionSource<ShareStateAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        shards.Run(
+            key.ToString(),
+            (shard, turn) => turn.Answer(given => answer.TrySetResult(given), decide(shard, turn)),
+            error => answer.TrySetResult(new() { Error = error }));
+        return await context.WaitAsync(answer.Task, timeoutMs).ConfigureAwait(false)
+            ? await answer.Task.ConfigureAwait(false)
+            : new() { Error = ErrorCode.CoordinatorNotAvailable };
+    }
+
+    private async Task<ShareStateAnswer> AskAsync<TResponse>(
+        SharePartitionKey key,
+        Func<ShareStateShard, Turn, ShareStateAnswer> decide,
+        Func<IRequest<TResponse>> request,
+        Func<TResponse, ShareStateAnswer> read)
+        where TResponse : class, IResponse, new()
+    {
+        var endMs = context.Clock.NowMs + timeoutMs;
+        do
+        {
+            var coordinator = FindCoordinator(key);
+            ShareStateAnswer? answer = null;
+            if (coordinator == context.Node.NodeId)
+            {
+                answer = await AskHereAsync(key, decide).ConfigureAwait(false);
+            }
+            else if (coordinator != PartitionImage.NoLeader
+                && await context.AskBrokerAsync(coordinator, request(), timeoutMs).ConfigureAwait(false) is { } given)
+            {
+                answer = read(given);
+            }
+
+            if (answer is not null && !IsPassing(answer.Error))
+            {
+                return answer;
+            }
+
+            await context.PauseAsync(BackoffMs).ConfigureAwait(false);
+        }
+        while (context.Clock.NowMs < endMs && !context.Stopping.IsCancellationRequested);
+
+        return new() { Error = ErrorCode.RequestTimedOut };
+    }
+
+    private static bool IsPassing(ErrorCode error) =>
+        error is ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress;
+
+    private int FindCoordinator(SharePartitionKey key) =>
+        context.Node.Image.FindTopic(InternalTopics.ShareGroupState) is { } topic
+            ? topic.Partitions[CoordinatorPartition.For(key.ToString(), topic.PartitionsCount)].Leader
+            : PartitionImage.NoLeader;
+}

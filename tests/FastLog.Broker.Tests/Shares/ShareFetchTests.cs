@@ -1,0 +1,227 @@
+using FastLog.Broker.Tests.Harness;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using static FastLog.Broker.Tests.Shares.Worker;
+
+namespace FastLog.Broker.Tests.Shares;
+
+public sealed class ShareFetchTests : QueueTests
+{
+    [Theory]
+    [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Zstd)]
+    public void Workers_are_sent_only_their_records_of_a_batch(CompressionType compression)
+    {
+        Client.Produce("jobs", TestBatch.Packed(compression, "a", "b", "c", "d"));
+        Produce("e");
+        var (one, other) = (NewWorker(), NewWorker());
+        Assert.Equal("a1", one.Fetch(1));
+        Assert.Equal("b1 c1", other.Fetch(2));
+        Assert.Equal("d1 e1", one.Fetch());
+        Assert.Equal(ErrorCode.InvalidRecordState, one.TrySay(1, Accept));
+    }
+
+    [Fact]
+    public async Task Acknowledgements_and_delivery_counts_outlast_a_restart()
+    {
+        Produce("a", "b", "c", "d", "e");
+        var worker = NewWorker();
+        worker.Fetch();
+        worker.Say(0, Accept, Release, Renew, Reject, Accept);
+        Assert.Equal("1+2", Client.Progress("g"));
+        await RestartAsync();
+        Assert.Equal("b2 c1", NewWorker().Fetch());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_acknowledgement_is_not_answered_before_the_disk_has_it(bool isOnFetch)
+    {
+        Produce("a");
+        var worker = NewWorker();
+        worker.Fetch();
+        var (syncing, synced) = (new ManualResetEventSlim(), new ManualResetEventSlim());
+        Disk.Fault = (call, _) =>
+        {
+            if (call == "fdatasync")
+            {
+                syncing.Set();
+                synced.Wait(Wait.Limit);
+            }
+
+            return 0;
+        };
+        IRequest request = isOnFetch ? AcceptingFirst(worker.FetchRequest()) : worker.AcknowledgeRequest(0, Accept);
+        worker.Client.SendOnly(worker.Client.Frame(request, 2));
+        Assert.True(syncing.Wait(Wait.Limit));
+        Client.EndOffset("jobs");
+        Assert.False(worker.Client.HasResponse);
+        synced.Set();
+        worker.Client.Receive();
+        Assert.Equal("1+0", Client.Progress("g"));
+    }
+
+    [Fact]
+    public void One_produce_reaches_all_workers_that_wait()
+    {
+        var workers = Enumerable.Range(0, 4).Select(_ => NewWorker()).ToList();
+        workers.ForEach(worker => worker.Poll());
+        workers.ForEach(worker => worker.BeginFetch(1));
+        Produce("a", "b", "c", "d");
+        Assert.Equal(["a1", "b1", "c1", "d1"], workers.Select(worker => worker.EndFetch()).Order().ToList());
+    }
+
+    [Fact]
+    public void Records_come_back_when_a_session_a_connection_or_a_lock_ends()
+    {
+        Configure("share.record.lock.duration.ms", "60000");
+        Produce("a", "b");
+        var (closing, dying, hanging) = (NewWorker(), NewWorker(), NewWorker());
+        closing.Fetch();
+        closing.BeginFetch();
+        closing.Epoch = -1;
+        closing.Client.SendOnly(closing.Client.Frame(closing.AcknowledgeRequest(0, Accept), 2));
+        Assert.Equal("", closing.EndFetch());
+        Assert.Equal("b2", dying.Fetch());
+        dying.BeginFetch();
+        Configure("share.record.lock.duration.ms", "1000");
+        dying.Dispose();
+        Assert.Equal("b3", hanging.Fetch());
+        Assert.Equal("b4", NewWorker().Fetch());
+        Assert.Equal(ErrorCode.InvalidRecordState, hanging.TrySay(1, Accept));
+        Assert.Equal(1000, hanging.Poll().AcquisitionLockTimeoutMs);
+    }
+
+    [Fact]
+    public void A_full_partition_goes_on_when_a_record_is_accepted()
+    {
+        Configure("share.partition.max.record.locks", "2");
+        Produce("a", "b", "c", "d");
+        var (one, other) = (NewWorker(), NewWorker());
+        Assert.Equal("a1 b1", one.Fetch());
+        other.BeginFetch();
+        one.Say(1, Accept);
+        Assert.Equal("c1", other.EndFetch());
+    }
+
+    [Theory]
+    [InlineData("read_committed", "b1 d1")]
+    [InlineData("read_uncommitted", "a1 b1 c1 d1 open1")]
+    public void Transactions_are_filtered_by_the_isolation_level(string level, string expected)
+    {
+        Configure("share.isolation.level", level);
+        var producer = new TransactionalClient(Client, "id");
+        producer.Init();
+        foreach (var value in new[] { "a", "b", "c", "d" })
+        {
+            Assert.Equal(ErrorCode.None, producer.Produce(Client, "jobs", value, version: 12));
+            Assert.Equal(ErrorCode.None, producer.End(value is "b" or "d", version: 5));
+        }
+
+        Assert.Equal(ErrorCode.None, producer.Produce(Client, "jobs", "open", version: 12));
+        Assert.Equal(expected, NewWorker().Fetch());
+    }
+
+    [Fact]
+    public void Deleted_records_are_skipped()
+    {
+        Produce("a", "b", "c");
+        var worker = NewWorker();
+        worker.Fetch(1);
+        worker.Say(0, Release);
+        var deletion = new DeleteRecordsRequest { TimeoutMs = 30_000 };
+        deletion.Topics.Add(new() { Name = "jobs", Partitions = { new() { Offset = 2 } } });
+        Client.Send(deletion, 2);
+        Assert.Equal("c1", worker.Fetch());
+    }
+
+    [Fact]
+    public void Delay_and_back_off_hold_records_back_and_then_wake_a_fetch()
+    {
+        Configure("fastlog.share.delivery.delay.ms", "600000");
+        Configure("fastlog.share.retry.backoff.ms", "600000");
+        Client.Produce("jobs", TestBatch.At(TestBatch.NowMs - 599_700, "a", "b"));
+        Produce("young");
+        var worker = NewWorker();
+        Assert.Equal("a1 b1", worker.Fetch());
+        worker.Say(0, Release);
+        Configure("fastlog.share.retry.backoff.ms", "100");
+        worker.Say(1, Release);
+        Assert.Equal("b2", worker.Fetch());
+    }
+
+    [Fact]
+    public void A_worker_beyond_its_quota_gets_its_records_and_is_throttled()
+    {
+        Client.Produce("jobs", TestBatch.Sized(100_000));
+        Client.SetQuota("consumer_byte_rate", 1000, ("client-id", "test"));
+        var worker = NewWorker();
+        var response = worker.Client.Send(worker.FetchRequest(waitMs: 30_000), 2);
+        Assert.Single(response.Responses[0].Partitions[0].AcquiredRecords);
+        Assert.True(response.ThrottleTimeMs > 0);
+    }
+
+    [Fact]
+    public async Task Wrong_requests_get_Kafkas_errors()
+    {
+        await RestartAsync("group.share.max.share.sessions=3");
+        var worker = NewWorker();
+        Assert.Equal(ErrorCode.InvalidRequest, worker.Client.Send(AcceptingFirst(worker.FetchRequest()), 1).ErrorCode);
+        Assert.Equal(ErrorCode.ShareSessionNotFound, worker.Poll().ErrorCode);
+        worker.Epoch = 0;
+        Assert.Equal(ErrorCode.InvalidShareSessionEpoch, worker.TrySay(0, Accept));
+        worker.Epoch = 0;
+        worker.Poll();
+        Assert.Equal(ErrorCode.InvalidRequest, worker.TrySay(0, 7));
+        var renewing = worker.FetchRequest();
+        renewing.IsRenewAck = true;
+        Assert.Equal(ErrorCode.InvalidRequest, worker.Client.Send(renewing, 2).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidShareSessionEpoch, worker.Poll().ErrorCode);
+        foreach (var lost in new[] { NewWorker("unknown"), NewWorker(partition: -1) })
+        {
+            var response = lost.Client.Send(lost.FetchRequest(waitMs: 30_000), 2);
+            Assert.Equal(ErrorCode.UnknownTopicOrPartition, response.Responses[0].Partitions[0].ErrorCode);
+        }
+
+        Assert.Equal(ErrorCode.ShareSessionLimitReached, NewWorker().Poll().ErrorCode);
+        Client.SendOnly(Client.Frame(new ShareFetchRequest(), 0));
+        Assert.True(Client.IsClosedByBroker());
+    }
+
+    [Fact]
+    public async Task Many_workers_accept_every_record_once()
+    {
+        const int Each = 50;
+        var workers = Enumerable.Range(0, 8).Select(_ => NewWorker()).ToList();
+        var working = workers.ConvertAll(w => Task.Factory.StartNew(() => Work(w), TaskCreationOptions.LongRunning));
+        foreach (var values in Enumerable.Range(0, 8 * Each).Select(i => $"{i}#").Chunk(7))
+        {
+            Produce(values);
+        }
+
+        Assert.Equal(Enumerable.Range(0, 8 * Each), (await Task.WhenAll(working)).SelectMany(done => done).Order());
+        Assert.Equal($"{8 * Each}+0", Client.Progress("g"));
+
+        static List<int> Work(Worker worker)
+        {
+            List<int> accepted = [];
+            while (accepted.Count < Each)
+            {
+                var given = Array.ConvertAll(worker.Fetch(1).Split('#'), int.Parse);
+                var isDone = given[1] > given[0] % 3;
+                worker.Say(given[0], isDone ? Accept : Release);
+                accepted.AddRange(given.Take(isDone ? 1 : 0));
+            }
+
+            return accepted;
+        }
+    }
+
+    private static ShareFetchRequest AcceptingFirst(ShareFetchRequest request)
+    {
+        request.Topics[0].Partitions[0].AcknowledgementBatches.Add().AcknowledgeTypes.Add(Accept);
+        return request;
+    }
+}
