@@ -24,36 +24,41 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, ShareCo
     private readonly ShareLogReader _reader = new(source, isReadCommitted: false);
     private readonly RecordBatchBuilder _batch = new();
     private ErrorCode _lastError;
-    private bool _wasTooLarge;
+    private bool _isOneByOne;
+
+    /// <summary>The offset behind the last letter that the topic refused for its own sake; others pass it.</summary>
+    public long ResumeOffset { get; private set; }
 
     /// <summary>Writes the first of the letters, as many as fit a batch.</summary>
     /// <returns>How many are done with, and how many of those the log still had. None when that failed.</returns>
     public async Task<(int DoneCount, int WrittenCount)> WriteAsync(string topic, List<DeadLetter> letters)
     {
-        // The added headers may take a record beyond the size that it just had: it then goes alone and compressed.
+        // After a refusal letters go alone, and compressed: the added headers may be what made one too large.
         _batch.Begin(
-            compression: _wasTooLarge ? CompressionType.Gzip : CompressionType.None,
-            sizeMaxBytes: _wasTooLarge ? 0 : BatchBytesMax);
+            compression: _isOneByOne ? CompressionType.Gzip : CompressionType.None,
+            sizeMaxBytes: _isOneByOne ? 0 : BatchBytesMax);
         var doneCount = letters.TakeWhile(TryAppend).Count();
         var writtenCount = _batch.RecordsCount;
         var error = writtenCount > 0 ? await ProduceAsync(topic, _batch.Build().ToArray()).ConfigureAwait(false)
             : doneCount == 0 ? _reader.Error
             : ErrorCode.None;
-        if (error == ErrorCode.MessageTooLarge && !_wasTooLarge)
+        var isRefused = error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord;
+        if (isRefused && !_isOneByOne)
         {
-            _wasTooLarge = true;
+            _isOneByOne = true;
             return await WriteAsync(topic, letters).ConfigureAwait(false);
         }
 
         if (error != ErrorCode.None && error != _lastError && !context.Stopping.IsCancellationRequested)
         {
+            _lastError = error;
             context.Logger.LogWarning(
                 "Share group {GroupId} cannot copy offset {Offset} of {Partition} to its dead letter topic {Topic}: "
-                + "{Error}. Its dead letters wait, and are tried again",
+                + "{Error}. The record waits, and is tried again",
                 groupId, letters[0].Offset, source, topic, error.Name());
         }
 
-        _lastError = error;
+        ResumeOffset = isRefused ? letters[0].Offset + 1 : ResumeOffset;
         return error == ErrorCode.None ? (doneCount, writtenCount) : (0, 0);
     }
 

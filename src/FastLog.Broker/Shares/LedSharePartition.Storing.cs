@@ -183,7 +183,8 @@ internal sealed partial class LedSharePartition
             string? topic;
             lock (_gate)
             {
-                letters = state.FindDeadLetters(DeadLettersPerWriteMax);
+                letters = state.FindDeadLetters(DeadLettersPerWriteMax, writer.ResumeOffset);
+                letters = letters.Count > 0 ? letters : state.FindDeadLetters(DeadLettersPerWriteMax);
                 if (letters.Count == 0 || Failure != ErrorCode.None)
                 {
                     _isWritingDeadLetters = false;

@@ -116,14 +116,15 @@ public sealed partial class SharePartition
         }
     }
 
-    /// <summary>The oldest records that wait for the dead letter topic.</summary>
-    public List<DeadLetter> FindDeadLetters(int countMax)
+    /// <summary>The first records from an offset on that wait for the dead letter topic.</summary>
+    public List<DeadLetter> FindDeadLetters(int countMax, long fromOffset = 0)
     {
         List<DeadLetter> letters = [];
-        foreach (var run in _unfinished.From(0))
+        foreach (var run in _unfinished.From(fromOffset))
         {
             var isDead = run.State is RunState.Rejected or RunState.Exhausted;
-            for (var offset = run.First; isDead && offset <= run.Last && letters.Count < countMax; offset++)
+            var first = Math.Max(run.First, fromOffset);
+            for (var offset = first; isDead && offset <= run.Last && letters.Count < countMax; offset++)
             {
                 letters.Add(new DeadLetter(offset, run.DeliveryCount, run.State == RunState.Rejected));
             }

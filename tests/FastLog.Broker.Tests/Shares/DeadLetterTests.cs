@@ -48,6 +48,21 @@ public sealed class DeadLetterTests : QueueTests
         Assert.Equal(1000, Assert.Single(Letters()).Value!.Length);
     }
 
+    [Fact]
+    public void A_letter_that_the_topic_refuses_waits_and_lets_others_pass()
+    {
+        Client.CreateTopic("dead", 1, ("max.message.bytes", "1100"));
+        Configure(GroupConfig.DeadLetterTopicKey, "dead");
+        Produce(new Random(1).GetHexString(5000), "small");
+        var worker = NewWorker();
+        worker.Fetch();
+        worker.Say(0, Reject, Reject);
+        Wait.Until(() => Client.Progress("g") == "0+1");
+        Assert.Equal("small", Assert.Single(Letters()).Value);
+        Client.Configure(2, "dead", ("max.message.bytes", null));
+        Wait.Until(() => Client.Progress("g") == "2+0");
+    }
+
     [Theory]
     [InlineData(null)]
     [InlineData("jobs")]
