@@ -10,7 +10,8 @@ using Microsoft.Extensions.Logging;
 
 namespace FastLog.Broker.Shares;
 
-/// <summary>Copies records that a share group has given up to its dead letter topic, as a producer with acks=all.</summary>
+/// <summary>Copies records that a share group has given up to its dead letter topic, as a producer with
+/// acks=all.</summary>
 /// <param name="groupId">The group.</param>
 /// <param name="source">The partition that has the records.</param>
 /// <param name="context">The broker.</param>

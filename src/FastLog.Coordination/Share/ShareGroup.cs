@@ -113,7 +113,8 @@ internal sealed record ShareMember(ShareGroupMemberMetadataValue Metadata, Deadl
     public int Epoch { get; set; }
 }
 
-/// <summary>A topic of a share group. What the share coordinators are to do for it is stored before it is done.</summary>
+/// <summary>A topic of a share group. What the share coordinators are to do for it is stored before it is
+/// done.</summary>
 /// <param name="Id">The topic.</param>
 /// <param name="StateEpoch">The state epoch that its partitions begin with.</param>
 /// <param name="PartitionsCount">How many partitions are to have state.</param>

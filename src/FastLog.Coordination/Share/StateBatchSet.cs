@@ -10,6 +10,8 @@ internal sealed class StateBatchSet
     private readonly List<StateBatch> _batches = [];
     private readonly List<StateBatch> _merged = [];
 
+    public bool IsEmpty => _batches.Count == 0;
+
     /// <summary>The states of both lists together, from an offset on.</summary>
     public static StateBatch[] Merge(IEnumerable<StateBatch> some, IEnumerable<StateBatch> others, long startOffset)
     {
@@ -21,8 +23,6 @@ internal sealed class StateBatchSet
 
         return set.TakeFrom(startOffset);
     }
-
-    public bool IsEmpty => _batches.Count == 0;
 
     public void Add(StateBatch batch)
     {

@@ -4,8 +4,8 @@ using static FastLog.Coordination.Tests.Simulation.SimulationFailure;
 namespace FastLog.Coordination.Tests.Share;
 
 /// <summary>
-/// Judges a history by what workers and the dead letter topic saw, record by record. Locks and back-offs bind the leader
-/// that began them; what a leader confirmed binds all later ones too.
+/// Judges a history by what workers and the dead letter topic saw, record by record. Locks and back-offs bind the
+/// leader that began them; what a leader confirmed binds all later ones too.
 /// </summary>
 internal sealed class DeliveryCheck(MemoryShareLog log, DeliveryRules rules, ManualClock time)
 {
