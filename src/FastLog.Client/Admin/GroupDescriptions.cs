@@ -4,7 +4,7 @@ namespace FastLog.Client;
 /// <param name="GroupId">Its id.</param>
 /// <param name="ProtocolType">What it is used for: consumer for consumers, empty for offsets without members.</param>
 /// <param name="State">Its state, or empty when the broker does not say.</param>
-/// <param name="Type">classic or consumer, or empty when the broker does not say.</param>
+/// <param name="Type">classic, consumer or share, or empty when the broker does not say.</param>
 public sealed record GroupListing(string GroupId, string ProtocolType, string State, string Type);
 
 /// <summary>A member of a group.</summary>
@@ -26,7 +26,7 @@ public sealed record GroupMemberDescription(
 
 /// <summary>A group with its members.</summary>
 /// <param name="GroupId">Its id.</param>
-/// <param name="Type">classic or consumer.</param>
+/// <param name="Type">classic, consumer or share.</param>
 /// <param name="ProtocolType">What it is used for: consumer for consumers.</param>
 /// <param name="State">Its state: Empty, Stable, PreparingRebalance, Reconciling, ...</param>
 /// <param name="Assignor">How partitions are assigned; empty when nobody has.</param>
@@ -42,3 +42,8 @@ public sealed record GroupDescription(
     int Epoch,
     int AssignmentEpoch,
     IReadOnlyList<GroupMemberDescription> Members);
+
+/// <summary>How far a share group is in a partition.</summary>
+/// <param name="StartOffset">The group is done with all records below it.</param>
+/// <param name="Lag">How many records it is not done with, or null when the broker does not say.</param>
+public sealed record ShareGroupOffset(long StartOffset, long? Lag);

@@ -15,4 +15,7 @@ internal enum ConnectionUse
 
     /// <summary>Joining a group, which may wait for its other members, and its heartbeats.</summary>
     Membership,
+
+    /// <summary>The requests of a share session, which ends with its connection.</summary>
+    Share,
 }
