@@ -1,9 +1,10 @@
 using System.CommandLine;
 using FastLog.Load.Commands;
+using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite;
 
 var root = new RootCommand("Loads a broker that speaks the Kafka protocol, and says what it cost.") { SuiteCommand.Create() };
-foreach (Command load in LoadCommands.All())
+foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()))
 {
     root.Subcommands.Add(load);
 }

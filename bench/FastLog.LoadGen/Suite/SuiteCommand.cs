@@ -18,7 +18,7 @@ internal static class SuiteCommand
 
     private static readonly Option<string[]> ScenarioNames = new("--scenario")
     {
-        Description = "Only this one (repeatable).",
+        Description = "Only this one (repeatable); 'queue-*' is all that begin so.",
         HelpName = "NAME",
     };
 
@@ -58,6 +58,13 @@ internal static class SuiteCommand
         HelpName = "NAME=HOST:PORT[,pid=N]...",
     };
 
+    private static readonly Option<string[]> PeerQueues = new("--peer-queue")
+    {
+        Description = "The same for the queue-* scenarios and a broker of another protocol (repeatable). KIND is redis "
+            + "(a stream; it needs appendfsync always), rabbitmq (a quorum queue) or rabbitmq-classic.",
+        HelpName = "KIND=HOST:PORT[,pid=N]",
+    };
+
     private static readonly Option<string?> Rdkafka = new("--rdkafka-performance")
     {
         Description = "librdkafka's rdkafka_performance: drives the loads that it can, too.",
@@ -74,7 +81,8 @@ internal static class SuiteCommand
     {
         Command suite = new("suite", "Start a broker on a fresh directory, run the scenarios, stop it, and report.")
         {
-            Quick, Cluster, ScenarioNames, List, RunsCount, NoReport, DataDirectory, RecordsScale, Peers, Rdkafka, Server,
+            Quick, Cluster, ScenarioNames, List, RunsCount, NoReport, DataDirectory, RecordsScale, Peers, PeerQueues,
+            Rdkafka, Server,
         };
         suite.SetAction(RunAsync);
         return suite;
@@ -98,6 +106,7 @@ internal static class SuiteCommand
             Scenarios = SuiteOptions.Named(parsed.GetValue(ScenarioNames) ?? [], parsed.GetValue(Cluster)),
             IsOfCluster = parsed.GetValue(Cluster),
             Peers = PeerOption.ParseAll(parsed.GetValue(Peers) ?? []),
+            PeerQueues = PeerOption.ParseQueues(parsed.GetValue(PeerQueues) ?? []),
             Server = Path.GetFullPath(parsed.GetValue(Server)!),
             DataFolder = Path.GetFullPath(parsed.GetValue(DataDirectory)!),
             RdkafkaProgram = parsed.GetValue(Rdkafka) is { } program ? Path.GetFullPath(program) : null,

@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using FastLog.LoadGen.Suite.Runs;
 using FastLog.LoadGen.Suite.Scenarios;
 using FastLog.LoadGen.Suite.Targets;
@@ -12,6 +13,9 @@ internal sealed record SuiteOptions
     public required IReadOnlyList<Scenario> Scenarios { get; init; }
 
     public required IReadOnlyList<Target> Peers { get; init; }
+
+    /// <summary>Brokers of other protocols, which only the scenarios of queues run against.</summary>
+    public IReadOnlyList<Target> PeerQueues { get; init; } = [];
 
     /// <summary>The executable <c>fastlog</c>.</summary>
     public required string Server { get; init; }
@@ -40,11 +44,14 @@ internal sealed record SuiteOptions
     public static IReadOnlyList<Scenario> Named(IReadOnlyCollection<string> names, bool isOfCluster = false)
     {
         var table = Table(isOfCluster);
-        if (names.FirstOrDefault(name => table.All(scenario => scenario.Name != name)) is { } unknown)
+        if (names.FirstOrDefault(name => !table.Any(scenario => Matches(name, scenario))) is { } unknown)
         {
             throw new FormatException($"there is no scenario '{unknown}'; --list lists them");
         }
 
-        return names.Count == 0 ? table : [.. table.Where(scenario => names.Contains(scenario.Name))];
+        return names.Count == 0 ? table : [.. table.Where(scenario => names.Any(name => Matches(name, scenario)))];
     }
+
+    private static bool Matches(string pattern, Scenario scenario) =>
+        FileSystemName.MatchesSimpleExpression(pattern, scenario.Name, ignoreCase: false);
 }

@@ -83,7 +83,10 @@ internal sealed class SuiteRun(SuiteOptions options)
         SuiteTopics topics = new(Guid.NewGuid().ToString("N")[..8], nodesCount);
         // What one disk and one socket can do says nothing of three that wait for each other.
         LimitProbes? limits = options.IsOfCluster ? null : new(fresh.FolderPath, options.Extent.ProbeTime);
-        ScenarioRunner loads = new(targets, drivers, options.Extent, limits, topics, _progress);
+        ScenarioRunner loads = new(targets, drivers, options.Extent, limits, topics, _progress)
+        {
+            PeerQueues = options.PeerQueues,
+        };
         FaultFigures faults = new(nodes, own, options.Extent, topics, _progress);
         SingleFigures singles = new(
             targets, options.Extent, new StartTiming(options.Server, fresh.FolderPath, Path.Combine(raw.Folder, StartOutput)), _progress);
@@ -108,8 +111,10 @@ internal sealed class SuiteRun(SuiteOptions options)
             });
         }
 
+        // The ceilings are those of producing, which no queue scenario measures.
+        bool hasCeilings = options.Scenarios.Any(scenario => scenario.Load is { IsLoad: true, Type: not LoadType.Queue });
         IReadOnlyList<CeilingFigures> ceilings =
-            hasLoads && !options.IsOfCluster ? await Ceilings.MeasureAsync(options.Extent, raw, _progress, cancellationToken) : [];
+            hasCeilings && !options.IsOfCluster ? await Ceilings.MeasureAsync(options.Extent, raw, _progress, cancellationToken) : [];
         await nodes.StopAsync();
         return (results, ceilings, string.Join("\n", nodes.CommandLines));
     }

@@ -15,6 +15,7 @@ public static class LoadCommands
         CommitsCommand.Create(),
         GroupsCommand.Create(),
         TransactionsCommand.Create(),
+        QueueCommand.Create(),
         ConnectionsCommand.Create(),
         CeilingCommand.Create(),
         SinkCommand.Create(),

@@ -29,4 +29,7 @@ public enum LoadKind
 
     /// <summary>Clients connected and left again.</summary>
     Connections,
+
+    /// <summary>Workers took the records of a queue and acknowledged them.</summary>
+    Queue,
 }

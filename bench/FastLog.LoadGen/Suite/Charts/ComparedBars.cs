@@ -31,7 +31,7 @@ internal static class ComparedBars
             .Where(result => result.Scenario.Load.IsLoad)
             .Select(result =>
             {
-                FigureKind kind = result.Scenario.Load.IsRecordPerRequest
+                FigureKind kind = result.Scenario.Load is { IsRecordPerRequest: true } or { Type: LoadType.Queue }
                     ? FigureKind.BrokerCpuMicrosecondsPerRecord
                     : FigureKind.BrokerCpuSecondsPerGigabyte;
                 return new BarGroup($"{result.Scenario.Name}: {Figures.Name(kind)}", [.. Measured(result, kind, history)]);
@@ -42,7 +42,7 @@ internal static class ComparedBars
 
     private static BarGroup ThroughputOf(ScenarioResult result, IReadOnlyList<string> history)
     {
-        bool isInRecords = result.Scenario.Load.IsRecordPerRequest;
+        bool isInRecords = result.Scenario.Load is { IsRecordPerRequest: true } or { Type: LoadType.Queue };
         FigureKind kind = isInRecords ? FigureKind.RecordsPerSecond : FigureKind.MegabytesPerSecond;
         List<Bar> bars = [.. Measured(result, kind, history)];
         if (bars.Count > 0 && result.Limits is { } limits)

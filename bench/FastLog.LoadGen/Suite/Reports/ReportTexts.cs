@@ -23,6 +23,8 @@ internal static class ReportTexts
           trip take. Every probe runs three times beside its scenario, and the best counts. librdkafka sends larger
           batches, and a broker may gather more writes for a sync than the probe does: both can go beyond such a limit.
         - Consumers read what was just produced, so from the page cache, and check every CRC.
+        - In `queue-*` the clock runs while workers empty a queue that was filled before. `consumer-group` is the same
+          FastLog broker with a partition for each worker, which commits its offset where the others acknowledge.
         - `others' CPU` is what everything but broker and generator took of one CPU meanwhile. What is not near zero
           disturbed the run: records per second most, seconds per GB less, though not untouched.
         """;

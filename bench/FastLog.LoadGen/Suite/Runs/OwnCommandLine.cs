@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite.Scenarios;
 using FastLog.LoadGen.Suite.Targets;
 
@@ -19,7 +20,7 @@ internal static class OwnCommandLine
 
         List<string> arguments =
         [
-            Command(load.Type),
+            order.Target.IsPeerQueue ? PeerQueues.CommandName : Command(load.Type),
             .. To(order.Target),
             "--topic", order.Topic,
             "--scenario", order.Scenario.Name,
@@ -40,6 +41,17 @@ internal static class OwnCommandLine
                 "--transaction-records", Text(load.TransactionRecords), "--resting-ids", Text(load.RestingIdsCount),
                 // Each run has ids of its own, as it has a topic.
                 "--id-prefix", order.Topic,
+            ]);
+        }
+        else if (load.Type == LoadType.Queue)
+        {
+            arguments.AddRange(
+            [
+                "--kind", order.Target.QueueKind ?? "share",
+                "--workers", Text(load.MembersPerGroup),
+                "--batch-records-max", Text(load.AcknowledgedRecordsMax),
+                "--partitions", Text(load.PartitionsCount),
+                "--record-size-bytes", Text(load.RecordSizeBytes),
             ]);
         }
         else if (load.Type == LoadType.Connections)
@@ -142,6 +154,7 @@ internal static class OwnCommandLine
         LoadType.Commits => "commits",
         LoadType.Groups => "groups",
         LoadType.Transactions => "transactions",
+        LoadType.Queue => "queue",
         LoadType.Connections => "connections",
         _ => throw new ArgumentOutOfRangeException(nameof(type)),
     };

@@ -20,6 +20,9 @@ internal sealed class ScenarioRunner(
     private static readonly (string Scenario, long RecordsCount)[] WarmUps =
         [("produce-100b-fsync", 1_000_000), ("requests-fsync", 30_000)];
 
+    /// <summary>Brokers of other protocols, which only the scenarios of queues run against.</summary>
+    public IReadOnlyList<Target> PeerQueues { get; init; } = [];
+
     /// <summary>Loads every broker for a while, so that none is measured with code that was never run.</summary>
     /// <exception cref="SuiteException">It failed.</exception>
     /// <exception cref="KafkaException">A broker cannot be reached.</exception>
@@ -64,7 +67,9 @@ internal sealed class ScenarioRunner(
         LimitFigures? limit = null;
         try
         {
-            IReadOnlyList<Target> measured = guarded is null ? targets : [targets[0], guarded];
+            IReadOnlyList<Target> measured = guarded is not null ? [targets[0], guarded]
+                : scenario.Load.Type == LoadType.Queue ? QueueRuns.Targets(targets, PeerQueues)
+                : targets;
             await RunLoadsAsync(scenario, measured, runs, filled, cancellationToken);
             double? valueBytesPerBatch = runs.Values.SelectMany(found => found).FirstOrDefault()?.ValueBytesPerBatch;
             if (limits is not null && LimitShape.Of(scenario.Load, valueBytesPerBatch) is { } shape)
@@ -111,7 +116,7 @@ internal sealed class ScenarioRunner(
         foreach (PlannedRun run in Interleaving.Plan(extent.RunsCount, [.. fitting.Select(driver => driver.Kind)], measured))
         {
             ILoadDriver driver = fitting.Single(one => one.Kind == run.Driver);
-            LoadOrder order = Order(scenario, run);
+            LoadOrder order = QueueRuns.Fit(Order(scenario, run));
             if (scenario.Load.Type == LoadType.Consume)
             {
                 order = order with { Topic = await FillAsync(order, filled, cancellationToken) };

@@ -20,6 +20,9 @@ internal enum LoadType
     /// <summary>Clients connect and leave again; a connection counts as a record.</summary>
     Connections,
 
+    /// <summary>Workers take the records of a full queue and acknowledge them.</summary>
+    Queue,
+
     /// <summary>Looks at the broker's memory after all loads.</summary>
     Memory,
 
@@ -82,8 +85,11 @@ internal sealed record LoadShape
     /// <summary>Groups that commit or have members.</summary>
     public int GroupsCount { get; init; }
 
-    /// <summary>Members of each group at rest.</summary>
+    /// <summary>Members of each group at rest, or workers of a queue.</summary>
     public int MembersPerGroup { get; init; }
+
+    /// <summary>Records that a worker of a queue takes and acknowledges at once.</summary>
+    public int AcknowledgedRecordsMax { get; init; }
 
     /// <summary>The groups' protocol: classic or consumer.</summary>
     public string GroupProtocol { get; init; } = "classic";
@@ -110,7 +116,7 @@ internal sealed record LoadShape
     public bool IsOfGroups => Type is LoadType.Commits or LoadType.Groups;
 
     /// <summary>Whether it moves records; only then there are limits of disk and network to be held against.</summary>
-    public bool IsOfRecords => IsLoad && !IsOfGroups && Type != LoadType.Connections;
+    public bool IsOfRecords => IsLoad && !IsOfGroups && Type is not (LoadType.Connections or LoadType.Queue);
 
     /// <summary>How many writes can be waiting for one sync.</summary>
     public int WritesPerSync => InFlightMax * ProducersCount;

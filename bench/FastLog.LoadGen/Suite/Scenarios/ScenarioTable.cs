@@ -97,6 +97,7 @@ internal static class ScenarioTable
         Transactions(
             "transactional-ids-10k", "transactions of 100 records while 10,000 other transactional ids rest, fsync",
             transactionRecords: 100, recordsCount: 100_000, restingIdsCount: 10_000),
+        .. QueueScenarioTable.All,
         Groups("classic"),
         Groups("consumer"),
         new()

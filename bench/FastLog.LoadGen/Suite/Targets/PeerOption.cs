@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using FastLog.LoadGen.Queues;
 
 namespace FastLog.LoadGen.Suite.Targets;
 
@@ -34,6 +35,16 @@ internal static partial class PeerOption
             ? peers
             : throw new FormatException("two peers have one name");
     }
+
+    /// <summary>The same for queues, whose names say what they are.</summary>
+    /// <exception cref="FormatException">One is no peer, or of no known kind.</exception>
+    public static IReadOnlyList<Target> ParseQueues(IReadOnlyCollection<string> texts) =>
+    [
+        .. ParseAll(texts).Select(peer => PeerQueues.Kinds.Contains(peer.Name)
+            ? peer with { QueueKind = peer.Name }
+            : throw new FormatException(
+                $"'{peer.Name}' is no kind of queue: give one of {string.Join(", ", PeerQueues.Kinds)}")),
+    ];
 
     private static int ParsePid(ReadOnlySpan<char> text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out int pid) && pid > 0

@@ -11,4 +11,10 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
 
     /// <summary>A file that says how its clients protect their connections; null for plaintext.</summary>
     public string? CommandConfig { get; init; }
+
+    /// <summary>What works a queue off there, as the generator's <c>--kind</c>; null for a share group.</summary>
+    public string? QueueKind { get; init; }
+
+    /// <summary>Whether it is a queue that does not speak the Kafka protocol.</summary>
+    public bool IsPeerQueue => IsPeer && QueueKind is not null;
 }

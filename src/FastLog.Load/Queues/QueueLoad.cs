@@ -1,0 +1,116 @@
+using System.Buffers.Binary;
+using FastLog.Load.Loads;
+using FastLog.Load.Results;
+
+namespace FastLog.Load.Queues;
+
+/// <summary>Fills a queue, then measures how fast workers that do nothing else take and acknowledge all of it.
+/// </summary>
+public sealed class QueueLoad(LoadTarget target, IQueueBroker broker, QueueSettings settings, LoadExtent extent)
+{
+    private const int AddedBytesMax = 1024 * 1024;
+
+    private static readonly TimeSpan StallTimeMax = TimeSpan.FromSeconds(60);
+
+    /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
+    /// <exception cref="LoadFailedException">A record came twice or not at all.</exception>
+    /// <exception cref="OperationCanceledException">Cancelled before the clock started.</exception>
+    public async Task<LoadResult> RunAsync(CancellationToken cancellationToken)
+    {
+        using var stop = new LoadStop(cancellationToken);
+        await broker.OpenAsync(cancellationToken).ConfigureAwait(false);
+        if (extent.WarmupRecordsCount > 0)
+        {
+            await RunPhaseAsync("warm-up", 0, extent.WarmupRecordsCount, null, stop).ConfigureAwait(false);
+        }
+
+        return await RunPhaseAsync("queue", extent.WarmupRecordsCount, extent.RecordsCount, extent.Duration, stop)
+            .ConfigureAwait(false);
+    }
+
+    private static async Task WaitAsync(QueueTally tally, long count)
+    {
+        while (!tally.Complete.IsCompleted && !tally.Ended.IsCancellationRequested)
+        {
+            var before = tally.RecordsCount;
+            var waiting = tally.Complete.WaitAsync(StallTimeMax, tally.Ended);
+            await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (waiting.IsFaulted && tally.RecordsCount == before)
+            {
+                throw new LoadFailedException($"the queue delivered only {before} of {count} records");
+            }
+        }
+    }
+
+    private async Task<LoadResult> RunPhaseAsync(
+        string phase, long firstNumber, long count, TimeSpan? duration, LoadStop stop)
+    {
+        await FillAsync(firstNumber, count, stop.Token).ConfigureAwait(false);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+        var tally = new QueueTally(settings, firstNumber, count, ending.Token);
+        using var progress = LiveProgress.Start(target, phase, count, () => tally.RecordsCount);
+        using var meter = LoadMeter.Start(target, null, tally, stop);
+        ending.CancelAfter(duration ?? Timeout.InfiniteTimeSpan);
+        var workers = Task.WhenAll(Enumerable.Range(0, settings.WorkersCount)
+            .Select(worker => Task.Run(() => WorkAsync(worker, tally, ending))));
+        try
+        {
+            await WaitAsync(tally, count).ConfigureAwait(false);
+            stop.ThrowIfFailed();
+            var flow = tally.Flow(meter.StartNs);
+            var (measured, timeline) = meter.Stop();
+            return new LoadResult
+            {
+                Kind = LoadKind.Queue,
+                StartedAt = meter.StartedAt,
+                IsInterrupted = stop.IsInterrupted,
+                PartitionsCount = target.PartitionsCount,
+                RecordSizeBytes = settings.RecordSizeBytes,
+                RecordsCount = flow.RecordsCount,
+                BytesCount = flow.BytesCount,
+                WarmupRecordsCount = extent.WarmupRecordsCount,
+                Measured = measured,
+                Consumed = flow,
+                Timeline = timeline,
+            };
+        }
+        finally
+        {
+            await ending.CancelAsync().ConfigureAwait(false);
+            await workers.ConfigureAwait(false);
+        }
+    }
+
+    private async Task FillAsync(long firstNumber, long count, CancellationToken cancellationToken)
+    {
+        var values = Enumerable.Range(0, (int)count).Select(index =>
+        {
+            var value = new byte[settings.RecordSizeBytes];
+            Random.Shared.NextBytes(value);
+            BinaryPrimitives.WriteInt64LittleEndian(value, firstNumber + index);
+            return value;
+        });
+        foreach (var chunk in values.Chunk(Math.Max(1, AddedBytesMax / settings.RecordSizeBytes)))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await broker.AddAsync(chunk, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task WorkAsync(int worker, QueueTally tally, CancellationTokenSource ending)
+    {
+        try
+        {
+            await broker.WorkAsync(worker, tally).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        {
+            // The phase is over.
+        }
+        finally
+        {
+            // A worker that fails ends the others.
+            await ending.CancelAsync().ConfigureAwait(false);
+        }
+    }
+}
