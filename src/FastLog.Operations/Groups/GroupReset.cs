@@ -15,16 +15,21 @@ public sealed record ResetPartition(string Topic, int Partition, long? CurrentOf
 /// <summary>Which offsets a group is to have.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="Executed">Whether they were committed.</param>
-/// <param name="MembersCount">How many members it has: they would go on from where they are, so they must stop first.</param>
+/// <param name="MembersCount">How many members it has. They must stop first.</param>
 /// <param name="Partitions">The partitions.</param>
 public sealed record GroupReset(
     string GroupId, bool Executed, int MembersCount, IReadOnlyList<ResetPartition> Partitions)
 {
-    /// <summary>Looks at the logs and works out the new offsets.</summary>
+    private const string ShareType = "share";
+
+    /// <summary>Whether it must be a share group, which also makes one of a group that does not exist yet.</summary>
+    private bool IsShareWanted { get; init; }
+
+    /// <summary>Looks at the logs and works out the new offsets, for a group of any type.</summary>
     /// <param name="admin">Whom to ask.</param>
-    /// <param name="groupId">The group; it need not exist yet.</param>
+    /// <param name="groupId">The group; one that does not exist yet becomes a consumer group.</param>
     /// <param name="target">Where to.</param>
-    /// <param name="topics">Topics, with partitions or with none for all; null for all that the group has committed for.</param>
+    /// <param name="topics">Topics, with partitions or with none for all; null for all that have offsets.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="KafkaException">UnknownTopicOrPartition, ...</exception>
     /// <exception cref="FormatException">There is nothing to shift from.</exception>
@@ -35,29 +40,43 @@ public sealed record GroupReset(
         IReadOnlyList<(string Topic, IReadOnlyList<int> Partitions)>? topics,
         CancellationToken cancellationToken)
     {
-        var membersCount = await CountMembersAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
-        var committed = (await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false))[groupId];
+        var group = await FindAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
+        var current = group?.Type == ShareType
+            ? (await admin.ListShareGroupOffsetsAsync(groupId, cancellationToken).ConfigureAwait(false))
+                .ToDictionary(pair => pair.Key, pair => pair.Value.StartOffset)
+            : (await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false))[groupId]
+                .ToDictionary(pair => pair.Key, pair => pair.Value.Offset);
         var wanted = topics is null
-            ? committed.Keys
+            ? current.Keys
             : (await PartitionLookup.FindAsync(admin, topics, cancellationToken).ConfigureAwait(false))
                 .Select(found => found.Partition);
         TopicAndPartition[] partitions =
             [.. wanted.OrderBy(item => item.Topic, StringComparer.Ordinal).ThenBy(item => item.Partition)];
         var firsts = await AskAsync(StartPosition.Earliest).ConfigureAwait(false);
         var ends = await AskAsync(StartPosition.Latest).ConfigureAwait(false);
-        var asked = target.Position is { Offset: null } position ? await AskAsync(position).ConfigureAwait(false) : ends;
-        return new GroupReset(groupId, false, membersCount, [.. partitions.Select(partition => target.Reset(
+        var asked = target.Position is { Offset: null } time ? await AskAsync(time).ConfigureAwait(false) : ends;
+        var resets = partitions.Select(partition => target.Reset(
             partition,
-            committed.TryGetValue(partition, out var offset) ? offset.Offset : null,
+            current.TryGetValue(partition, out var offset) ? offset : null,
             asked[partition].Offset,
-            (firsts[partition].Offset, ends[partition].Offset)))]);
+            (firsts[partition].Offset, ends[partition].Offset)));
+        return new GroupReset(groupId, false, group?.Members.Count ?? 0, [.. resets]);
 
-        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) => admin.ListOffsetsAsync(
-            [.. partitions.Select(partition => KeyValuePair.Create(partition, position))], cancellationToken: cancellationToken);
+        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
+            admin.ListOffsetsAsync(
+                partitions.ToDictionary(partition => partition, _ => position), cancellationToken: cancellationToken);
     }
 
+    /// <summary>The same plan for a share group, which need not exist yet.</summary>
+    /// <exception cref="KafkaException">GroupIdNotFound: the group is of another type.</exception>
+    public async Task<GroupReset> ForShareGroupAsync(AdminClient admin, CancellationToken cancellationToken) =>
+        await FindAsync(admin, GroupId, cancellationToken).ConfigureAwait(false) is { Type: not ShareType } other
+            ? throw new KafkaException(
+                ErrorCode.GroupIdNotFound, $"group {GroupId} is a {other.Type} group, not a share group")
+            : this with { IsShareWanted = true };
+
     /// <summary>Commits the new offsets.</summary>
-    /// <exception cref="KafkaException">NonEmptyGroup: it has members, or somebody joined meanwhile; others.</exception>
+    /// <exception cref="KafkaException">NonEmptyGroup: it has members, or one joined meanwhile; others.</exception>
     public async Task<GroupReset> ExecuteAsync(AdminClient admin, CancellationToken cancellationToken)
     {
         if (MembersCount > 0)
@@ -65,13 +84,19 @@ public sealed record GroupReset(
             throw HasMembers(GroupId, string.Create(CultureInfo.InvariantCulture, $"{MembersCount} members"));
         }
 
+        var offsets = Partitions.ToDictionary(
+            item => new TopicAndPartition(item.Topic, item.Partition), item => item.NewOffset);
+        var isShare = IsShareWanted
+            || await FindAsync(admin, GroupId, cancellationToken).ConfigureAwait(false) is { Type: ShareType };
         try
         {
-            await admin.AlterGroupOffsetsAsync(
-                GroupId,
-                Partitions.ToDictionary(
-                    item => new TopicAndPartition(item.Topic, item.Partition), item => new OffsetAndMetadata(item.NewOffset)),
-                cancellationToken).ConfigureAwait(false);
+            var altering = isShare
+                ? admin.AlterShareGroupOffsetsAsync(GroupId, offsets, cancellationToken)
+                : admin.AlterGroupOffsetsAsync(
+                    GroupId,
+                    offsets.ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value)),
+                    cancellationToken);
+            await altering.ConfigureAwait(false);
         }
         catch (KafkaException e) when (e.ErrorCode is ErrorCode.UnknownMemberId or ErrorCode.RebalanceInProgress)
         {
@@ -81,19 +106,21 @@ public sealed record GroupReset(
         return this with { Executed = true };
     }
 
-    private static async Task<int> CountMembersAsync(AdminClient admin, string groupId, CancellationToken cancellationToken)
+    private static async Task<GroupDescription?> FindAsync(
+        AdminClient admin, string groupId, CancellationToken cancellationToken)
     {
         try
         {
-            return (await admin.DescribeGroupAsync(groupId, cancellationToken).ConfigureAwait(false)).Members.Count;
+            return await admin.DescribeGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.GroupIdNotFound)
         {
             // The reset makes it.
-            return 0;
+            return null;
         }
     }
 
     private static KafkaException HasMembers(string groupId, string members) => new(
-        ErrorCode.NonEmptyGroup, $"group {groupId} has {members}, which would go on from where they are: stop them first");
+        ErrorCode.NonEmptyGroup,
+        $"group {groupId} has {members}, which would go on from where they are: stop them first");
 }

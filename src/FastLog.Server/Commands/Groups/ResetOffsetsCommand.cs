@@ -5,11 +5,15 @@ using FastLog.Operations.Groups;
 
 namespace FastLog.Server.Commands;
 
-/// <summary><c>fastlog group reset-offsets</c>: moves what a group has committed.</summary>
+/// <summary><c>fastlog group reset-offsets</c> and <c>fastlog share reset</c>: move the offsets of a group.</summary>
 internal static class ResetOffsetsCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create() =>
+        Create("reset-offsets", "Change the committed offsets of a group that has no members.", isShare: false);
+
+    /// <summary>The same under any name, and for share groups alone if <paramref name="isShare"/> says so.</summary>
+    public static Command Create(string name, string description, bool isShare)
     {
         var group = GroupCommand.Group();
         var earliest = new Option<bool>("--to-earliest") { Description = "To the earliest offset." };
@@ -30,7 +34,7 @@ internal static class ResetOffsetsCommand
         var allTopics = new Option<bool>("--all-topics") { Description = "All partitions with a committed offset of the group." };
         var execute = Preview.Execute();
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());
-        var command = new Command("reset-offsets", "Change the committed offsets of a group that has no members.")
+        var command = new Command(name, description)
         {
             group, earliest, latest, timestamp, shift, offset, topics, allTopics, execute, server, json,
         };
@@ -68,6 +72,7 @@ internal static class ResetOffsetsCommand
                 target,
                 parsed.GetValue(allTopics) ? null : [.. parsed.GetValue(topics)!.Select(TopicPartitions.Parse)],
                 cancellationToken).ConfigureAwait(false);
+            plan = isShare ? await plan.ForShareGroupAsync(admin, cancellationToken).ConfigureAwait(false) : plan;
             if (parsed.GetValue(execute) && plan.Partitions.Count > 0)
             {
                 plan = await plan.ExecuteAsync(admin, cancellationToken).ConfigureAwait(false);

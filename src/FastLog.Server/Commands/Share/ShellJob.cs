@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using FastLog.Client.Share;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Server.Commands.Share;
+
+/// <summary>Runs the command of <c>--exec</c> for a record, and acknowledges the record by its exit code.</summary>
+internal sealed class ShellJob : IDisposable
+{
+    public const string Help = "Run this shell command for each record, with the record on its standard input. Exit "
+        + "code 0 accepts the record, 65 rejects it, others release it for another try. The command finds "
+        + "RECORD_TOPIC, RECORD_PARTITION, RECORD_OFFSET and RECORD_DELIVERY_COUNT in its environment.";
+
+    /// <summary>EX_DATAERR of sysexits.h.</summary>
+    private const int BadDataExitCode = 65;
+    private const int NotExecutableExitCode = 126;
+    private const int NotFoundExitCode = 127;
+
+    private readonly MemoryStream _input = new();
+    private readonly RecordPrinter _printer;
+    private readonly string _line;
+    private readonly ILogger _logger;
+
+    public ShellJob(string line, RecordFormat format, bool isJson, ILogger logger)
+    {
+        _line = line;
+        _logger = logger;
+        _printer = new RecordPrinter(_input, format, isJson);
+    }
+
+    /// <exception cref="IOException">The shell cannot run the command.</exception>
+    public void Run(ShareRecord record)
+    {
+        var exitCode = Execute(record);
+        record.Acknowledge(exitCode switch
+        {
+            0 => AcknowledgeType.Accept,
+            BadDataExitCode => AcknowledgeType.Reject,
+            _ => AcknowledgeType.Release,
+        });
+        if (exitCode is NotExecutableExitCode or NotFoundExitCode)
+        {
+            // To go on would use up the tries of every record in the queue.
+            throw new IOException($"--exec: the command cannot be run (exit code {exitCode}); released {record}");
+        }
+
+        if (exitCode != 0)
+        {
+            _logger.LogWarning(
+                "{Record}: exit code {ExitCode} in try {DeliveryCount}, {Outcome}",
+                record, exitCode, record.DeliveryCount, exitCode == BadDataExitCode ? "rejected" : "released");
+        }
+    }
+
+    public void Dispose()
+    {
+        _printer.Dispose();
+        _input.Dispose();
+    }
+
+    private int Execute(ShareRecord record)
+    {
+        _input.SetLength(0);
+        _printer.Print(record.Topic, record.Partition, record.View);
+        _printer.Flush();
+        using var process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", _line])
+        {
+            RedirectStandardInput = true,
+            // Variables that begin with FASTLOG_ would be read as settings by a command that runs fastlog itself.
+            Environment =
+            {
+                ["RECORD_TOPIC"] = record.Topic,
+                ["RECORD_PARTITION"] = $"{record.Partition}",
+                ["RECORD_OFFSET"] = $"{record.Offset}",
+                ["RECORD_DELIVERY_COUNT"] = $"{record.DeliveryCount}",
+            },
+        })!;
+        try
+        {
+            using var input = process.StandardInput.BaseStream;
+            _input.WriteTo(input);
+        }
+        catch (IOException)
+        {
+            // The command need not read its input.
+        }
+
+        process.WaitForExit();
+        return process.ExitCode;
+    }
+}
