@@ -1,11 +1,12 @@
 using System.Globalization;
+using FastLog.Interop.Share;
 using FastLog.Interop.Transactions;
 
 namespace FastLog.Interop;
 
 /// <summary>
 /// Runs many transactional runs, one after the other: see <c>tools/exactly-once.sh</c>. It is also the program that
-/// writes with our client in such a run.
+/// writes with our client in such a run, and the worker of the tests of queues.
 /// </summary>
 internal static class Program
 {
@@ -19,6 +20,9 @@ internal static class Program
             case [TransactorCommand, var servers, var topic, var partitions, var id, var life]:
                 var partitionsCount = int.Parse(partitions, CultureInfo.InvariantCulture);
                 await new OwnTransactor(servers, topic, partitionsCount, id, life).RunAsync();
+                return 0;
+            case [QueueWorker.Command, var client, var servers, var records]:
+                await new QueueWorker(int.Parse(records, CultureInfo.InvariantCulture)).RunAsync(client, servers);
                 return 0;
             case [var client, var runs, var seed]
                 when Transactor.Clients.Contains(client)
