@@ -4,6 +4,7 @@ using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Output;
 using FastLog.Server.Commands.Profiles;
 using FastLog.Server.Commands.Quotas;
+using FastLog.Server.Commands.Share;
 using FastLog.Server.Commands.Shell;
 using FastLog.Server.Commands.Storage;
 using FastLog.Server.Commands.Tls;
@@ -39,6 +40,7 @@ internal static class CommandTree
         root.Add(ProduceCommand.Create());
         root.Add(ConsumeCommand.Create());
         root.Add(GroupCommand.Create());
+        root.Add(ShareCommand.Create());
         root.Add(TransactionCommand.Create());
         root.Add(ClusterCommand.Create());
         root.Add(AclCommand.Create());
