@@ -81,8 +81,7 @@ internal sealed class SuiteRun(SuiteOptions options)
         }
 
         SuiteTopics topics = new(Guid.NewGuid().ToString("N")[..8], nodesCount);
-        // What one disk and one socket can do says nothing of three that wait for each other.
-        LimitProbes? limits = options.IsOfCluster ? null : new(fresh.FolderPath, options.Extent.ProbeTime);
+        LimitProbes limits = new(fresh.FolderPath, options.Extent.ProbeTime, nodesCount);
         ScenarioRunner loads = new(targets, drivers, options.Extent, limits, topics, _progress)
         {
             PeerQueues = options.PeerQueues,

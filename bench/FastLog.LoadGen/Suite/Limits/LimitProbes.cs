@@ -4,13 +4,14 @@ namespace FastLog.LoadGen.Suite.Limits;
 /// and the best counts.</summary>
 /// <param name="folder">On the file system that the broker's log lies on.</param>
 /// <param name="time">How long each probe takes.</param>
-internal sealed class LimitProbes(string folder, TimeSpan time)
+/// <param name="replicasCount">How often each value is sent and written: the nodes of a cluster share the disk.</param>
+internal sealed class LimitProbes(string folder, TimeSpan time, int replicasCount = 1)
 {
     private const int TriesCount = 3;
 
     public LimitFigures Measure(LimitShape shape)
     {
-        double valueMegabytes = shape.ValueBytes / 1e6;
+        double valueMegabytes = shape.ValueBytes / 1e6 / replicasCount;
         ProbeFigures? each = shape.IsSynced ? BestDisk(shape.SentBytes, 1) : null;
         ProbeFigures? disk = !shape.IsWritten
             ? null

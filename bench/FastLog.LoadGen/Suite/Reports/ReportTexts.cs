@@ -22,6 +22,7 @@ internal static class ReportTexts
           of the narrower one; for an open loop, of the median latency, what one such write with its sync and one such round
           trip take. Every probe runs three times beside its scenario, and the best counts. librdkafka sends larger
           batches, and a broker may gather more writes for a sync than the probe does: both can go beyond such a limit.
+          The nodes of a cluster share one disk, so its limits are divided by the number of replicas.
         - Consumers read what was just produced, so from the page cache, and check every CRC.
         - In `queue-*` the clock runs while workers empty a queue that was filled before. `consumer-group` is the same
           FastLog broker with a partition for each worker, which commits its offset where the others acknowledge.

@@ -12,7 +12,7 @@ internal sealed class ScenarioRunner(
     IReadOnlyList<Target> targets,
     IReadOnlyList<ILoadDriver> drivers,
     SuiteExtent extent,
-    LimitProbes? limits,
+    LimitProbes limits,
     SuiteTopics topics,
     SuiteProgress progress)
 {
@@ -72,7 +72,7 @@ internal sealed class ScenarioRunner(
                 : targets;
             await RunLoadsAsync(scenario, measured, runs, filled, cancellationToken);
             double? valueBytesPerBatch = runs.Values.SelectMany(found => found).FirstOrDefault()?.ValueBytesPerBatch;
-            if (limits is not null && LimitShape.Of(scenario.Load, valueBytesPerBatch) is { } shape)
+            if (LimitShape.Of(scenario.Load, valueBytesPerBatch) is { } shape)
             {
                 progress.Say("limits of the machine");
                 limit = await Task.Run(() => limits.Measure(shape), cancellationToken);
