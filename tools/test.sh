@@ -66,9 +66,11 @@ unpack_prometheus() {
     </dev/null 2>/dev/null && dpkg-deb -x prometheus_*.deb . && rm prometheus_*.deb) || give_up "prometheus could not be unpacked"
 }
 
+# One compiler process serves all projects, since starting it with its analyzers takes longer than most compilations.
 build() {
+  trap 'dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1' EXIT
   dotnet restore FastLog.sln -v q --nologo </dev/null &&
-    dotnet build FastLog.sln -c "$configuration" --no-restore --disable-build-servers -warnaserror -v q --nologo </dev/null
+    dotnet build FastLog.sln -c "$configuration" --no-restore -warnaserror -v q --nologo </dev/null
 }
 
 # Sum of one counter over all trx files written so far.
