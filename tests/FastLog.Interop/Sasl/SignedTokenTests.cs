@@ -10,7 +10,7 @@ namespace FastLog.Interop.Sasl;
 /// <summary>OAUTHBEARER as in production: signed tokens, checked with the issuer's published keys.</summary>
 public sealed class SignedTokenTests : IDisposable
 {
-    private const string Refused = "KafkaJSSASLAuthenticationError";
+    private const string Refused = "_AUTHENTICATION";
 
     private readonly DataDirectory _keys = new();
     private readonly RSA _issuer = RSA.Create(2048);
@@ -27,10 +27,11 @@ public sealed class SignedTokenTests : IDisposable
         using var stranger = RSA.Create(2048);
         await using var broker = await StartAsync();
 
-        Assert.Equal("10 records", await LogInAsync(broker, Token(_issuer, "kafka", lifetimeHours: 1)));
-        Assert.Equal(Refused, await LogInAsync(broker, Token(_issuer, "kafka", lifetimeHours: -1)));
-        Assert.Equal(Refused, await LogInAsync(broker, Token(_issuer, "billing", lifetimeHours: 1)));
-        Assert.Equal(Refused, await LogInAsync(broker, Token(stranger, "kafka", lifetimeHours: 1)));
+        Assert.Equal("10 records", await KafkaJsAsync(broker, Token(_issuer, "kafka", lifetimeHours: 1)));
+        // kafkajs ignores the challenge that refuses a token, so it only sees the connection close.
+        Assert.Equal(Refused, await PythonAsync(broker, Token(_issuer, "kafka", lifetimeHours: -1)));
+        Assert.Equal(Refused, await PythonAsync(broker, Token(_issuer, "billing", lifetimeHours: 1)));
+        Assert.Equal(Refused, await PythonAsync(broker, Token(stranger, "kafka", lifetimeHours: 1)));
     }
 
     private static string Token(RSA signer, string audience, int lifetimeHours)
@@ -44,7 +45,13 @@ public sealed class SignedTokenTests : IDisposable
 
     private static string Encode(object part) => Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(part));
 
-    private async Task<string?> LogInAsync(BrokerProcess broker, string token) =>
+    private async Task<string> PythonAsync(BrokerProcess broker, string token) =>
+        (await ExternalProgram.SucceedAsync(
+            "/usr/bin/python3",
+            [$"{TestRunPaths.Python}/login.py", broker.Address, $"{_keys.Path}/ca.pem", "OAUTHBEARER", "carol", token]))
+        .Text.Trim();
+
+    private async Task<string?> KafkaJsAsync(BrokerProcess broker, string token) =>
         (await NodePackage.KafkaJs.RunAsync(
             "login.js", broker.Address, $"{_keys.Path}/ca.pem", "OAUTHBEARER", "carol", token)).GetString();
 

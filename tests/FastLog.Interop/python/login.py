@@ -1,7 +1,7 @@
 """python3 login.py HOST:PORT AUTHORITY MECHANISM USER PASSWORD
 
 Logs in with confluent-kafka, stores ten records over some seconds, and prints how many a consumer finds; or the code of
-the error that a failed login ends in.
+the error that a failed login ends in. With OAUTHBEARER the password is the token, or empty for an unsigned one.
 """
 import sys
 import time
@@ -18,7 +18,9 @@ options = {
     "sasl.mechanisms": mechanism,
     "error_cb": lambda error: errors.append(error),
 }
-if mechanism == "OAUTHBEARER":
+if mechanism == "OAUTHBEARER" and password:
+    options["oauth_cb"] = lambda _: (password, time.time() + 3600)
+elif mechanism == "OAUTHBEARER":
     options.update({"enable.sasl.oauthbearer.unsecure.jwt": True, "sasl.oauthbearer.config": f"principal={user}"})
 else:
     options.update({"sasl.username": user, "sasl.password": password})
