@@ -40,10 +40,12 @@ internal sealed class ApiGate(ConsoleNode node, SessionTable sessions, ILogger l
 
     private async Task CheckAndServeAsync(HttpContext context, RequestDelegate next)
     {
+        // Before any refusal: Kestrel drops a connection whose unread body is above the limit, which is 0 until here.
+        var body = context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>();
+        body.MaxRequestBodySize = BodyBytesMax;
         _rules.CheckOrigin(context);
         var endpoint = context.GetEndpoint()
             ?? throw new ApiException(StatusCodes.Status404NotFound, "There is no such address. /api lists them all.");
-        var body = context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>();
         if (endpoint.Metadata.GetMetadata<IAllowAnonymous>() is not null)
         {
             body.MaxRequestBodySize = LoginBytesMax;
@@ -55,7 +57,6 @@ internal sealed class ApiGate(ConsoleNode node, SessionTable sessions, ILogger l
         var session = sessions.Find(SessionApi.IdOf(context)) ?? throw ApiException.NoLogin();
         _rules.CheckUse(context, session);
         context.Features.Set(session);
-        body.MaxRequestBodySize = BodyBytesMax;
         await next(context);
         if (!HttpMethods.IsGet(request.Method) && context.Response.StatusCode < StatusCodes.Status400BadRequest)
         {
