@@ -44,13 +44,14 @@ internal sealed class QueueRun(ServerCluster cluster) : IAsyncDisposable
     public async Task StartAsync()
     {
         var inSyncMin = Math.Min(2, cluster.Nodes.Count);
-        await cluster.CreateTopicAsync(QueueWorker.Topic, PartitionsCount, inSyncMin);
         await cluster.CreateTopicAsync(DeadLetters, 1, inSyncMin);
         await cluster.Admin.IncrementalAlterConfigsAsync(ConfigResourceType.Group, QueueWorker.Group,
         [
             new("share.auto.offset.reset", ConfigChangeKind.Set, "earliest"),
             new("fastlog.share.dead.letter.topic", ConfigChangeKind.Set, DeadLetters),
         ]);
+        // Last, so that a broker that knows the topic knows the group's configs too.
+        await cluster.CreateTopicAsync(QueueWorker.Topic, PartitionsCount, inSyncMin);
         Array.ForEach([.. Clients, .. Clients], StartWorker);
     }
 
