@@ -29,7 +29,7 @@ internal static class QueueRuns
 
         // Fewer records make their runs about as long as FastLog's, and a short queue is RabbitMQ's best case.
         var isBatched = load.AcknowledgedRecordsMax > 1;
-        var divisor = order.Target.QueueKind == PeerQueues.Redis ? (isBatched ? 4 : 1) : (isBatched ? 30 : 3);
+        var divisor = order.Target.QueueKind == PeerQueues.Redis ? (isBatched ? 4 : 1) : (isBatched ? 20 : 3);
         return order with
         {
             Topic = order.Scenario.Name,
