@@ -23,7 +23,7 @@ public sealed class QueueTests
     {
         var root = new RootCommand { QueueCommand.Create(), PeerQueues.Create() };
         var targets = QueueRuns.Targets(
-            [new Target(Target.OwnName, "127.0.0.1:1", [], IsPeer: false)],
+            new Target(Target.OwnName, "127.0.0.1:1", [], IsPeer: false),
             PeerOption.ParseQueues(["redis=127.0.0.1:2", "rabbitmq=127.0.0.1:3,pid=4"]));
 
         var lines = targets.Select(target => root.Parse(OwnCommandLine.Of(QueueRuns.Fit(new LoadOrder

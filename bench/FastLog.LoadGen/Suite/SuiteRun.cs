@@ -91,10 +91,18 @@ internal sealed class SuiteRun(SuiteOptions options)
         SingleFigures singles = new(
             targets, options.Extent, new StartTiming(options.Server, fresh.FolderPath, Path.Combine(raw.Folder, StartOutput)), _progress);
         List<ScenarioResult> results = [];
-        bool hasLoads = options.Scenarios.Any(scenario => scenario.Load.IsLoad);
+        bool hasLoads = options.Scenarios.Any(scenario => scenario.Load is { IsLoad: true, Type: not LoadType.Queue });
         if (hasLoads)
         {
             await loads.WarmUpAsync(cancellationToken);
+        }
+
+        if (options.Scenarios.Any(scenario => scenario.Load.Type == LoadType.Queue))
+        {
+            foreach (Target group in QueueRuns.Targets(own, []))
+            {
+                await loads.WarmUpAsync(group, [("queue-8w-single", group == own ? 30_000 : 4_000)], cancellationToken);
+            }
         }
 
         foreach (Scenario scenario in options.Scenarios)
@@ -111,10 +119,8 @@ internal sealed class SuiteRun(SuiteOptions options)
             });
         }
 
-        // The ceilings are those of producing, which no queue scenario measures.
-        bool hasCeilings = options.Scenarios.Any(scenario => scenario.Load is { IsLoad: true, Type: not LoadType.Queue });
         IReadOnlyList<CeilingFigures> ceilings =
-            hasCeilings && !options.IsOfCluster ? await Ceilings.MeasureAsync(options.Extent, raw, _progress, cancellationToken) : [];
+            hasLoads && !options.IsOfCluster ? await Ceilings.MeasureAsync(options.Extent, raw, _progress, cancellationToken) : [];
         await nodes.StopAsync();
         return (results, ceilings, string.Join("\n", nodes.CommandLines));
     }

@@ -8,9 +8,10 @@ internal static class QueueRuns
 {
     private const string ConsumerKind = "consumer";
 
-    /// <summary>The share groups of all brokers, a consumer group of the first, and the other queues.</summary>
-    public static IReadOnlyList<Target> Targets(IReadOnlyList<Target> brokers, IReadOnlyList<Target> peerQueues) =>
-        [.. brokers, brokers[0] with { Name = "consumer-group", QueueKind = ConsumerKind }, .. peerQueues];
+    /// <summary>A share group and a consumer group of FastLog, and the other queues. Peers of the Kafka protocol are
+    /// left out, because most have no share groups.</summary>
+    public static IReadOnlyList<Target> Targets(Target own, IReadOnlyList<Target> peerQueues) =>
+        [own, own with { Name = "consumer-group", QueueKind = ConsumerKind }, .. peerQueues];
 
     public static LoadOrder Fit(LoadOrder order)
     {

@@ -37,10 +37,17 @@ internal sealed class ScenarioRunner(
     /// <summary>The same for a broker that only some scenarios are about.</summary>
     /// <exception cref="SuiteException">It failed.</exception>
     /// <exception cref="KafkaException">The broker cannot be reached.</exception>
-    public async Task WarmUpAsync(Target target, CancellationToken cancellationToken)
+    public Task WarmUpAsync(Target target, CancellationToken cancellationToken) =>
+        WarmUpAsync(target, WarmUps, cancellationToken);
+
+    /// <summary>The same with any scenarios.</summary>
+    /// <exception cref="SuiteException">It failed.</exception>
+    /// <exception cref="KafkaException">The broker cannot be reached.</exception>
+    public async Task WarmUpAsync(
+        Target target, (string Scenario, long RecordsCount)[] warmUps, CancellationToken cancellationToken)
     {
         progress.Say($"{target.Name}: warming up");
-        foreach ((string name, long recordsCount) in WarmUps)
+        foreach ((string name, long recordsCount) in warmUps)
         {
             Scenario scenario = ScenarioTable.All.Single(one => one.Name == name);
             LoadOrder order = Order(scenario, new PlannedRun(0, Driver.Own, target)) with
@@ -68,7 +75,7 @@ internal sealed class ScenarioRunner(
         try
         {
             IReadOnlyList<Target> measured = guarded is not null ? [targets[0], guarded]
-                : scenario.Load.Type == LoadType.Queue ? QueueRuns.Targets(targets, PeerQueues)
+                : scenario.Load.Type == LoadType.Queue ? QueueRuns.Targets(targets[0], PeerQueues)
                 : targets;
             await RunLoadsAsync(scenario, measured, runs, filled, cancellationToken);
             double? valueBytesPerBatch = runs.Values.SelectMany(found => found).FirstOrDefault()?.ValueBytesPerBatch;

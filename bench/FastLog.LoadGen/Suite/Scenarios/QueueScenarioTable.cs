@@ -10,8 +10,8 @@ internal static class QueueScenarioTable
         Queue(workersCount: 1, BatchRecords, recordsCount: 300_000),
         Queue(workersCount: 8, BatchRecords, recordsCount: 1_000_000),
         Queue(workersCount: 64, BatchRecords, recordsCount: 1_000_000),
-        Queue(workersCount: 1, batchRecords: 1, recordsCount: 4_000),
-        Queue(workersCount: 8, batchRecords: 1, recordsCount: 15_000),
+        Queue(workersCount: 1, batchRecords: 1, recordsCount: 3_000),
+        Queue(workersCount: 8, batchRecords: 1, recordsCount: 12_000),
         Queue(workersCount: 64, batchRecords: 1, recordsCount: 30_000),
     ];
 
