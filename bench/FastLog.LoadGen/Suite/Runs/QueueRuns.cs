@@ -8,9 +8,10 @@ internal static class QueueRuns
 {
     private const string ConsumerKind = "consumer";
 
-    /// <summary>The share groups of all brokers, a consumer group of the first, and the other queues.</summary>
-    public static IReadOnlyList<Target> Targets(IReadOnlyList<Target> brokers, IReadOnlyList<Target> peerQueues) =>
-        [.. brokers, brokers[0] with { Name = "consumer-group", QueueKind = ConsumerKind }, .. peerQueues];
+    /// <summary>A share group and a consumer group of FastLog, and the other queues. Peers of the Kafka protocol are
+    /// left out, because most have no share groups.</summary>
+    public static IReadOnlyList<Target> Targets(Target own, IReadOnlyList<Target> peerQueues) =>
+        [own, own with { Name = "consumer-group", QueueKind = ConsumerKind }, .. peerQueues];
 
     public static LoadOrder Fit(LoadOrder order)
     {
@@ -29,7 +30,7 @@ internal static class QueueRuns
 
         // Fewer records make their runs about as long as FastLog's, and a short queue is RabbitMQ's best case.
         var isBatched = load.AcknowledgedRecordsMax > 1;
-        var divisor = order.Target.QueueKind == PeerQueues.Redis ? (isBatched ? 4 : 1) : (isBatched ? 30 : 3);
+        var divisor = order.Target.QueueKind == PeerQueues.Redis ? (isBatched ? 4 : 1) : (isBatched ? 20 : 3);
         return order with
         {
             Topic = order.Scenario.Name,
