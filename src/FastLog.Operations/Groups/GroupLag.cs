@@ -11,9 +11,13 @@ namespace FastLog.Operations.Groups;
 public sealed record PartitionLag(
     TopicAndPartition Partition, long? Committed, long? End, GroupMemberDescription? Owner)
 {
+    /// <summary>What a share group has left to do: it may have finished records beyond its start offset.</summary>
+    public long? ShareLag { get; init; }
+
     /// <summary>How many offsets are not read yet; null where one side is not known. Behind a log that was cut it is 0.
     /// </summary>
-    public long? Lag => Committed is { } committed && End is { } end ? Math.Max(0, end - committed) : null;
+    public long? Lag =>
+        ShareLag ?? (Committed is { } committed && End is { } end ? Math.Max(0, end - committed) : null);
 }
 
 /// <summary>A group, and how far it is in every partition that it has committed for or that a member owns.</summary>
@@ -29,7 +33,12 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
     public static async Task<GroupLag> ReadAsync(AdminClient admin, string groupId, CancellationToken cancellationToken)
     {
         var group = await admin.DescribeGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
-        var offsets = (await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false))[groupId];
+        var shared = group.Type == "share"
+            ? await admin.ListShareGroupOffsetsAsync(groupId, cancellationToken).ConfigureAwait(false)
+            : null;
+        var offsets = shared?.Where(pair => pair.Value.StartOffset >= 0)
+                .ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value.StartOffset))
+            ?? (await admin.ListGroupOffsetsAsync([groupId], cancellationToken).ConfigureAwait(false))[groupId];
         Dictionary<TopicAndPartition, GroupMemberDescription> owners = [];
         foreach (var member in group.Members)
         {
@@ -48,7 +57,10 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
             partition,
             offsets.TryGetValue(partition, out var offset) ? offset.Offset : null,
             ends.TryGetValue(partition, out var end) ? end : null,
-            owners.GetValueOrDefault(partition)))]);
+            owners.GetValueOrDefault(partition))
+        {
+            ShareLag = shared is not null && shared.TryGetValue(partition, out var start) ? start.Lag : null,
+        })]);
     }
 
     /// <summary>The ends of those partitions whose topic can be asked: a group may remember topics that are

@@ -116,6 +116,24 @@ test("a group shows members and lag, is reset and deleted", async ({ page, user 
   await user.sees("No groups yet");
 });
 
+test("a share group shows members, start offsets and lag, and is reset", async ({ page, user }) => {
+  const reset = ["share", "reset", "packing", "--topic", "orders", "--to-offset", "150", "--execute"];
+  await finish(broker.client(...reset));
+  await page.goto(`${broker.url}#/groups`);
+  await expect(user.rows("groups")).toHaveText([/packing.*share.*orders.*150/]);
+  await user.click("packing");
+  await user.sees("Start offset");
+  await user.click("Reset offsets");
+  await user.click("Preview");
+  await user.act("Reset", { confirm: "packing" });
+  await user.sees("lag 600");
+  const worker = broker.client("share", "consume", "orders", "--group", "packing");
+  await user.click("Members");
+  await expect(user.rows("members")).toHaveText([/orders-2/]);
+  await user.sees("lag 0");
+  worker.kill("SIGKILL");
+});
+
 test("transactions and subscriptions to client metrics are listed", async ({ page, user }) => {
   await finish(broker.client("produce", "ledger", "--transactional-id", "ledger-writer"), "entry\n");
   await page.goto(`${broker.url}#/transactions`);

@@ -104,7 +104,7 @@ export function Group({ id }: { id: string }) {
             tabs={{
               Lag: <Lag {...state} />,
               Members: <Members id={id} />,
-              ...(state.group.type !== "share" && { "Reset offsets": <Reset id={id} topics={state.group.topics} /> }),
+              "Reset offsets": <Reset id={id} topics={state.group.topics} />,
               Configuration: <Configs type="group" name={id} />,
             }}
           />
