@@ -56,7 +56,7 @@ internal sealed record Finding(int Line, string Text, TextChange? Edit = null);
 /// <summary>One project's files, and their types as far as a build has left them.</summary>
 internal sealed class Project
 {
-    private static readonly string[] Folders = ["src", "tests", "bench", "examples"];
+    private static readonly string[] Folders = ["src", "tests", "bench", "docs"];
     private static readonly Dictionary<string, string> Assemblies = FindAssemblies();
 
     private readonly string _name;

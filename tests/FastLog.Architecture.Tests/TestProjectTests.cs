@@ -20,7 +20,7 @@ public sealed class TestProjectTests
         [
             .. Repository.Files("src", "*.csproj"),
             .. Repository.Files("bench", "*.csproj"),
-            .. Repository.Files("examples", "*.csproj"),
+            .. Repository.Files("docs", "*.csproj"),
         ];
         Assert.All(others, project => Assert.DoesNotContain(Repository.ProjectReferences(project), inTests.Contains));
     }

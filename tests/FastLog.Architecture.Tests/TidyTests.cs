@@ -6,11 +6,11 @@ public sealed class TidyTests
 {
     private const int LinesMax = 500;
 
-    private static readonly string[] SourceFolders = ["src", "tests", "bench", "examples"];
+    private static readonly string[] SourceFolders = ["src", "tests", "bench", "docs"];
 
     private static readonly string[] VisibleAtTop =
     [
-        "src", "tests", "bench", "examples", "docs", "perf-reports", "tools", "FastLog.sln", "Directory.Build.props",
+        "src", "tests", "bench", "docs", "perf-reports", "tools", "FastLog.sln", "Directory.Build.props",
         "Directory.Packages.props", "global.json", "runbench.sh", "README.md", "LICENSE", "NOTICE",
     ];
 

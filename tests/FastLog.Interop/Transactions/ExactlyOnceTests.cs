@@ -49,7 +49,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
     public void The_page_shows_the_code_that_runs()
     {
         var top = Path.Combine(TestRunPaths.ServerProject, "..", "..");
-        var code = File.ReadAllText(Path.Combine(top, "examples", "ExactlyOnce", "Program.cs"));
+        var code = File.ReadAllText(Path.Combine(top, "docs", "examples", "ExactlyOnce", "Program.cs"));
         var page = File.ReadAllText(Path.Combine(top, "docs", "exactly-once.md"));
 
         Assert.Contains($"```csharp\n{code}```\n", page, StringComparison.Ordinal);
