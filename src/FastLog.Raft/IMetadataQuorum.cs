@@ -28,6 +28,9 @@ public interface IMetadataQuorum
     /// <summary>The kraft.version in force: 0 with static voters, 1 when the log says who votes.</summary>
     short KRaftVersion { get; }
 
+    /// <summary>A leader and where it listens; null when that is not known.</summary>
+    Voter? FindLeader(int leaderId) => Voters.Find(leaderId);
+
     /// <summary>Appends one atomic batch. Returns when it is committed and applied by the follower of the
     /// log.</summary>
     /// <param name="epoch">The epoch in which the records were decided.</param>

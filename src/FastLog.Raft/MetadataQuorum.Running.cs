@@ -113,6 +113,12 @@ public sealed partial class MetadataQuorum
     {
         var node = replica.Node;
         Volatile.Write(ref _voters, node.Voters);
+        // With kraft.version 0 the log names no voters, so a node that joins knows the leader only from its answers.
+        if (node.Voters.Count == 0 && node.KnownLeaderEndPoints is { IsEmpty: false } endPoints)
+        {
+            Volatile.Write(ref _discoveredLeader, new Voter(new ReplicaKey(node.LeaderId, default), endPoints));
+        }
+
         Volatile.Write(ref _kraftVersion, node.KRaftVersion);
         _appends.GiveUp(node.Role == RaftRole.Leader ? node.Epoch : -1, node.HighWatermark);
         if (node.NextTimeMs != _alarmMs)

@@ -21,6 +21,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
     private readonly PendingAppends _appends;
     private readonly QuorumPeers _peers;
     private readonly QuorumThreads _threads;
+    private Voter? _discoveredLeader;
 
     private MetadataQuorum(
         PartitionLog log,
@@ -146,6 +147,11 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
             replica.Resign(NowMs);
         }
     });
+
+    /// <inheritdoc/>
+    public Voter? FindLeader(int leaderId) =>
+        Voters.Find(leaderId)
+        ?? (Volatile.Read(ref _discoveredLeader) is { } leader && leader.Id == leaderId ? leader : null);
 
     /// <summary>Leaves the quorum: a leader of others names its successors first. Appends that wait fail.</summary>
     public async ValueTask DisposeAsync()

@@ -118,7 +118,7 @@ public sealed class ControllerChannel : IControllerChannel
         {
             response = (TResponse?)await AnswerHereAsync(request).ConfigureAwait(false);
         }
-        else if (_quorum.Voters.Find(leaderId) is { } voter)
+        else if (_quorum.FindLeader(leaderId) is { } voter)
         {
             response = await AskOtherAsync(voter, request, cancellation).ConfigureAwait(false);
         }

@@ -6,7 +6,7 @@ namespace FastLog.Raft.Quorum;
 /// <content>Who gets which request and answer, and what every one of them tells of the leader.</content>
 public sealed partial class RaftNode
 {
-    private ImmutableArray<QuorumEndPoint> KnownLeaderEndPoints =>
+    internal ImmutableArray<QuorumEndPoint> KnownLeaderEndPoints =>
         LeaderId == QuorumState.NoNode ? [] : LeaderId == Self.Id ? _options.EndPoints : _leaderEndPoints;
 
     private void Handle(long callerId, RaftRequest request)

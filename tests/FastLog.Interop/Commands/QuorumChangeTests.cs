@@ -59,13 +59,27 @@ public sealed class QuorumChangeTests : IAsyncLifetime
         Assert.Equal(["after", "before"], topics.Lines.Skip(1).Select(line => line.Split(' ')[0]));
     }
 
+    [Fact]
+    public async Task A_node_that_was_never_formatted_can_be_joined()
+    {
+        var clusterId = (await FastLogAsync("storage", "random-uuid")).Lines[0];
+        Configure(1);
+        File.AppendAllText(FileOf(1), $"\ncontroller.quorum.bootstrap.servers=\ncluster.id={clusterId}\n");
+        await StartAsync(1);
+        await FormatAsync(3, clusterId, "--no-initial-controllers");
+        await StartAsync(3);
+
+        await FastLogAsync("cluster", "add-controller", "-c", FileOf(3), "-b", Servers);
+
+        Assert.Equal("1, 3", await VotersAsync());
+    }
+
     private static Task<ProgramResult> FastLogAsync(params string[] arguments) =>
         ExternalProgram.SucceedAsync(TestRunPaths.Server, arguments);
 
     private string FileOf(int id) => Path.Combine(_data.Path, $"{id}.properties");
 
-    private async Task FormatAsync(int id, string clusterId, string voters)
-    {
+    private void Configure(int id) =>
         File.WriteAllText(FileOf(id), $"""
             process.roles=broker,controller
             node.id={id}
@@ -75,6 +89,10 @@ public sealed class QuorumChangeTests : IAsyncLifetime
             log.dirs={Path.Combine(_data.Path, $"data-{id}")}
             http.listeners=
             """);
+
+    private async Task FormatAsync(int id, string clusterId, string voters)
+    {
+        Configure(id);
         await FastLogAsync("storage", "format", "-t", clusterId, "-c", FileOf(id), voters);
         Assert.Equal(0, (await FastLogAsync("storage", "info", "-c", FileOf(id))).ExitCode);
     }
