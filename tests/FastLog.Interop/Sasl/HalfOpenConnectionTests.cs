@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using FastLog.Interop.Harness;
+using Xunit.Abstractions;
 
 namespace FastLog.Interop.Sasl;
 
