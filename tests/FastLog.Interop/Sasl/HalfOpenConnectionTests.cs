@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using FastLog.Interop.Harness;
 using Xunit.Abstractions;
 
 namespace FastLog.Interop.Sasl;
@@ -21,7 +20,7 @@ public sealed class HalfOpenConnectionTests(SaslBroker broker, ITestOutputHelper
     [InlineData(true)]
     public async Task Handshakes_that_never_end_stay_within_a_stated_memory(bool isHandshakeBegun)
     {
-        var before = ProcessFigures.Of(broker.Broker.ProcessId).ResidentBytes;
+        var before = broker.Broker.Figures.ResidentBytes;
         var sockets = new List<Socket>(ConnectionsCount);
         try
         {
@@ -43,7 +42,7 @@ public sealed class HalfOpenConnectionTests(SaslBroker broker, ITestOutputHelper
             var served = await broker.CommandAsync("$fastlog topic list");
 
             Assert.True(served.ExitCode == 0, served.Errors);
-            var each = (ProcessFigures.Of(broker.Broker.ProcessId).ResidentBytes - before) / ConnectionsCount;
+            var each = (broker.Broker.Figures.ResidentBytes - before) / ConnectionsCount;
             output.WriteLine($"{each} bytes for each connection");
             Assert.True(each <= ConnectionBytesMax, $"{each} bytes for each connection");
         }
