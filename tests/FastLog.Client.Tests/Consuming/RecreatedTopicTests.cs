@@ -110,11 +110,11 @@ public class RecreatedTopicTests
         consumer.Subscribe(["t"]);
         await ReadToAsync(consumer, 100);
         Recreate(cluster, batchesCount: 50);
-        // Closing commits what was read; the consumer has not noticed yet that the topic is another.
+        // Closing commits nothing, or the start of the new topic if the consumer has found it by then; never 100.
         await consumer.CloseAsync();
         lock (cluster.Gate)
         {
-            Assert.False(cluster.Group("g").Offsets.ContainsKey(First));
+            Assert.All(cluster.Group("g").Offsets.Values, committed => Assert.Equal(0, committed.Offset));
         }
     }
 

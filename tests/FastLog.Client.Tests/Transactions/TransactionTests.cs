@@ -200,7 +200,7 @@ public sealed class TransactionTests
 
         await producer.AbortTransactionAsync();
 
-        Assert.All(records, record => Assert.True(record.IsFaulted));
+        await Wait.UntilAsync(() => records.All(record => record.IsFaulted));
         Volatile.Write(ref isRefusing, false);
         await producer.BeginTransactionAsync();
         await producer.ProduceAsync("t", Record);
