@@ -40,7 +40,7 @@ public sealed record ConsumedRecord
         List<ConsumedHeader> headers = new(record.HeaderCount);
         foreach (RecordHeaderView header in record.Headers)
         {
-            headers.Add(new ConsumedHeader(header.KeyText, header.ValueIsNull ? null : header.Value.ToArray()));
+            headers.Add(new ConsumedHeader(header.KeyText, Copy(header.Value, header.ValueIsNull)));
         }
 
         return new ConsumedRecord
@@ -50,9 +50,13 @@ public sealed record ConsumedRecord
             Offset = record.Offset,
             TimestampMs = record.TimestampMs,
             TimestampType = timestampType,
-            Key = record.KeyIsNull ? null : record.Key.ToArray(),
-            Value = record.ValueIsNull ? null : record.Value.ToArray(),
+            Key = Copy(record.Key, record.KeyIsNull),
+            Value = Copy(record.Value, record.ValueIsNull),
             Headers = headers,
         };
     }
+
+    // A bare null would be taken for a null array, which converts to empty memory.
+    private static ReadOnlyMemory<byte>? Copy(ReadOnlySpan<byte> bytes, bool isNull) =>
+        isNull ? default(ReadOnlyMemory<byte>?) : bytes.ToArray();
 }

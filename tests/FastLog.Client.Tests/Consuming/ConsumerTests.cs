@@ -29,6 +29,23 @@ public class ConsumerTests
     }
 
     [Fact]
+    public async Task Tells_null_from_empty()
+    {
+        await using FakeCluster cluster = new();
+        cluster.Create("t");
+        await using Producer producer = new(new ProducerOptions { BootstrapServers = cluster.BootstrapServers });
+        await producer.ProduceAsync("t", new ProducerRecord { Key = Array.Empty<byte>() });
+        await producer.ProduceAsync("t", new ProducerRecord { Value = Array.Empty<byte>() });
+        await using Consumer consumer = new(Options(cluster));
+        consumer.Assign(First, StartPosition.Earliest);
+
+        var records = await ReadAsync(consumer, 2);
+
+        Assert.Equal([0, -1], records.Select(record => record.Key?.Length ?? -1));
+        Assert.Equal([-1, 0], records.Select(record => record.Value?.Length ?? -1));
+    }
+
+    [Fact]
     public async Task Starts_in_the_middle_of_a_batch()
     {
         await using FakeCluster cluster = new();
