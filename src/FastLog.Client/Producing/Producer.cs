@@ -89,7 +89,7 @@ public sealed partial class Producer : IAsyncDisposable
 
     /// <summary>
     /// Stores one record; ends when it is acknowledged. Records of calls that are not awaited one after another may
-    /// change places while they wait for buffer memory.
+    /// change places while they wait for buffer memory, or for the metadata of a topic that is used for the first time.
     /// </summary>
     /// <remarks>In a transaction it need not be awaited: <see cref="CommitTransactionAsync"/> waits for all records, and
     /// fails when one was not stored.</remarks>
