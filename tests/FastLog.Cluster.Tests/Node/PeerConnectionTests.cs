@@ -14,13 +14,15 @@ public sealed class PeerConnectionTests : IAsyncDisposable
 {
     private readonly PinnedBlockPool _pool = new();
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly ManualClock _clock = new();
     private readonly PeerConnection _peer;
 
     public PeerConnectionTests()
     {
         _listener.Start();
         var port = ((IPEndPoint)_listener.LocalEndpoint).Port;
-        _peer = new PeerConnection(new BrokerEndpoint("127.0.0.1", port), new ClientOptions(), _pool);
+        var options = new ClientOptions { TimeProvider = _clock };
+        _peer = new PeerConnection(new BrokerEndpoint("127.0.0.1", port), options, _pool);
     }
 
     [Fact]
@@ -46,6 +48,10 @@ public sealed class PeerConnectionTests : IAsyncDisposable
             await RawPeer.TellVersionsAsync(client, ApiKey.Vote);
             await RawPeer.ReadFrameAsync(client);
         }
+
+        // The peer accepts the next connection and stays silent.
+        using var again = await _listener.AcceptTcpClientAsync(Wait.Timeout());
+        _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.IsNotType<PeerGoneException>(await Assert.ThrowsAnyAsync<IOException>(() => asked));
     }

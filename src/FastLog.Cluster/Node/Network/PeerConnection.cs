@@ -68,8 +68,8 @@ internal sealed class PeerConnection(BrokerEndpoint endPoint, ClientOptions opti
 
     private async Task TryOpenAnewAsync(CancellationToken cancellation)
     {
-        using var briefly = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        briefly.CancelAfter(RefusalTimeMax);
+        using var late = new CancellationTokenSource(RefusalTimeMax, options.TimeProvider);
+        using var briefly = CancellationTokenSource.CreateLinkedTokenSource(cancellation, late.Token);
         try
         {
             await OpenAsync(briefly.Token).ConfigureAwait(false);
