@@ -40,6 +40,12 @@ public sealed partial record BrokerConfig
     /// <summary>Whether http.listeners was given, so that one that cannot be bound is a mistake.</summary>
     public required bool AreHttpListenersGiven { get; init; }
 
+    /// <summary><c>http.console</c>: on, read-only or off; null when it was not given.</summary>
+    public required string? HttpConsoleMode { get; init; }
+
+    /// <summary><c>http.console.hosts</c>: more host names that the console answers to.</summary>
+    public required IReadOnlyList<string> HttpConsoleHosts { get; init; }
+
     /// <summary><c>log.dirs</c>, or else <c>log.dir</c>: at least one, none twice.</summary>
     public required IReadOnlyList<string> LogDirs { get; init; }
 

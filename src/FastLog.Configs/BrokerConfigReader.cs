@@ -62,6 +62,8 @@ internal sealed partial class BrokerConfigReader
             AdvertisedListeners = listeners.Advertised,
             HttpListeners = HttpEndPoint.ParseList("http.listeners", _values.Get("http.listeners").Value ?? ""),
             AreHttpListenersGiven = _values.IsSet("http.listeners"),
+            HttpConsoleMode = _values.IsSet("http.console") ? _values.Get("http.console").Value?.Trim() : null,
+            HttpConsoleHosts = (IReadOnlyList<string>)Read("http.console.hosts"),
             LogDirs = LogDirs(),
             NumPartitions = Int("num.partitions"),
             DefaultReplicationFactor = (short)Int("default.replication.factor"),

@@ -13,15 +13,13 @@ public sealed record ConsoleNode(
     IReadOnlyList<(string Name, IPEndPoint EndPoint)> EndPoints,
     Func<IReadOnlyList<AclBinding>> Acls)
 {
-    private const string ModeKey = "http.console";
-
     /// <summary>Whether neither the page nor the API is served.</summary>
-    public bool IsOff => Value(ModeKey) == "off";
+    public bool IsOff => Config.HttpConsoleMode == "off";
 
-    internal bool IsReadOnly => Value(ModeKey) == "read-only";
+    internal bool IsReadOnly => Config.HttpConsoleMode == "read-only";
 
     // Opening http.listeners for Prometheus must not hand out records and a delete button by the way.
-    internal bool ServesOtherMachines => Config.Values.IsSet(ModeKey);
+    internal bool ServesOtherMachines => Config.HttpConsoleMode is not null;
 
     internal IEnumerable<string> HostNames =>
     [
@@ -29,8 +27,6 @@ public sealed record ConsoleNode(
         Config.MachineHostName,
         .. Config.HttpListeners.Select(listener => listener.Host),
         .. Config.AdvertisedListeners.Select(listener => listener.Host),
-        .. Value("http.console.hosts").Split(',', StringSplitOptions.TrimEntries),
+        .. Config.HttpConsoleHosts,
     ];
-
-    private string Value(string key) => Config.Values.Get(key).Value?.Trim() ?? "";
 }
