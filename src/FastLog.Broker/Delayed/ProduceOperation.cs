@@ -3,7 +3,6 @@ using FastLog.Broker.Topics;
 using FastLog.Cluster;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using FastLog.Records;
 
 namespace FastLog.Broker.Delayed;
 
@@ -15,14 +14,13 @@ namespace FastLog.Broker.Delayed;
 /// </summary>
 internal sealed class ProduceOperation(
     OperationPool<ProduceOperation> pool, TimerWheel wheel, LeaderHints? hints = null)
-    : DelayedOperation, IOffsetWaiter
+    : DelayedOperation
 {
     // One huge request shall not occupy memory for ever.
     private const int WaitsKeptMax = 4096;
 
     private readonly ProduceResponse _response = new();
-    private readonly Lock _lock = new();
-    private PartitionWait[] _waits = new PartitionWait[4];
+    private List<PartitionWait> _waits = [];
     private int _waitCount;
     private int _pendingCount;
     private bool _isAcksAll;
@@ -44,17 +42,25 @@ internal sealed class ProduceOperation(
     }
 
     /// <summary>A partition is refused; the handler has filled its entry in the response.</summary>
-    public void NoteRefusal(ErrorCode error) => _isLedElsewhere |= LeaderHints.Helps(error);
+    public void NoteRefusal(ErrorCode error)
+    {
+        // Partitions fail on several threads, so nobody writes false.
+        if (LeaderHints.Helps(error))
+        {
+            _isLedElsewhere = true;
+        }
+    }
 
     /// <summary>The entry in the response waits until the partition reaches <paramref name="endOffset"/>.</summary>
     public void AddWait(Partition partition, long endOffset, ProduceResponse.PartitionProduceResponse entry)
     {
-        if (_waitCount == _waits.Length)
+        if (_waitCount == _waits.Count)
         {
-            Array.Resize(ref _waits, _waitCount * 2);
+            _waits.Add(new PartitionWait(this));
         }
 
-        _waits[_waitCount++] = new PartitionWait(partition, endOffset, entry);
+        var wait = _waits[_waitCount++];
+        (wait.Partition, wait.EndOffset, wait.Entry) = (partition, endOffset, entry);
     }
 
     /// <summary>
@@ -77,13 +83,13 @@ internal sealed class ProduceOperation(
             Hold();
             var wait = _waits[i];
             var waiting = acksAll
-                ? wait.Partition.TryWaitForHighWatermark(this, wait.EndOffset)
-                : wait.Partition.TryWaitForDurable(this, wait.EndOffset);
+                ? wait.Partition.TryWaitForHighWatermark(wait, wait.EndOffset)
+                : wait.Partition.TryWaitForDurable(wait, wait.EndOffset);
             registered |= waiting;
             dependsOnOthers |= waiting && acksAll && DependsOnOthers(wait.Partition);
             if (!waiting)
             {
-                SettleReached(wait.Partition);
+                SettleReached(wait);
             }
         }
 
@@ -110,11 +116,6 @@ internal sealed class ProduceOperation(
     /// <summary>Ends the life of an operation that will not answer: acks=0.</summary>
     public void Abandon() => Release();
 
-    void IOffsetWaiter.OnOffsetReached(Partition partition) => SettleReached(partition);
-
-    void IOffsetWaiter.OnPartitionFailed(Partition partition, ErrorCode error) =>
-        Settle(partition, isReached: false, error);
-
     /// <summary>
     /// Other replicas have had their time. Partitions that depend on nobody but this broker's disk are waited for on.
     /// </summary>
@@ -122,11 +123,10 @@ internal sealed class ProduceOperation(
     {
         for (var i = 0; i < _waitCount; i++)
         {
-            var partition = _waits[i].Partition;
-            // Each registration taken out would have been one call: this is it.
-            for (var calls = DependsOnOthers(partition) ? partition.RemoveWaiter(this) : 0; calls > 0; calls--)
+            var wait = _waits[i];
+            if (DependsOnOthers(wait.Partition) && wait.Partition.RemoveWaiter(wait) > 0)
             {
-                Settle(partition, isReached: false, ErrorCode.RequestTimedOut);
+                Settle(wait, ErrorCode.RequestTimedOut);
             }
         }
 
@@ -135,40 +135,36 @@ internal sealed class ProduceOperation(
 
     private protected override void ReturnToPool()
     {
-        Array.Clear(_waits, 0, _waitCount);
-        if (_waits.Length > WaitsKeptMax)
+        for (var i = 0; i < _waitCount; i++)
         {
-            _waits = new PartitionWait[4];
+            (_waits[i].Partition, _waits[i].Entry) = (null!, null!);
+        }
+
+        if (_waits.Count > WaitsKeptMax)
+        {
+            _waits = [];
         }
 
         _context = default;
         pool.Return(this);
     }
 
-    private void SettleReached(Partition partition)
+    private void SettleReached(PartitionWait wait)
     {
         // The records stay, but replicas have left since they were let in.
-        var isShort = _isAcksAll && DependsOnOthers(partition) && !partition.HasEnoughInSyncReplicas;
-        Settle(partition, isReached: true, isShort ? ErrorCode.NotEnoughReplicasAfterAppend : ErrorCode.None);
+        var isShort = _isAcksAll && DependsOnOthers(wait.Partition) && !wait.Partition.HasEnoughInSyncReplicas;
+        Settle(wait, isShort ? ErrorCode.NotEnoughReplicasAfterAppend : ErrorCode.None);
     }
 
-    private void Settle(Partition partition, bool isReached, ErrorCode error)
+    private void Settle(PartitionWait wait, ErrorCode error)
     {
-        bool answer;
-        lock (_lock)
+        if (error != ErrorCode.None)
         {
-            ref var wait = ref WaitToSettle(partition, isReached);
-            wait.Settled = true;
-            if (error != ErrorCode.None)
-            {
-                Fail(wait.Entry, AppendErrors.InProduce(_context.Version, error));
-                NoteRefusal(error);
-            }
-
-            answer = CountDown();
+            Fail(wait.Entry, AppendErrors.InProduce(_context.Version, error));
+            NoteRefusal(error);
         }
 
-        if (answer)
+        if (CountDown())
         {
             Answer();
         }
@@ -176,36 +172,9 @@ internal sealed class ProduceOperation(
         Release();
     }
 
-    /// <summary>
-    /// A partition named twice calls twice and does not say for which offset: what is reached is the lowest one
-    /// waited for, what fails the highest one. So an entry never counts as durable by another entry's success.
-    /// </summary>
-    private ref PartitionWait WaitToSettle(Partition partition, bool isReached)
-    {
-        var found = -1;
-        for (var i = 0; i < _waitCount; i++)
-        {
-            ref readonly var wait = ref _waits[i];
-            if (!wait.Settled && ReferenceEquals(wait.Partition, partition)
-                && (found < 0 || wait.EndOffset < _waits[found].EndOffset == isReached))
-            {
-                found = i;
-            }
-        }
-
-        Invariant.Check(found >= 0, "a partition calls as often as it was asked to");
-        return ref _waits[found];
-    }
-
     private static bool DependsOnOthers(Partition partition) => partition.ReplicasCount > 1;
 
-    private bool CountDown()
-    {
-        lock (_lock)
-        {
-            return --_pendingCount == 0;
-        }
-    }
+    private bool CountDown() => Interlocked.Decrement(ref _pendingCount) == 0;
 
     private void Answer()
     {
@@ -230,11 +199,17 @@ internal sealed class ProduceOperation(
         entry.LogAppendTimeMs = -1;
     }
 
-    private struct PartitionWait(Partition partition, long endOffset, ProduceResponse.PartitionProduceResponse entry)
+    /// <summary>Each entry waits for itself, so none counts as durable by the success of another of its partition.</summary>
+    private sealed class PartitionWait(ProduceOperation operation) : IOffsetWaiter
     {
-        public readonly Partition Partition = partition;
-        public readonly long EndOffset = endOffset;
-        public readonly ProduceResponse.PartitionProduceResponse Entry = entry;
-        public bool Settled;
+        public Partition Partition { get; set; } = null!;
+
+        public long EndOffset { get; set; }
+
+        public ProduceResponse.PartitionProduceResponse Entry { get; set; } = null!;
+
+        public void OnOffsetReached(Partition partition) => operation.SettleReached(this);
+
+        public void OnPartitionFailed(Partition partition, ErrorCode error) => operation.Settle(this, error);
     }
 }
