@@ -63,6 +63,8 @@ internal sealed class FetchOperation(
     {
         if (_limits.IsFollower)
         {
+            // The high watermark may move, and a producer get its answer.
+            using var answer = FollowUp.Offer();
             _reads.TellLeaders(replicas, _limits);
         }
 
@@ -71,6 +73,7 @@ internal sealed class FetchOperation(
 
     void IThreadPoolWorkItem.Execute()
     {
+        using var answer = FollowUp.Offer();
         StopWaiting();
         Run();
     }

@@ -20,11 +20,15 @@ public sealed class TransportSendBuffer
     /// <summary>Pieces from this size on are sent without a copy.</summary>
     public const int DirectBytesMin = 16 * 1024;
 
+    /// <summary>So many bytes of files are sent in one turn on a thread that others wait for.</summary>
+    private const int FairShareBytes = 2 * 1024 * 1024;
+
     private readonly TransportLayer _transport;
     private readonly PinnedBlockPool _pool;
     private PinnedBlock? _block;
     private int _filled;
     private long _bytesSent;
+    private long _turnStartBytes;
 
     internal TransportSendBuffer(TransportLayer transport, PinnedBlockPool pool)
     {
@@ -38,7 +42,7 @@ public sealed class TransportSendBuffer
     /// <summary>How many sends the gathered pieces took; for tests and figures.</summary>
     public long Sends { get; private set; }
 
-    /// <summary>Awaited before each read of a file, which may have to wait for the disk: after a wait for the socket
+    /// <summary>Awaited before a read of a file that may have to wait for the disk: after a wait for the socket
     /// the loop may be on a thread that watches many sockets, and these must not wait along.</summary>
     internal PoolHop Hop { get; } = new();
 
@@ -97,8 +101,14 @@ public sealed class TransportSendBuffer
                 await FlushAsync().ConfigureAwait(false);
             }
 
-            await Hop;
-            var read = Read(region, offset, left);
+            var read = MayStayFor(left) ? CachedBytes.Read(region.Handle, offset, SpaceFor(left)) : 0;
+            Advance(read);
+            if (read == 0)
+            {
+                await Hop;
+                read = Read(region, offset, left);
+            }
+
             offset += read;
             left -= read;
         }
@@ -115,6 +125,9 @@ public sealed class TransportSendBuffer
     internal static EndOfStreamException FileTooShort(long offset, int missingBytes) =>
         new($"the file ends at {offset}, {missingBytes} bytes before the region does");
 
+    /// <summary>Whether there is a <see cref="Hop"/> to save if so many more bytes are in memory.</summary>
+    internal bool MayStayFor(int bytes) => !Hop.IsCompleted && _bytesSent - _turnStartBytes + bytes <= FairShareBytes;
+
     /// <summary>Forgets gathered bytes that were sent by other means than <see cref="FlushAsync"/>.</summary>
     internal void DropGathered() => _filled = 0;
 
@@ -122,8 +135,7 @@ public sealed class TransportSendBuffer
     /// <returns>How many bytes were gathered, at least one.</returns>
     internal int Read(FileRegion region, long offset, int bytesMax)
     {
-        var space = Space.Span;
-        var read = RandomAccess.Read(region.Handle, space[..Math.Min(bytesMax, space.Length)], offset);
+        var read = RandomAccess.Read(region.Handle, SpaceFor(bytesMax), offset);
         if (read == 0)
         {
             throw FileTooShort(offset, bytesMax);
@@ -168,5 +180,8 @@ public sealed class TransportSendBuffer
         _block?.Dispose();
         _block = null;
         _filled = 0;
+        _turnStartBytes = _bytesSent;
     }
+
+    private Span<byte> SpaceFor(int bytesMax) => Space.Span[..Math.Min(bytesMax, Space.Length)];
 }

@@ -19,8 +19,14 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
         while (!queue.IsClosed)
         {
             await queue.WaitForReadyAsync().ConfigureAwait(false);
-            while (queue.TakeReady(ResponsesPerSendMax) is { } ready)
+            for (bool isFirst = true; queue.TakeReady(ResponsesPerSendMax) is { } ready; isFirst = false)
             {
+                if (!isFirst)
+                {
+                    // The thread may be a flusher or watch sockets, and was lent for one send.
+                    await output.Hop;
+                }
+
                 await SendTimedAsync(ready).ConfigureAwait(false);
                 Record(ready);
                 Release(ready);

@@ -11,8 +11,8 @@ namespace FastLog.Network;
 /// unfinished requests are therefore of one stream, and the queue keeps only which one, and how many they are.</para>
 /// <para>One thread at a time sends: the one that set <c>_sending</c>. While the read loop passes over received frames,
 /// only the end of the pass starts the sending, on the read loop's own thread, so that all answers of the pass leave
-/// together. At other times the thread that completes a response, which may be the disk's flusher, leaves the sending
-/// to the thread pool.</para>
+/// together. At other times the thread that completes a response, which may be the disk's flusher, makes the sending
+/// a <see cref="FollowUp"/>.</para>
 /// </remarks>
 internal sealed partial class ResponseQueue(Connection connection, RequestBytesBudget budget, NetworkOptions options)
     : IThreadPoolWorkItem
@@ -236,7 +236,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
 
         if (start)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            FollowUp.Queue(this);
         }
         else if (isOrphan)
         {
@@ -357,7 +357,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         }
     }
 
-    /// <summary>Starts the sending loop; called by the thread pool.</summary>
+    /// <summary>Starts the sending loop.</summary>
     public void Execute() => _senderWake.Set();
 
     /// <summary>Counts the memory of a written response like a request's, since it is in use until the response is

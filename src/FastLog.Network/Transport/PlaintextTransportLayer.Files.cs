@@ -51,7 +51,11 @@ public sealed partial class PlaintextTransportLayer
         var left = region.SizeInBytes;
         while (left > 0)
         {
-            await output.Hop;
+            if (!output.MayStayFor(left) || !CachedBytes.Cover(region.Handle, offset, left))
+            {
+                await output.Hop;
+            }
+
             var sent = SendPages(output, region, offset, left);
             if (sent == 0)
             {

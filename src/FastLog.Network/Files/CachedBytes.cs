@@ -1,0 +1,35 @@
+using System.Runtime.InteropServices;
+
+namespace FastLog.Network;
+
+/// <summary>Reads what the page cache holds of a file, and never waits for the disk (<c>RWF_NOWAIT</c>, Linux).</summary>
+internal static partial class CachedBytes
+{
+    private const int NoWait = 8;
+
+    /// <summary>Reads bytes as far as they are in memory.</summary>
+    /// <returns>How many; 0 also where the system cannot tell or the read fails, which a plain read then finds out.</returns>
+    public static unsafe int Read(SafeHandle file, long offset, Span<byte> buffer)
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        {
+            return 0;
+        }
+
+        fixed (byte* start = buffer)
+        {
+            return (int)Math.Max(0, ReadVectors(file, [(nint)start, buffer.Length], count: 1, offset, NoWait));
+        }
+    }
+
+    /// <summary>Whether both ends of a range are in memory. A log is written and read in order, so what lies between
+    /// them nearly always is too; where it is not, that costs time and nothing else.</summary>
+    public static bool Cover(SafeHandle file, long offset, int sizeInBytes)
+    {
+        Span<byte> one = stackalloc byte[1];
+        return Read(file, offset, one) == 1 && Read(file, offset + sizeInBytes - 1, one) == 1;
+    }
+
+    [LibraryImport("libc", EntryPoint = "preadv2")]
+    private static partial nint ReadVectors(SafeHandle file, ReadOnlySpan<nint> vectors, int count, long offset, int flags);
+}
