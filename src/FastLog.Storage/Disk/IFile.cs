@@ -9,6 +9,9 @@ namespace FastLog.Storage;
 /// </summary>
 public interface IFile : IDisposable
 {
+    /// <summary>What <see cref="WriteDirect"/> needs position, length and address to be multiples of.</summary>
+    const int BlockBytes = 4096;
+
     /// <summary>The path the file was opened by; only for messages.</summary>
     string Path { get; }
 
@@ -26,6 +29,17 @@ public interface IFile : IDisposable
 
     /// <summary>Writes the head and then the payload's segments as they lie, gathered, at a position.</summary>
     void Write(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload);
+
+    /// <summary>
+    /// Writes bytes that will not be read soon, past the page cache where they are whole blocks and the disk allows it.
+    /// They need <see cref="FlushData"/> like all others. Nobody else may use the file meanwhile.
+    /// </summary>
+    void WriteDirect(long position, ReadOnlySpan<byte> bytes) => Write(position, bytes);
+
+    /// <summary>Sets the disk to work on written bytes, so that a sync has less to wait for. Promises nothing.</summary>
+    void StartWriteback(long position, long length)
+    {
+    }
 
     /// <summary>Makes the written bytes and the length survive a crash (fdatasync). Never call it again after it failed.</summary>
     void FlushData();

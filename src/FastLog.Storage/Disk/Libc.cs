@@ -9,10 +9,20 @@ internal static unsafe partial class Libc
     public const int Interrupted = 4;
     public const int WouldBlock = 11;
     public const int PermissionDenied = 13;
+    public const int InvalidArgument = 22;
     public const int OperationNotSupported = 95;
     public const int KeepSize = 1;
     public const int IovMax = 1024;
     public const int NotNeeded = 4;
+    public const int StartWrite = 2;
+
+    /// <summary>O_WRONLY | O_CLOEXEC | O_DIRECT; null on processors whose number for the last is not known here.</summary>
+    public static int? DirectWriteFlags => RuntimeInformation.ProcessArchitecture switch
+    {
+        Architecture.X64 => 0x80001 | 0x4000,
+        Architecture.Arm64 => 0x80001 | 0x10000,
+        _ => null,
+    };
 
     [StructLayout(LayoutKind.Sequential)]
     public struct IoVector
@@ -62,6 +72,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int SyncData(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range")]
+    public static partial int SyncRange(SafeFileHandle file, long position, long length, int flags);
 
     [LibraryImport("libc", EntryPoint = "ftruncate", SetLastError = true)]
     public static partial int Truncate(SafeFileHandle file, long length);

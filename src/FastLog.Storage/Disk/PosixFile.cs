@@ -12,6 +12,9 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
     [ThreadStatic]
     private static MemoryHandle[]? _pins;
 
+    // A second descriptor of the file, made for the first direct write; invalid where there are none.
+    private SafeFileHandle? _direct;
+
     public string Path => path;
 
     public SafeFileHandle? Handle => handle;
@@ -125,6 +128,27 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
         }
     }
 
+    public void WriteDirect(long position, ReadOnlySpan<byte> bytes)
+    {
+        _direct ??= OpenDirect();
+        nint written = 0;
+        if (!_direct.IsInvalid)
+        {
+            fixed (byte* start = bytes)
+            {
+                written = Libc.Write(_direct, start, (nuint)bytes.Length, position);
+            }
+        }
+        // EINVAL says that these are no whole blocks of this disk.
+        if (written < 0 && Marshal.GetLastPInvokeError() != Libc.InvalidArgument)
+            ThrowUnlessInterrupted("pwrite");
+        int doneBytes = (int)Math.Max(written, 0);
+        Write(position + doneBytes, bytes[doneBytes..]);
+    }
+
+    // Without a flag that waits, the call takes no failure of the disk away from the next fdatasync.
+    public void StartWriteback(long position, long length) => _ = Libc.SyncRange(handle, position, length, Libc.StartWrite);
+
     public void FlushData()
     {
         // EINTR before anything was started is the one outcome of fdatasync that is not final.
@@ -151,7 +175,18 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
     // A hint: whatever it answers, nothing has changed for whoever reads.
     public void Uncache(long position, long length) => _ = Libc.Advise(handle, position, length, Libc.NotNeeded);
 
-    public void Dispose() => handle.Dispose();
+    public void Dispose()
+    {
+        _direct?.Dispose();
+        handle.Dispose();
+    }
+
+    // By its descriptor, since the name may be another file's by now.
+    private SafeFileHandle OpenDirect() => new(
+        Libc.DirectWriteFlags is { } flags && !handle.IsClosed
+            ? Libc.Open($"/proc/self/fd/{handle.DangerousGetHandle()}", flags, 0)
+            : -1,
+        ownsHandle: true);
 
     private void ThrowUnlessInterrupted(string operation)
     {

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace FastLog.Storage;
 
 /// <summary>
@@ -15,13 +13,11 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 {
     public const string FileName = "commit-journal";
 
-    private const int BufferBytes = 1024 * 1024;
-
     private readonly Lock _lock = new();
     private readonly List<PartitionLog>[] _logs = [[], []];
     private readonly long[] _firstSequences = [0, 0];
     private IFile? _file;
-    private byte[] _buffer = [];
+    private JournalWriter? _writer;
     private long _generation;
     private long _sequence = 1;
     private int _half;
@@ -124,7 +120,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         lock (_lock)
         {
             _file?.Dispose();
-            _file = null;
+            (_file, _writer) = (null, null);
         }
     }
 
@@ -160,7 +156,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     }
 
     // A crash may tear the first write and leave entries of the time before, and not the ones behind them that say which
-    // of them are void. So they all go at once, before anything else is written there.
+    // of them are void. So they all go at once, before anything else is written there, be it a zero.
     private void SwitchHalves()
     {
         int next = 1 - _half;
@@ -215,22 +211,23 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private bool TryWriteForget(PartitionLog log)
     {
         ReadOnlySpan<char> name = Path.GetFileName(log.DirectoryPath.AsSpan());
-        Span<byte> bytes = stackalloc byte[JournalEntry.SizeOf(JournalEntry.NameBytesMax, 0)];
-        Span<byte> entry = bytes[..JournalEntry.SizeOf(name.Length, 0)];
+        int size = JournalEntry.SizeOf(name.Length, 0);
         try
         {
-            if (!TryMakeRoom(entry.Length))
+            if (!TryMakeRoom(size))
                 return false;
+            JournalWriter writer = BeginWrite();
+            Span<byte> entry = writer.SpaceFor(size);
             new JournalEntry(_generation, _sequence++, JournalEntryKind.Forget, log.TopicId, 0, 0).Begin(entry, name, 0);
             JournalEntry.Complete(entry);
-            _file!.Write(Position, entry);
+            writer.Advance(size);
+            EndWrite(writer);
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
             return false;
         }
-        _usedBytes += entry.Length;
-        _file.FlushData();
+        _file!.FlushData();
         return true;
     }
 
@@ -247,27 +244,30 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     private void WriteAll(Span<PendingFlush> flushes)
     {
-        if (_buffer.Length == 0)
-            _buffer = GC.AllocateUninitializedArray<byte>(BufferBytes);
-        long position = Position;
-        int filled = 0;
+        JournalWriter writer = BeginWrite();
         foreach (ref PendingFlush flush in flushes)
         {
             ReadOnlySpan<char> name = Path.GetFileName(flush.Log.DirectoryPath.AsSpan());
             int size = JournalEntry.SizeOf(name.Length, flush.SizeInBytes);
-            if (filled + size > _buffer.Length)
-            {
-                _file!.Write(position, _buffer.AsSpan(0, filled));
-                position += filled;
-                filled = 0;
-            }
-            if (!TryCopy(ref flush, name, _buffer.AsSpan(filled, size)))
+            if (!TryCopy(ref flush, name, writer.SpaceFor(size)))
                 continue;
-            filled += size;
+            writer.Advance(size);
             flush.IsCommitted = true;
         }
-        _file!.Write(position, _buffer.AsSpan(0, filled));
-        _usedBytes = (int)(position + filled - StartOf(_half));
+        EndWrite(writer);
+    }
+
+    private JournalWriter BeginWrite()
+    {
+        _writer ??= new JournalWriter(_file!);
+        _writer.Begin(StartOf(_half), StartOf(_half + 1), Position);
+        return _writer;
+    }
+
+    private void EndWrite(JournalWriter writer)
+    {
+        writer.End();
+        _usedBytes = (int)(writer.Position - StartOf(_half));
     }
 
     private bool TryCopy(ref PendingFlush flush, ReadOnlySpan<char> name, Span<byte> entry)

@@ -1,0 +1,86 @@
+using System.Runtime.InteropServices;
+
+namespace FastLog.Storage;
+
+/// <summary>
+/// Gathers entries for one half of the commit journal and writes them as whole blocks, past the page cache: the last
+/// block again with what it held, then the new entries, then zeros. Nothing outside the half is touched.
+/// </summary>
+internal sealed class JournalWriter(IFile file)
+{
+    private const int BlockBytes = IFile.BlockBytes;
+    private const int GatheredBytesMax = 1024 * 1024;
+
+    // The first write to a reserved block makes the sync write the file system's own records too. So zeros go ahead
+    // of the entries, and one sync in many pays for that.
+    private const int ZerosAheadBytes = 128 * 1024;
+
+    private readonly Memory<byte> _buffer = Aligned(GatheredBytesMax + ZerosAheadBytes);
+    private long _bufferPosition;
+    private int _filled;
+    private long _halfEnd;
+    private long _writtenEnd;
+    private bool _holdsLastBlock;
+
+    /// <summary>Where in the file the next entry goes.</summary>
+    public long Position => _bufferPosition + _filled;
+
+    /// <summary>Goes to a position in a half, behind which nothing counts.</summary>
+    public void Begin(long halfStart, long halfEnd, long position)
+    {
+        var goesOn = _holdsLastBlock && position == Position && halfEnd == _halfEnd;
+        _holdsLastBlock = false;
+        if (goesOn)
+        {
+            return;
+        }
+
+        _halfEnd = halfEnd;
+        _bufferPosition = Math.Max(halfStart, position - (position % BlockBytes));
+        _filled = (int)(position - _bufferPosition);
+        if (file.Read(_bufferPosition, _buffer.Span[.._filled]) < _filled)
+        {
+            throw new DiskException("pread", file.Path, DiskException.InputOutputError);
+        }
+    }
+
+    /// <summary>Room for an entry, which counts once <see cref="Advance"/> is called.</summary>
+    public Span<byte> SpaceFor(int sizeInBytes)
+    {
+        if (_filled + sizeInBytes > GatheredBytesMax)
+        {
+            Write();
+        }
+
+        return _buffer.Span.Slice(_filled, sizeInBytes);
+    }
+
+    public void Advance(int sizeInBytes) => _filled += sizeInBytes;
+
+    /// <summary>Writes what is gathered; the sync is the caller's.</summary>
+    public void End()
+    {
+        Write();
+        _holdsLastBlock = true;
+    }
+
+    private static Memory<byte> Aligned(int sizeInBytes)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(sizeInBytes + BlockBytes, pinned: true);
+        return bytes.AsMemory((int)(-Marshal.UnsafeAddrOfPinnedArrayElement(bytes, 0) & (BlockBytes - 1)), sizeInBytes);
+    }
+
+    private void Write()
+    {
+        var unit = Position > _writtenEnd ? ZerosAheadBytes : BlockBytes;
+        var end = Math.Min((Position + unit - 1) / unit * unit, _halfEnd);
+        var blocks = _buffer.Span[..(int)(end - _bufferPosition)];
+        blocks[_filled..].Clear();
+        file.WriteDirect(_bufferPosition, blocks);
+        _writtenEnd = Math.Max(_writtenEnd, end);
+
+        var keptBytes = (int)Math.Min(_filled, Position % BlockBytes);
+        blocks[(_filled - keptBytes).._filled].CopyTo(blocks);
+        (_bufferPosition, _filled) = (Position - keptBytes, keptBytes);
+    }
+}
