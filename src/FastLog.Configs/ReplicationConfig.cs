@@ -15,7 +15,7 @@ public sealed record ReplicationConfig
 
     /// <summary><c>replica.fetch.max.bytes</c>: bytes asked for per partition; a larger first batch comes all the
     /// same.</summary>
-    public int FetchPartitionBytesMax { get; init; } = 1_048_576;
+    public int FetchPartitionBytesMax { get; init; } = 8_388_608;
 
     /// <summary><c>replica.fetch.response.max.bytes</c>: bytes asked for in all.</summary>
     public int FetchBytesMax { get; init; } = 10_485_760;

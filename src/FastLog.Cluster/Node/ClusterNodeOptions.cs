@@ -50,6 +50,9 @@ public sealed record ClusterNodeOptions
     /// <summary>Size in bytes of each log directory's commit journal, 0 for none: log.flush.journal.bytes.</summary>
     public int CommitJournalBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
+    public int CachedTailBytes { get; init; } = int.MaxValue;
+
     /// <summary>Threads that open logs at start, for each directory: num.recovery.threads.per.data.dir.</summary>
     public int RecoveryThreadsPerDirectory { get; init; } = 2;
 
@@ -100,6 +103,7 @@ public sealed record ClusterNodeOptions
             },
             Config = live,
             CommitJournalBytes = config.CommitJournalBytes,
+            CachedTailBytes = config.CachedTailBytes,
             RecoveryThreadsPerDirectory = config.RecoveryThreadsPerDataDir,
             RecoveryPointCheckpointInterval = TimeSpan.FromMilliseconds(config.RecoveryPointCheckpointIntervalMs),
             HighWatermarkCheckpointInterval = TimeSpan.FromMilliseconds(config.HighWatermarkCheckpointIntervalMs),

@@ -51,6 +51,9 @@ internal static class LogKeys
         IntKey("log.flush.journal.bytes", "67108864", Between(0, 1073741824), Medium, ReadOnly,
             "FastLog's own: size of the file in each log directory through which one fdatasync makes the small " +
             "appends of many partitions durable; 0 syncs partition by partition.").Used(),
+        IntKey("log.cache.tail.bytes", "-1", AtLeast(-1), Low, ReadOnly,
+            "FastLog's own: how much of a segment's end stays in the page cache once it is synced; -1 leaves that " +
+            "to the system. Writes cost less, and consumers that lag by more read from the disk.").Used(),
         LongKey("log.retention.bytes", "-1", Any, High, ClusterWide,
             "Size to which a partition is cut, oldest segments first; -1 means no limit.").Used(),
         LongKey("log.retention.ms", null, AtLeastOr(1, -1), High, ClusterWide,

@@ -22,7 +22,7 @@ internal static class ReplicationKeys
             .WithoutEffect("each leader is fetched from over three connections, whatever the number of partitions"),
         IntKey("replica.fetch.backoff.ms", "1000", AtLeast(0), Medium, ReadOnly,
             "Wait after a failed follower fetch.").Used(),
-        IntKey("replica.fetch.max.bytes", "1048576", AtLeast(0), Medium, ReadOnly,
+        IntKey("replica.fetch.max.bytes", "8388608", AtLeast(0), Medium, ReadOnly,
             "Bytes a follower asks for per partition.").Used(),
         IntKey("replica.fetch.min.bytes", "1", Any, High, ReadOnly,
             "Bytes a follower waits for.").Used(),

@@ -312,6 +312,8 @@ public sealed class FutureLog
 
         public long ProducerIdExpirationMs => directory.ProducerIdExpirationMs;
 
+        public int CachedTailBytes => directory.CachedTailBytes;
+
         public DiskException LackOfSpace => directory.LackOfSpace;
 
         public void MarkDirty(PartitionLog log)

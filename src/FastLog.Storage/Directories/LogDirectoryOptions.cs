@@ -24,6 +24,9 @@ public sealed record LogDirectoryOptions
     /// </summary>
     public int CommitJournalBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
+    public int CachedTailBytes { get; init; } = int.MaxValue;
+
     /// <summary>
     /// Bytes kept free for what must be written before anything can be deleted from a full disk; 0 for none. See
     /// <see cref="SpaceReserve"/>.

@@ -1,3 +1,5 @@
+using FastLog.Records;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -48,6 +50,7 @@ internal sealed class CommitRound(ILogHome home, CommitJournal? journal)
             Span<PendingFlush> small = _small.AsSpan(0, _smallCount);
             if (IsWorthJournaling(small) && journal is not null && journal.TryCommit(small))
             {
+                using FollowUp answer = FollowUp.Offer();
                 foreach (ref readonly PendingFlush flush in small)
                     flush.Log.CompleteFlush(flush, isInFile: false);
                 Volatile.Write(ref _journalRoundsCount, _journalRoundsCount + 1);
@@ -98,6 +101,12 @@ internal sealed class CommitRound(ILogHome home, CommitJournal? journal)
 
     private static void SyncFiles(Span<PendingFlush> flushes)
     {
+        // The disk gets the bytes of all files at once, and does not stand still between two syncs.
+        if (flushes.Length > 1)
+        {
+            foreach (ref readonly PendingFlush flush in flushes)
+                flush.Segments[^1].StartWriteback(flush.FromPosition, flush.SizeInBytes);
+        }
         foreach (ref PendingFlush flush in flushes)
         {
             flush.IsCommitted = flush.Log.TrySync(flush);

@@ -19,6 +19,9 @@ internal interface ILogHome
     /// <summary>producer.id.expiration.ms: for so long a producer that writes nothing is remembered.</summary>
     long ProducerIdExpirationMs { get; }
 
+    /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
+    int CachedTailBytes { get; }
+
     /// <summary>The log has something to sync: the flusher will come by.</summary>
     void MarkDirty(PartitionLog log);
 

@@ -3,14 +3,18 @@ namespace FastLog.Storage;
 /// <content>What the log leaves in the kernel's page cache.</content>
 public sealed partial class PartitionLog
 {
-    // One call for many pages costs little more than one for a few.
-    private const int UncacheBytesMin = 4 * 1024 * 1024;
+    // The kernel keeps a run of pages (a folio) that reaches over the end of a range; none reaches over such a step.
+    private const int UncacheStepBytes = 4 * 1024 * 1024;
 
+    private const int WriteBehindBytes = 32 * 1024 * 1024;
+
+    private int _isWritingBehind;
     private int _cachedTailBytes = int.MaxValue;
 
     /// <summary>
     /// How many bytes behind a sync stay in the page cache; the pages before them are given back to be written anew.
-    /// Less than the largest number is for a log that is written here and read elsewhere, as a follower's is.
+    /// Less than the largest number is for a log that is written here and read elsewhere, as a follower's is. The
+    /// directory's own bound holds too.
     /// </summary>
     public int CachedTailBytes
     {
@@ -18,18 +22,42 @@ public sealed partial class PartitionLog
         set => Volatile.Write(ref _cachedTailBytes, value);
     }
 
+    /// <summary>
+    /// Keeps the disk at work on a log that nobody syncs. A roll syncs the old segment while all appends wait, and
+    /// would otherwise find the whole of it unwritten.
+    /// </summary>
+    private void WriteBehind(LogSegment active, int newSizeInBytes)
+    {
+        var end = newSizeInBytes - (newSizeInBytes % WriteBehindBytes);
+        if (end <= active.SizeInBytes || Interlocked.Exchange(ref _isWritingBehind, 1) == 1)
+        {
+            return;
+        }
+
+        // On the pool, since the call waits while the disk's queue is full.
+        ThreadPool.UnsafeQueueUserWorkItem(
+            static due =>
+            {
+                due.Segment.StartWriteback(0, due.End);
+                Volatile.Write(ref due.Log._isWritingBehind, 0);
+            },
+            (Log: this, Segment: active, End: end),
+            preferLocal: false);
+    }
+
     /// <summary>Gives back what a flush has made superfluous in the page cache. On the flusher's thread.</summary>
     private void Uncache(in PendingFlush flush)
     {
         var segment = flush.Segments[^1];
-        var upTo = (long)flush.ToPosition - CachedTailBytes;
-        if (upTo - segment.UncachedBytes < UncacheBytesMin || !segment.Log.TryAcquire())
+        var upTo = flush.ToPosition - Math.Min(CachedTailBytes, _home.CachedTailBytes);
+        upTo -= upTo % UncacheStepBytes;
+        if (upTo <= segment.UncachedBytes || !segment.Log.TryAcquire())
         {
             return;
         }
 
         segment.Log.File.Uncache(segment.UncachedBytes, upTo - segment.UncachedBytes);
-        segment.UncachedBytes = (int)upTo;
+        segment.UncachedBytes = upTo;
         segment.Log.Dispose();
     }
 }

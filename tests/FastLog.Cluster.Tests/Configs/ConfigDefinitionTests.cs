@@ -22,7 +22,10 @@ public sealed class ConfigDefinitionTests
     public void Every_key_of_kafka_4_is_known()
     {
         string[] own =
-            ["cluster.id", "http.console", "http.console.hosts", "http.listeners", "log.flush.journal.bytes"];
+        [
+            "cluster.id", "http.console", "http.console.hosts", "http.listeners", "log.cache.tail.bytes",
+            "log.flush.journal.bytes",
+        ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
         // Those of Kafka 4.0, and group.share.max.share.sessions of 4.1.
         Assert.Equal(301, BrokerConfigDefinitions.All.Count - own.Length);
@@ -59,6 +62,7 @@ public sealed class ConfigDefinitionTests
     [InlineData("log.flush.interval.messages", "1")]
     [InlineData("log.dirs", "./fastlog-data")]
     [InlineData("listeners", "PLAINTEXT://127.0.0.1:9092")]
+    [InlineData("replica.fetch.max.bytes", "8388608")]
     [InlineData("node.id", "1")]
     [InlineData("process.roles", "broker,controller")]
     public void Defaults_are_kafkas_or_the_documented_other_ones(string name, string? expected) =>

@@ -60,6 +60,10 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         }
     }
 
+    public void StartWriteback(long position, long length) => files.OnHint?.Invoke("sync_file_range", position, length);
+
+    public void Uncache(long position, long length) => files.OnHint?.Invoke("fadvise", position, length);
+
     public void FlushData()
     {
         lock (files.Gate)
