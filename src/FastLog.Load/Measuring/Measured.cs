@@ -9,6 +9,9 @@ public sealed record Measured
     /// <summary>Null when the broker's process was not given.</summary>
     public required ProcessUse? Broker { get; init; }
 
+    /// <summary>Bytes that the disks of the broker's data wrote, for whomever; null when they are unknown.</summary>
+    public long? DeviceWrittenBytes { get; init; }
+
     /// <summary>This process.</summary>
     public required ProcessUse Generator { get; init; }
 

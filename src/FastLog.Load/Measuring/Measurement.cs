@@ -9,11 +9,15 @@ public sealed class Measurement
 {
     private readonly ProcessWatch[] _nodes;
     private readonly ProcessWatch _own;
+    private readonly BlockDevice[] _devices;
+    private readonly long? _deviceWrittenBytes;
     private readonly double _busyCpuSeconds;
     private readonly long _allocatedBytes;
 
     private Measurement(IReadOnlyList<int> brokerPids)
     {
+        _devices = [.. brokerPids.SelectMany(DataFolders.Of).Select(BlockDevice.Of).OfType<BlockDevice>().Distinct()];
+        _deviceWrittenBytes = DeviceWrittenBytes();
         _busyCpuSeconds = MachineProbe.BusyCpuSeconds();
         _nodes = [.. brokerPids.Select(pid => new ProcessWatch(new ProcessProbe(pid).Take))];
         _own = new ProcessWatch(new ProcessProbe(Environment.ProcessId).Take);
@@ -51,9 +55,13 @@ public sealed class Measurement
         {
             Seconds = elapsed.TotalSeconds,
             Broker = broker,
+            DeviceWrittenBytes = DeviceWrittenBytes() - _deviceWrittenBytes,
             Generator = own,
             GeneratorAllocatedBytes = allocatedBytes,
             OthersCpuSeconds = Math.Max(0, busyCpuSeconds - own.CpuSeconds - (broker?.CpuSeconds ?? 0)),
         };
     }
+
+    private long? DeviceWrittenBytes() =>
+        _devices.Length == 0 ? null : _devices.Sum(device => device.Read().WrittenBytes);
 }

@@ -27,7 +27,8 @@ public sealed record ProcessUse
     /// <summary>How often its threads had to give way because their time was up. As above.</summary>
     public required long InvoluntarySwitches { get; init; }
 
-    /// <summary>Bytes it caused to be written to storage (write_bytes); a page counts when it becomes dirty.</summary>
+    /// <summary>Bytes it caused to be written to storage (write_bytes); a whole folio counts each time it becomes
+    /// dirty, so this can be far more than <see cref="Measured.DeviceWrittenBytes"/>.</summary>
     public required long WrittenBytes { get; init; }
 
     /// <summary>Bytes that came from storage for it (read_bytes), not from the page cache.</summary>

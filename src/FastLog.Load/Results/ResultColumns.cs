@@ -44,7 +44,7 @@ public static class ResultColumns
             Number(broker.VoluntarySwitches + broker.InvoluntarySwitches, "N0"))),
         ("read / write calls", result => OfBroker(result, broker =>
             $"{Number(broker.ReadCalls, "N0")} / {Number(broker.WriteCalls, "N0")}")),
-        ("written MB", result => OfBroker(result, broker => Number(broker.WrittenBytes / 1e6, "N0"))),
+        ("written MB", result => Number(result.Measured.DeviceWrittenBytes / 1e6, "N0")),
         ("minor faults", result => OfBroker(result, broker => Number(broker.MinorFaults, "N0"))),
         ("others' CPU", result => Number(result.Measured.OthersCpuSeconds / result.Measured.Seconds * 100, "N0") + " %"),
     ];

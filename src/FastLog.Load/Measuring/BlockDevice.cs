@@ -1,0 +1,49 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace FastLog.Load.Measuring;
+
+/// <summary>A disk, as the kernel counts its work for all processes together.</summary>
+/// <param name="StatFile">Its <c>/sys/dev/block/MAJOR:MINOR/stat</c>.</param>
+public sealed partial record BlockDevice(string StatFile)
+{
+    private const int WorkingFolder = -100;
+
+    // The file counts in these, whatever size the device's own sectors have.
+    private const int SectorBytes = 512;
+
+    /// <summary>The one that a folder lies on; null where the kernel names none, as for tmpfs and overlays.</summary>
+    public static BlockDevice? Of(string folder)
+    {
+        if (Statx(WorkingFolder, folder, flags: 0, mask: 0, out var status) != 0)
+        {
+            return null;
+        }
+
+        var file = $"/sys/dev/block/{status.DeviceMajor}:{status.DeviceMinor}/stat";
+        return File.Exists(file) ? new BlockDevice(file) : null;
+    }
+
+    /// <summary>What it has done since the machine started, and how many requests it is working on.</summary>
+    public (long WrittenBytes, long InFlightCount, long BusyMs) Read()
+    {
+        var fields = File.ReadAllText(StatFile).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return (Field(6) * SectorBytes, Field(8), Field(9));
+
+        long Field(int index) => long.Parse(fields[index], CultureInfo.InvariantCulture);
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Statx(int folder, string path, int flags, uint mask, out FileStatus status);
+
+    /// <summary><c>struct statx</c>, which unlike <c>struct stat</c> is the same on all processors.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private struct FileStatus
+    {
+        [FieldOffset(136)]
+        public uint DeviceMajor;
+
+        [FieldOffset(140)]
+        public uint DeviceMinor;
+    }
+}
