@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Measures FastLog on this machine: builds broker and load generator, starts a broker on a fresh directory, runs the
 # scenarios, stops it, and adds a line to perf-reports/history.jsonl. With --cluster these are three brokers that replicate.
-# The report of a whole run replaces the one in perf-reports/suite (or groups, cluster), that of any other run lies in
-# artifacts/bench/report.
+# The report of a whole run replaces the one in perf-reports/suite (or groups, cluster, versus), that of any other run
+# lies in artifacts/bench/report.
 #
 #   ./runbench.sh [--cluster] [--quick] [--scenario NAME] [--peer NAME=HOST:PORT[,pid=N]...] ...
+#   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
+#   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
 #
 # --help says all, --list the scenarios, those of a cluster with --cluster.
 #

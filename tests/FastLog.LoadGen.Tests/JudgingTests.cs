@@ -73,7 +73,7 @@ public sealed class JudgingTests
         string folder = Directory.CreateTempSubdirectory("fastlog-limits-").FullName;
         try
         {
-            LimitProbes probes = new(folder, TimeSpan.FromMilliseconds(20));
+            LimitProbes probes = new(folder, settle: () => { }, TimeSpan.FromMilliseconds(20));
             LimitShape shape = new(4096, 100, 4000, 4, IsWritten: true, IsSynced: true);
             LimitFigures found = probes.Measure(shape);
             Assert.True(found is { DiskMegabytesPerSecond: > 0, DiskSyncEachMs: > 0, LoopbackMegabytesPerSecond: > 0, LoopbackRoundTripMs: > 0 });

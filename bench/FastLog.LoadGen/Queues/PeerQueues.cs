@@ -1,5 +1,7 @@
 using System.CommandLine;
 using FastLog.Load.Commands;
+using FastLog.Load.Loads;
+using FastLog.Load.Queues;
 
 namespace FastLog.LoadGen.Queues;
 
@@ -7,15 +9,25 @@ namespace FastLog.LoadGen.Queues;
 internal static class PeerQueues
 {
     public const string CommandName = "peer-queue";
+    public const string Nats = "nats";
     public const string Redis = "redis";
     public const string RabbitMq = "rabbitmq";
     public const string RabbitMqClassic = "rabbitmq-classic";
 
-    public static IReadOnlyList<string> Kinds { get; } = [Redis, RabbitMq, RabbitMqClassic];
-
-    public static Command Create() => QueueCommand.Create(
-        new Command(CommandName, "The load of queue on a Redis stream, or on a quorum or classic queue of RabbitMQ."),
+    private static readonly (string Name, Func<LoadTarget, QueueSettings, IQueueBroker> Create)[] Brokers =
+    [
         (Redis, (target, settings) => new RedisBroker(target, settings)),
         (RabbitMq, (target, settings) => new RabbitMqBroker(target, settings, "quorum")),
-        (RabbitMqClassic, (target, settings) => new RabbitMqBroker(target, settings, "classic")));
+        (RabbitMqClassic, (target, settings) => new RabbitMqBroker(target, settings, "classic")),
+        (Nats, (target, settings) => new NatsBroker(target, settings)),
+    ];
+
+    public static IReadOnlyList<string> Kinds { get; } = [.. Brokers.Select(broker => broker.Name)];
+
+    public static Command Create() => QueueCommand.Create(
+        new Command(CommandName, "The load of queue on a stream of Redis or NATS, or on a queue of RabbitMQ."),
+        Brokers);
+
+    public static IQueueBroker Of(string kind, LoadTarget target, QueueSettings settings) =>
+        Brokers.Single(broker => broker.Name == kind).Create(target, settings);
 }

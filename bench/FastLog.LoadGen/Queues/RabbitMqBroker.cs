@@ -27,7 +27,8 @@ internal sealed class RabbitMqBroker(LoadTarget target, QueueSettings settings, 
         var prefetchCount = ushort.CreateSaturating(settings.BatchRecordsMax);
         try
         {
-            while (_workers.Count < settings.WorkersCount)
+            // The publisher needs a connection even where nobody works.
+            while (_workers.Count < Math.Max(1, settings.WorkersCount))
             {
                 _connections.Add(await factory.CreateConnectionAsync(cancellationToken));
                 _workers.Add(await _connections[^1].CreateChannelAsync(null, cancellationToken));

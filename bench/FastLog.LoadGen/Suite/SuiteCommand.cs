@@ -28,6 +28,12 @@ internal static class SuiteCommand
             + "of three then, with a pid for each node; nodes are only killed and restarted here.",
     };
 
+    private static readonly Option<bool> Versus = new("--versus")
+    {
+        Description = "Only the nine loads that have goals beside Apache Kafka: eight on one node, one on three. They "
+            + "are judged against the --peer and the --peer-cluster named kafka.",
+    };
+
     private static readonly Option<bool> List = new("--list") { Description = "List the scenarios and end." };
 
     private static readonly Option<int?> RunsCount = new("--runs")
@@ -58,10 +64,21 @@ internal static class SuiteCommand
         HelpName = "NAME=HOST:PORT[,pid=N]...",
     };
 
+    private static readonly Option<string[]> PeerClusters = new("--peer-cluster")
+    {
+        Description = "The same for a cluster of three, with --versus or --cluster (repeatable).",
+        HelpName = "NAME=HOST:PORT[,pid=N]...",
+    };
+
+    private static readonly (string Kind, Option<bool> Option)[] PeerServers =
+    [
+        PeerServer(Queues.PeerQueues.Nats), PeerServer(Queues.PeerQueues.Redis), PeerServer(Queues.PeerQueues.RabbitMq),
+    ];
+
     private static readonly Option<string[]> PeerQueues = new("--peer-queue")
     {
         Description = "The same for the queue-* scenarios and a broker of another protocol (repeatable). KIND is redis "
-            + "(a stream; it needs appendfsync always), rabbitmq (a quorum queue) or rabbitmq-classic.",
+            + "(a stream; it needs appendfsync always), rabbitmq (a quorum queue), rabbitmq-classic or nats.",
         HelpName = "KIND=HOST:PORT[,pid=N]",
     };
 
@@ -81,9 +98,10 @@ internal static class SuiteCommand
     {
         Command suite = new("suite", "Start a broker on a fresh directory, run the scenarios, stop it, and report.")
         {
-            Quick, Cluster, ScenarioNames, List, RunsCount, NoReport, DataDirectory, RecordsScale, Peers, PeerQueues,
-            Rdkafka, Server,
+            Quick, Cluster, Versus, ScenarioNames, List, RunsCount, NoReport, DataDirectory, RecordsScale, Rdkafka,
+            Server, Peers, PeerClusters, PeerQueues,
         };
+        Array.ForEach(PeerServers, server => suite.Add(server.Option));
         suite.SetAction(RunAsync);
         return suite;
     }
@@ -100,12 +118,27 @@ internal static class SuiteCommand
             throw new FormatException("--runs must be 1 to 1000, and --records-scale above 0 and at most 1000");
         }
 
-        return new SuiteOptions
+        var (isOfCluster, isVersus) = (parsed.GetValue(Cluster), parsed.GetValue(Versus));
+        var (peers, clusters) = (parsed.GetValue(Peers) ?? [], parsed.GetValue(PeerClusters) ?? []);
+        string[] servers = [.. PeerServers.Where(one => parsed.GetValue(one.Option)).Select(one => one.Kind)];
+        if (isOfCluster && (isVersus || servers.Length > 0))
+        {
+            throw new FormatException($"--cluster does not go with {(isVersus ? "--versus" : $"--peer-{servers[0]}")}");
+        }
+
+        if (clusters.Length > 0 && !isOfCluster && !isVersus)
+        {
+            throw new FormatException("--peer-cluster needs --versus or --cluster");
+        }
+
+        var options = new SuiteOptions
         {
             Extent = extent with { RunsCount = runs, RecordsScale = scale },
-            Scenarios = SuiteOptions.Named(parsed.GetValue(ScenarioNames) ?? [], parsed.GetValue(Cluster)),
-            IsOfCluster = parsed.GetValue(Cluster),
-            Peers = PeerOption.ParseAll(parsed.GetValue(Peers) ?? []),
+            Scenarios = SuiteOptions.Named(parsed.GetValue(ScenarioNames) ?? [], isOfCluster, isVersus),
+            IsVersus = isVersus,
+            Peers = PeerOption.ParseAll(isOfCluster ? [] : peers),
+            PeerClusters = PeerOption.ParseAll(isOfCluster ? [.. peers, .. clusters] : clusters),
+            PeerServers = servers,
             PeerQueues = PeerOption.ParseQueues(parsed.GetValue(PeerQueues) ?? []),
             Server = Path.GetFullPath(parsed.GetValue(Server)!),
             DataFolder = Path.GetFullPath(parsed.GetValue(DataDirectory)!),
@@ -113,13 +146,22 @@ internal static class SuiteCommand
             IsReported = !parsed.GetValue(NoReport),
             Command = string.Join(' ', ["./runbench.sh", .. parsed.Tokens.Skip(1).Select(token => token.Value)]),
         };
+        return options.Peers.Concat(options.PeerQueues).Any(peer => servers.Contains(peer.Name))
+            ? throw new FormatException("two peers have one name")
+            : options;
     }
+
+    private static (string Kind, Option<bool> Option) PeerServer(string kind) => (kind, new($"--peer-{kind}")
+    {
+        Description = $"Start {kind}-server (the Debian package of that name), as durable as it can be, and load it in "
+            + "turns with FastLog where a scenario has a meaning for it.",
+    });
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         if (parsed.GetValue(List))
         {
-            foreach (Scenario scenario in SuiteOptions.Table(parsed.GetValue(Cluster)))
+            foreach (Scenario scenario in SuiteOptions.Table(parsed.GetValue(Cluster), parsed.GetValue(Versus)))
             {
                 Console.WriteLine($"{scenario.Name,-24}{scenario.Title}");
             }

@@ -17,6 +17,12 @@ internal sealed record SuiteOptions
     /// <summary>Brokers of other protocols, which only the scenarios of queues run against.</summary>
     public IReadOnlyList<Target> PeerQueues { get; init; } = [];
 
+    /// <summary>Clusters of three, for the scenarios of a cluster.</summary>
+    public IReadOnlyList<Target> PeerClusters { get; init; } = [];
+
+    /// <summary>The kinds of servers of other protocols that are started beside a broker by itself.</summary>
+    public IReadOnlyList<string> PeerServers { get; init; } = [];
+
     /// <summary>The executable <c>fastlog</c>.</summary>
     public required string Server { get; init; }
 
@@ -26,8 +32,8 @@ internal sealed record SuiteOptions
     /// <summary>librdkafka's <c>rdkafka_performance</c>; null to do without.</summary>
     public string? RdkafkaProgram { get; init; }
 
-    /// <summary>Whether a cluster of three is measured, and not a broker by itself.</summary>
-    public bool IsOfCluster { get; init; }
+    /// <summary>Whether the loads are those of <see cref="VersusTable"/>.</summary>
+    public bool IsVersus { get; init; }
 
     /// <summary>Whether a report is kept.</summary>
     public required bool IsReported { get; init; }
@@ -36,14 +42,15 @@ internal sealed record SuiteOptions
     public required string Command { get; init; }
 
     /// <summary>The scenarios there are.</summary>
-    public static IReadOnlyList<Scenario> Table(bool isOfCluster) =>
-        isOfCluster ? ClusterScenarioTable.All : ScenarioTable.All;
+    public static IReadOnlyList<Scenario> Table(bool isOfCluster, bool isVersus) =>
+        isVersus ? VersusTable.All : isOfCluster ? ClusterScenarioTable.All : ScenarioTable.All;
 
     /// <summary>Those of a table that have a name that is asked for; all when none is.</summary>
     /// <exception cref="FormatException">A name is unknown.</exception>
-    public static IReadOnlyList<Scenario> Named(IReadOnlyCollection<string> names, bool isOfCluster = false)
+    public static IReadOnlyList<Scenario> Named(
+        IReadOnlyCollection<string> names, bool isOfCluster = false, bool isVersus = false)
     {
-        var table = Table(isOfCluster);
+        var table = Table(isOfCluster, isVersus);
         if (names.FirstOrDefault(name => !table.Any(scenario => Matches(name, scenario))) is { } unknown)
         {
             throw new FormatException($"there is no scenario '{unknown}'; --list lists them");

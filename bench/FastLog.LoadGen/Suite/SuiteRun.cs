@@ -1,7 +1,9 @@
 using FastLog.Client;
 using FastLog.Load.Measuring;
+using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite.Faults;
 using FastLog.LoadGen.Suite.Limits;
+using FastLog.LoadGen.Suite.Peers;
 using FastLog.LoadGen.Suite.Reports;
 using FastLog.LoadGen.Suite.Runs;
 using FastLog.LoadGen.Suite.Scenarios;
@@ -13,9 +15,13 @@ namespace FastLog.LoadGen.Suite;
 internal sealed class SuiteRun(SuiteOptions options)
 {
     private const int ClusterNodesCount = 3;
+    private const int SettleProbeTimesMax = 10;
     private const string StartOutput = "start.txt";
 
     private readonly SuiteProgress _progress = new();
+    private readonly List<ScenarioResult> _results = [];
+    private readonly List<CeilingFigures> _ceilings = [];
+    private readonly List<string> _brokerCommands = [];
 
     /// <returns>The exit code: 1 when a scenario failed.</returns>
     /// <exception cref="SuiteException">There is no broker to measure.</exception>
@@ -24,6 +30,11 @@ internal sealed class SuiteRun(SuiteOptions options)
         if (!File.Exists(options.Server))
         {
             throw new SuiteException($"there is no {options.Server}; ./runbench.sh builds it");
+        }
+
+        foreach (var kind in options.PeerServers)
+        {
+            PeerPrograms.Require(kind);
         }
 
         DateTimeOffset date = DateTimeOffset.UtcNow;
@@ -39,20 +50,30 @@ internal sealed class SuiteRun(SuiteOptions options)
             _progress.Say("that is memory, not a disk: fsync costs nothing there, and the figures say nothing about it");
         }
 
-        (IReadOnlyList<ScenarioResult> results, IReadOnlyList<CeilingFigures> ceilings, string brokerCommand) =
-            await MeasureAsync(fresh, raw, cancellationToken);
+        QuietDisk disk = new(fresh.FolderPath, options.Extent.ProbeTime * SettleProbeTimesMax);
+        foreach (var stage in options.Scenarios.GroupBy(ClusterScenarioTable.Has))
+        {
+            await MeasureAsync([.. stage], isOfCluster: stage.Key, fresh, raw, disk, cancellationToken);
+        }
+
+        if (disk.GivenUpCount > 0)
+        {
+            _progress.Note($"The disk did not become idle before {disk.GivenUpCount} of the runs and probes.");
+        }
+
         SuiteReport report = new()
         {
             Date = date,
             Commit = commit,
             Command = Scrubber(fresh).Clean(options.Command),
-            BrokerCommand = Scrubber(fresh).Clean(brokerCommand),
+            BrokerCommand = Scrubber(fresh).Clean(string.Join('\n', _brokerCommands)),
             FileSystem = fileSystem,
             LoadAverageBefore = loadAverage,
             Machine = Machine.Describe(),
             Extent = options.Extent,
-            Results = results,
-            Ceilings = ceilings,
+            Results = _results,
+            Ceilings = _ceilings,
+            Notes = _progress.Notes,
         };
         Console.WriteLine(TerminalTable.Render(report));
         if (options.IsReported)
@@ -63,40 +84,54 @@ internal sealed class SuiteRun(SuiteOptions options)
             _progress.Say($"report in {folder}");
         }
 
-        return results.Any(result => result.Failure is not null) ? 1 : 0;
+        return _results.Any(result => result.Failure is not null) ? 1 : 0;
     }
 
-    private async Task<(IReadOnlyList<ScenarioResult> Results, IReadOnlyList<CeilingFigures> Ceilings, string BrokerCommand)>
-        MeasureAsync(FreshFolder fresh, RawOutput raw, CancellationToken cancellationToken)
+    /// <summary>Starts a broker by itself or a cluster, runs its scenarios, and stops it.</summary>
+    private async Task MeasureAsync(
+        IReadOnlyList<Scenario> scenarios,
+        bool isOfCluster,
+        FreshFolder fresh,
+        RawOutput raw,
+        QuietDisk disk,
+        CancellationToken cancellationToken)
     {
-        int nodesCount = options.IsOfCluster ? ClusterNodesCount : 1;
+        await using PeerServers servers = new(fresh, raw, _progress);
+        foreach (var kind in isOfCluster ? [] : options.PeerServers)
+        {
+            await servers.StartAsync(kind, cancellationToken);
+        }
+
+        int nodesCount = isOfCluster ? ClusterNodesCount : 1;
         await using ServerNodes nodes = await ServerNodes.StartAsync(
-            options.Server, nodesCount, fresh.Below("log"), raw.Folder, cancellationToken);
+            options.Server, nodesCount, fresh.Below(isOfCluster ? "cluster" : "log"), raw.Folder, cancellationToken);
         Target own = new(Target.OwnName, nodes.Addresses, nodes.Pids, IsPeer: false);
-        IReadOnlyList<Target> targets = [own, .. options.Peers];
-        List<ILoadDriver> drivers = [new OwnDriver(raw)];
+        IReadOnlyList<Target> targets = [own, .. isOfCluster ? options.PeerClusters : options.Peers];
+        List<ILoadDriver> drivers =
+            [new OwnDriver(raw), new RedisBenchmarkDriver(raw), new LibraryDriver(PeerQueues.Of)];
         if (options.RdkafkaProgram is { } program)
         {
             drivers.Add(new RdkafkaDriver(program, raw));
         }
 
         SuiteTopics topics = new(Guid.NewGuid().ToString("N")[..8], nodesCount);
-        LimitProbes limits = new(fresh.FolderPath, options.Extent.ProbeTime, nodesCount);
-        ScenarioRunner loads = new(targets, drivers, options.Extent, limits, topics, _progress)
+        LimitProbes limits = new(fresh.FolderPath, disk.Settle, options.Extent.ProbeTime, nodesCount);
+        ScenarioRunner loads = new(targets, drivers, options.Extent, limits, disk, topics, _progress)
         {
-            PeerQueues = options.PeerQueues,
+            IsVersus = options.IsVersus,
+            PeerServers = servers.Targets,
+            PeerQueues = [.. options.PeerQueues, .. servers.Queues],
         };
         FaultFigures faults = new(nodes, own, options.Extent, topics, _progress);
         SingleFigures singles = new(
             targets, options.Extent, new StartTiming(options.Server, fresh.FolderPath, Path.Combine(raw.Folder, StartOutput)), _progress);
-        List<ScenarioResult> results = [];
-        bool hasLoads = options.Scenarios.Any(scenario => scenario.Load is { IsLoad: true, Type: not LoadType.Queue });
+        bool hasLoads = scenarios.Any(scenario => scenario.Load is { IsLoad: true, Type: not LoadType.Queue });
         if (hasLoads)
         {
             await loads.WarmUpAsync(cancellationToken);
         }
 
-        if (options.Scenarios.Any(scenario => scenario.Load.Type == LoadType.Queue))
+        if (scenarios.Any(scenario => scenario.Load.Type == LoadType.Queue))
         {
             foreach (Target group in QueueRuns.Targets(own, []))
             {
@@ -104,11 +139,11 @@ internal sealed class SuiteRun(SuiteOptions options)
             }
         }
 
-        foreach (Scenario scenario in options.Scenarios)
+        foreach (Scenario scenario in scenarios)
         {
             nodes.ThrowIfEnded();
-            _progress.Head(results.Count + 1, options.Scenarios.Count, scenario);
-            results.Add(scenario.Load switch
+            _progress.Head(_results.Count + 1, options.Scenarios.Count, scenario);
+            _results.Add(scenario.Load switch
             {
                 { IsLoad: true, Guard: not Guard.None } => await MeasureGuardedAsync(
                     loads, scenario, fresh.Below(scenario.Name), raw.Folder, cancellationToken),
@@ -118,10 +153,13 @@ internal sealed class SuiteRun(SuiteOptions options)
             });
         }
 
-        IReadOnlyList<CeilingFigures> ceilings =
-            hasLoads && !options.IsOfCluster ? await Ceilings.MeasureAsync(options.Extent, raw, _progress, cancellationToken) : [];
+        if (hasLoads && !isOfCluster && !options.IsVersus)
+        {
+            _ceilings.AddRange(await Ceilings.MeasureAsync(options.Extent, raw, _progress, cancellationToken));
+        }
+
+        _brokerCommands.AddRange(nodes.CommandLines);
         await nodes.StopAsync();
-        return (results, ceilings, string.Join("\n", nodes.CommandLines));
     }
 
     private async Task<ScenarioResult> MeasureGuardedAsync(

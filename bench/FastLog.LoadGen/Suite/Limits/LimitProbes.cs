@@ -3,9 +3,10 @@ namespace FastLog.LoadGen.Suite.Limits;
 /// <summary>Measures limits. What a machine can do is what it did when least disturbed, so every probe runs more than once
 /// and the best counts.</summary>
 /// <param name="folder">On the file system that the broker's log lies on.</param>
+/// <param name="settle">Waits until its disk is idle.</param>
 /// <param name="time">How long each probe takes.</param>
 /// <param name="replicasCount">How often each value is sent and written: the nodes of a cluster share the disk.</param>
-internal sealed class LimitProbes(string folder, TimeSpan time, int replicasCount = 1)
+internal sealed class LimitProbes(string folder, Action settle, TimeSpan time, int replicasCount = 1)
 {
     private const int TriesCount = 3;
 
@@ -18,6 +19,7 @@ internal sealed class LimitProbes(string folder, TimeSpan time, int replicasCoun
             : shape is { IsSynced: true, OnTheWayMax: 1 }
                 ? each
                 : BestDisk(shape.SentBytes, shape.IsSynced ? shape.OnTheWayMax : null);
+        settle();
         ProbeFigures loopback = BestLoopback(shape, shape.OnTheWayMax);
         ProbeFigures single = BestLoopback(shape, 1);
         return new LimitFigures
@@ -31,8 +33,12 @@ internal sealed class LimitProbes(string folder, TimeSpan time, int replicasCoun
         };
     }
 
-    private ProbeFigures BestDisk(int writeBytes, int? writesPerSync) =>
-        Best(() => DiskProbe.Run(folder, writeBytes, writesPerSync, time / TriesCount));
+    private ProbeFigures BestDisk(int writeBytes, int? writesPerSync) => Best(() =>
+    {
+        // Before each try, since each deletes its file.
+        settle();
+        return DiskProbe.Run(folder, writeBytes, writesPerSync, time / TriesCount);
+    });
 
     private ProbeFigures BestLoopback(LimitShape shape, int onTheWayMax) =>
         Best(() => LoopbackProbe.Run(shape.SentBytes, shape.AnswerBytes, onTheWayMax, time / TriesCount));

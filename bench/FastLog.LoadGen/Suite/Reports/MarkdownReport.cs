@@ -28,6 +28,7 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
         AddKafka();
         _text.Append('\n').Append(ReportTexts.HowToRead).Append("\n\n");
         AddCommands();
+        AddVersus();
         return _text.ToString();
     }
 
@@ -42,6 +43,11 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
         Line($"- log on {report.FileSystem}");
         Line($"- fsync: {FlushPolicy()}");
         Line($"- how disturbed: load average before the run {report.LoadAverageBefore}; {Disturbance()}");
+        foreach (var note in report.Notes)
+        {
+            Line($"- {note}");
+        }
+
         Line($"");
     }
 
@@ -70,13 +76,7 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
 
     private void AddTable()
     {
-        Row(TableRows.Heads);
-        Row([.. TableRows.Heads.Select((_, column) => TableRows.IsText(column) ? "---" : "---:")]);
-        foreach (IReadOnlyList<string> row in TableRows.Of(report))
-        {
-            Row(row);
-        }
-
+        Table(TableRows.Heads, TableRows.Of(report), TableRows.IsText);
         foreach (CeilingFigures ceiling in report.Ceilings)
         {
             Line($"");
@@ -86,6 +86,11 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
 
     private void AddMisses()
     {
+        if (report.Verdicts.Count == 0)
+        {
+            return;
+        }
+
         Line($"");
         Line($"## Not reached");
         Line($"");
@@ -199,7 +204,28 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
 
         Line($"```");
         Line($"");
-        Line($"Peers had the same at their own addresses. What all of them printed is in `raw/`, all figures in `results.json`.");
+        Line($"Peers of the Kafka protocol had the same at their own addresses. What all of them printed is in `raw/`, all figures in `results.json`.");
+    }
+
+    private void AddVersus()
+    {
+        if (report.Versus.Count > 0)
+        {
+            Line($"");
+            Line($"## {VersusRows.Title}");
+            Line($"");
+            Table(VersusRows.Heads, report.Versus.Select(VersusRows.Of), VersusRows.IsText);
+        }
+    }
+
+    private void Table(IReadOnlyList<string> heads, IEnumerable<IReadOnlyList<string>> rows, Func<int, bool> isText)
+    {
+        Row(heads);
+        Row(heads.Select((_, column) => isText(column) ? "---" : "---:"));
+        foreach (var row in rows)
+        {
+            Row(row);
+        }
     }
 
     private void Row(IEnumerable<string> cells) =>

@@ -5,5 +5,11 @@ namespace FastLog.LoadGen.Suite.Reports;
 /// <summary>What things are called in tables.</summary>
 internal static class Naming
 {
-    public static string By(Driver driver) => driver == Driver.Own ? "own" : "rdkafka";
+    public static string By(Driver driver) => driver switch
+    {
+        Driver.Own => "own",
+        Driver.Rdkafka => "rdkafka",
+        Driver.RedisBenchmark => "redis-benchmark",
+        _ => "library",
+    };
 }

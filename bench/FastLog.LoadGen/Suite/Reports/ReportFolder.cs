@@ -58,7 +58,8 @@ internal static class ReportFolder
     }
 
     /// <summary>The suite that a run was the whole of: <c>suite</c> for all scenarios, <c>groups</c> for all about
-    /// groups, <c>cluster</c> for all of <c>--cluster</c>; null for a part of one, or fewer records or runs than a full run has.</summary>
+    /// groups, <c>cluster</c> for all of <c>--cluster</c>, <c>versus</c> for all of <c>--versus</c> beside Kafka;
+    /// null for a part of one, or fewer records or runs than a full run has.</summary>
     public static string? SuiteOf(SuiteReport report)
     {
         var isFull = report.Extent.RunsCount >= SuiteExtent.Full.RunsCount
@@ -69,6 +70,7 @@ internal static class ReportFolder
             : ran.SetEquals(ScenarioTable.All.Where(scenario => scenario.Load.IsOfGroups).Select(scenario => scenario.Name))
                 ? "groups"
             : ran.SetEquals(ClusterScenarioTable.All.Select(scenario => scenario.Name)) ? "cluster"
+            : report.Versus.Count == VersusTable.Goals.Count ? "versus"
             : null;
     }
 }

@@ -10,12 +10,21 @@ internal static class ReportTexts
         - Bytes are those of the records' values; 1 MB is 10^6, 1 GB 10^9. Every figure is the median of its own over the
           runs. `by` says who loaded: `own` is FastLog's generator, `rdkafka` librdkafka's `rdkafka_performance`. Where both
           are there, the latter decides goals that are not for the own generator.
+        - Speed is records a second, and in an open loop the p99 latency. A ratio of speeds above 1 says that FastLog is
+          faster. `spread` is the distance from the slowest run to the fastest, as a share of the median.
+        - `load CPUs` is how many CPUs the load program kept busy. Where it and the broker fill the machine, or one of
+          its threads fills a CPU, it is the limit.
+        - `written MB` is what the disk of the broker's data wrote during the run, for all processes. Without fsync most
+          records are still in memory by then.
+        - Before each run and probe the files of the last topic are gone, the file system is synced and the disk idle.
+          Where waiting did not bring that about, the top of this report says so.
         - Broker CPU is user and system time of the broker's process from `/proc`, in steps of 10 ms: of the own generator
           while its clock ran, of `rdkafka_performance` from its start to its end. Broker and generator share the CPUs, so
           CPU seconds per GB say more of a broker than records a second.
         - Latencies of a closed loop at full speed are mostly the queue in the generator's own buffer; only those of an open
           loop, which count from the intended send time, are a broker's. They are at most 0.4 % too high.
-        - Limits: bare `pwrite` of batches as large as the own generator was seen to send, into one new file by one thread,
+        - Limits: bare `pwrite` of batches as large as the own generator was seen to send (128 KiB where it did not run),
+          into one new file by one thread,
           with one `fdatasync` for as many writes as can be waiting at once (`on the way`) where the scenario syncs; and a
           bare loopback socket between two threads of one process, messages one way and answers of 100 bytes the other (for
           consuming the other way round), as many on their way. Bytes of values per second in both. `of limit` is the share

@@ -9,6 +9,20 @@ namespace FastLog.LoadGen.Suite.Reports;
 internal sealed class SuiteProgress
 {
     private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private readonly List<string> _notes = [];
+
+    /// <summary>What the reader of the figures has to know.</summary>
+    public IReadOnlyList<string> Notes => _notes;
+
+    /// <summary>Says something once, and keeps it for the report.</summary>
+    public void Note(string text)
+    {
+        if (!_notes.Contains(text))
+        {
+            _notes.Add(text);
+            Say(text);
+        }
+    }
 
     public void Head(int number, int count, Scenario scenario) =>
         Write($"== {number}/{count} {scenario.Name}: {scenario.Title}");

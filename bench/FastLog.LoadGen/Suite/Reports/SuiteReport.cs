@@ -31,6 +31,11 @@ internal sealed record SuiteReport
     /// <summary>What the own generator does against a sink that only acknowledges.</summary>
     public required IReadOnlyList<CeilingFigures> Ceilings { get; init; }
 
+    /// <summary>What peers promise and how they were loaded, and what disturbed the run.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    public IReadOnlyList<VersusVerdict> Versus => [.. VersusVerdict.OfAll(Results)];
+
     public IReadOnlyList<Verdict> Verdicts => [.. Results.SelectMany(Judge.Of)];
 
     public IReadOnlyList<Ratio> Ratios =>

@@ -12,13 +12,17 @@ internal static class TableRows
     public static IReadOnlyList<string> Heads { get; } =
     [
         "scenario", "by", "broker", "records/s", "MB/s", "CPU s/GB", "CPU µs/record", "p50 / p99 / max ms", "CPUs busy", "MB resident", "limit", "of limit",
-        "others' CPU", "goal",
+        "spread", "speed to peer", "load CPUs", "written MB", "others' CPU", "goal",
     ];
 
     /// <summary>The columns whose cells are words.</summary>
     public static bool IsText(int column) => column is 0 or 1 or 2 || column == Heads.Count - 1;
 
     public static IEnumerable<IReadOnlyList<string>> Of(SuiteReport report) => report.Results.SelectMany(Of);
+
+    public static string Percent(double? share) => share is { } given ? Number(given, "P0") : "-";
+
+    public static string Times(double? ratio) => ratio is { } given ? Number(given, "N2") + "x" : "-";
 
     private static IEnumerable<IReadOnlyList<string>> Of(ScenarioResult result)
     {
@@ -41,7 +45,11 @@ internal static class TableRows
                 isLoad ? Show(measured, FigureKind.ResidentMegabytes) : "-",
                 Limit(result),
                 FractionOfLimit(result, measured),
-                measured.OthersShare is { } share ? share.ToString("P0", CultureInfo.InvariantCulture) : "-",
+                Percent(measured.Spread(Figures.OfSpeed(result.Scenario.Load))),
+                isLoad ? ToPeers(result, measured) : "-",
+                isLoad ? Show(measured, FigureKind.GeneratorCpus) : "-",
+                Show(measured, FigureKind.WrittenMegabytes),
+                Percent(measured.OthersShare),
                 measured.IsPeer ? "" : Goals(result, measured),
             ];
         }
@@ -52,12 +60,17 @@ internal static class TableRows
         }
     }
 
+    private static string ToPeers(ScenarioResult result, CaseResult own) => string.Join(", ", result.Cases
+        .Where(peer => peer.IsPeer && result.OwnBeside(peer) == own)
+        .Select(peer => $"{Times(Ratio.OfSpeed(own, peer, result.Scenario.Load))} {peer.Target}")
+        .DefaultIfEmpty("-"));
+
     /// <summary>The goals that this driver's figures decide, each with what became of it.</summary>
     private static string Goals(ScenarioResult result, CaseResult measured) => string.Join(", ", Judge.Of(result)
         .Where(verdict => verdict.Driver == measured.Driver || (verdict.Driver is null && measured.Driver == Driver.Own))
         .Select(verdict => $"{verdict.Goal.Text}{Mark(verdict.Outcome)}"));
 
-    private static string Mark(Outcome outcome) => outcome switch
+    public static string Mark(Outcome outcome) => outcome switch
     {
         Outcome.Reached => " ✓",
         Outcome.NotReached => " ✗",
@@ -83,7 +96,7 @@ internal static class TableRows
         double? fraction = result.Scenario.Load.Rate is not null
             ? measured.Median(FigureKind.P50Ms) is { } p50 ? limits.LatencyFraction(p50) : null
             : measured.Median(FigureKind.MegabytesPerSecond) is { } speed ? limits.FractionOf(speed) : null;
-        return fraction is { } share ? share.ToString("P0", CultureInfo.InvariantCulture) : "-";
+        return Percent(fraction);
     }
 
     /// <summary>The one figure of what is no load; latencies have a column of their own.</summary>

@@ -10,15 +10,7 @@ internal static class TerminalTable
     public static string Render(SuiteReport report)
     {
         StringBuilder text = new("\n");
-        IReadOnlyList<string>[] rows = [TableRows.Heads, .. TableRows.Of(report)];
-        int[] widths = [.. Enumerable.Range(0, TableRows.Heads.Count).Select(column => rows.Max(row => row[column].Length))];
-        foreach (IReadOnlyList<string> row in rows)
-        {
-            IEnumerable<string> cells = row.Select((cell, column) =>
-                TableRows.IsText(column) ? cell.PadRight(widths[column]) : cell.PadLeft(widths[column]));
-            text.Append(string.Join("  ", cells).TrimEnd()).Append('\n');
-        }
-
+        AddTable(text, [TableRows.Heads, .. TableRows.Of(report)], TableRows.IsText);
         AddRatios(text, report);
         AddMisses(text, report);
         foreach (CeilingFigures ceiling in report.Ceilings)
@@ -27,7 +19,25 @@ internal static class TerminalTable
                 $"\nThe own generator's ceiling, {ceiling.Load}: {ceiling.RecordsPerSecond:N0} records/s, {ceiling.GeneratorCpuSecondsPerGigabyte:N2} CPU s/GB");
         }
 
-        return text.Append('\n').ToString();
+        text.Append('\n').AppendJoin("", report.Notes.Select(note => note + "\n"));
+        if (report.Versus.Count > 0)
+        {
+            text.Append('\n').Append(VersusRows.Title).Append('\n');
+            AddTable(text, [VersusRows.Heads, .. report.Versus.Select(VersusRows.Of)], VersusRows.IsText);
+        }
+
+        return text.ToString();
+    }
+
+    private static void AddTable(StringBuilder text, IReadOnlyList<string>[] rows, Func<int, bool> isText)
+    {
+        int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
+        foreach (var row in rows)
+        {
+            var cells = row.Select((cell, column) =>
+                isText(column) ? cell.PadRight(widths[column]) : cell.PadLeft(widths[column]));
+            text.Append(string.Join("  ", cells).TrimEnd()).Append('\n');
+        }
     }
 
     private static void AddRatios(StringBuilder text, SuiteReport report)
@@ -51,6 +61,11 @@ internal static class TerminalTable
 
     private static void AddMisses(StringBuilder text, SuiteReport report)
     {
+        if (report.Verdicts.Count == 0)
+        {
+            return;
+        }
+
         Verdict[] missed = [.. report.Verdicts.Where(verdict => verdict.Outcome == Outcome.NotReached)];
         int reached = report.Verdicts.Count(verdict => verdict.Outcome == Outcome.Reached);
         text.Append(CultureInfo.InvariantCulture, $"\n{reached} goals reached, {missed.Length} not:\n");

@@ -27,6 +27,11 @@ internal sealed record CaseResult
     public double? Median(FigureKind kind) =>
         Medians.Of([.. Runs.Select(run => run.Of(kind)).Where(value => value is not null).Select(value => value!.Value)]);
 
+    /// <summary>From the least to the most, as a share of the median; null of fewer than two runs.</summary>
+    public double? Spread(FigureKind kind) => Runs.Count > 1 && Median(kind) is > 0 and var median
+        ? (Runs.Max(run => run.Of(kind)) - Runs.Min(run => run.Of(kind))) / median
+        : null;
+
     /// <summary>The share of one CPU that others took while the runs lasted.</summary>
     public double? OthersShare => Runs.Sum(run => run.WatchedSeconds) is > 0 and double seconds
         ? Runs.Sum(run => run.OthersCpuSeconds) / seconds

@@ -10,6 +10,12 @@ internal enum Driver
 
     /// <summary>librdkafka's <c>rdkafka_performance</c>.</summary>
     Rdkafka,
+
+    /// <summary>Redis's <c>redis-benchmark</c>.</summary>
+    RedisBenchmark,
+
+    /// <summary>The client library of a server's maker.</summary>
+    Library,
 }
 
 /// <summary>One run of a load.</summary>
@@ -25,5 +31,7 @@ internal static class Interleaving
         from number in Enumerable.Range(1, runsCount)
         from driver in drivers
         from target in targets
-        select new PlannedRun(number, driver, target);
+        // A server of another protocol has one driver of its own, and so one turn in a round.
+        where target.ForeignLoad is null || driver == drivers[0]
+        select new PlannedRun(number, target.ForeignLoad?.Driver ?? driver, target);
 }

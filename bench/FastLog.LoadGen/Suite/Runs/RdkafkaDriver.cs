@@ -1,4 +1,3 @@
-using FastLog.Load.Measuring;
 using FastLog.LoadGen.Suite.Reports;
 
 namespace FastLog.LoadGen.Suite.Runs;
@@ -16,23 +15,15 @@ internal sealed class RdkafkaDriver(string program, RawOutput raw) : ILoadDriver
     public async Task<RunFigures> RunAsync(LoadOrder order, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> arguments = RdkafkaCommandLine.Of(order);
-        double childrenBefore = ChildrenCpu.Seconds();
-        Measurement measurement = Measurement.Start(order.Target.Pids);
-        (RdkafkaSummary summary, string output) = await RunAsync(arguments, order, cancellationToken);
-        Measured measured = measurement.Stop();
-        double generator = ChildrenCpu.Seconds() - childrenBefore;
+        var ((summary, output), figures) =
+            await ChildrenCpu.WatchAsync(order, () => RunAsync(arguments, order, cancellationToken));
         await raw.WriteAsync($"{order.Scenario.Name}-rdkafka-{order.Target.Name}-{order.Run}.txt", output, cancellationToken);
-        return new RunFigures
+        return figures with
         {
-            Run = order.Run,
             Command = string.Join(' ', [Path.GetFileName(program), .. arguments]),
             Seconds = summary.Seconds,
             RecordsCount = summary.RecordsCount,
             BytesCount = summary.BytesCount,
-            Broker = measured.Broker,
-            GeneratorCpuSeconds = generator,
-            OthersCpuSeconds = Math.Max(0, measured.OthersCpuSeconds - generator),
-            WatchedSeconds = measured.Seconds,
         };
     }
 

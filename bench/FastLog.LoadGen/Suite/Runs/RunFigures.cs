@@ -23,6 +23,9 @@ internal sealed record RunFigures
     /// <summary>Null when the broker's process was not looked at.</summary>
     public ProcessUse? Broker { get; init; }
 
+    /// <summary>What the disk of the broker's data wrote; null when that is unknown.</summary>
+    public long? DeviceWrittenBytes { get; init; }
+
     public double GeneratorCpuSeconds { get; init; }
 
     /// <summary>What everything but broker and generator took while they were watched.</summary>
@@ -72,6 +75,8 @@ internal sealed record RunFigures
         FigureKind.FailedRequests => FailedCount,
         FigureKind.LedAgainSeconds => LedAgainSeconds,
         FigureKind.RatioToPeer => null,
+        FigureKind.GeneratorCpus => Seconds > 0 ? GeneratorCpuSeconds / Seconds : null,
+        FigureKind.WrittenMegabytes => DeviceWrittenBytes / 1e6,
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -79,18 +84,23 @@ internal sealed record RunFigures
     public static RunFigures OfNothing(int run) =>
         new() { Run = run, Command = "", Seconds = 0, RecordsCount = 0, BytesCount = 0 };
 
-    /// <summary>What a load of the own generator said.</summary>
-    public static RunFigures Of(LoadResult result, int run) => new()
+    /// <summary>What was used: what was moved is to be added.</summary>
+    public static RunFigures Of(Measured measured, int run) => OfNothing(run) with
     {
-        Run = run,
+        Seconds = measured.Seconds,
+        Broker = measured.Broker,
+        DeviceWrittenBytes = measured.DeviceWrittenBytes,
+        GeneratorCpuSeconds = measured.Generator.CpuSeconds,
+        OthersCpuSeconds = measured.OthersCpuSeconds,
+        WatchedSeconds = measured.Seconds,
+    };
+
+    /// <summary>What a load of the own generator said.</summary>
+    public static RunFigures Of(LoadResult result, int run) => Of(result.Measured, run) with
+    {
         Command = result.Command,
-        Seconds = result.Measured.Seconds,
         RecordsCount = result.RecordsCount,
         BytesCount = result.BytesCount,
-        Broker = result.Measured.Broker,
-        GeneratorCpuSeconds = result.Measured.Generator.CpuSeconds,
-        OthersCpuSeconds = result.Measured.OthersCpuSeconds,
-        WatchedSeconds = result.Measured.Seconds,
         ValueBytesPerBatch = result.Produced is { BatchesCount: > 0, BytesCount: > 0 } produced
             ? (double)produced.BytesCount / produced.BatchesCount
             : null,

@@ -18,4 +18,8 @@ internal sealed record ScenarioResult
     public string? Failure { get; init; }
 
     public CaseResult? Own(Driver driver) => Cases.FirstOrDefault(result => !result.IsPeer && result.Driver == driver);
+
+    /// <summary>FastLog's runs that a peer's are held against: by the same driver, where that can load both.</summary>
+    public CaseResult? OwnBeside(CaseResult peer) =>
+        peer.Driver is Driver.Own or Driver.Rdkafka ? Own(peer.Driver) : Own(Driver.Own) ?? Own(Driver.Rdkafka);
 }

@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Load.Measuring;
 using FastLog.LoadGen.Suite.Limits;
+using FastLog.LoadGen.Suite.Peers;
 using FastLog.LoadGen.Suite.Reports;
 using FastLog.LoadGen.Suite.Scenarios;
 using FastLog.LoadGen.Suite.Targets;
@@ -13,12 +14,25 @@ internal sealed class ScenarioRunner(
     IReadOnlyList<ILoadDriver> drivers,
     SuiteExtent extent,
     LimitProbes limits,
+    QuietDisk disk,
     SuiteTopics topics,
     SuiteProgress progress)
 {
     /// <summary>What brokers are warmed up with: full batches, and one record a request.</summary>
     private static readonly (string Scenario, long RecordsCount)[] WarmUps =
         [("produce-100b-fsync", 1_000_000), ("requests-fsync", 30_000)];
+
+    /// <summary>Many thousands of produces and fetches, after which a JVM has compiled their code in full.</summary>
+    private static readonly (string Scenario, long RecordsCount)[] VersusWarmUps =
+        [("produce-100b-fsync", 3_000_000), ("requests", 20_000), ("end-to-end-20k-fsync", 100_000)];
+
+    private readonly DeletedTopics _deleted = new(progress, DeletedTopics.TimeMaxDefault);
+
+    /// <summary>Whether brokers are warmed up for longer, and a load runs only by the driver that judges it.</summary>
+    public bool IsVersus { get; init; }
+
+    /// <summary>Servers of other protocols, for the loads that <see cref="ForeignLoad.Fits"/>.</summary>
+    public IReadOnlyList<Target> PeerServers { get; init; } = [];
 
     /// <summary>Brokers of other protocols, which only the scenarios of queues run against.</summary>
     public IReadOnlyList<Target> PeerQueues { get; init; } = [];
@@ -38,7 +52,7 @@ internal sealed class ScenarioRunner(
     /// <exception cref="SuiteException">It failed.</exception>
     /// <exception cref="KafkaException">The broker cannot be reached.</exception>
     public Task WarmUpAsync(Target target, CancellationToken cancellationToken) =>
-        WarmUpAsync(target, WarmUps, cancellationToken);
+        WarmUpAsync(target, IsVersus ? VersusWarmUps : WarmUps, cancellationToken);
 
     /// <summary>The same with any scenarios.</summary>
     /// <exception cref="SuiteException">It failed.</exception>
@@ -52,7 +66,7 @@ internal sealed class ScenarioRunner(
             Scenario scenario = ScenarioTable.All.Single(one => one.Name == name);
             LoadOrder order = Order(scenario, new PlannedRun(0, Driver.Own, target)) with
             {
-                RecordsCount = recordsCount,
+                RecordsCount = IsVersus ? extent.Scaled(recordsCount) : recordsCount,
                 WarmupRecordsCount = 0,
             };
             await OnTopicAsync(
@@ -76,6 +90,7 @@ internal sealed class ScenarioRunner(
         {
             IReadOnlyList<Target> measured = guarded is not null ? [targets[0], guarded]
                 : scenario.Load.Type == LoadType.Queue ? QueueRuns.Targets(targets[0], PeerQueues)
+                : ForeignLoad.Fits(scenario.Load) ? [.. targets, .. PeerServers]
                 : targets;
             await RunLoadsAsync(scenario, measured, runs, filled, cancellationToken);
             double? valueBytesPerBatch = runs.Values.SelectMany(found => found).FirstOrDefault()?.ValueBytesPerBatch;
@@ -119,12 +134,18 @@ internal sealed class ScenarioRunner(
         Dictionary<Target, string> filled,
         CancellationToken cancellationToken)
     {
-        ILoadDriver[] fitting = [.. drivers.Where(driver => driver.Kind == Driver.Own || scenario.Load.IsForRdkafka)];
-        foreach (PlannedRun run in Interleaving.Plan(extent.RunsCount, [.. fitting.Select(driver => driver.Kind)], measured))
+        var hasRdkafka = scenario.Load.IsForRdkafka && drivers.Any(driver => driver.Kind == Driver.Rdkafka);
+        Driver[] fitting = !hasRdkafka ? [Driver.Own] : IsVersus ? [Driver.Rdkafka] : [Driver.Own, Driver.Rdkafka];
+        if (scenario.Load.PeerRecordsDivisor > 1 && targets.Count > 1)
         {
-            ILoadDriver driver = fitting.Single(one => one.Kind == run.Driver);
+            progress.Note($"In {scenario.Name} a --peer gets 1/{scenario.Load.PeerRecordsDivisor} of the records.");
+        }
+
+        foreach (PlannedRun run in Interleaving.Plan(extent.RunsCount, fitting, measured))
+        {
+            ILoadDriver driver = drivers.Single(one => one.Kind == run.Driver);
             LoadOrder order = QueueRuns.Fit(Order(scenario, run));
-            if (scenario.Load.Type == LoadType.Consume)
+            if (scenario.Load.Type == LoadType.Consume && run.Target.ForeignLoad is null)
             {
                 order = order with { Topic = await FillAsync(order, filled, cancellationToken) };
             }
@@ -137,22 +158,36 @@ internal sealed class ScenarioRunner(
 
             progress.Say($"run {run.Number} of {extent.RunsCount}, {Naming.By(run.Driver)}, {run.Target.Name}");
             RunFigures? figures = null;
-            await OnTopicAsync(order, run.Target, async (on, token) => figures = await driver.RunAsync(on, token), cancellationToken);
+            async Task MeasureAsync(LoadOrder on, CancellationToken token)
+            {
+                await Task.Run(disk.Settle, token);
+                figures = await driver.RunAsync(on, token);
+            }
+
+            await OnTopicAsync(order, run.Target, MeasureAsync, cancellationToken);
             progress.SayFigures(scenario, figures!);
             runs.TryAdd((run.Driver, run.Target), []);
             runs[(run.Driver, run.Target)].Add(figures!);
         }
     }
 
-    private LoadOrder Order(Scenario scenario, PlannedRun run) => new()
+    private LoadOrder Order(Scenario scenario, PlannedRun run)
     {
-        Scenario = scenario,
-        Target = run.Target,
-        Topic = "",
-        Run = run.Number,
-        RecordsCount = extent.RecordsOf(scenario.Load),
-        WarmupRecordsCount = extent.WarmupOf(scenario.Load),
-    };
+        var divisor = run.Target is { IsPeer: true, ForeignLoad: null } ? scenario.Load.PeerRecordsDivisor : 1;
+        var recordsMax = run.Target.ForeignLoad is { } foreign ? extent.Scaled(foreign.RecordsMax) : long.MaxValue;
+        return new LoadOrder
+        {
+            Scenario = scenario,
+            Target = run.Target,
+            // The drivers of other protocols make and delete their streams themselves.
+            Topic = run.Target.ForeignLoad is null ? "" : scenario.Name,
+            Run = run.Number,
+            RecordsCount = Fit(extent.RecordsOf(scenario.Load)),
+            WarmupRecordsCount = Fit(extent.WarmupOf(scenario.Load)),
+        };
+
+        long Fit(long count) => Math.Min(recordsMax, (count + divisor - 1) / divisor);
+    }
 
     /// <summary>Gives what runs a topic of its own, unless it has one to read.</summary>
     private async Task OnTopicAsync(
@@ -191,7 +226,7 @@ internal sealed class ScenarioRunner(
     }
 
     /// <summary>After Ctrl-C the broker started here goes as a whole; only peers would keep what is not deleted.</summary>
-    private static async Task TryDeleteAsync(Target target, string topic, CancellationToken cancellationToken)
+    private async Task TryDeleteAsync(Target target, string topic, CancellationToken cancellationToken)
     {
         if (!cancellationToken.IsCancellationRequested || target.IsPeer)
         {
@@ -204,6 +239,8 @@ internal sealed class ScenarioRunner(
             {
                 // The broker does not answer: the next load says so better.
             }
+
+            await _deleted.WaitAsync(target, topic, cancellationToken);
         }
     }
 }

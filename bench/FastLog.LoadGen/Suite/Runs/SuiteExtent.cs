@@ -23,5 +23,5 @@ internal sealed record SuiteExtent(
 
     public long WarmupOf(LoadShape load) => Scaled(load.WarmupRecordsCount);
 
-    private long Scaled(long count) => count == 0 ? 0 : Math.Max(1, (long)(count * RecordsScale));
+    public long Scaled(long count) => count == 0 ? 0 : Math.Max(1, (long)(count * RecordsScale));
 }

@@ -17,12 +17,15 @@ internal sealed class SuiteTopics(string runId, int replicasCount)
 
     private int _count;
 
+    public static bool IsSynced(Target target, LoadShape load) =>
+        load.IsFsync && !(target.IsPeer && load.IsPeerUnsynced);
+
     /// <summary>Creates a topic as the scenario wants it, synced before every acknowledgement or never.</summary>
     /// <exception cref="KafkaException">The broker refuses it or cannot be reached.</exception>
     public async Task<string> CreateAsync(Target target, Scenario scenario, CancellationToken cancellationToken)
     {
         string name = $"{scenario.Name}-{runId}-{++_count}";
-        long flushMessages = scenario.Load.IsFsync ? 1 : long.MaxValue;
+        long flushMessages = IsSynced(target, scenario.Load) ? 1 : long.MaxValue;
         Dictionary<string, string> replication = replicasCount == 1
             ? []
             : new() { ["min.insync.replicas"] = (replicasCount - 1).ToString(CultureInfo.InvariantCulture) };
@@ -31,6 +34,7 @@ internal sealed class SuiteTopics(string runId, int replicasCount)
             Configs = new Dictionary<string, string>(replication)
             {
                 ["flush.messages"] = flushMessages.ToString(CultureInfo.InvariantCulture),
+                ["file.delete.delay.ms"] = "0",
             },
         };
         await using AdminClient admin = Admin(target);

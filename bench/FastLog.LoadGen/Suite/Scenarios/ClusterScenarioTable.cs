@@ -19,6 +19,12 @@ internal static class ClusterScenarioTable
         },
         new()
         {
+            Name = "replicated-100b-versus",
+            Title = "100 B, 3 replicas, acks=all, fsync on each; peers without fsync",
+            Load = ScenarioTable.Batched(recordsCount: 8_000_000) with { IsFsync = true, IsPeerUnsynced = true },
+        },
+        new()
+        {
             Name = "replicated-100b-6p",
             Title = "100 B, 6 partitions, 3 replicas, acks=all, fsync",
             Load = ScenarioTable.Batched(recordsCount: 8_000_000) with { PartitionsCount = 6, IsFsync = true },
@@ -61,4 +67,6 @@ internal static class ClusterScenarioTable
             Load = new LoadShape { Type = LoadType.BrokerLost, PartitionsCount = 10_000, IsFsync = true },
         },
     ];
+
+    public static bool Has(Scenario scenario) => All.Any(one => one.Name == scenario.Name);
 }

@@ -26,6 +26,12 @@ internal enum FigureKind
 
     /// <summary>FastLog's records a second over those of a peer in the same run.</summary>
     RatioToPeer,
+
+    /// <summary>How many CPUs the load program kept busy.</summary>
+    GeneratorCpus,
+
+    /// <summary>What the disk wrote meanwhile.</summary>
+    WrittenMegabytes,
 }
 
 /// <summary>How figures are shown, and which way is better.</summary>
@@ -46,8 +52,14 @@ internal static class Figures
         FigureKind.FailedRequests => "failed requests",
         FigureKind.LedAgainSeconds => "s until led again",
         FigureKind.RatioToPeer => "x peer's records/s",
+        FigureKind.GeneratorCpus => "load CPUs",
+        FigureKind.WrittenMegabytes => "written MB",
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
+
+    /// <summary>What says how fast a broker is; in an open loop all move as many records.</summary>
+    public static FigureKind OfSpeed(LoadShape load) =>
+        load.Rate is null ? FigureKind.RecordsPerSecond : FigureKind.P99Ms;
 
     public static bool IsMoreBetter(FigureKind kind) =>
         kind is FigureKind.RecordsPerSecond or FigureKind.MegabytesPerSecond or FigureKind.RatioToPeer;
@@ -59,7 +71,7 @@ internal static class Figures
     {
         FigureKind.RecordsPerSecond => Text(value, "N0"),
         FigureKind.MegabytesPerSecond => Text(value, "N1"),
-        FigureKind.ResidentMegabytes or FigureKind.FailedRequests => Text(value, "N0"),
+        FigureKind.ResidentMegabytes or FigureKind.FailedRequests or FigureKind.WrittenMegabytes => Text(value, "N0"),
         FigureKind.BrokerCpuMicrosecondsPerRecord => Text(value, value < 10 ? "N2" : "N1"),
         FigureKind.P50Ms or FigureKind.P99Ms or FigureKind.MaxMs => Text(value, value < 10 ? "N2" : value < 100 ? "N1" : "N0"),
         _ => Text(value, "N2"),

@@ -60,6 +60,12 @@ internal sealed record LoadShape
     /// <summary>Whether the topic's flush.messages is 1; else it is the largest number, which never syncs.</summary>
     public bool IsFsync { get; init; }
 
+    /// <summary>Whether peers never sync, whatever FastLog does.</summary>
+    public bool IsPeerUnsynced { get; init; }
+
+    /// <summary>What the counts of records are divided by for a peer of the Kafka protocol.</summary>
+    public int PeerRecordsDivisor { get; init; } = 1;
+
     public string Acks { get; init; } = "all";
 
     public bool IsIdempotent { get; init; } = true;

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace FastLog.LoadGen.Suite.Targets;
 
-/// <summary>A FastLog broker in a process of its own.</summary>
+/// <summary>A broker in a process of its own.</summary>
 internal sealed partial class BrokerProcess : IAsyncDisposable
 {
     private const int TerminateSignal = 15;
@@ -15,15 +15,19 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly StreamWriter _output;
     private readonly string _outputFile;
+    private readonly string _readyText;
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private string _lastLine = "it printed nothing";
 
-    private BrokerProcess(ProcessStartInfo start, string address, string outputFile)
+    /// <summary>Starts any server, which is ready when it prints <paramref name="readyText"/>.</summary>
+    public BrokerProcess(ProcessStartInfo start, string address, string outputFile, string readyText)
     {
+        start.RedirectStandardOutput = start.RedirectStandardError = start.RedirectStandardInput = true;
+        _readyText = readyText;
         Address = address;
         _start = start;
-        CommandLine = string.Join(' ', ["fastlog", .. start.ArgumentList]);
+        CommandLine = string.Join(' ', [Path.GetFileName(start.FileName), .. start.ArgumentList]);
         _outputFile = outputFile;
         _output = new StreamWriter(outputFile, append: true) { AutoFlush = true };
         _process = new Process { StartInfo = start, EnableRaisingEvents = true };
@@ -45,7 +49,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
     /// <summary>When the process was asked for, as a <see cref="Stopwatch"/> timestamp.</summary>
     public long StartedAt { get; }
 
-    /// <summary>Starts one; it may not listen yet.</summary>
+    /// <summary>Starts FastLog; it may not listen yet.</summary>
     /// <param name="program">The executable <c>fastlog</c>.</param>
     /// <param name="address">Where it listens.</param>
     /// <param name="settings">All its settings.</param>
@@ -53,12 +57,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
     public static BrokerProcess Start(
         string program, string address, IEnumerable<string> settings, string outputFile)
     {
-        ProcessStartInfo start = new(program)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-        };
+        ProcessStartInfo start = new(program);
         start.ArgumentList.Add("server");
         foreach (string setting in settings)
         {
@@ -66,11 +65,11 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
             start.ArgumentList.Add(setting);
         }
 
-        return new BrokerProcess(start, address, outputFile);
+        return new BrokerProcess(start, address, outputFile, " ready on ");
     }
 
     /// <summary>Starts another like it, which it must have made room for.</summary>
-    public BrokerProcess StartAgain() => new(_start, Address, _outputFile);
+    public BrokerProcess StartAgain() => new(_start, Address, _outputFile, _readyText);
 
     /// <exception cref="SuiteException">It ended instead, or takes too long.</exception>
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken)
@@ -147,7 +146,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
             _lastLine = line;
         }
 
-        if (line.Contains(" ready on ", StringComparison.Ordinal))
+        if (line.Contains(_readyText, StringComparison.Ordinal))
         {
             _ready.TrySetResult();
         }

@@ -1,3 +1,5 @@
+using FastLog.LoadGen.Suite.Peers;
+
 namespace FastLog.LoadGen.Suite.Targets;
 
 /// <summary>A broker that loads run against.</summary>
@@ -14,6 +16,9 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
 
     /// <summary>What works a queue off there, as the generator's <c>--kind</c>; null for a share group.</summary>
     public string? QueueKind { get; init; }
+
+    /// <summary>How records are produced and consumed there; null where that is by the Kafka protocol.</summary>
+    public ForeignLoad? ForeignLoad { get; init; }
 
     /// <summary>Whether it is a queue that does not speak the Kafka protocol.</summary>
     public bool IsPeerQueue => IsPeer && QueueKind is not null;

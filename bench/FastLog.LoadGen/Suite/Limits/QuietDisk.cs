@@ -1,0 +1,58 @@
+using FastLog.Load.Measuring;
+using FastLog.StorageBench.Disk;
+
+namespace FastLog.LoadGen.Suite.Limits;
+
+/// <summary>Lets the disk finish what earlier runs left to it: pages to write back, and blocks to discard.</summary>
+/// <param name="folder">On the disk.</param>
+/// <param name="timeMax">How long to wait after the sync; others may keep the disk busy for good.</param>
+internal sealed class QuietDisk(string folder, TimeSpan timeMax)
+{
+    private const int LookMs = 150;
+
+    // Not zero, because a cluster at rest still writes its metadata log.
+    private const int IdleBusyMsMax = LookMs / 10;
+
+    private readonly BlockDevice? _device = BlockDevice.Of(folder);
+
+    /// <summary>How often it was still busy when the time was up.</summary>
+    public int GivenUpCount { get; private set; }
+
+    /// <summary>Reads the looks at a device up to the first that finds it idle since the one before.</summary>
+    public static bool BecomesIdle(IEnumerable<(long InFlightCount, long BusyMs)> looks)
+    {
+        long? before = null;
+        foreach (var (inFlightCount, busyMs) in looks)
+        {
+            if (inFlightCount == 0 && busyMs - before <= IdleBusyMsMax)
+            {
+                return true;
+            }
+
+            before = busyMs;
+        }
+
+        return false;
+    }
+
+    public void Settle()
+    {
+        // The blocks of deleted files are discarded only after the deletion is committed.
+        using var file = new RawFile(Path.Combine(folder, "settle"));
+        file.SyncAll();
+        if (_device is not null && !BecomesIdle(Looks(_device)))
+        {
+            GivenUpCount++;
+        }
+    }
+
+    private IEnumerable<(long InFlightCount, long BusyMs)> Looks(BlockDevice device)
+    {
+        for (var waitedMs = 0; waitedMs <= timeMax.TotalMilliseconds; waitedMs += LookMs)
+        {
+            var (_, inFlightCount, busyMs) = device.Read();
+            yield return (inFlightCount, busyMs);
+            Thread.Sleep(LookMs);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using FastLog.Load.Measuring;
+using FastLog.LoadGen.Suite;
+using FastLog.LoadGen.Suite.Limits;
+using FastLog.LoadGen.Suite.Reports;
+using FastLog.LoadGen.Suite.Runs;
+using FastLog.LoadGen.Suite.Targets;
+
+namespace FastLog.LoadGen.Tests;
+
+public sealed class DiskTests : IDisposable
+{
+    private readonly FreshFolder _folder = new(Path.GetTempPath());
+    private readonly Target _broker = new("peer", "127.0.0.1:1", [Environment.ProcessId], IsPeer: true);
+    private readonly SuiteProgress _progress = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_device_counts_in_sectors_of_512_bytes()
+    {
+        File.WriteAllText(_folder.Below("stat"), "   1   2   3   4   5   6   1000   8   9   10   11\n");
+        Assert.Equal((512_000L, 9L, 10L), new BlockDevice(_folder.Below("stat")).Read());
+        Assert.Null(BlockDevice.Of("/proc"));
+        Assert.Null(BlockDevice.Of(_folder.Below("missing")));
+    }
+
+    [Fact]
+    public void A_disk_is_idle_when_it_has_no_work_and_had_next_to_none()
+    {
+        Assert.True(QuietDisk.BecomesIdle([(3, 0), (0, 100), (0, 104)]));
+        Assert.False(QuietDisk.BecomesIdle([(0, 0), (0, 100), (0, 200)]));
+        Assert.False(QuietDisk.BecomesIdle([(1, 0), (1, 0)]));
+    }
+
+    [Fact]
+    public async Task A_deleted_topic_is_waited_for_until_its_folder_is_gone()
+    {
+        await using var held = File.Create(_folder.Below(".lock"));
+        var partition = Directory.CreateDirectory(_folder.Below("t-1-0.abc-delete"));
+        Directory.CreateDirectory(_folder.Below("t-10-0"));
+        var waiting = new DeletedTopics(_progress, TimeSpan.FromMinutes(5)).WaitAsync(_broker, "t-1", default);
+        Assert.False(waiting.IsCompleted);
+        partition.Delete();
+        await waiting;
+        Assert.Empty(_progress.Notes);
+    }
+
+    [Fact]
+    public async Task A_broker_that_keeps_deleted_topics_is_named()
+    {
+        await using var held = File.Create(_folder.Below(".lock"));
+        Directory.CreateDirectory(_folder.Below("t-0.abc-delete"));
+        await new DeletedTopics(_progress, TimeSpan.Zero).WaitAsync(_broker, "t", default);
+        Assert.Contains("log.segment.delete.delay.ms", Assert.Single(_progress.Notes), StringComparison.Ordinal);
+    }
+}

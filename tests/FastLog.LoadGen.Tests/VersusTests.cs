@@ -1,0 +1,81 @@
+using FastLog.LoadGen.Suite;
+using FastLog.LoadGen.Suite.Judging;
+using FastLog.LoadGen.Suite.Reports;
+using FastLog.LoadGen.Suite.Runs;
+using FastLog.LoadGen.Suite.Scenarios;
+using FastLog.LoadGen.Suite.Targets;
+using static FastLog.LoadGen.Tests.SuiteSamples;
+
+namespace FastLog.LoadGen.Tests;
+
+public sealed class VersusTests
+{
+    [Fact]
+    public void Nine_loads_run_and_only_the_cluster_spares_the_peer_its_syncs()
+    {
+        var options = Read("--versus --peer kafka=127.0.0.1:1 --peer-cluster kafka=127.0.0.1:2");
+        var own = new Target(Own, "127.0.0.1:3", [], IsPeer: false);
+        Assert.Equal(9, options.Scenarios.Count);
+        var unequal = Assert.Single(options.Scenarios, scenario =>
+            SuiteTopics.IsSynced(own, scenario.Load) != SuiteTopics.IsSynced(options.PeerClusters[0], scenario.Load));
+        Assert.Equal([unequal], options.Scenarios.Where(ClusterScenarioTable.Has));
+        Assert.True(SuiteTopics.IsSynced(own, unequal.Load));
+    }
+
+    [Fact]
+    public void Beside_a_cluster_a_peer_is_a_cluster() =>
+        Assert.Single(Read("--cluster --peer kafka=127.0.0.1:1").PeerClusters);
+
+    [Theory]
+    [InlineData("--versus --cluster")]
+    [InlineData("--cluster --peer-nats")]
+    [InlineData("--peer-cluster kafka=127.0.0.1:1")]
+    [InlineData("--peer-redis --peer-queue redis=127.0.0.1:1")]
+    public void Options_that_contradict_each_other_are_refused(string line) =>
+        Assert.Throws<FormatException>(() => Read(line));
+
+    [Fact]
+    public void Rdkafka_decides_and_the_table_closes_the_run()
+    {
+        var report = Report(Result(
+            "produce-100b-fsync", Case(Own, Driver.Own, 1), Case("kafka", Driver.Own, 1),
+            Case(Own, Driver.Rdkafka, 1, 2, 0.8), Case("kafka", Driver.Rdkafka, 4)));
+        Assert.EndsWith(
+            "| rdkafka | 1,000,000 : 250,000 records/s | 75 % : - | 4.00x | 2.50 : 2.50 | 1.00x | 10 % : 3 % "
+            + "| 1.00 : 0.25 | speed ≥ 2x ✓, CPU ≤ 0.4x ✗ | no |\n",
+            new MarkdownReport(report, []).Render(), StringComparison.Ordinal);
+        Assert.EndsWith("✗  no\n", TerminalTable.Render(report), StringComparison.Ordinal);
+        Assert.Contains("4.00x kafka", TableRows.Of(report).ElementAt(2));
+    }
+
+    [Fact]
+    public void An_open_loop_is_compared_by_its_latency()
+    {
+        var slow = Run(1) with { Latency = Run(1).Latency! with { P99Ms = 12 }, Broker = null };
+        var verdict = Report(Result(
+            "open-loop-20k-fsync", Case(Own, Driver.Own, 1), Case("kafka", Driver.Own) with { Runs = [slow] }))
+            .Versus.Single();
+        Assert.Equal(3, verdict.SpeedRatio);
+        Assert.Equal([Outcome.NotReached, Outcome.NotMeasured], verdict.Parts.Select(part => part.Outcome));
+    }
+
+    [Fact]
+    public void A_scenario_that_failed_reaches_nothing()
+    {
+        var result = Result("produce-1kb-fsync", Case(Own, Driver.Own, 1), Case("kafka", Driver.Own, 4));
+        Assert.Equal(Outcome.Reached, Report(result).Versus.Single().Outcome);
+        Assert.Equal(Outcome.NotMeasured, Report(result with { Failure = "it ended" }).Versus.Single().Outcome);
+    }
+
+    [Theory]
+    [InlineData("kafka", "versus")]
+    [InlineData("other", null)]
+    public void Only_a_run_beside_kafka_replaces_the_kept_report(string peer, string? folder)
+    {
+        var report = Report([.. VersusTable.All.Select(scenario =>
+            new ScenarioResult { Scenario = scenario, Cases = [Case(peer, Driver.Own, 1)] })]);
+        Assert.Equal(folder, ReportFolder.SuiteOf(report with { Extent = SuiteExtent.Full }));
+    }
+
+    private static SuiteOptions Read(string line) => SuiteCommand.Read(SuiteCommand.Create().Parse(line));
+}
