@@ -8,7 +8,8 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
 {
     private const int TerminateSignal = 15;
 
-    private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(60);
+    // RabbitMQ takes more than a minute on a machine that has other work.
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(30);
 
     private readonly ProcessStartInfo _start;
@@ -80,7 +81,8 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
         }
         catch (TimeoutException e)
         {
-            throw new SuiteException($"the broker was not ready after {StartTimeMax.TotalSeconds} s", e);
+            throw new SuiteException(
+                $"the broker was not ready after {StartTimeMax.TotalSeconds} s; the last it printed: {_lastLine}", e);
         }
     }
 
