@@ -34,6 +34,9 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
 
             output.Release();
         }
+
+        // Whoever waits for the connection's end goes on here, and may stop the very flusher that sent last.
+        await output.Hop;
     }
 
     /// <summary>Sends, and notes how long that kept this thread: until the first wait for the peer, if there is
