@@ -238,6 +238,7 @@ internal sealed class FetchReads
             : limits.IsFollower ? partition.FollowersEndOffset
             : read.HighWatermark;
         var bytesMax = Math.Min(sizeMaxBytes, read.Target.PartitionMaxBytes);
+        bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
         var result = limits.ReadCommitted
             ? partition.Log.ReadCommitted(read.Target.FetchOffset, bytesMax, read.UpperBound, atLeastOneBatch, _aborted)
             : limits.IsFollower

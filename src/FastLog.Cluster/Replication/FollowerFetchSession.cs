@@ -43,7 +43,7 @@ internal sealed class FollowerFetchSession
         if (_entries.TryGetValue(key, out var entry))
         {
             entry.Round = _round;
-            if (_epoch != 0 && ReferenceEquals(entry.Follower, follower) && entry.Ask == ask)
+            if (_epoch != 0 && ReferenceEquals(entry.Follower, follower) && (entry.Ask, entry.BytesMax) == (ask, bytesMax))
             {
                 return;
             }
@@ -53,7 +53,7 @@ internal sealed class FollowerFetchSession
             _entries.Add(key, entry = new Entry { Round = _round, Follower = follower });
         }
 
-        (entry.Follower, entry.Ask) = (follower, ask);
+        (entry.Follower, entry.Ask, entry.BytesMax) = (follower, ask, bytesMax);
         if (_topic?.TopicId != replica.TopicId)
         {
             _topic = request.Topics.Add();
@@ -140,6 +140,8 @@ internal sealed class FollowerFetchSession
         public required FollowerReplica Follower { get; set; }
 
         public FetchAsk Ask { get; set; }
+
+        public int BytesMax { get; set; }
 
         public int Round { get; set; }
     }

@@ -1,3 +1,4 @@
+using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Storage;
@@ -192,7 +193,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             }
             else if (follower.Next(nowMs, ref retryAtMs) is { } ask)
             {
-                _session.Add(_request, follower, ask, options.FetchPartitionBytesMax);
+                var bytesMax = follower.IsThrottled ? ReplicationConfig.ThrottledFetchBytesMax : int.MaxValue;
+                _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax));
             }
         }
 
@@ -240,6 +242,13 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         {
             _session.OnResponse(_response);
             ApplyInOneCommit(barrier, outOfRange);
+        }
+
+        if (_response.SessionId == 0)
+        {
+            // Without a session the leader serves in the order asked, and the first could fill every answer.
+            _followers.Add(_followers[0]);
+            _followers.RemoveAt(0);
         }
 
         await barrier.WhenCommitted().ConfigureAwait(false);

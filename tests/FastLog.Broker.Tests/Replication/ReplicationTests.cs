@@ -277,6 +277,22 @@ public sealed class ReplicationTests : IAsyncLifetime
         await AssertSameLogsAsync("t", 20);
     }
 
+    [Fact]
+    public async Task A_throttled_follower_exceeds_its_rate_by_one_short_fetch_at_most()
+    {
+        _controller.Create("t", [1, 2], ("follower.replication.throttled.replicas", "0:2"));
+        using var client = _brokers[1].Connect();
+        await StopAsync(2, fences: true);
+        for (var i = 0; i < 6; i++)
+        {
+            client.Produce("t", TestBatches.Make(1, new string('x', 500_000)));
+        }
+
+        Start(2, Quick with { FollowerThrottledBytesPerSecond = 1, QuotaWindowsCount = 1_000 });
+        await Wait.UntilAsync(() => LogOf(_brokers[2]).LogEndOffset > 0);
+        Assert.Equal(2, LogOf(_brokers[2]).LogEndOffset);
+    }
+
     private void Start(int id, ReplicationConfig? options = null, string? rack = null) =>
         _brokers[id] = new ReplicaBroker(
             id, Path.Combine(_scratch.Path, "broker-" + id), _controller, options ?? Quick, rack);
