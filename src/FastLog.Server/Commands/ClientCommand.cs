@@ -42,9 +42,6 @@ internal static class ClientCommand
     /// <summary><c>--json</c> of a command that prints one document; it brings <c>--output</c> with it.</summary>
     public static Option<bool> Json() => OutputOption.Json();
 
-    /// <summary><c>--json</c> of a command that reads or prints a stream of objects.</summary>
-    public static Option<bool> Json(string description) => new("--json") { Description = description };
-
     /// <summary>
     /// Makes <paramref name="run"/> what the command does. An error becomes one line on stderr and exit code 1, or 2 when an
     /// argument makes no sense; the first Ctrl-C cancels, a second one kills. SIGTERM only ever cancels: who sends it

@@ -40,12 +40,7 @@ internal static class CommandLine
             return Fail(e.Message, exitCode);
         }
 
-        if (OutputOption.IsYaml(parsed))
-        {
-            CommandOutput.UseYaml();
-        }
-
-        StandardOutput.TakeConsole();
+        StandardOutput.TakeConsole(OutputOption.IsYaml(parsed));
         var invocation = new InvocationConfiguration
         {
             // The server waits for its own clean stop, however long its last flush takes.

@@ -54,7 +54,7 @@ internal static class ConsumeCommand
             Description = "Skip records of open and aborted transactions (isolation.level=read_committed).",
         };
         var server = ClientCommand.BootstrapServer();
-        var json = ClientCommand.Json("Print each record as a JSON object on a line of its own.");
+        var json = OutputOption.JsonLines("Print each record as a JSON object on a line of its own.");
         var command = new Command("consume", "Print the records of a topic; in order within each partition.")
         {
             topics, from, last, count, format, partitions, follow, committed, server, json,

@@ -90,7 +90,7 @@ internal static class ProduceCommand
             DefaultValueFactory = _ => defaults.TransactionTimeoutMs,
         };
         var server = ClientCommand.BootstrapServer();
-        var json = ClientCommand.Json(
+        var json = OutputOption.JsonInput(
             "Read what fastlog consume --json prints, one object per line: partition, timestamp, key, value and headers; -K and -Z do "
             + "not apply. When the first line is no such record, all lines are stored as text. Also prints the closing summary as JSON on "
             + "stdout.");

@@ -43,7 +43,7 @@ internal static class LogCommand
             DefaultValueFactory = _ => [],
         };
         only.AcceptOnlyFromAmong(Kinds);
-        var json = ClientCommand.Json("One JSON object a line.");
+        var json = OutputOption.JsonLines("One JSON object a line.");
         var command = new Command("dump", "Show batches, records, index entries, snapshots and checkpoints.")
         {
             directory, records, fromOffset, max, only, json,
@@ -81,7 +81,7 @@ internal static class LogCommand
             HelpName = "DIR",
             Arity = ArgumentArity.OneOrMore,
         };
-        var json = ClientCommand.Json("One JSON object a line.");
+        var json = OutputOption.JsonLines("One JSON object a line.");
         var command = new Command(
             "verify",
             "Check every byte: CRCs, offsets, records, indexes, snapshots, checkpoints. Exit code 0 when sound, 2 when damaged.")

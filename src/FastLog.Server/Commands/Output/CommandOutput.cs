@@ -17,11 +17,6 @@ internal static class CommandOutput
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
     };
 
-    private static bool _isYaml;
-
-    /// <summary>Has this process print its documents as YAML.</summary>
-    public static void UseYaml() => _isYaml = true;
-
     /// <summary>Prints a result.</summary>
     /// <param name="result">What was found.</param>
     /// <param name="isJson">Whether <c>--json</c> was given.</param>
@@ -32,7 +27,7 @@ internal static class CommandOutput
         writer ??= Console.Out;
         if (isJson)
         {
-            writer.WriteLine(_isYaml ? YamlText.Of(JsonSerializer.SerializeToElement(result, Json)) : ToJson(result));
+            writer.WriteLine(ToJson(result));
         }
         else
         {

@@ -3,8 +3,8 @@ using System.CommandLine;
 namespace FastLog.Server.Commands.Output;
 
 /// <summary>
-/// <c>--output table|json|yaml</c> of commands that print one document. YAML is the document of <c>--json</c> in
-/// another notation, so the commands know only of <c>--json</c>.
+/// <c>--output table|json|yaml</c> of commands that can print JSON. YAML is the document of <c>--json</c> in another
+/// notation, so the commands know only of <c>--json</c>.
 /// </summary>
 internal static class OutputOption
 {
@@ -12,15 +12,21 @@ internal static class OutputOption
     private const string JsonName = "--json";
 
     /// <summary><c>--json</c> of a command that prints one document.</summary>
-    public static Option<bool> Json() => new DocumentOption { Description = "Print one JSON document." };
+    public static Option<bool> Json() => new(JsonName) { Description = "Print one JSON document." };
 
-    /// <summary>Gives the option to a command that has <see cref="Json"/>.</summary>
+    /// <summary><c>--json</c> of a command that prints one object a line, for which YAML has no notation.</summary>
+    public static Option<bool> JsonLines(string description) => new LinesOption { Description = description };
+
+    /// <summary><c>--json</c> of a command that also reads JSON then, which <c>--output</c> must not cause.</summary>
+    public static Option<bool> JsonInput(string description) => new InputOption { Description = description };
+
+    /// <summary>Gives the option to a command whose <c>--json</c> is about what it prints.</summary>
     public static void AddTo(Command command)
     {
-        if (command.Options.OfType<DocumentOption>().Any())
+        if (command.Options.FirstOrDefault(option => option.Name == JsonName) is { } json and not InputOption)
         {
             var output = new Option<string>(Name) { Description = "How to print the result. Default: table." };
-            command.Add(output.AcceptOnlyFromAmong("table", "json", "yaml"));
+            command.Add(output.AcceptOnlyFromAmong(json is LinesOption ? ["table", "json"] : ["table", "json", "yaml"]));
         }
     }
 
@@ -37,5 +43,7 @@ internal static class OutputOption
         var format => throw new FormatException($"{JsonName} contradicts {Name} {format}"),
     };
 
-    private sealed class DocumentOption() : Option<bool>(JsonName);
+    private sealed class LinesOption() : Option<bool>(JsonName);
+
+    private sealed class InputOption() : Option<bool>(JsonName);
 }

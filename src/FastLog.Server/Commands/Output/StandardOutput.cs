@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 
 namespace FastLog.Server.Commands.Output;
 
@@ -36,11 +35,13 @@ internal sealed partial class StandardOutput : Stream
     }
 
     /// <summary>Makes <see cref="Console.Out"/> write here.</summary>
-    public static void TakeConsole() =>
-        Console.SetOut(new StreamWriter(new StandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false))
-        {
-            AutoFlush = true,
-        });
+    public static void TakeConsole(bool isYaml)
+    {
+        var output = new StandardOutput();
+        var writer = isYaml ? new YamlWriter(output) : new StreamWriter(output);
+        writer.AutoFlush = true;
+        Console.SetOut(writer);
+    }
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 

@@ -48,7 +48,7 @@ internal static class ShareConsumeCommand
             DefaultValueFactory = _ => "%s\\n",
         };
         var server = ClientCommand.BootstrapServer();
-        var json = ClientCommand.Json("Write each record as a JSON object on a line of its own.");
+        var json = OutputOption.JsonLines("Write each record as a JSON object on a line of its own.");
         var command = new Command("consume", "Take records from a queue, print them or run a command, and accept them.")
         {
             topics, group, exec, from, count, timeout, format, server, json,
