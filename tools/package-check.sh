@@ -2,10 +2,11 @@
 # Tries the packages of tools/package.sh as a user would, and prints a line for each thing that held. It installs
 # nothing on this machine: debootstrap makes a bare Debian, and systemd-nspawn boots a copy of it without a network.
 #
-#   tools/package-check.sh                all three parts, in about five minutes
+#   tools/package-check.sh                all four parts, in about ten minutes
 #   tools/package-check.sh deb            install, use, upgrade, roll back, remove and purge under systemd
 #   tools/package-check.sh archive        unpack and use, as a user without rights
 #   tools/package-check.sh container      build the image with buildah; run its command and its health check
+#   tools/package-check.sh manual         follow the pages of docs/ that need only the Debian package
 #
 # OLDER_DEB names the package to upgrade from; without it, this build under a lower version stands in.
 # Needs root and Debian's debootstrap, systemd-container, buildah and jq.
@@ -26,9 +27,9 @@ trap 'rm -rf --one-file-system "$scratch"' EXIT
 
 # The smallest Debian that boots, and the tools of the check. It is kept for the next run.
 make_debian() {
-  [ ! -e "$debian.tar" ] || return 0
+  [ "$debian.tar" -ot tools/package-check.sh ] || return 0
   quietly unshare --mount debootstrap --variant=minbase \
-    --include=systemd-sysv,adduser,sudo,curl,man-db,bash-completion,zsh,fish bookworm "$scratch/debian"
+    --include=systemd-sysv,adduser,sudo,curl,jq,openssl,man-db,bash-completion,zsh,fish bookworm "$scratch/debian"
   tar -C "$scratch/debian" --exclude='*.deb' --exclude='./dev/*' -cf "$debian.new" .
   mv "$debian.new" "$debian.tar"
 }
@@ -52,7 +53,7 @@ boot() {
   echo 127.0.0.1 localhost >"$root/etc/hosts"
   cp -r tools/packaging/check/. docs "$packages"/*.{deb,tar.gz} "$root/check"
   [ "$part" != deb ] || make_older_deb "$root/check/older.deb"
-  timeout 600 systemd-nspawn --quiet --directory "$root" --private-network --register=no \
+  timeout 1200 systemd-nspawn --quiet --directory "$root" --private-network --register=no \
     --keep-unit --link-journal=no --console=read-only --boot -- \
     "systemd.run=\"/bin/bash -lc 'cd /check && bash $part.sh >log 2>&1 && touch passed'\"" \
     >"$scratch/console" 2>&1 || true
@@ -61,13 +62,13 @@ boot() {
 }
 
 make_debian
-[ "$#" -gt 0 ] || set -- deb archive container
+[ "$#" -gt 0 ] || set -- deb archive container manual
 for part; do
   echo "== $part"
   case $part in
-    deb | archive) boot "$part" ;;
+    deb | archive | manual) boot "$part" ;;
     container) unshare --mount bash tools/packaging/check/container.sh "$debian.tar" "$packages" "$scratch" ;;
-    *) fail "unknown part $part: expected deb, archive or container" ;;
+    *) fail "unknown part $part: expected deb, archive, container or manual" ;;
   esac
 done
 echo "all checks passed"

@@ -33,7 +33,7 @@ make_prefix() {
   "$fastlog" completion bash | put "$share/bash-completion/completions/fastlog"
   "$fastlog" completion zsh | put "$share/zsh/vendor-completions/_fastlog"
   "$fastlog" completion fish | put "$share/fish/vendor_completions.d/fastlog.fish"
-  install -m 644 "$top"/docs/*.md "$share/doc/fastlog"
+  cp -r --no-preserve=mode "$top"/docs/{*.md,images,examples} "$share/doc/fastlog"
   install -m 644 "$sources"/{server.properties,fastlog.service} "$top/tools/prometheus/alerts.yml" "$share/fastlog"
   install -m 644 "$top/tools/grafana/fastlog.json" "$share/fastlog/dashboard.json"
 }

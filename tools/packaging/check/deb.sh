@@ -68,6 +68,9 @@ check_service() {
 
   follow install.md "Data on other disks"
   expect "a second disk is used" "*/srv/fastlog*online*" fastlog log-dirs
+  follow security.md "With the Debian package"
+  follow security.md "From open to closed" 2
+  rm /etc/fastlog/broker.pem
   quietly systemctl revert fastlog
   follow install.md "Remove"
   expect "purge leaves other disks alone" "version=1" cat /srv/fastlog/fastlog-format

@@ -28,18 +28,21 @@ eventually() {
   done
 }
 
-# commands PAGE HEADING: prints the shell blocks under a heading of the manual.
-commands() {
-  awk -v heading="$2" '
-    /^```/ { inside = !inside; is_shell = $0 == "```sh"; next }
+# blocks LANGUAGE PAGE HEADING [N]: prints the code blocks of a language under a heading of the manual, or the Nth.
+blocks() {
+  awk -v language="$1" -v heading="$3" -v only="${4:-}" '
+    /^```/ { inside = !inside; is_shown = wanted && $0 == "```" language && (++count == only || !only); next }
     !inside && /^#+ / { sub(/^#+ /, ""); wanted = $0 == heading }
-    inside && is_shell && wanted { print; found = 1 }
-    END { if (!found) print "echo no commands under this heading; false" }' "/check/docs/$1"
+    is_shown { print; found = 1 }
+    END { if (!found) { print "echo no such block under this heading; false"; exit 1 } }' "/check/docs/$2"
 }
 
-# follow PAGE HEADING: runs them word for word.
+# commands PAGE HEADING [N]: prints the shell blocks.
+commands() { blocks sh "$@"; }
+
+# follow PAGE HEADING [N]: runs them word for word. FILL is a sed script for what the reader has to fill in.
 follow() {
-  quietly bash -euo pipefail -c "$(commands "$1" "$2")"
+  quietly bash -euo pipefail -c "$(commands "$@" | sed "${FILL:-}")"
   echo "ok  followed $1: $2"
 }
 
