@@ -26,7 +26,8 @@ internal static class OutputOption
         if (command.Options.FirstOrDefault(option => option.Name == JsonName) is { } json and not InputOption)
         {
             var output = new Option<string>(Name) { Description = "How to print the result. Default: table." };
-            command.Add(output.AcceptOnlyFromAmong(json is LinesOption ? ["table", "json"] : ["table", "json", "yaml"]));
+            command.Add(
+                output.AcceptOnlyFromAmong(json is LinesOption ? ["table", "json"] : ["table", "json", "yaml"]));
         }
     }
 
