@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace FastLog.Storage;
 
@@ -6,6 +7,8 @@ namespace FastLog.Storage;
 internal sealed class LeaderEpochFile(IFileSystem files, string logDirectory)
 {
     public const string Name = "leader-epoch-checkpoint";
+
+    private const string StagedSuffix = ".staged" + AtomicFile.TemporarySuffix;
 
     private readonly string _path = Path.Combine(logDirectory, Name);
 
@@ -27,12 +30,20 @@ internal sealed class LeaderEpochFile(IFileSystem files, string logDirectory)
         return entries;
     }
 
-    public void Write(IReadOnlyCollection<EpochEntry> entries)
+    public void Write(IReadOnlyCollection<EpochEntry> entries) => AtomicFile.WriteText(files, _path, TextOf(entries));
+
+    /// <summary>Writes beside the file. The caller syncs before <see cref="PlaceStaged"/>, and after.</summary>
+    public void Stage(IReadOnlyCollection<EpochEntry> entries) =>
+        UnsyncedFile.Write(files, _path + StagedSuffix, Encoding.UTF8.GetBytes(TextOf(entries)));
+
+    public void PlaceStaged() => files.Rename(_path + StagedSuffix, _path);
+
+    private static string TextOf(IReadOnlyCollection<EpochEntry> entries)
     {
         List<string> lines = new(entries.Count);
         foreach (EpochEntry entry in entries)
             lines.Add(string.Create(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}"));
-        AtomicFile.WriteText(files, _path, CheckpointLines.Format(lines));
+        return CheckpointLines.Format(lines);
     }
 
     private bool HasRecords() => files.ListFiles(logDirectory).Any(name =>

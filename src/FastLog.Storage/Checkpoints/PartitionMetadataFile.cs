@@ -34,11 +34,7 @@ internal sealed class PartitionMetadataFile(IFileSystem files, string logDirecto
     public void Write(Guid topicId) => AtomicFile.WriteText(files, Path, TextOf(topicId));
 
     /// <summary>The same for a directory that counts for nothing before the caller has synced it.</summary>
-    public void WriteUnsynced(Guid topicId)
-    {
-        using IFile file = files.Open(Path, FileOpenMode.CreateOrTruncate);
-        file.Write(0, Encoding.UTF8.GetBytes(TextOf(topicId)));
-    }
+    public void WriteUnsynced(Guid topicId) => UnsyncedFile.Write(files, Path, Encoding.UTF8.GetBytes(TextOf(topicId)));
 
     private static string TextOf(Guid topicId) => $"version: 0\n{TopicIdKey} {UuidText.Format(topicId)}\n";
 }

@@ -19,6 +19,7 @@ internal sealed class DelayedRemoval : IDisposable
     private readonly Func<bool> _isDiskFull;
     private readonly ITimer _timer;
     private bool _isTicking;
+    private bool _isAtWork;
 
     public DelayedRemoval(IFileSystem files, TimeProvider time, ILogger logger, Func<bool> isDiskFull)
     {
@@ -26,7 +27,7 @@ internal sealed class DelayedRemoval : IDisposable
         _time = time;
         _logger = logger;
         _isDiskFull = isDiskFull;
-        _timer = time.CreateTimer(_ => RemoveDue(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => OnTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public void Add(string path, long delayMs)
@@ -76,6 +77,21 @@ internal sealed class DelayedRemoval : IDisposable
     }
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    // Thousands of folders take many periods, and each tick would tie up one more thread of the pool.
+    private void OnTick()
+    {
+        if (Interlocked.Exchange(ref _isAtWork, true))
+            return;
+        try
+        {
+            RemoveDue();
+        }
+        finally
+        {
+            Volatile.Write(ref _isAtWork, false);
+        }
+    }
 
     private bool TryTakeDue(bool waits, out string path)
     {

@@ -113,7 +113,6 @@ public sealed partial class LogDirectory
         {
             if (!_reserve.IsWhole)
                 throw _reserve.Lack;
-            // A full disk may have kept the end of an earlier one of the name from being written.
             ForgetOffsets(partition);
             _files.CreateDirectory(path);
             lock (_rootLock)
@@ -123,7 +122,9 @@ public sealed partial class LogDirectory
         LoadRequest request = new(_recoveryPoints[partition], _logStarts[partition], WasCleanShutdown && _unopened.ContainsKey(partition));
         SegmentStore store = new(this, path);
         LoadedLog? loaded = null;
-        Action load = () => loaded = new LogLoader(this, store, partition, config, request).Load();
+        // Only the first attempt finds it synced: one that met a full disk may have changed it.
+        Action load = () => loaded = new LogLoader(
+            this, store, partition, config, request with { IsSynced = _foundSynced.TryRemove(partition, out _) && isExisting }).Load();
         if (isExisting)
             UseReserve(load);
         else
@@ -191,6 +192,7 @@ public sealed partial class LogDirectory
         foreach ((TopicPartition partition, PartitionLog? log, long delayMs) in folders)
         {
             _unopened.TryRemove(partition, out _);
+            _foundSynced.TryRemove(partition, out _);
             string path = PathOf(partition);
             if (IsOffline || !_files.DirectoryExists(path))
                 continue;
@@ -209,16 +211,15 @@ public sealed partial class LogDirectory
             // Before anything else is written: a full disk finds its room here.
             _removal.Add(path, delayMs);
         }
-        ForgetOffsets([.. folders.Select(folder => folder.Partition)]);
+        foreach (OffsetCheckpoints checkpoints in Checkpoints)
+            checkpoints.Drop(folders.Select(folder => folder.Partition));
     }
 
-    // A log of the same name made later must not start from them.
-    private void ForgetOffsets(params IReadOnlyCollection<TopicPartition> partitions)
+    // Before a log gets its folder: it must not start from the offsets of an earlier one of its name.
+    private void ForgetOffsets(TopicPartition partition)
     {
-        _recoveryPoints.Remove(partitions);
-        _logStarts.Remove(partitions);
-        _highWatermarks.Remove(partitions);
-        _cleanedOffsets.Remove(partitions);
+        foreach (OffsetCheckpoints checkpoints in Checkpoints)
+            checkpoints.Remove(partition);
     }
 
     private Lock LockOf(TopicPartition partition) => _partitionLocks[(uint)partition.GetHashCode() % PartitionLocksCount];

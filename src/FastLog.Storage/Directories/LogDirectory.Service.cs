@@ -176,6 +176,7 @@ public sealed partial class LogDirectory
     {
         if (_journal is not null)
             SyncFiles([.. _logs.Values.Where(log => log.NeedsCatchUp)]);
+        WriteEpochsTogether();
         List<(PartitionLog Log, long Point)> points = [];
         foreach ((_, PartitionLog log) in _logs)
         {
@@ -191,6 +192,8 @@ public sealed partial class LogDirectory
                 .Where(entry => Find(entry.Log.Partition) == entry.Log)
                 .Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.Point, entry.Log.RecoveryPoint))));
         }
+        foreach (OffsetCheckpoints checkpoints in Checkpoints)
+            checkpoints.WriteDropped();
     }
 
     private void Close()
@@ -200,18 +203,20 @@ public sealed partial class LogDirectory
         _removal.Dispose();
         foreach (FutureLog future in _futures.Values)
             future.Leave();
+        Guarded(WriteEpochsTogether);
+        bool areMany = _logs.Count >= SyncAllLogsMin;
         bool isClean = !IsOffline && (WasCleanShutdown || _unopened.IsEmpty);
         foreach ((TopicPartition partition, PartitionLog log) in _logs)
-            isClean &= TryClose(partition, log);
+            isClean &= TryClose(partition, log, areMany);
         if (isClean)
-            TryMarkClean();
+            TryMarkClean(areMany);
         // What the next start may need on a disk that is still full.
         KeepReserve();
         _journal?.Dispose();
         _directoryLock.Dispose();
     }
 
-    private bool TryClose(TopicPartition partition, PartitionLog log)
+    private bool TryClose(TopicPartition partition, PartitionLog log, bool isOneOfMany)
     {
         if (IsOffline)
         {
@@ -220,7 +225,7 @@ public sealed partial class LogDirectory
         }
         try
         {
-            log.CloseCleanly();
+            log.CloseCleanly(isOneOfMany);
             return true;
         }
         catch (DiskException failure)
@@ -230,10 +235,12 @@ public sealed partial class LogDirectory
         }
     }
 
-    private void TryMarkClean()
+    private void TryMarkClean(bool areMany)
     {
         try
         {
+            if (areMany)
+                _files.SyncAll(DirectoryPath);
             _files.SyncDirectory(DirectoryPath);
             WriteRecoveryPoints();
             // Whoever opens the directory next, and stops uncleanly, must not find old entries.

@@ -127,6 +127,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Open files of segments; see <see cref="LogDirectoryOptions.OpenFilesMax"/>.</summary>
     public int OpenFilesCount => _openFiles.Count;
 
+    private OffsetCheckpoints[] Checkpoints => [_recoveryPoints, _logStarts, _highWatermarks, _cleanedOffsets];
+
     IFileSystem ILogHome.Files => _files;
 
     OpenSegmentFiles ILogHome.OpenFiles => _openFiles;
@@ -220,6 +222,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             // The process before may have been stopped before it synced the name of a log that is found here now, and what is
             // found counts as durable.
             _files.SyncDirectory(DirectoryPath);
+            SyncFoundLogs();
             // Also when this directory keeps no journal any more: the one before it may have.
             UseReserve(() => new JournalReplay(_files, DirectoryPath, _logger).Run());
         }

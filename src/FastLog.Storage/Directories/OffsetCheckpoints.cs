@@ -4,7 +4,7 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// One checkpoint file of a directory and what it says. Entries of logs that are not open are kept as they were, until
-/// the log is deleted. Every change that returns is on disk, be it in the directory's <see cref="SpaceReserve"/>. What a
+/// the log is deleted. Every change but a drop is on disk, be it in the directory's <see cref="SpaceReserve"/>. What a
 /// damaged file said can be done without, but for the logs' starts, of which a copy is kept: without them records that were
 /// deleted would be served again.
 /// </summary>
@@ -18,7 +18,9 @@ internal sealed class OffsetCheckpoints(
     private readonly OffsetCheckpointFile? _copy =
         name == OffsetCheckpointFile.LogStart ? new(files, Path.Combine(directory, name + CopySuffix)) : null;
 
+    private readonly HashSet<TopicPartition> _dropped = [];
     private Dictionary<TopicPartition, long> _offsets = [];
+    private bool _isWritten;
 
     /// <summary>Whether anything is told of any log.</summary>
     public bool IsEmpty
@@ -39,11 +41,7 @@ internal sealed class OffsetCheckpoints(
         lock (_lock)
         {
             _offsets = ReadOrReplace(isNew);
-            foreach (TopicPartition partition in _offsets.Keys)
-            {
-                if (!isKept(partition))
-                    _offsets.Remove(partition);
-            }
+            Drop([.. _offsets.Keys.Where(partition => !isKept(partition))]);
         }
     }
 
@@ -76,26 +74,46 @@ internal sealed class OffsetCheckpoints(
         }
     }
 
-    /// <summary>Forgets partitions, with one write; none where nothing is known of them.</summary>
-    public void Remove(IReadOnlyCollection<TopicPartition> partitions)
+    /// <summary>
+    /// Forgets partitions whose folders are gone, and leaves the file to the next write: that costs as much as all logs
+    /// that stay. Until then it does no harm, as a start passes over entries without a folder.
+    /// </summary>
+    public void Drop(IEnumerable<TopicPartition> partitions)
+    {
+        lock (_lock)
+            _dropped.UnionWith(partitions.Where(_offsets.Remove));
+    }
+
+    /// <summary>Writes if the file has entries that were dropped.</summary>
+    public void WriteDropped()
     {
         lock (_lock)
         {
-            if (!partitions.Any(_offsets.ContainsKey))
-                return;
-            Change(offsets =>
-            {
-                foreach (TopicPartition partition in partitions)
-                    offsets.Remove(partition);
-            });
+            if (_dropped.Count > 0)
+                Change(_ => { });
         }
     }
 
-    public void SetAll(IEnumerable<KeyValuePair<TopicPartition, long>> changes) => Change(offsets =>
+    /// <summary>Forgets a partition on disk too; no write where the file says nothing of it.</summary>
+    public void Remove(TopicPartition partition)
     {
-        foreach ((TopicPartition partition, long offset) in changes)
-            offsets[partition] = offset;
-    });
+        lock (_lock)
+        {
+            if (_offsets.ContainsKey(partition) || _dropped.Contains(partition))
+                Change(offsets => offsets.Remove(partition));
+        }
+    }
+
+    /// <summary>Sets offsets and writes, unless the last write said the same: idle logs cost the disk nothing.</summary>
+    public void SetAll(IEnumerable<KeyValuePair<TopicPartition, long>> changes)
+    {
+        lock (_lock)
+        {
+            var news = changes.Where(change => _offsets.GetValueOrDefault(change.Key, -1) != change.Value).ToList();
+            if (news.Count > 0 || _dropped.Count > 0 || !_isWritten)
+                Change(offsets => news.ForEach(change => offsets[change.Key] = change.Value));
+        }
+    }
 
     private void Change(Action<Dictionary<TopicPartition, long>> change)
     {
@@ -103,7 +121,10 @@ internal sealed class OffsetCheckpoints(
         {
             Dictionary<TopicPartition, long> changed = new(_offsets);
             change(changed);
+            _isWritten = false;
             useReserve(() => _file.Write(changed));
+            _isWritten = true;
+            _dropped.Clear();
             _offsets = changed;
             TryWrite(_copy, changed);
         }

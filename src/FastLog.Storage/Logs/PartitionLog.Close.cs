@@ -6,14 +6,15 @@ public sealed partial class PartitionLog
     /// <summary>
     /// Stops appends and reads, makes everything survive and lets go of the files; reads in flight keep theirs open.
     /// </summary>
+    /// <param name="isOneOfMany">The caller syncs the file system afterwards: only records and aborts are synced here.</param>
     /// <exception cref="DiskException">Something could not be written or synced: the stop was not clean.</exception>
-    internal void CloseCleanly()
+    internal void CloseCleanly(bool isOneOfMany)
     {
         lock (_shapeLock)
-            CloseLocked();
+            CloseLocked(isOneOfMany);
     }
 
-    private void CloseLocked()
+    private void CloseLocked(bool isOneOfMany)
     {
         lock (_lock)
         {
@@ -30,10 +31,14 @@ public sealed partial class PartitionLog
                 if (Config.Preallocate)
                     active.Log.File.Truncate(active.SizeInBytes);
                 SyncSegments(_segments, RecoveryPoint, LogEndOffset);
-                active.FlushIndexes();
+                if (isOneOfMany)
+                    active.Transactions.Flush();
+                else
+                    active.FlushIndexes();
                 WriteProducerSnapshot(_store, LogEndOffset, _home.UseReserve);
                 WriteEpochs();
-                _store.SyncDirectory();
+                if (!isOneOfMany || _directoryIsDirty)
+                    _store.SyncDirectory();
                 CommitAll();
             }
             finally

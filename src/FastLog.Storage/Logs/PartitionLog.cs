@@ -189,8 +189,7 @@ public sealed partial class PartitionLog
         void Write()
         {
             string path = store.PathOf(offset, SegmentNames.Snapshot);
-            using IFile file = store.Files.Open(path, FileOpenMode.CreateOrTruncate);
-            file.Write(0, ProducerSnapshot.Encode(_producers));
+            UnsyncedFile.Write(store.Files, path, ProducerSnapshot.Encode(_producers));
         }
         try
         {

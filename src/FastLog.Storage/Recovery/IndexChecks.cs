@@ -20,13 +20,16 @@ internal static class IndexChecks
     }
 
     /// <summary>Goes through all entries after an unclean stop and keeps those before the first one that cannot be true.</summary>
-    public static void KeepTrustedEntries(LogSegment segment, long offsetLimit, long sizeInBytes)
+    /// <returns>Whether any went.</returns>
+    public static bool KeepTrustedEntries(LogSegment segment, long offsetLimit, long sizeInBytes)
     {
+        int before = segment.Index.Count + segment.TimeIndex.Count;
         int count = CountRising(segment.Index, offsetLimit, sizeInBytes);
         segment.Index.Truncate(count);
         while (segment.Index.Count > 0 && !PointsAtBatch(segment, sizeInBytes))
             segment.Index.Truncate(segment.Index.Count - 1);
         segment.TimeIndex.Truncate(CountRising(segment.TimeIndex, offsetLimit));
+        return segment.Index.Count + segment.TimeIndex.Count < before;
     }
 
     private static int CountRising(OffsetIndex index, long offsetLimit, long sizeInBytes)

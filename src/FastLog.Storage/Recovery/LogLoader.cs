@@ -92,7 +92,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             else
                 _isChanged = true;
         }
-        if (request.IsClean)
+        if (request.IsClean || (request.IsSynced && !_isChanged))
             _epochs.MarkStored();
     }
 
@@ -172,8 +172,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     private bool Scan(LogSegment segment, long limit, long size, bool isTrusted)
     {
         bool isLast = limit == long.MaxValue;
-        if (!isTrusted)
-            IndexChecks.KeepTrustedEntries(segment, Math.Min(request.RecoveryPoint, limit), size);
+        bool hasLostEntries = !isTrusted && IndexChecks.KeepTrustedEntries(segment, Math.Min(request.RecoveryPoint, limit), size);
         // A clean stop vouches for every byte: there a CRC is not worth the reading.
         long crcFrom = isTrusted ? long.MaxValue : request.RecoveryPoint;
         SegmentScanResult found = SegmentScan.Run(segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs);
@@ -195,7 +194,9 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         segment.SoundFrom = (int)found.CheckedFrom;
         segment.IsReady = true;
         segment.StoreIndexes(releaseBuffers: true);
-        if (!isTrusted || !isWhole || !isLast)
+        // Most of many logs were idle: nothing was taken from them that could come back, and no record is new.
+        bool wasIdle = request.IsSynced && !hasLostEntries && found.NextOffset == request.RecoveryPoint;
+        if (!(isTrusted || wasIdle) || !isWhole || !isLast)
         {
             // An empty file was not opened to be walked; that it is empty may be what was not synced.
             segment.Log.EnsureOpen();
@@ -283,6 +284,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         _epochs.TruncateFromEnd(end);
         _epochs.TruncateFromStart(start);
         LogSegment[] segments = [.. _segments];
+        // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
+        _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
         ProducerStateTable producers = new();
         _scannedBytes += ProducerReplay.Rebuild(
             store, names, segments, start, end, producers, MakeReady, request.IsClean, _unindexed);

@@ -56,11 +56,104 @@ public sealed class ManyLogsTests
         stand.Directory.CheckpointRecoveryPoints();
         var syncs = CountSyncs(stand);
         stand.Directory.DeleteAll(Partitions);
-        Assert.InRange(syncs(), 1, 10);
+        Assert.Equal(1, syncs());
         Assert.DoesNotContain(stand.Directory.ExistingPartitions(), found => found.Partition.Topic == "many");
         stand.CutPower(survival: 0);
         Assert.DoesNotContain(stand.Directory.ExistingPartitions(), found => found.Partition.Topic == "many");
         Assert.Equal(0, stand.Directory.CreateOrOpen(Partitions[0], LogStand.TopicId, stand.Config).LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_log_does_not_inherit_the_checkpoints_of_a_deleted_one(bool crashesInBetween)
+    {
+        LogStand stand = new();
+        Open().Append(TestBatches.Sequence(TestBatches.Make(5)), AppendOrigin.Client, 0);
+        stand.Flush();
+        Open().AdvanceLogStart(3);
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Directory.DeleteAll(Partitions);
+        if (crashesInBetween)
+        {
+            stand.CutPower(survival: 0);
+        }
+
+        Open().Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, 0);
+        stand.Flush();
+        stand.CutPower(survival: 0);
+        Assert.Equal((0, 1), (Open().LogStartOffset, Open().LogEndOffset));
+
+        PartitionLog Open() => stand.Directory.CreateOrOpen(Partitions[0], LogStand.TopicId, stand.Config);
+    }
+
+    [Fact]
+    public async Task Only_records_take_a_sync_for_each_log()
+    {
+        LogStand stand = new(logs: Count);
+        AppendToAll(stand, epoch: 1);
+        var syncs = CountSyncs(stand);
+        await stand.RestartCleanly();
+        stand.Kill();
+        stand.Directory.CheckpointRecoveryPoints();
+        Assert.InRange(syncs(), 1, Count + 20);
+
+        syncs = CountSyncs(stand);
+        stand.Directory.CheckpointRecoveryPoints();
+        Assert.Equal(0, syncs());
+    }
+
+    [Fact]
+    public void An_epoch_that_begins_while_the_tables_are_written_is_kept()
+    {
+        LogStand stand = new(logs: Count, options: LogStand.OptionsOf(hasJournal: false));
+        AppendToAll(stand, epoch: 1);
+        var hasBegun = stand.OnFirst("syncfs", "", () => AppendToAll(stand, epoch: 2));
+        stand.Directory.CheckpointRecoveryPoints();
+        Assert.True(hasBegun());
+        stand.CutPower(survival: 0);
+        Assert.All(stand.Logs, log => Assert.Equal([new(1, 0), new(2, 1)], StoredEpochs(stand, log)));
+    }
+
+    [Theory]
+    [InlineData(0.0)]
+    [InlineData(0.5)]
+    public async Task Records_and_epochs_survive_a_crash_at_any_step_of_a_stop(double survival)
+    {
+        for (var (step, hasCrashed) = (0, true); hasCrashed; step++)
+        {
+            LogStand stand = new(seed: step, logs: 16);
+            AppendToAll(stand, epoch: 1);
+            stand.Directory.CheckpointRecoveryPoints();
+            AppendToAll(stand, epoch: 2);
+            stand.Simulation!.StepsToCrash = step;
+            var crash = await Xunit.Record.ExceptionAsync(async () => await stand.Directory.DisposeAsync());
+            Assert.True(crash is null or SimulatedCrashException, crash?.ToString());
+            hasCrashed = crash is not null;
+            stand.Simulation.StepsToCrash = -1;
+            stand.CutPower(survival);
+            stand.CutPower(survival);
+            Assert.All(stand.Logs, log =>
+            {
+                Assert.Equal(2, LogStand.ReadAll(log).Count);
+                Assert.Equal([new(1, 0), new(2, 1)], log.EpochEntries());
+                Assert.Equal(new(1, 0), StoredEpochs(stand, log)[0]);
+                Assert.True(hasCrashed || StoredEpochs(stand, log).Count == 2);
+            });
+        }
+    }
+
+    private static List<EpochEntry> StoredEpochs(LogStand stand, PartitionLog log) =>
+        new LeaderEpochFile(stand.Files, log.DirectoryPath).Read();
+
+    private static void AppendToAll(LogStand stand, int epoch)
+    {
+        foreach (var log in stand.Logs)
+        {
+            log.Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, epoch);
+        }
+
+        stand.Flush();
     }
 
     private static void Prepare(LogStand stand) => stand.Directory.Prepare(

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Storage;
+
+/// <content>One sync of the file system for the small files of many logs. Records are never left to it: only a file's
+/// own sync is sure to tell of its failure.</content>
+public sealed partial class LogDirectory
+{
+    private readonly Lock _stagingLock = new();
+
+    // Found after an unclean stop, synced since, and not touched yet.
+    private readonly ConcurrentDictionary<TopicPartition, bool> _foundSynced = new();
+
+    private void SyncFoundLogs()
+    {
+        if (_unopened.Count < SyncAllLogsMin)
+        {
+            return;
+        }
+
+        try
+        {
+            _files.SyncAll(DirectoryPath);
+            foreach (var (partition, _) in _unopened)
+            {
+                _foundSynced[partition] = true;
+            }
+        }
+        catch (DiskException failure)
+        {
+            // It may be about another program's file.
+            _logger.LogWarning("{Problem}. The logs are synced one by one", failure.Message);
+        }
+    }
+
+    // After every change of leaders each log that gets records has a table to write, which takes two syncs.
+    private void WriteEpochsTogether()
+    {
+        lock (_stagingLock)
+        {
+            var logs = _logs.Values.Where(log => log.HasEpochsToWrite).ToList();
+            if (logs.Count < SyncAllLogsMin || IsFull)
+            {
+                return;
+            }
+
+            var tables = logs.Select(log => UnlessRefused(() => log.StageEpochs(this))).OfType<StagedEpochs>().ToList();
+            _files.SyncAll(DirectoryPath);
+            tables.RemoveAll(table => !UnlessRefused(() => table.Log.TryPlaceEpochs(table)));
+            _files.SyncAll(DirectoryPath);
+            tables.ForEach(table => table.Log.CountEpochsStored(table));
+        }
+
+        // Such a log writes its table by itself afterwards, with the reserve, and tells what is wrong.
+        static T? UnlessRefused<T>(Func<T> step)
+        {
+            try
+            {
+                return step();
+            }
+            catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+            {
+                return default;
+            }
+        }
+    }
+}
