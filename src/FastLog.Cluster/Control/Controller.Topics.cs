@@ -119,9 +119,9 @@ public sealed partial class Controller
     public async ValueTask<ProducerIdBlock> AllocateProducerIdsAsync(
         int brokerId, long brokerEpoch, CancellationToken cancellation = default)
     {
-        var outcome = await RunAsync(
-            image => ControllerState.AllocateProducerIds(image, brokerId, brokerEpoch),
-            cancellation).ConfigureAwait(false);
+        var outcome = await DecideAsync(
+            (image, _) => ControllerState.AllocateProducerIds(image, brokerId, brokerEpoch),
+            cancellation: cancellation).ConfigureAwait(false);
         return outcome.Error == ErrorCode.None ? outcome.Result : new ProducerIdBlock(outcome.Error, 0, 0);
     }
 }

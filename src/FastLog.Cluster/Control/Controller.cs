@@ -74,7 +74,7 @@ public sealed partial class Controller : IDisposable
     }
 
     /// <summary>The image that the next decision is made on.</summary>
-    public MetadataImage Current => _metadata.Current;
+    public MetadataImage Current => _metadata.Committed;
 
     /// <summary>Whether this is the active controller.</summary>
     public bool IsActive => _queue.IsOpen;
@@ -110,6 +110,7 @@ public sealed partial class Controller : IDisposable
     {
         Dispose();
         await _queue.CloseAsync().ConfigureAwait(false);
+        await _metadata.Shown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _snapshots.Written.ConfigureAwait(false);
     }
 
@@ -123,9 +124,14 @@ public sealed partial class Controller : IDisposable
         bool isAtomic = true,
         CancellationToken cancellation = default) => _queue.DecideAsync(decide, isAtomic, cancellation);
 
-    private ValueTask<Outcome<TResult>> RunAsync<TResult>(
-        Func<MetadataImage, Decision<TResult>> decide, CancellationToken cancellation, bool isAtomic = true) =>
-        _queue.DecideAsync((image, _) => decide(image), isAtomic, cancellation);
+    // For clients, who use at once what they have made. They wait for this node's disks after their turn.
+    private async ValueTask<Outcome<TResult>> RunAsync<TResult>(
+        Func<MetadataImage, Decision<TResult>> decide, CancellationToken cancellation, bool isAtomic = true)
+    {
+        var outcome = await DecideAsync((image, _) => decide(image), isAtomic, cancellation).ConfigureAwait(false);
+        await _metadata.Shown.ConfigureAwait(false);
+        return outcome;
+    }
 
     private void OnLeaderChanged(LeaderAndEpoch leader) =>
         _queue.Lead(leader.LeaderId == NodeId ? leader.Epoch : null);

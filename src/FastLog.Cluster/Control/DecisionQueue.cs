@@ -193,7 +193,7 @@ internal sealed class DecisionQueue
         await CommitAsync(turn, epoch).ConfigureAwait(false);
     }
 
-    private DecisionTurn NewTurn(int epoch) => new(_metadata.Current, _quorum.EndOffset, epoch);
+    private DecisionTurn NewTurn(int epoch) => new(_metadata.Committed, _quorum.EndOffset, epoch);
 
     // Null when all of it counts.
     private async Task<Refusal?> CommitAsync(DecisionTurn turn, int epoch)

@@ -14,7 +14,9 @@ public sealed class MetadataPublisher : ILogFollower
     private readonly Action<MetadataDelta> _onChanged;
     private readonly MetadataTransaction _transaction = new();
     private readonly Lock _publishing = new();
+    private readonly ChangeLine _changes;
     private MetadataDraft? _replay;
+    private MetadataImage _committed;
     private MetadataImage _current;
     private long _bytesSinceSnapshot;
 
@@ -35,7 +37,8 @@ public sealed class MetadataPublisher : ILogFollower
     {
         ArgumentNullException.ThrowIfNull(onChanged);
         _onChanged = onChanged;
-        _current = MetadataImage.Empty(clusterId);
+        _changes = new ChangeLine(Publish);
+        _committed = _current = MetadataImage.Empty(clusterId);
         _replay = new MetadataDraft(_current);
     }
 
@@ -47,6 +50,18 @@ public sealed class MetadataPublisher : ILogFollower
 
     /// <summary>Size of all records that came since the last snapshot was read.</summary>
     public long BytesSinceSnapshot => Volatile.Read(ref _bytesSinceSnapshot);
+
+    /// <summary>Which changes ask so much of this node that the log is to be followed on meanwhile.</summary>
+    internal Func<MetadataDelta, bool> TakesLong { get; init; } = _ => false;
+
+    /// <summary>What the log says: ahead of <see cref="Current"/> while a change takes long.</summary>
+    internal MetadataImage Committed => Volatile.Read(ref _committed);
+
+    /// <summary>Completes when <see cref="Current"/> shows all that is committed now.</summary>
+    internal Task Shown => _changes.Done;
+
+    /// <summary>Completes when a change has failed that nobody waited for. The process is to end then.</summary>
+    internal Task<Exception> Failed => _changes.Failed;
 
     /// <summary>Whether the log ends inside of a transaction, which a new controller aborts before anything
     /// else.</summary>
@@ -65,7 +80,7 @@ public sealed class MetadataPublisher : ILogFollower
         {
             var after = draft.ToDelta().After;
             FeatureLevels.Check(after.Features);
-            Publish(MetadataDelta.Between(Current, after));
+            Commit(MetadataDelta.Between(Committed, after));
         }
         else
         {
@@ -77,7 +92,7 @@ public sealed class MetadataPublisher : ILogFollower
     public void OnCommitted(CommittedBatch batch)
     {
         // Before the node has caught up one draft takes all batches: a long log costs one copy of the image.
-        var draft = _replay ?? new MetadataDraft(Current);
+        var draft = _replay ?? new MetadataDraft(Committed);
         for (var i = 0; i < batch.Values.Count; i++)
         {
             _bytesSinceSnapshot += batch.Values[i].Length;
@@ -87,7 +102,7 @@ public sealed class MetadataPublisher : ILogFollower
 
         if (_replay is null)
         {
-            Publish(draft.ToDelta());
+            Commit(draft.ToDelta());
         }
     }
 
@@ -98,7 +113,7 @@ public sealed class MetadataPublisher : ILogFollower
         var delta = _replay.ToDelta();
         _replay = null;
         FeatureLevels.Check(delta.After.Features);
-        Publish(delta);
+        Commit(delta);
     }
 
     /// <inheritdoc/>
@@ -120,6 +135,12 @@ public sealed class MetadataPublisher : ILogFollower
             Publish(new MetadataDelta(Current, Current, [], [LiveBrokerConfig.AllBrokers]));
             return result;
         }
+    }
+
+    private void Commit(MetadataDelta delta)
+    {
+        Volatile.Write(ref _committed, delta.After);
+        _changes.Add(delta, TakesLong(delta));
     }
 
     private void Publish(MetadataDelta delta)

@@ -300,7 +300,12 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private static async Task<string> WatchAsync(NodeParts parts, Task<string> directories)
     {
-        await Task.WhenAny(directories, parts.Quorum.Failed).ConfigureAwait(false);
+        await Task.WhenAny(directories, parts.Quorum.Failed, parts.Metadata.Failed).ConfigureAwait(false);
+        if (parts.Metadata.Failed.IsCompleted)
+        {
+            return $"the metadata cannot be applied: {await parts.Metadata.Failed.ConfigureAwait(false)}";
+        }
+
         // The quorum fails with its disk, and the disk is the cause to name.
         return directories.IsCompleted || parts.Directories.Metadata.IsOffline
             ? await directories.ConfigureAwait(false)

@@ -77,7 +77,10 @@ internal sealed class NodeParts
                 }
 
                 follower.Apply(delta);
-            });
+            })
+        {
+            TakesLong = replicas.TakesLong,
+        };
         Func<ReplicationConfig> replicationConfig = () => options.Config.In(metadata.Current).Replication;
         moves = new ReplicaMoves(replicas, store, replicationConfig, time, loggers.CreateLogger<ReplicaMoves>());
         var network = options.Network ?? new SocketNetwork(options.Config.Given);
@@ -113,6 +116,7 @@ internal sealed class NodeParts
     public async Task CloseAsync()
     {
         await Quorum.DisposeAsync().ConfigureAwait(false);
+        await Metadata.Shown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Network.DisposeAsync().ConfigureAwait(false);
         await Directories.CloseAsync().ConfigureAwait(false);
     }

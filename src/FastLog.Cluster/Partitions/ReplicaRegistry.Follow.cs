@@ -9,6 +9,9 @@ namespace FastLog.Cluster;
 /// <content>Following the metadata: what its records say is done here to the replicas.</content>
 public sealed partial class ReplicaRegistry
 {
+    // From so many on storage syncs the whole file system, which takes as long as others have written to it.
+    private const int ManyPartitionsMin = 16;
+
     /// <summary>
     /// Brings the disk in line with the metadata at start: opens what is there, makes what is missing, and puts away
     /// what belongs to no topic. A crash between a record and what it asks of the disk is made good here.
@@ -37,9 +40,22 @@ public sealed partial class ReplicaRegistry
                 Follow(image, null, topic, pending);
             }
 
+            Prepare(pending.Where(replica => _store.HomeOf(replica.Partition) is null));
             _store.OpenAll([.. pending.Select(replica => replica.Partition)], index => TryHost(pending[index]));
             CatchUp();
         }
+    }
+
+    /// <summary>Whether <see cref="Apply"/> would make or delete many logs.</summary>
+    internal bool TakesLong(MetadataDelta delta)
+    {
+        return Volatile.Read(ref _isOpen)
+            && delta.TouchedTopicIds.Sum(id => Math.Abs(CountIn(delta.After, id) - CountIn(delta.Before, id)))
+                >= ManyPartitionsMin;
+
+        int CountIn(MetadataImage image, Guid id) => image.FindTopic(id) is { } topic
+            ? Enumerable.Range(0, topic.PartitionsCount).Count(index => topic.Partitions[index].HasReplica(_nodeId))
+            : 0;
     }
 
     /// <summary>Does what a change of the metadata asks for. Disk failures are logged, and retried later.</summary>
@@ -145,6 +161,8 @@ public sealed partial class ReplicaRegistry
             Remove(topic);
         }
 
+        _store.Delete([.. delta.RemovedTopics.SelectMany(topic =>
+            Enumerable.Range(0, topic.PartitionsCount).Select(index => new TopicPartition(topic.Name, index)))]);
         List<PendingReplica> pending = [];
         foreach (var id in delta.TouchedTopicIds)
         {
@@ -197,9 +215,6 @@ public sealed partial class ReplicaRegistry
                 Release(replica, ErrorCode.UnknownTopicOrPartition);
             }
         }
-
-        var partitions = Enumerable.Range(0, topic.PartitionsCount);
-        _store.Delete([.. partitions.Select(index => new TopicPartition(topic.Name, index))]);
     }
 
     private void Follow(MetadataImage cluster, TopicImage? before, TopicImage topic, List<PendingReplica> pending)
@@ -218,6 +233,7 @@ public sealed partial class ReplicaRegistry
         }
 
         var config = LogConfigs.From(settings);
+        List<TopicPartition> reassigned = [];
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
             var image = topic.FindPartition(index)!;
@@ -229,7 +245,7 @@ public sealed partial class ReplicaRegistry
                 {
                     // Reassigned: the others have all of it.
                     Release(existing, ErrorCode.NotLeaderOrFollower);
-                    _store.Delete(new TopicPartition(topic.Name, index));
+                    reassigned.Add(new TopicPartition(topic.Name, index));
                 }
             }
             else if (existing is null)
@@ -248,6 +264,8 @@ public sealed partial class ReplicaRegistry
                 LeadOrFollow(existing);
             }
         }
+
+        _store.Delete(reassigned);
     }
 
     private void LeadOrFollow(Replica replica)

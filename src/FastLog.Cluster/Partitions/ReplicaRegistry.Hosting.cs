@@ -17,11 +17,13 @@ public sealed partial class ReplicaRegistry
         }
         else
         {
-            _store.Prepare(pending.Select(replica => (
-                new NewLog(replica.Partition, replica.Topic.Id, replica.Config), replica.Image.DirectoryOf(_nodeId))));
+            Prepare(pending);
             Parallel.ForEach(pending, _store.Parallelism, replica => TryHost(replica));
         }
     }
+
+    private void Prepare(IEnumerable<PendingReplica> pending) => _store.Prepare(pending.Select(replica => (
+        new NewLog(replica.Partition, replica.Topic.Id, replica.Config), replica.Image.DirectoryOf(_nodeId))));
 
     private PartitionLog? TryHost(PendingReplica replica)
     {

@@ -52,11 +52,23 @@ internal sealed class ReplicaStore(
             .SelectMany(directory => directory.ExistingPartitions().Select(existing => (Directory: directory, Existing: existing)))
             .Where(found => found.Existing.Partition != MetadataLog.Partition)
             .OrderBy(found => found.Directory.DirectoryId == directoryOf(found.Existing.Partition) ? 0 : 1);
-        foreach (var (directory, existing) in found)
+        List<(LogDirectory Home, TopicPartition Partition)> deleted = [];
+        foreach (var (directory, (partition, topicId)) in found)
         {
-            Settle(directory, existing.Partition, fateOf(existing.Partition, existing.TopicId));
+            var fate = fateOf(partition, topicId);
+            if (fate == StoredReplicaFate.Delete)
+            {
+                logger.LogInformation(
+                    "Deleting {Partition} in {Directory}: its topic was deleted", partition, directory.DirectoryPath);
+                deleted.Add((directory, partition));
+            }
+            else
+            {
+                Settle(directory, partition, fate);
+            }
         }
 
+        DeleteByHome(deleted);
         _arriving.UnionWith(directories.SelectMany(directory => directory.ArrivingPartitions()));
     }
 
@@ -202,7 +214,12 @@ internal sealed class ReplicaStore(
             }
         }
 
-        foreach (var home in found.GroupBy(replica => replica.Home, replica => replica.Partition))
+        DeleteByHome(found);
+    }
+
+    private void DeleteByHome(List<(LogDirectory Home, TopicPartition Partition)> replicas)
+    {
+        foreach (var home in replicas.GroupBy(replica => replica.Home, replica => replica.Partition))
         {
             Delete(home.Key, [.. home]);
         }
@@ -213,11 +230,6 @@ internal sealed class ReplicaStore(
         if (fate == StoredReplicaFate.Keep && !_homes.ContainsKey(partition))
         {
             Add(partition, directory);
-        }
-        else if (fate == StoredReplicaFate.Delete)
-        {
-            logger.LogInformation("Deleting {Partition} in {Directory}: its topic was deleted", partition, directory.DirectoryPath);
-            Delete(directory, [partition]);
         }
         else if (fate == StoredReplicaFate.Keep && FindRemains(partition, directory) is { } remains)
         {

@@ -33,7 +33,9 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
 
     public async Task<TestNode> Start()
     {
-        _node = await ClusterNode.StartAsync(Options(Directories), files, Loggers, new ManualClock());
+        // The simulated disk copies the whole journal at each crash.
+        var options = Options(Directories) with { CommitJournalBytes = 1024 * 1024 };
+        _node = await ClusterNode.StartAsync(options, files, Loggers, new ManualClock());
         return this;
     }
 

@@ -1,0 +1,85 @@
+using FastLog.Protocol;
+using FastLog.Storage;
+
+namespace FastLog.Cluster.Tests.Node;
+
+/// <summary>Topics large enough to be made and deleted together, outside the controller's turn.</summary>
+public sealed class ManyPartitionsTests
+{
+    private const int Count = 16;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public async Task The_controller_decides_on_while_logs_are_made_and_clients_wait_for_them()
+    {
+        var test = await new TestNode(new SimulatedFileSystem(seed: 1)).Start();
+        await test.Create("first");
+        var (controller, replicas) = (test.Node.Controller, test.Node.Replicas);
+        Task<ErrorCode>[] answers = [];
+
+        // No log is made or deleted while a replica is being changed.
+        await Task.Run(() => replicas.TryChange(replicas.Replicas.Single(), () =>
+        {
+            answers = [test.Create("many", Count)];
+            DecideOn();
+            answers = [.. answers, test.Delete("many"), test.Create("many", Count + 1)];
+            DecideOn();
+            Assert.Equal(Count + 1, controller.Current.FindTopic("many")?.PartitionsCount);
+            Assert.Null(test.Image.FindTopic("many"));
+            Assert.DoesNotContain(answers, answer => answer.IsCompleted);
+        }));
+
+        Assert.Equal([ErrorCode.None, ErrorCode.None, ErrorCode.None], await Task.WhenAll(answers));
+        Assert.True(await test.Produce("many", Count));
+        await test.Stop();
+
+        void DecideOn() =>
+            Assert.True(controller.AllocateProducerIdsAsync(1, test.Node.BrokerEpoch).AsTask().Wait(Patience));
+    }
+
+    [Fact]
+    public async Task A_change_that_breaks_ends_the_node()
+    {
+        var test = await new TestNode(new SimulatedFileSystem(seed: 1)).Start();
+        test.Node.Metadata.Published += _ => throw new InvalidOperationException("broken");
+        await Assert.ThrowsAsync<InvalidOperationException>(() => test.Create("many", Count));
+        Assert.Contains("broken", await test.Node.Failed.WaitAsync(Patience), StringComparison.Ordinal);
+        await test.Stop();
+    }
+
+    [Theory]
+    [InlineData(0.0)]
+    [InlineData(0.5)]
+    public async Task After_a_crash_at_any_step_a_topic_is_whole_and_has_nothing_of_the_one_before(double survival)
+    {
+        for (var (lastStep, hasCrashed) = (0, true); hasCrashed; lastStep++)
+        {
+            var files = new SimulatedFileSystem(seed: lastStep);
+            var test = await new TestNode(files).Start();
+            await test.Create("many", Count);
+            var oldId = test.Image.FindTopic("many")!.Id;
+            Assert.True(await test.Produce("many"));
+            test.Node.LogDirectories[0].CheckpointRecoveryPoints();
+
+            var steps = 0;
+            files.Fault = (call, _) =>
+                call != "pread" && Interlocked.Increment(ref steps) > lastStep ? DiskException.InputOutputError : 0;
+            var isDeleted = await test.Delete("many") == ErrorCode.None;
+            var isMade = await test.Create("many", Count) == ErrorCode.None;
+            hasCrashed = steps > lastStep;
+            await test.Stop();
+            files.Fault = null;
+            files.Crash(survival);
+
+            await test.Start();
+            var topic = test.Image.FindTopic("many");
+            Assert.False(isDeleted && topic?.Id == oldId, $"step {lastStep}: it was deleted");
+            Assert.False(isMade && topic is null, $"step {lastStep}: it was made");
+            var served = test.Node.Replicas.Partitions.ToList();
+            Assert.Equal(topic is null ? 0 : Count, served.Count);
+            Assert.Equal(topic?.Id == oldId ? 1 : 0, served.Sum(partition => partition.Log.LogEndOffset));
+            await test.Stop();
+        }
+    }
+}
