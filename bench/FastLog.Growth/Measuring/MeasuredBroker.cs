@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
+using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
 using FastLog.Client;
 
@@ -27,7 +26,14 @@ internal sealed partial class MeasuredBroker(string program, string logDirectory
     {
         Endpoint = new BrokerEndpoint("127.0.0.1", FindFreePort());
         string[] arguments =
-            ["server", "--override", $"listeners=PLAINTEXT://{Endpoint}", "--override", $"log.dirs={logDirectory}"];
+        [
+            "server",
+            "--override", $"listeners=PLAINTEXT://{Endpoint}",
+            "--override", $"log.dirs={logDirectory}",
+            // The members of groups send no heartbeats, which would be work that depends on the time.
+            "--override", "group.consumer.session.timeout.ms=3600000",
+            "--override", "group.consumer.max.session.timeout.ms=3600000",
+        ];
         TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _process = Process.Start(
             new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
@@ -73,12 +79,11 @@ internal sealed partial class MeasuredBroker(string program, string logDirectory
         }
     }
 
-    private static int FindFreePort()
-    {
-        using TcpListener listener = new(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
+    // Not one of those that the kernel hands out: any connection might take it during a long start.
+    private static int FindFreePort() => Enumerable.Range(22_000, 1_000)
+        .Except(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(taken => taken.Port))
+        .Shuffle()
+        .First();
 
     // cutime and cstime, counted from the end of the program's name.
     private static double EndedChildrenCpuSeconds() =>
