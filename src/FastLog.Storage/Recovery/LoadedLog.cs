@@ -5,7 +5,8 @@ namespace FastLog.Storage;
 /// <param name="LogStartOffset">The checkpointed log start; 0 when there is none.</param>
 /// <param name="IsClean">The directory was shut down cleanly.</param>
 /// <param name="IsSynced">It was not, but the file system was synced since: what is found will be found again.</param>
-internal readonly record struct LoadRequest(long RecoveryPoint, long LogStartOffset, bool IsClean, bool IsSynced = false);
+internal readonly record struct LoadRequest(
+    long RecoveryPoint, long LogStartOffset, bool IsClean, bool IsSynced = false);
 
 /// <summary>A log as it was found and put right; everything in it is synced.</summary>
 internal sealed class LoadedLog
