@@ -20,7 +20,6 @@ internal sealed class OffsetCheckpoints(
 
     private readonly HashSet<TopicPartition> _dropped = [];
     private Dictionary<TopicPartition, long> _offsets = [];
-    private bool _isWritten;
 
     /// <summary>Whether anything is told of any log.</summary>
     public bool IsEmpty
@@ -104,16 +103,12 @@ internal sealed class OffsetCheckpoints(
         }
     }
 
-    /// <summary>Sets offsets and writes, unless the last write said the same: idle logs cost the disk nothing.</summary>
-    public void SetAll(IEnumerable<KeyValuePair<TopicPartition, long>> changes)
+    /// <summary>Sets offsets and writes, also when none has changed: that is how an idle broker learns of a dead disk.</summary>
+    public void SetAll(IEnumerable<KeyValuePair<TopicPartition, long>> changes) => Change(offsets =>
     {
-        lock (_lock)
-        {
-            var news = changes.Where(change => _offsets.GetValueOrDefault(change.Key, -1) != change.Value).ToList();
-            if (news.Count > 0 || _dropped.Count > 0 || !_isWritten)
-                Change(offsets => news.ForEach(change => offsets[change.Key] = change.Value));
-        }
-    }
+        foreach ((TopicPartition partition, long offset) in changes)
+            offsets[partition] = offset;
+    });
 
     private void Change(Action<Dictionary<TopicPartition, long>> change)
     {
@@ -121,9 +116,7 @@ internal sealed class OffsetCheckpoints(
         {
             Dictionary<TopicPartition, long> changed = new(_offsets);
             change(changed);
-            _isWritten = false;
             useReserve(() => _file.Write(changed));
-            _isWritten = true;
             _dropped.Clear();
             _offsets = changed;
             TryWrite(_copy, changed);
