@@ -203,11 +203,10 @@ public sealed partial class LogDirectory
         if (renamed.Count == 0)
             return;
         _files.SyncDirectory(DirectoryPath);
-        foreach ((string path, PartitionLog? log, long delayMs) in renamed)
+        // A log of the same name made later must not be given their journaled bytes.
+        _journal?.Forget(renamed.Select(folder => folder.Log).OfType<PartitionLog>());
+        foreach ((string path, _, long delayMs) in renamed)
         {
-            // A log of the same name made later must not be given this one's journaled bytes.
-            if (log is not null)
-                _journal?.Forget(log);
             // Before anything else is written: a full disk finds its room here.
             _removal.Add(path, delayMs);
         }

@@ -79,18 +79,19 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         }
     }
 
-    /// <summary>What was written of the log is void: it is about to be cut. First its files are synced, for what stays of it.</summary>
+    /// <summary>What was written of the logs is void: they are cut or deleted. First their files are synced, for what stays.</summary>
     /// <exception cref="DiskException">A sync failed.</exception>
-    public void Forget(PartitionLog log)
+    public void Forget(params IEnumerable<PartitionLog> logs)
     {
         lock (_lock)
         {
-            if (!IsLive(log))
+            List<PartitionLog> live = [.. logs.Where(IsLive)];
+            if (live.Count == 0)
                 return;
-            log.SyncFiles();
-            if (!TryWriteForget(log))
+            live.ForEach(log => log.SyncFiles());
+            if (!TryWriteForget(live))
                 Restart();
-            log.JournaledSequence = 0;
+            live.ForEach(log => log.JournaledSequence = 0);
         }
     }
 
@@ -208,19 +209,21 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         _logs[1].Clear();
     }
 
-    private bool TryWriteForget(PartitionLog log)
+    private bool TryWriteForget(List<PartitionLog> logs)
     {
-        ReadOnlySpan<char> name = Path.GetFileName(log.DirectoryPath.AsSpan());
-        int size = JournalEntry.SizeOf(name.Length, 0);
         try
         {
-            if (!TryMakeRoom(size))
+            if (!TryMakeRoom(logs.Sum(log => (long)JournalEntry.SizeOf(Path.GetFileName(log.DirectoryPath).Length, 0))))
                 return false;
             JournalWriter writer = BeginWrite();
-            Span<byte> entry = writer.SpaceFor(size);
-            new JournalEntry(_generation, _sequence++, JournalEntryKind.Forget, log.TopicId, 0, 0).Begin(entry, name, 0);
-            JournalEntry.Complete(entry);
-            writer.Advance(size);
+            foreach (PartitionLog log in logs)
+            {
+                string name = Path.GetFileName(log.DirectoryPath);
+                Span<byte> entry = writer.SpaceFor(JournalEntry.SizeOf(name.Length, 0));
+                new JournalEntry(_generation, _sequence++, JournalEntryKind.Forget, log.TopicId, 0, 0).Begin(entry, name, 0);
+                JournalEntry.Complete(entry);
+                writer.Advance(entry.Length);
+            }
             EndWrite(writer);
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)

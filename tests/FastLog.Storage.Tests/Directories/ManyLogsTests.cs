@@ -88,6 +88,19 @@ public sealed class ManyLogsTests
     }
 
     [Fact]
+    public void The_journal_forgets_many_deleted_logs_with_one_sync()
+    {
+        LogStand stand = new(logs: Count);
+        AppendToAll(stand, epoch: 1);
+        var syncs = CountSyncs(stand);
+        stand.Directory.DeleteAll([.. stand.Logs.Select(log => log.Partition)]);
+        Assert.Equal(2, syncs());
+        Array.ForEach(stand.Logs, log => stand.Directory.CreateOrOpen(log.Partition, log.TopicId, log.Config));
+        stand.Kill();
+        Assert.All(stand.Logs, log => Assert.Equal(0, log.LogEndOffset));
+    }
+
+    [Fact]
     public async Task Only_records_take_a_sync_for_each_log()
     {
         LogStand stand = new(logs: Count);
@@ -100,7 +113,8 @@ public sealed class ManyLogsTests
 
         syncs = CountSyncs(stand);
         stand.Directory.CheckpointRecoveryPoints();
-        Assert.Equal(0, syncs());
+        // The checkpoint and its name.
+        Assert.Equal(2, syncs());
     }
 
     [Fact]
