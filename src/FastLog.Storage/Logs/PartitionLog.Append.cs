@@ -299,8 +299,6 @@ public sealed partial class PartitionLog
         _appendedBytes += sizeInBytes - active.SizeInBytes;
         _appendedRecords += recordsCount;
         _appendedBatches += batchesCount;
-        if (!config.SyncsBeforeAck)
-            WriteBehind(active, (int)sizeInBytes);
         active.Publish(nextOffset, sizeInBytes);
         _offsets.Append(nextOffset, isDurable: !config.SyncsBeforeAck);
         // A replicated batch may hold no records any more, and has to be synced all the same.

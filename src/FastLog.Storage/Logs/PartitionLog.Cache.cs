@@ -6,9 +6,6 @@ public sealed partial class PartitionLog
     // The kernel keeps a run of pages (a folio) that reaches over the end of a range; none reaches over such a step.
     private const int UncacheStepBytes = 4 * 1024 * 1024;
 
-    private const int WriteBehindBytes = 32 * 1024 * 1024;
-
-    private int _isWritingBehind;
     private int _cachedTailBytes = int.MaxValue;
 
     /// <summary>
@@ -20,29 +17,6 @@ public sealed partial class PartitionLog
     {
         get => Volatile.Read(ref _cachedTailBytes);
         set => Volatile.Write(ref _cachedTailBytes, value);
-    }
-
-    /// <summary>
-    /// Keeps the disk at work on a log that nobody syncs. A roll syncs the old segment while all appends wait, and
-    /// would otherwise find the whole of it unwritten.
-    /// </summary>
-    private void WriteBehind(LogSegment active, int newSizeInBytes)
-    {
-        var end = newSizeInBytes - (newSizeInBytes % WriteBehindBytes);
-        if (end <= active.SizeInBytes || Interlocked.Exchange(ref _isWritingBehind, 1) == 1)
-        {
-            return;
-        }
-
-        // On the pool, since the call waits while the disk's queue is full.
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static due =>
-            {
-                due.Segment.StartWriteback(0, due.End);
-                Volatile.Write(ref due.Log._isWritingBehind, 0);
-            },
-            (Log: this, Segment: active, End: end),
-            preferLocal: false);
     }
 
     /// <summary>Gives back what a flush has made superfluous in the page cache. On the flusher's thread.</summary>

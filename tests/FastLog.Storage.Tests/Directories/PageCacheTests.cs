@@ -44,20 +44,4 @@ public sealed class PageCacheTests
         stand.CutPower(survival: 0);
         Assert.All(stand.Logs, log => Assert.Equal(1, log.LogEndOffset));
     }
-
-    [Fact]
-    public async Task A_log_that_nobody_syncs_is_written_behind_its_appends()
-    {
-        var stand = new LogStand(config: new LogConfig { FlushMessages = long.MaxValue });
-        var hint = new TaskCompletionSource<(string, long, long)>(TaskCreationOptions.RunContinuationsAsynchronously);
-        stand.Simulation!.OnHint = (call, position, length) => hint.TrySetResult((call, position, length));
-
-        for (var i = 0; i < 34; i++)
-        {
-            stand.MustAppend(Batch);
-        }
-
-        Assert.Equal(("sync_file_range", 0, 32 * Mebibyte), await hint.Task.WaitAsync(TimeSpan.FromMinutes(1)));
-        Assert.Equal(0, stand.Log.RecoveryPoint);
-    }
 }
