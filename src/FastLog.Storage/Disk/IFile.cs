@@ -36,11 +36,6 @@ public interface IFile : IDisposable
     /// </summary>
     void WriteDirect(long position, ReadOnlySpan<byte> bytes) => Write(position, bytes);
 
-    /// <summary>Sets the disk to work on written bytes, so that a sync has less to wait for. Promises nothing.</summary>
-    void StartWriteback(long position, long length)
-    {
-    }
-
     /// <summary>Makes the written bytes and the length survive a crash (fdatasync). Never call it again after it failed.</summary>
     void FlushData();
 

@@ -14,7 +14,6 @@ internal static unsafe partial class Libc
     public const int KeepSize = 1;
     public const int IovMax = 1024;
     public const int NotNeeded = 4;
-    public const int StartWrite = 2;
 
     /// <summary>O_WRONLY | O_CLOEXEC | O_DIRECT; null on processors whose number for the last is not known here.</summary>
     public static int? DirectWriteFlags => RuntimeInformation.ProcessArchitecture switch
@@ -72,9 +71,6 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int SyncData(SafeFileHandle file);
-
-    [LibraryImport("libc", EntryPoint = "sync_file_range")]
-    public static partial int SyncRange(SafeFileHandle file, long position, long length, int flags);
 
     [LibraryImport("libc", EntryPoint = "ftruncate", SetLastError = true)]
     public static partial int Truncate(SafeFileHandle file, long length);

@@ -146,9 +146,6 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
         Write(position + doneBytes, bytes[doneBytes..]);
     }
 
-    // Without a flag that waits, the call takes no failure of the disk away from the next fdatasync.
-    public void StartWriteback(long position, long length) => _ = Libc.SyncRange(handle, position, length, Libc.StartWrite);
-
     public void FlushData()
     {
         // EINTR before anything was started is the one outcome of fdatasync that is not final.

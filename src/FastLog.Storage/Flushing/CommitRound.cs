@@ -101,12 +101,6 @@ internal sealed class CommitRound(ILogHome home, CommitJournal? journal)
 
     private static void SyncFiles(Span<PendingFlush> flushes)
     {
-        // The disk gets the bytes of all files at once, and does not stand still between two syncs.
-        if (flushes.Length > 1)
-        {
-            foreach (ref readonly PendingFlush flush in flushes)
-                flush.Segments[^1].StartWriteback(flush.FromPosition, flush.SizeInBytes);
-        }
         foreach (ref PendingFlush flush in flushes)
         {
             flush.IsCommitted = flush.Log.TrySync(flush);

@@ -105,8 +105,6 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         }
     }
 
-    public void StartWriteback(long position, long length) => Volatile.Read(ref _file)?.StartWriteback(position, length);
-
     public void Uncache(long position, long length) => Volatile.Read(ref _file)?.Uncache(position, length);
 
     public void Allocate(long length) => Opened.Allocate(length);

@@ -164,15 +164,6 @@ internal sealed class LogSegment
         Transactions.Store();
     }
 
-    /// <summary>Sets the disk to work on a range, unless the segment is gone.</summary>
-    public void StartWriteback(int position, int sizeInBytes)
-    {
-        if (!Log.TryAcquire())
-            return;
-        Log.File.StartWriteback(position, sizeInBytes);
-        Log.Dispose();
-    }
-
     public void FlushIndexes()
     {
         Index.FlushData();

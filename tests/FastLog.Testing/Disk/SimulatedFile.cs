@@ -60,9 +60,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         }
     }
 
-    public void StartWriteback(long position, long length) => files.OnHint?.Invoke("sync_file_range", position, length);
-
-    public void Uncache(long position, long length) => files.OnHint?.Invoke("fadvise", position, length);
+    public void Uncache(long position, long length) => files.OnUncache?.Invoke(position, length);
 
     public void FlushData()
     {

@@ -37,8 +37,8 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Asked at every step with the call's and the file's name; an errno makes the step fail.</summary>
     public Func<string, string, int>? Fault { get; set; }
 
-    /// <summary>Told of calls that change nothing here: name, position and length.</summary>
-    public Action<string, long, long>? OnHint { get; set; }
+    /// <summary>Told the position and length of what the page cache may let go of.</summary>
+    public Action<long, long>? OnUncache { get; set; }
 
     /// <summary>Whether the disk says that it synced and did not: no disk does, and no test must miss it.</summary>
     public bool SkipsSync { get; set; }
