@@ -8,6 +8,8 @@ namespace FastLog.Load.Loads;
 public static class LoadTopic
 {
     private const string FlushMessages = "flush.messages";
+    private const int DescribeTriesMax = 100;
+    private const int DescribePauseMs = 100;
 
     /// <summary>Creates the topic when it is not there and its partitions are given.</summary>
     /// <returns>Its <c>flush.messages</c>, which says whether an acknowledgement waits for the disk; null when the
@@ -49,11 +51,28 @@ public static class LoadTopic
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
         {
-            TopicMetadata known = await admin.DescribeTopicAsync(target.Topic, cancellationToken).ConfigureAwait(false);
+            TopicMetadata known = await DescribeNewAsync(admin, target.Topic, cancellationToken).ConfigureAwait(false);
             if (known.Partitions.Count != target.PartitionsCount)
             {
                 throw new LoadFailedException(
                     $"topic {target.Topic} has {known.Partitions.Count} partitions, not {target.PartitionsCount}", e);
+            }
+        }
+    }
+
+    // In a cluster the controller knows of a new topic before the broker that is asked does.
+    private static async Task<TopicMetadata> DescribeNewAsync(
+        AdminClient admin, string topic, CancellationToken cancellationToken)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            try
+            {
+                return await admin.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+            }
+            catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnknownTopicOrPartition && tries < DescribeTriesMax)
+            {
+                await Task.Delay(DescribePauseMs, cancellationToken).ConfigureAwait(false);
             }
         }
     }
