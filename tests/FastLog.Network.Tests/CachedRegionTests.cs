@@ -20,7 +20,8 @@ public sealed class CachedRegionTests
     [InlineData(1_000_000, FileRegionSending.Default)]
     [InlineData(1_000_000, FileRegionSending.Pread)]
     [InlineData(5_000_000, FileRegionSending.Default)]
-    public async Task A_region_arrives_whole_and_a_short_one_in_memory_needs_no_hop(int sizeBytes, FileRegionSending way)
+    public async Task A_region_arrives_whole_and_a_short_one_in_memory_needs_no_hop(
+        int sizeBytes, FileRegionSending way)
     {
         using var file = new TestFile(sizeBytes + 20);
         using var listener = new TcpListener(IPAddress.Loopback, 0);

@@ -199,7 +199,7 @@ internal sealed class ProduceOperation(
         entry.LogAppendTimeMs = -1;
     }
 
-    /// <summary>Each entry waits for itself, so none counts as durable by the success of another of its partition.</summary>
+    /// <summary>Each entry waits for itself, so none counts as durable by another's success.</summary>
     private sealed class PartitionWait(ProduceOperation operation) : IOffsetWaiter
     {
         public Partition Partition { get; set; } = null!;

@@ -43,7 +43,8 @@ internal sealed class FollowerFetchSession
         if (_entries.TryGetValue(key, out var entry))
         {
             entry.Round = _round;
-            if (_epoch != 0 && ReferenceEquals(entry.Follower, follower) && (entry.Ask, entry.BytesMax) == (ask, bytesMax))
+            if (_epoch != 0 && ReferenceEquals(entry.Follower, follower) && entry.Ask == ask
+                && entry.BytesMax == bytesMax)
             {
                 return;
             }

@@ -2,13 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace FastLog.Network;
 
-/// <summary>Reads what the page cache holds of a file, and never waits for the disk (<c>RWF_NOWAIT</c>, Linux).</summary>
+/// <summary>Reads what the page cache holds of a file, and never waits for the disk (RWF_NOWAIT).</summary>
 internal static partial class CachedBytes
 {
     private const int NoWait = 8;
 
     /// <summary>Reads bytes as far as they are in memory.</summary>
-    /// <returns>How many; 0 also where the system cannot tell or the read fails, which a plain read then finds out.</returns>
+    /// <returns>How many; 0 also where the system cannot tell or the read fails; a plain read says why.</returns>
     public static unsafe int Read(SafeHandle file, long offset, Span<byte> buffer)
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
@@ -31,5 +31,6 @@ internal static partial class CachedBytes
     }
 
     [LibraryImport("libc", EntryPoint = "preadv2")]
-    private static partial nint ReadVectors(SafeHandle file, ReadOnlySpan<nint> vectors, int count, long offset, int flags);
+    private static partial nint ReadVectors(
+        SafeHandle file, ReadOnlySpan<nint> vectors, int count, long offset, int flags);
 }

@@ -11,7 +11,7 @@ public sealed class PageCacheTests
     [InlineData(0, int.MaxValue, 3)]
     [InlineData(int.MaxValue, 4_000_000, 2)]
     [InlineData(8_000_000, 16_000_000, 1)]
-    public void Synced_bytes_before_the_shorter_tail_are_given_back_in_whole_steps(int ofDirectory, int ofLog, int steps)
+    public void Synced_bytes_before_the_shorter_tail_are_given_back_in_steps(int ofDirectory, int ofLog, int steps)
     {
         var stand = new LogStand(options: LogStand.Options with { CachedTailBytes = ofDirectory });
         stand.Log.CachedTailBytes = ofLog;
