@@ -27,11 +27,11 @@ internal sealed record PlannedRun(int Number, Driver Driver, Target Target);
 /// <summary>The order of runs: broker and peers in turns, so that what disturbs the machine for a while disturbs all.</summary>
 internal static class Interleaving
 {
+    // A server of another protocol has one driver of its own, and so one turn in a round.
     public static IEnumerable<PlannedRun> Plan(int runsCount, IReadOnlyList<Driver> drivers, IReadOnlyList<Target> targets) =>
         from number in Enumerable.Range(1, runsCount)
         from driver in drivers
         from target in targets
-        // A server of another protocol has one driver of its own, and so one turn in a round.
         where target.ForeignLoad is null || driver == drivers[0]
         select new PlannedRun(number, target.ForeignLoad?.Driver ?? driver, target);
 }
