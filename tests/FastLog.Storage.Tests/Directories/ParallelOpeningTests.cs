@@ -43,11 +43,12 @@ public sealed class ParallelOpeningTests
         stand.Log.AssignEpoch(2, 1);
         stand.Log.AssignEpoch(3, 1);
         stand.Directory.CheckpointRecoveryPoints();
-        Assert.Equal(renames, stand.Simulation.Steps["rename"]);
+        // The checkpoint itself, nothing else.
+        Assert.Equal(renames + 1, stand.Simulation.Steps["rename"]);
         stand.MustAppend(TestBatches.Make(1), leaderEpoch: 3);
         stand.Flush();
         stand.Directory.CheckpointRecoveryPoints();
-        Assert.Equal(renames + 2, stand.Simulation.Steps["rename"]);
+        Assert.Equal(renames + 3, stand.Simulation.Steps["rename"]);
         stand.CutPower(survival: 0);
         Assert.Equal([new EpochEntry(1, 0), new EpochEntry(3, 1)], stand.Log.EpochEntries());
     }
