@@ -58,25 +58,22 @@ public sealed class AllocationTests : IDisposable
         Array.ForEach(logs, log => log.Listener = meter);
         ReadOnlySequence<byte> batch = TestBatches.Sequence(TestBatches.Make(3));
         AppendAndFlush(directory, logs, batch, 100);
-        // What happens once, such as the first wait for a lock, may come late: the least is what a commit costs.
-        long leastBytes = long.MaxValue;
-        for (int measurement = 0; measurement < 10 && leastBytes > 0; measurement++)
-        {
-            meter.Restart();
-            AppendAndFlush(directory, logs, batch, 50);
-            Assert.True(meter.CallsCount >= 50);
-            leastBytes = Math.Min(leastBytes, meter.AllocatedBytes);
-        }
+        meter.Restart();
+        AppendAndFlush(directory, logs, batch, 100);
         await directory.DisposeAsync();
-        Assert.Equal(0, leastBytes);
+        Assert.True(meter.CallsCount >= 100);
+        Assert.Equal(0, meter.AllocatedBytes);
     }
 
     private static void AppendAndFlush(LogDirectory directory, PartitionLog[] logs, in ReadOnlySequence<byte> batch, int rounds)
     {
         for (int i = 0; i < rounds; i++)
         {
+            // All rounds are alike, so that nothing happens for the first time after the warm-up.
+            directory.HoldCommits();
             for (int n = 0; n < logs.Length; n++)
                 logs[n].Append(batch, AppendOrigin.Client, 1);
+            directory.ReleaseCommits();
             directory.FlushAll();
         }
     }
