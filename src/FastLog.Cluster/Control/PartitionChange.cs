@@ -101,10 +101,11 @@ internal sealed class PartitionChange
     }
 
     // Below min.insync.replicas nothing more is acknowledged: who was in sync until then still has all that was.
+    // A broker that is no replica any more deletes its log, so the partition must not wait for it.
     private void KeepEligible()
     {
         _eligible = MinIsrOfEligibleLeaders is { } min && Isr.Length < min
-            ? [.. _eligible.Union(_before.Isr).Except(Isr).Where(id => id != UncleanlyStopped)]
+            ? [.. _eligible.Union(_before.Isr).Intersect(Replicas).Except(Isr).Where(id => id != UncleanlyStopped)]
             : [];
     }
 
@@ -147,7 +148,7 @@ internal sealed class PartitionChange
 
         isUnclean = true;
         if (MinIsrOfEligibleLeaders is not null && Isr.Length + _eligible.Length == 0
-            && _before.LastKnownElr is [var last] && IsAvailable(last))
+            && _before.LastKnownElr is [var last] && Replicas.Contains(last) && IsAvailable(last))
         {
             return last;
         }

@@ -118,6 +118,33 @@ public sealed class EligibleLeaderTests : BrokerRunTests
         Assert.Equal([1], Cluster.Image.FindPartition("t", 0)!.EligibleLeaderReplicas);
     }
 
+    [Fact]
+    public void A_replica_whose_move_is_taken_back_is_not_eligible()
+    {
+        StartWithEligibleLeaders();
+        Register(4);
+        Beat(4);
+        Gone(2);
+        Gone(3);
+        Cluster.Apply(Cluster.State.AlterReassignments(Cluster.Image, [new("t", 0, [1, 2, 4])]).Records);
+        var caughtUp = new PartitionChangeRecord
+        {
+            TopicId = Cluster.Image.FindTopic("t")!.Id,
+            PartitionId = 0,
+            Isr = [1, 4],
+            EligibleLeaderReplicas = [],
+        };
+        Cluster.Apply([new(caughtUp, Version: 2)]);
+
+        Cluster.Apply(Cluster.State.AlterReassignments(Cluster.Image, [new("t", 0, null)]).Records);
+        Assert.Empty(Cluster.Image.FindPartition("t", 0)!.EligibleLeaderReplicas);
+
+        Gone(1);
+        Register(1, incarnation: 2);
+        Beat(1);
+        Assert.Equal((1, "1"), Partition("t"));
+    }
+
     /// <summary>Three brokers with a replica of "t", two of which have to be in sync.</summary>
     private void StartWithEligibleLeaders()
     {
