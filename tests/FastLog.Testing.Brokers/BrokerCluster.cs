@@ -33,6 +33,13 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
     public BrokerServer this[int id] =>
         _servers[id - 1] ?? throw new InvalidOperationException($"node {id} does not run");
 
+    /// <summary>Waits until all nodes know what one knows. A change is answered before it has reached them.</summary>
+    public Task AgreeAsync()
+    {
+        var offset = Running.Max(server => server.Image.LastOffset);
+        return Wait.UntilAsync(() => Running.All(server => server.Image.LastOffset >= offset));
+    }
+
     /// <summary>Starts all, which need each other to start.</summary>
     public Task InitializeAsync() => Task.WhenAll(Enumerable.Range(1, count).Select(StartAsync));
 

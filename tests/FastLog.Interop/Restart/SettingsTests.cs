@@ -17,6 +17,8 @@ public sealed class SettingsTests
         var file = Path.Combine(broker.Data.Path, "server.properties");
         var given = Properties(broker.Port, Path.Combine(broker.Data.Path, "data"));
         await using var client = await WireClient.OpenAsync(broker.Port);
+        // The kernel completes a connection before the broker counts it. An answer shows that it has.
+        Assert.Equal(WireErrors.None, await client.CreateTopicAsync("served", 1));
 
         await File.WriteAllTextAsync(file, given + "max.connections.per.ip=1\nnum.partitions=3\n");
         await broker.ReloadAsync("changed: max.connections.per.ip: 2147483647 -> 1");
@@ -74,11 +76,13 @@ public sealed class SettingsTests
 
     private static async Task AssertIsClosedAsync(int port)
     {
+        // Without a deadline, a connection that is closed for being idle would pass for a refused one.
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, port);
         try
         {
-            Assert.Equal(0, await client.GetStream().ReadAsync(new byte[1]));
+            Assert.Equal(0, await client.GetStream().ReadAsync(new byte[1], deadline.Token));
         }
         catch (IOException)
         {

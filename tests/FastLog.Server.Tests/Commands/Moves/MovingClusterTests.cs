@@ -24,7 +24,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
         {
             Configs = new Dictionary<string, string> { ["min.insync.replicas"] = "2" },
         });
-        await Wait.UntilAsync(() => _brokers.Running.All(server => server.Image.FindTopic("t") is not null));
+        await _brokers.AgreeAsync();
     }
 
     public async Task DisposeAsync()
@@ -66,6 +66,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
         var layout = await ClusterLayout.ReadAsync(_admin, Wait.Timeout());
         var plan = MovePlans.Drain(layout, Drained);
         await ReplicationThrottle.SetAsync(_admin, plan.Partitions, 1234, Wait.Timeout());
+        await _brokers.AgreeAsync();
         Assert.Equal("1234", await ConfigAsync(ConfigResourceType.Broker, "1", "follower.replication.throttled.rate"));
         Assert.Contains(
             $":{Drained}",
@@ -73,6 +74,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
             StringComparison.Ordinal);
 
         await ReplicationThrottle.RemoveAsync(_admin, Wait.Timeout());
+        await _brokers.AgreeAsync();
         Assert.Null(await ConfigAsync(ConfigResourceType.Broker, "1", "follower.replication.throttled.rate"));
         Assert.Null(await ConfigAsync(ConfigResourceType.Topic, "t", "leader.replication.throttled.replicas"));
     }
@@ -88,6 +90,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
         var run = new MoveRun(_admin, null);
         var begun = await run.BeginAsync(moves, Wait.Timeout());
         Assert.Null(Assert.Single(begun.Partitions).Error);
+        await _brokers.AgreeAsync();
         await Wait.UntilAsync(() => _admin.ListPartitionReassignmentsAsync().Result.Count == 1);
 
         // The broker that does not run cannot be drained of it, nor anything be evened out.
@@ -97,6 +100,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
 
         var cancelled = await run.CancelAsync(Reassignment.Cancel(layout.Ongoing), Wait.Timeout());
         Assert.Null(Assert.Single(cancelled.Partitions).Error);
+        await _brokers.AgreeAsync();
         Assert.Equal(partition.Replicas.Order(), (await PartitionsAsync())[0].Replicas.Order());
     }
 
@@ -107,6 +111,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
         var moved = await run.FinishAsync(begun, removesThrottle: false, Wait.Timeout());
         moved = await run.ElectAsync(moved, Wait.Timeout());
         Assert.All(moved.Partitions, move => Assert.Null(move.Error));
+        await _brokers.AgreeAsync();
         return moved;
     }
 
