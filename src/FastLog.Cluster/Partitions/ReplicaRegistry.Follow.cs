@@ -155,6 +155,7 @@ public sealed partial class ReplicaRegistry
 
     private void Do(MetadataDelta delta)
     {
+        _underWay = delta;
         Volatile.Write(ref _image, delta.After);
         foreach (var topic in delta.RemovedTopics)
         {
@@ -173,6 +174,7 @@ public sealed partial class ReplicaRegistry
         }
 
         HostAll(pending);
+        _underWay = null;
         if (delta.BrokerConfigsChanged)
         {
             // What topics do not set themselves comes from the broker.

@@ -29,6 +29,7 @@ public sealed partial class ReplicaRegistry
     private readonly ILogger _logger;
     private Replicator? _replication;
     private MetadataImage? _image;
+    private volatile MetadataDelta? _underWay;
     private bool _isOpen;
 
     internal ReplicaRegistry(
@@ -78,8 +79,8 @@ public sealed partial class ReplicaRegistry
 
     /// <summary>
     /// The error for a partition that <see cref="Find(string, int)"/> has not: UNKNOWN_TOPIC_OR_PARTITION,
-    /// NOT_LEADER_OR_FOLLOWER when it is led elsewhere or by nobody, or KAFKA_STORAGE_ERROR when this broker should lead it
-    /// and has no log that can be used.
+    /// NOT_LEADER_OR_FOLLOWER when it is led elsewhere, by nobody, or its log is still being made, or
+    /// KAFKA_STORAGE_ERROR when this broker should lead it and has no log that can be used.
     /// </summary>
     /// <param name="topic">Name of the topic.</param>
     /// <param name="partition">Index of the partition.</param>
@@ -147,6 +148,12 @@ public sealed partial class ReplicaRegistry
     internal BrokerEndPoint? EndPointOf(int brokerId, string listener) =>
         Volatile.Read(ref _image)?.FindBroker(brokerId)?.EndPoints.FirstOrDefault(found => found.ListenerName == listener);
 
+    // Other brokers send clients here as soon as they know of a partition, and nothing is wrong with the disk then.
+    private bool IsComingOrGoing(TopicImage? topic, int index) =>
+        topic is null
+        || (_underWay is { } delta
+            && delta.Before.FindTopic(topic.Id)?.FindPartition(index)?.HasReplica(_nodeId) != true);
+
     private ErrorCode WhyMissing(TopicImage? topic, TopicReplicas replicas, int index)
     {
         if (!replicas.Contains(index))
@@ -156,7 +163,7 @@ public sealed partial class ReplicaRegistry
 
         var partition = topic?.FindPartition(index);
         var isLedElsewhere = partition?.Leader >= 0 && partition.Leader != _nodeId;
-        if (isLedElsewhere || partition?.HasReplica(_nodeId) == false)
+        if (isLedElsewhere || partition?.HasReplica(_nodeId) == false || IsComingOrGoing(topic, index))
         {
             return ErrorCode.NotLeaderOrFollower;
         }

@@ -39,6 +39,28 @@ public sealed class ManyPartitionsTests
     }
 
     [Fact]
+    public async Task A_log_that_is_being_made_is_no_storage_error()
+    {
+        var files = new SimulatedFileSystem(seed: 1);
+        var test = await new TestNode(files).Start();
+        ErrorCode? meanwhile = null;
+        files.Fault = (_, path) =>
+        {
+            if (path.Contains("many-0", StringComparison.Ordinal))
+            {
+                meanwhile ??= test.Node.Replicas.WhyMissing("many", 0);
+            }
+
+            return 0;
+        };
+
+        await test.Create("many", Count);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, meanwhile);
+        await test.Stop();
+    }
+
+    [Fact]
     public async Task A_change_that_breaks_ends_the_node()
     {
         var test = await new TestNode(new SimulatedFileSystem(seed: 1)).Start();
