@@ -4,9 +4,9 @@ namespace FastLog.Storage;
 /// The open files of a directory's segments, and the bound on their number. Beyond it those go that were not used for
 /// longest, as a clock tells: its hand passes over a segment used since the last round, and takes the next one that was
 /// not. Files that are in use or hold bytes not yet synced stay; while there are only such, the bound is exceeded, and
-/// whoever syncs behind the flusher is asked to do so now. Only when the process has no descriptor left they are synced
-/// here, a few at a time. Nothing is ever mapped into memory, so this is also the bound on what the files of the logs cost
-/// the process.
+/// whoever syncs behind the flusher is asked to do so now. Only far beyond the bound, or when the process has no
+/// descriptor left, they are synced here, a few at a time.
+/// Nothing is ever mapped into memory, so this is also the bound on what the files of the logs cost the process.
 /// </summary>
 /// <param name="filesMax">The bound.</param>
 /// <param name="onCrowded">Told when unsynced files keep the bound exceeded. Must not block.</param>
@@ -16,9 +16,14 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
     // Each costs a sync, which somebody waits for.
     private const int SyncedAtOnceMax = 16;
 
+    // A small bound may be exceeded by so many before a writer waits for a sync.
+    private const int ExcessMin = 64;
+
     // So much of what is open comes on top before the next look.
     private const int LookAgainShare = 8;
 
+    // The bound is half of what the process may open, so this leaves a quarter to connections and to the runtime.
+    private readonly long _unsyncedMax = filesMax + Math.Max(filesMax / 2L, ExcessMin);
     private readonly Lock _lock = new();
     private readonly List<SegmentFile> _segments = [];
     private int _hand;
@@ -49,6 +54,8 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
             _count++;
             if (_count > Math.Max(filesMax, _lookAgainCount) && !TryKeepBound())
                 onCrowded();
+            if (_count > _unsyncedMax)
+                SyncAndCloseUntil((int)_unsyncedMax, stepsMax: SyncedAtOnceMax);
         }
     }
 
@@ -89,7 +96,7 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
         {
             int countMax = _count / 2;
             CloseUntil(countMax);
-            SyncAndCloseUntil(countMax);
+            SyncAndCloseUntil(countMax, stepsMax: _segments.Count);
         }
     }
 
@@ -124,11 +131,10 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
         }
     }
 
-    // What a sync costs is not spent on a file that could be closed for nothing: those are gone by now.
-    private void SyncAndCloseUntil(int countMax)
+    private void SyncAndCloseUntil(int countMax, int stepsMax)
     {
         int synced = 0;
-        for (int steps = _segments.Count; steps > 0 && synced < SyncedAtOnceMax && _count > countMax && _segments.Count > 0; steps--)
+        for (int steps = stepsMax; steps > 0 && synced < SyncedAtOnceMax && _count > countMax && _segments.Count > 0; steps--)
         {
             if (_hand >= _segments.Count)
                 _hand = 0;
@@ -138,10 +144,9 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
                 Forget(segment);
                 synced++;
             }
-            else
-            {
-                _hand++;
-            }
+
+            // The newest segment takes the place of a closed one, and the flusher is about to read it.
+            _hand++;
         }
     }
 

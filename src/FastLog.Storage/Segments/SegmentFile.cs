@@ -134,7 +134,10 @@ public sealed class SegmentFile : IDisposable
             return false;
         try
         {
-            if (syncs && _log.IsOpen)
+            // The one reference is a reader's then, and the files could not be opened again for it.
+            if (IsRetired)
+                return false;
+            if (syncs && _log.IsOpen && _log.IsDirty)
                 _log.FlushData();
             if (_log.IsDirty)
                 return false;

@@ -168,6 +168,41 @@ public sealed class OpenFilesTests
     }
 
     [Fact]
+    public async Task Writers_that_outrun_the_syncs_leave_descriptors_to_others()
+    {
+        LogStand stand = new(logs: 300);
+        await stand.Directory.DisposeAsync();
+        stand.OpenFilesMax = 128;
+        stand.Start();
+        foreach (var log in stand.Logs)
+        {
+            var appended = log.Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, 0);
+            Assert.Equal(AppendError.None, appended.Error);
+            Assert.InRange(stand.Directory.OpenFilesCount, 1, 192);
+        }
+
+        stand.Flush();
+        stand.CutPower(survival: 0);
+        Assert.All(stand.Logs, log => Assert.Equal(1, log.LogEndOffset));
+    }
+
+    [Fact]
+    public void A_removed_segment_stays_open_for_its_last_reader()
+    {
+        var stand = WriteSegments();
+        stand.Flush();
+        stand.Directory.CheckpointRecoveryPoints();
+        var expected = LogStand.Take(stand.Log.Read(0, 100, long.MaxValue, true));
+        var read = stand.Log.Read(0, 100, long.MaxValue, true);
+
+        stand.Directory.DeleteAll([stand.Log.Partition]);
+        stand.Directory.CloseIdleFiles();
+        stand.Directory.CloseIdleFiles();
+
+        Assert.Equal(expected, LogStand.Take(read));
+    }
+
+    [Fact]
     public void A_sync_that_fails_where_room_is_made_takes_the_directory_offline()
     {
         LogStand stand = new(logs: 2);
