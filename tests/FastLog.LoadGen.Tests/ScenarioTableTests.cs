@@ -127,8 +127,10 @@ public sealed class ScenarioTableTests
             })));
 
     [Theory]
-    [InlineData("produce-100b-acks1", "-P -b host:1 -t t -p 0 -c 70 -q -s 100 -a 1")]
-    [InlineData("produce-100b-64p-fsync", "-P -b host:1 -t t -c 70 -q -s 100 -a -1")]
+    [InlineData("produce-100b-acks1", "-P -b host:1 -t t -p 0 -c 70 -q -s 100 -a 1 -X linger.ms=50")]
+    [InlineData(
+        "produce-100b-64p-fsync",
+        "-P -b host:1 -t t -c 70 -q -s 100 -a -1 -X linger.ms=50 -X sticky.partitioning.linger.ms=0")]
     [InlineData("requests", "-P -b host:1 -t t -p 0 -c 70 -q -s 100 -a -1 -X batch.num.messages=1 -X linger.ms=0")]
     [InlineData("consume-100b", "-C -b host:1 -t t -p 0 -c 70 -q -o beginning")]
     public void Rdkafka_is_told_the_same(string scenario, string expected) =>

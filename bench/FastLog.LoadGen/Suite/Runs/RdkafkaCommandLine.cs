@@ -27,6 +27,17 @@ internal static class RdkafkaCommandLine
         {
             arguments.AddRange(["-X", "batch.num.messages=1", "-X", "linger.ms=0"]);
         }
+        else
+        {
+            // The program's own linger.ms is 1000: its last batch would add an idle second to every run.
+            arguments.AddRange(["-X", "linger.ms=50"]);
+        }
+
+        if (load.PartitionsCount > 1)
+        {
+            // By default it stays with one partition for 10 ms, and fills them very unevenly.
+            arguments.AddRange(["-X", "sticky.partitioning.linger.ms=0"]);
+        }
 
         return arguments;
     }
