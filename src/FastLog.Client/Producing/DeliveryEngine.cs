@@ -260,6 +260,14 @@ internal sealed class DeliveryEngine : IAsyncDisposable
 
     private void OnWake()
     {
+        // A timer set for less than a millisecond rings at once, again and again, and takes a whole core. Rounded up,
+        // it would ring at the kernel's next tick, up to 4 ms late.
+        var leftTicks = Volatile.Read(ref _wakeAt) - Time.GetTimestamp();
+        if (leftTicks > 0 && leftTicks < Time.TimestampFrequency / 1000)
+        {
+            Thread.Sleep(1);
+        }
+
         Volatile.Write(ref _wakeAt, long.MaxValue);
         PokeAll();
     }

@@ -59,7 +59,9 @@ internal sealed class ConnectionMute : IDisposable
             // A timer may ring a little early, or for a time that was made longer since.
             if (Left() is var left && left > TimeSpan.Zero)
             {
-                _timer.Change(left, Timeout.InfiniteTimeSpan);
+                // Rounded up, since a timer set for less than a millisecond rings at once.
+                var leftMs = Math.Ceiling(left.TotalMilliseconds);
+                _timer.Change(TimeSpan.FromMilliseconds(leftMs), Timeout.InfiniteTimeSpan);
                 return;
             }
 
