@@ -92,7 +92,7 @@ internal sealed class ClusterLoad : IAsyncDisposable
         var ends = new long[_partitions];
         for (var partition = 0; partition < _partitions; partition++)
         {
-            var leader = await _cluster.LeaderAsync(_topic, partition);
+            var leader = await _cluster.ServingLeaderAsync(_topic, partition);
             await using var client = await leader.OpenAsync();
             var records = await client.ReadAllAsync(_topic, partition);
             TellStored("served", partition, records);

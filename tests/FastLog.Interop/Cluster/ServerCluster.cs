@@ -115,6 +115,19 @@ internal sealed class ServerCluster : IAsyncDisposable
         return Node(leader);
     }
 
+    /// <summary>The same, once that broker knows it too.</summary>
+    public async Task<ClusterNode> ServingLeaderAsync(string topic, int partition)
+    {
+        ClusterNode leader = null!;
+        await UntilAsync($"the leader of {topic}-{partition} serves it", async () =>
+        {
+            leader = await LeaderAsync(topic, partition);
+            await using var client = await leader.OpenAsync();
+            return await client.ServesAsync(topic, partition);
+        });
+        return leader;
+    }
+
     /// <summary>The broker that coordinates a group.</summary>
     public async Task<ClusterNode> CoordinatorAsync(string group)
     {
@@ -122,7 +135,7 @@ internal sealed class ServerCluster : IAsyncDisposable
         return Node(await client.CoordinatorAsync(group));
     }
 
-    /// <summary>Makes a topic with a replica on every broker, and waits until all of them know it.</summary>
+    /// <summary>Makes a topic with a replica on every broker, and waits until it is shown in sync.</summary>
     public async Task CreateTopicAsync(string topic, int partitions, int inSyncMin = 1)
     {
         await Admin.CreateTopicAsync(new NewTopic(topic, partitions, (short)Brokers.Count())

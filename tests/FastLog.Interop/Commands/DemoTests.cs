@@ -103,9 +103,14 @@ public sealed partial class DemoTests : IDisposable
     // A process that has ended and was not waited for still has a number: nobody adopts orphans in some containers.
     private static bool IsRunning(int processId)
     {
-        var status = $"/proc/{processId}/status";
-        return File.Exists(status)
-            && !File.ReadLines(status).Any(line => line.StartsWith("State:\tZ", StringComparison.Ordinal));
+        try
+        {
+            return !File.ReadAllText($"/proc/{processId}/status").Contains("State:\tZ", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     [GeneratedRegex(@"connect to (?<servers>\S+) +\(processes (?<processes>[\d, ]+);")]

@@ -55,8 +55,8 @@ public sealed class QuorumChangeTests : IAsyncLifetime
 
         await _nodes[1]!.KillAsync();
         await FastLogAsync("topic", "create", "after", "-b", Servers);
-        var topics = await FastLogAsync("topic", "list", "-b", Servers);
-        Assert.Equal(["after", "before"], topics.Lines.Skip(1).Select(line => line.Split(' ')[0]));
+        await Wait.UntilAsync(async () => (await FastLogAsync("topic", "list", "-b", Servers))
+            .Lines.Skip(1).Select(line => line.Split(' ')[0]).SequenceEqual(["after", "before"]));
     }
 
     [Fact]

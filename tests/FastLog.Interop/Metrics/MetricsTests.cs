@@ -47,9 +47,10 @@ public sealed class MetricsTests
         Assert.Equal(1, after["fastlog_controller_active"]);
         Assert.Equal(0, after["fastlog_partitions_offline"]);
         Assert.Equal(0, after["fastlog_partitions_under_replicated"]);
-        Assert.Equal(
-            after["fastlog_connections_open"],
-            after["fastlog_connections_accepted_total"] - after["fastlog_connections_closed_total"]);
+        // A connection may close between the reading of two figures.
+        await Wait.UntilAsync(async () => await MetricsPage.GetAsync(address) is var page
+            && page["fastlog_connections_open"]
+            == page["fastlog_connections_accepted_total"] - page["fastlog_connections_closed_total"]);
         Assert.True(after["process_cpu_seconds_total{mode=\"user\"}"] >= before["process_cpu_seconds_total{mode=\"user\"}"]);
     }
 

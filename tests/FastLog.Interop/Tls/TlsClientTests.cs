@@ -31,9 +31,8 @@ public sealed class TlsClientTests(TlsBroker broker) : IClassFixture<TlsBroker>
         var result = await new KcatProgram(broker.Broker).TryAsync(["-L", "-m", "3", .. Trusting]);
 
         Assert.NotEqual(0, result.ExitCode);
-        Assert.Contains(
-            "the handshake failed: the client shows no certificate", broker.Broker.Output.ToString(),
-            StringComparison.Ordinal);
+        await Wait.UntilAsync(() => broker.Broker.Output.ToString().Contains(
+            "the handshake failed: the client shows no certificate", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -58,9 +57,8 @@ public sealed class TlsClientTests(TlsBroker broker) : IClassFixture<TlsBroker>
         var result = await new KcatProgram(broker.Broker).TryAsync(["-L", "-m", "3"]);
 
         Assert.NotEqual(0, result.ExitCode);
-        Assert.Contains(
-            "the handshake failed: the peer does not speak TLS", broker.Broker.Output.ToString(),
-            StringComparison.Ordinal);
+        await Wait.UntilAsync(() => broker.Broker.Output.ToString().Contains(
+            "the handshake failed: the peer does not speak TLS", StringComparison.Ordinal));
     }
 
     [Fact]

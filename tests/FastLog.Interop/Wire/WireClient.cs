@@ -237,15 +237,26 @@ internal sealed class WireClient(WireConnection connection) : IAsyncDisposable
         return ReadCommitted(await connection.SendAsync(9, 5, body.ToArray()), topic, partitions);
     }
 
+    /// <summary>Whether this broker leads a partition and knows where it ends.</summary>
+    public async Task<bool> ServesAsync(string topic, int partition) =>
+        (await ListOffsetAsync(topic, partition, timestamp: -1)).Error == WireErrors.None;
+
     private async Task<long> OffsetAsync(string topic, int partition, long timestamp)
+    {
+        var (error, offset) = await ListOffsetAsync(topic, partition, timestamp);
+        Assert.Equal(WireErrors.None, error);
+        return offset;
+    }
+
+    private async Task<(short Error, long Offset)> ListOffsetAsync(string topic, int partition, long timestamp)
     {
         byte[] body = new WireWriter().Int32(-1).Int32(1).String(topic).Int32(1).Int32(partition).Int64(timestamp).ToArray();
         byte[] answer = await connection.SendAsync(2, 1, body);
         var reader = new WireReader(answer);
         ReadPathTo(ref reader, topic, partition);
-        Assert.Equal(WireErrors.None, reader.Int16());
+        var error = reader.Int16();
         reader.Int64();
-        return reader.Int64();
+        return (error, reader.Int64());
     }
 
     private static List<string> ReadTopics(byte[] answer)

@@ -31,8 +31,12 @@ def failed():
 
 
 producer = Producer(options)
-for number in range(10):
-    producer.produce(topic, str(number))
+deadline = time.monotonic() + 60
+number = 0
+while number < 10 or (len(producer) > 0 and time.monotonic() < deadline):
+    if number < 10:
+        producer.produce(topic, str(number))
+        number += 1
     producer.poll(0.5)
     if failed():
         print("_AUTHENTICATION")
