@@ -48,7 +48,7 @@ internal static class TableRows
                 Percent(measured.Spread(Figures.OfSpeed(result.Scenario.Load))),
                 isLoad ? ToPeers(result, measured) : "-",
                 isLoad ? Show(measured, FigureKind.GeneratorCpus) : "-",
-                Show(measured, FigureKind.WrittenMegabytes),
+                Show(measured, FigureKind.WrittenMegabytes) + ShareOfRecords(result, measured),
                 Percent(measured.OthersShare),
                 measured.IsPeer ? "" : Goals(result, measured),
             ];
@@ -59,6 +59,12 @@ internal static class TableRows
             yield return [result.Scenario.Name, "", "", .. Enumerable.Repeat("", Heads.Count - 4), $"failed: {failure}"];
         }
     }
+
+    private static string ShareOfRecords(ScenarioResult result, CaseResult measured) =>
+        measured is { IsPeer: true, Driver: Driver.Own or Driver.Rdkafka }
+        && result.Scenario.Load.PeerRecordsDivisor is > 1 and var divisor
+            ? $" for 1/{divisor}"
+            : "";
 
     private static string ToPeers(ScenarioResult result, CaseResult own) => string.Join(", ", result.Cases
         .Where(peer => peer.IsPeer && result.OwnBeside(peer) == own)
@@ -88,7 +94,8 @@ internal static class TableRows
     /// loopback alone take.</summary>
     public static string FractionOfLimit(ScenarioResult result, CaseResult measured)
     {
-        if (result.Limits is not { } limits)
+        // The disk does not bound a peer that does not wait for it.
+        if (result.Limits is not { } limits || (measured.IsPeer && result.Scenario.Load.IsPeerUnsynced))
         {
             return "-";
         }

@@ -135,7 +135,9 @@ internal sealed class ScenarioRunner(
         CancellationToken cancellationToken)
     {
         var hasRdkafka = scenario.Load.IsForRdkafka && drivers.Any(driver => driver.Kind == Driver.Rdkafka);
-        Driver[] fitting = !hasRdkafka ? [Driver.Own] : IsVersus ? [Driver.Rdkafka] : [Driver.Own, Driver.Rdkafka];
+        // Peers with a load program of their own are held against our generator, which has as much in flight.
+        var needsOwn = !IsVersus || measured.Any(target => target.ForeignLoad is not null);
+        Driver[] fitting = !hasRdkafka ? [Driver.Own] : needsOwn ? [Driver.Own, Driver.Rdkafka] : [Driver.Rdkafka];
         if (scenario.Load.PeerRecordsDivisor > 1 && targets.Count > 1)
         {
             progress.Note($"In {scenario.Name} a --peer gets 1/{scenario.Load.PeerRecordsDivisor} of the records.");
