@@ -31,14 +31,7 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
     private int _lookAgainCount;
 
     /// <summary>Files that are open now.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-                return _count;
-        }
-    }
+    public int Count => Volatile.Read(ref _count);
 
     /// <summary>One more file of the segment is open. The caller holds a reference to it.</summary>
     public void NoteOpened(SegmentFile segment)
