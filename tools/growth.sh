@@ -3,7 +3,7 @@
 # each step, with their ratios. A ratio well above 10 is something that grows faster than the work. Needs 3 GB and a
 # million inodes on the disk; leaves nothing behind.
 #
-#   ./tools/growth.sh [partitions] [connections] [groups] [records] [log] [--scale 0.1] [--dir FOLDER]
+#   ./tools/growth.sh [partitions] [topics] [connections] [groups] [records] [log] [--scale 0.1] [--dir FOLDER]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -11,6 +11,7 @@ public sealed class GrowthTests : IDisposable
 
     [Theory]
     [InlineData("partitions", "10 and 100 ")]
+    [InlineData("topics", "2 and 20 ")]
     [InlineData("connections", "2 and 20 ")]
     [InlineData("groups", "1 and 10 ")]
     [InlineData("records", "1,000 and 10,000 ")]

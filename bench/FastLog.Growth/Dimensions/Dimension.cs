@@ -15,7 +15,8 @@ internal sealed record Dimension(
 
     public static IReadOnlyList<Dimension> All { get; } =
     [
-        new("partitions", 10_000, ManyPartitions.Work, ManyPartitions.RunAsync),
+        ManyPartitions.Of("partitions", 10_000, topicSize: 1_000),
+        ManyPartitions.Of("topics", 2_000, topicSize: 1),
         new("connections", 2_000, ManyConnections.Work, ManyConnections.RunAsync, ManyConnections.CountMax),
         new("groups", 1_000, ManyGroups.Work, ManyGroups.RunAsync),
         new("records", 1_000_000, LargeRecords.Work, LargeRecords.RunAsync),

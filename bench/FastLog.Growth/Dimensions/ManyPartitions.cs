@@ -5,11 +5,15 @@ namespace FastLog.Growth.Dimensions;
 /// <summary>Topics of one size, more and more of them: a request must not cost more for the others.</summary>
 internal static class ManyPartitions
 {
-    public const string Work = "in topics of 1,000, a request a topic, a record a partition; all metadata 10 times";
+    public static Dimension Of(string name, int size, int topicSize) => new(
+        name,
+        size,
+        $"with {topicSize} partition(s) a topic, a request a topic, a record a partition; all metadata 10 times",
+        (trial, count) => RunAsync(trial, count, topicSize));
 
-    public static async Task RunAsync(Trial trial, int count)
+    private static async Task RunAsync(Trial trial, int count, int topicSize)
     {
-        var sizes = Enumerable.Range(0, count).Chunk(1_000).Select(topic => topic.Length).ToArray();
+        var sizes = Enumerable.Range(0, count).Chunk(topicSize).Select(topic => topic.Length).ToArray();
         var batch = Caller.BatchOf(100);
         await EachTopicAsync("create", trial.Caller.CreateAsync);
         await trial.MeasureAsync("metadata", 10, _ => trial.Caller.DescribeAsync(count));

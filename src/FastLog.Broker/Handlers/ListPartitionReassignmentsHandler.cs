@@ -21,7 +21,7 @@ internal sealed class ListPartitionReassignmentsHandler(IBrokerView broker)
         var image = broker.Image;
         if (request.Topics is null)
         {
-            foreach (var topic in image.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal))
+            foreach (var topic in image.Topics)
             {
                 Describe(response, topic, Enumerable.Range(0, topic.PartitionsCount));
             }

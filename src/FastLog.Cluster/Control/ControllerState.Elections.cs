@@ -60,7 +60,7 @@ public sealed partial class ControllerState
         rules => rules.IsUncleanAllowed);
 
     private static IEnumerable<TopicPartition> AllPartitions(MetadataImage image) =>
-        image.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal).SelectMany(
+        image.Topics.SelectMany(
             topic => Enumerable.Range(0, topic.PartitionsCount).Select(index => new TopicPartition(topic.Name, index)));
 
     private PartitionOutcome Elect(

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Protocol;
 
 namespace FastLog.Cluster;
@@ -5,8 +6,7 @@ namespace FastLog.Cluster;
 /// <summary>The names that a new topic cannot have: those of the image, and those given out in the same request.</summary>
 internal sealed class TakenNames(MetadataImage image)
 {
-    // Built only when a name with '.' or '_' comes: most requests need no walk over all topics.
-    private Dictionary<string, string>? _collisionForms;
+    private ImmutableDictionary<string, string> _byCollisionForm = image.TopicTable.NamesByCollisionForm;
 
     public Refusal? Check(string name)
     {
@@ -30,29 +30,13 @@ internal sealed class TakenNames(MetadataImage image)
     {
         if (TopicNames.HasCollisionCharacter(name))
         {
-            CollisionForms()[TopicNames.CollisionForm(name)] = name;
+            _byCollisionForm = _byCollisionForm.SetItem(TopicNames.CollisionForm(name), name);
         }
     }
 
     private Refusal? CheckCollision(string name) =>
         TopicNames.HasCollisionCharacter(name)
-        && CollisionForms().TryGetValue(TopicNames.CollisionForm(name), out var other)
+        && _byCollisionForm.TryGetValue(TopicNames.CollisionForm(name), out var other)
             ? new Refusal(ErrorCode.InvalidTopicException, $"Topic '{name}' collides with existing topic: {other}")
             : null;
-
-    private Dictionary<string, string> CollisionForms()
-    {
-        if (_collisionForms is null)
-        {
-            _collisionForms = new Dictionary<string, string>(StringComparer.Ordinal);
-            foreach (var topic in image.Topics)
-            {
-                if (TopicNames.HasCollisionCharacter(topic.Name))
-                {
-                    _collisionForms[TopicNames.CollisionForm(topic.Name)] = topic.Name;
-                }
-            }
-        }
-        return _collisionForms;
-    }
 }

@@ -19,7 +19,7 @@ public static class ImageRecords
         }
 
         Add(records, image.Controllers.Select(ControllerRecords.ToRecord));
-        var topics = image.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal).ToList();
+        var topics = image.Topics.ToList();
         topics.ForEach(topic => AddTopic(records, topic));
         Add(records, topics.SelectMany(topic =>
             Configs(new ConfigResource(ConfigResourceType.Topic, topic.Name), topic.Overrides)));

@@ -38,7 +38,7 @@ public sealed class MetadataDelta
     internal static MetadataDelta Between(MetadataImage before, MetadataImage after) => new(
         before,
         after,
-        [.. before.TopicsById.Keys.Union(after.TopicsById.Keys)],
+        [.. before.Topics.Concat(after.Topics).Select(topic => topic.Id).Distinct()],
         [.. before.Configs.Keys.Union(after.Configs.Keys).Where(resource => !HasSame(before, after, resource))]);
 
     private static bool HasSame(MetadataImage before, MetadataImage after, ConfigResource resource)

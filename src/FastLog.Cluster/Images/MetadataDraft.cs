@@ -108,13 +108,11 @@ public sealed class MetadataDraft
     /// <summary>The next image and what differs in it.</summary>
     public MetadataDelta ToDelta()
     {
-        var (byName, byId) = BuildTopics();
         var after = new MetadataImage(
             _before.ClusterId,
             _lastOffset,
             _lastEpoch,
-            byName,
-            byId,
+            _before.TopicTable.With(_topics),
             _brokers is null ? [.. _before.Brokers] : [.. _brokers.Values],
             _features ?? _before.Features,
             _configs ?? _before.Configs,
@@ -142,34 +140,6 @@ public sealed class MetadataDraft
             }
         }
         return _brokers;
-    }
-
-    private (Dictionary<string, TopicImage> ByName, Dictionary<Guid, TopicImage> ById) BuildTopics()
-    {
-        if (_topics.Count == 0)
-        {
-            return (_before.TopicsByName, _before.TopicsById);
-        }
-        var byName = new Dictionary<string, TopicImage>(_before.TopicsByName, StringComparer.Ordinal);
-        var byId = new Dictionary<Guid, TopicImage>(_before.TopicsById);
-        // Removals first: a topic may have been removed and another one made of the same name.
-        foreach (var id in _topics.Keys)
-        {
-            if (byId.Remove(id, out var old))
-            {
-                byName.Remove(old.Name);
-            }
-        }
-        foreach (var topic in _topics.Values)
-        {
-            if (topic is not null)
-            {
-                var image = topic.ToImage();
-                byId.Add(image.Id, image);
-                byName.Add(image.Name, image);
-            }
-        }
-        return (byName, byId);
     }
 
     private TopicDraft FindTopic(Guid id)

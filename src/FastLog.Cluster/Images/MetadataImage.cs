@@ -6,20 +6,17 @@ namespace FastLog.Cluster;
 
 /// <summary>
 /// All that the metadata log says up to one offset. Immutable: a reader takes one image and sees one state of the
-/// cluster, whatever is appended meanwhile. Look-ups take constant time and allocate nothing.
+/// cluster, whatever is appended meanwhile. Look-ups allocate nothing.
 /// </summary>
 public sealed class MetadataImage
 {
-    private readonly Dictionary<string, TopicImage> _topicsByName;
-    private readonly Dictionary<Guid, TopicImage> _topicsById;
     private readonly BrokerImage[] _brokers;
 
     internal MetadataImage(
         string clusterId,
         long lastOffset,
         int lastEpoch,
-        Dictionary<string, TopicImage> topicsByName,
-        Dictionary<Guid, TopicImage> topicsById,
+        TopicTable topics,
         BrokerImage[] brokers,
         IReadOnlyDictionary<string, short> features,
         IReadOnlyDictionary<ConfigResource, IReadOnlyDictionary<string, string>> configs,
@@ -28,8 +25,7 @@ public sealed class MetadataImage
         ClusterId = clusterId;
         LastOffset = lastOffset;
         LastEpoch = lastEpoch;
-        _topicsByName = topicsByName;
-        _topicsById = topicsById;
+        TopicTable = topics;
         _brokers = brokers;
         Features = features;
         Configs = configs;
@@ -46,11 +42,11 @@ public sealed class MetadataImage
     /// <summary>Epoch of the controller that wrote that record, -1 for none.</summary>
     public int LastEpoch { get; }
 
-    /// <summary>Every topic, in no particular order; its enumerator is a struct.</summary>
-    public Dictionary<string, TopicImage>.ValueCollection Topics => _topicsByName.Values;
+    /// <summary>Every topic, in the order of their names.</summary>
+    public IEnumerable<TopicImage> Topics => TopicTable.ByName.Values;
 
     /// <summary>How many topics there are.</summary>
-    public int TopicsCount => _topicsByName.Count;
+    public int TopicsCount => TopicTable.ByName.Count;
 
     /// <summary>Every registered broker, fenced ones too, by ascending id.</summary>
     public ReadOnlySpan<BrokerImage> Brokers => _brokers;
@@ -70,9 +66,7 @@ public sealed class MetadataImage
     /// <summary>Records about who may do what, by what they are about. Another object only when one has changed.</summary>
     internal IReadOnlyDictionary<string, IMetadataRecord> Kept { get; init; } = KeptRecords.None;
 
-    internal Dictionary<string, TopicImage> TopicsByName => _topicsByName;
-
-    internal Dictionary<Guid, TopicImage> TopicsById => _topicsById;
+    internal TopicTable TopicTable { get; }
 
     /// <summary>The image before the first record.</summary>
     /// <param name="clusterId">The cluster's id.</param>
@@ -80,8 +74,7 @@ public sealed class MetadataImage
         clusterId,
         lastOffset: -1,
         lastEpoch: -1,
-        new Dictionary<string, TopicImage>(StringComparer.Ordinal),
-        [],
+        TopicTable.Empty,
         [],
         ReadOnlyDictionary<string, short>.Empty,
         ReadOnlyDictionary<ConfigResource, IReadOnlyDictionary<string, string>>.Empty,
@@ -89,11 +82,11 @@ public sealed class MetadataImage
 
     /// <summary>The topic of that name, or null.</summary>
     /// <param name="name">Name of the topic.</param>
-    public TopicImage? FindTopic(string name) => _topicsByName.GetValueOrDefault(name);
+    public TopicImage? FindTopic(string name) => TopicTable.ByName.GetValueOrDefault(name);
 
     /// <summary>The topic of that id, or null.</summary>
     /// <param name="id">Id of the topic.</param>
-    public TopicImage? FindTopic(Guid id) => _topicsById.GetValueOrDefault(id);
+    public TopicImage? FindTopic(Guid id) => TopicTable.ById.GetValueOrDefault(id);
 
     /// <summary>The partition, or null if the topic or the partition is unknown.</summary>
     /// <param name="topic">Name of the topic.</param>
