@@ -45,8 +45,10 @@ internal sealed class IdempotentProducer(
                     OnAcknowledged(answer.BaseOffset, text, count);
                     return;
                 case ErrorCode.OutOfOrderSequenceNumber when !isAcksAll:
-                    // What only the leader had is gone with it. Another producer goes on.
+                    // What only the leader had is gone with it. Another producer goes on, with other records: that
+                    // leader may come back with these, and no broker knows them again under a new producer id.
                     (_producerId, _sequence) = (Cluster.NewProducerId(), 0);
+                    text = $"{Id}:{++_written}";
                     break;
                 case ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidProducerEpoch:
                     throw new SimulationFailure($"{topic}-{partition}: producer {Id} is told {answer.ErrorCode}, "
