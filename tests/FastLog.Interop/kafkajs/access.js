@@ -12,7 +12,6 @@ function connect(username) {
     clientId: 'access',
     brokers: [address],
     sasl: { mechanism: 'plain', username, password: `${username}-secret` },
-    connectionTimeout: 30000,
     retry: { retries: 0 },
     logLevel: logLevel.NOTHING,
   })

@@ -26,7 +26,6 @@ async function main() {
     ssl: { ca: [fs.readFileSync(authority)] },
     sasl,
     reauthenticationThreshold: 1000,
-    connectionTimeout: 30000,
     retry: { retries: 2 },
     logLevel: logLevel.NOTHING,
   })

@@ -10,7 +10,7 @@ const retryBriefly = { retries: 2, initialRetryTime: 50 }
 
 // Clients of one broker, closed together. They soon give up, unless the scenario says how to retry.
 exports.open = (address, retry = retryBriefly) => {
-  const kafka = new Kafka({ clientId, brokers: [address], retry, connectionTimeout: 30000, logLevel: logLevel.NOTHING })
+  const kafka = new Kafka({ clientId, brokers: [address], retry, logLevel: logLevel.NOTHING })
   const opened = []
 
   const keep = async client => {

@@ -31,12 +31,8 @@ def failed():
 
 
 producer = Producer(options)
-deadline = time.monotonic() + 60
-number = 0
-while number < 10 or (len(producer) > 0 and time.monotonic() < deadline):
-    if number < 10:
-        producer.produce(topic, str(number))
-        number += 1
+for number in range(10):
+    producer.produce(topic, str(number))
     producer.poll(0.5)
     if failed():
         print("_AUTHENTICATION")
