@@ -237,16 +237,10 @@ internal sealed class DeliveryEngine : IAsyncDisposable
             _resources.Options.Logger.LogError(e, "a delivery handler threw");
         }
 
-        long reserved = batch.ReservedBytes;
+        _resources.Memory.Release(batch.ReservedBytes);
         batch.ReservedBytes = 0;
-        foreach (FlushWait flush in batch.Flushes)
-        {
-            flush.OnBatchEnded();
-        }
-
-        batch.Flushes.Clear();
+        partition.OnReported(batch);
         _resources.Batches.Return(batch);
-        _resources.Memory.Release(reserved);
     }
 
     private ProducerRetry? RetryOf(PartitionQueue partition) => partition.LastRefusal is not { } refusal ? null : new ProducerRetry

@@ -110,6 +110,7 @@ internal sealed partial class PartitionQueue
             switch (verdict)
             {
                 case Verdict.Delivered:
+                    _reporting.Add(batch);
                     _failures = 0;
                     _isKnownToBroker |= batch.Assignment.IsOfSameEpoch(_next);
                     if (batch.Number > _deliveredNumber)
@@ -119,6 +120,7 @@ internal sealed partial class PartitionQueue
 
                     break;
                 case Verdict.Fail:
+                    _reporting.Add(batch);
                     _hasGap |= batch.Assignment.IsAssigned;
                     break;
                 case Verdict.Retry:
@@ -153,6 +155,7 @@ internal sealed partial class PartitionQueue
             }
 
             _queue.Remove(first);
+            _reporting.Add(first);
             // It was sent and may be stored, or not: those after it must not count on either.
             _hasGap |= first.Assignment.IsAssigned;
             return first;

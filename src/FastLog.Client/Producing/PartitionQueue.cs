@@ -29,7 +29,7 @@ internal sealed record Refusal(ErrorCode ErrorCode, string Message, long FirstAt
 /// <remarks>
 /// <para>One lock per partition. Appending is this file; what a sender takes, and how retries keep the order, is in
 /// <c>PartitionQueue.Sending.cs</c>.</para>
-/// <para>A batch is in exactly one place: open, in the queue, or in flight.</para>
+/// <para>A batch is in exactly one place: open, in the queue, in flight, or being reported.</para>
 /// </remarks>
 internal sealed partial class PartitionQueue(string topic, int index, ProducerResources resources)
 {
@@ -40,6 +40,7 @@ internal sealed partial class PartitionQueue(string topic, int index, ProducerRe
     private readonly AppendOutcome _whenOpen = resources.Options.LingerMs == 0 ? AppendOutcome.Ready : 0;
     private readonly Lock _gate = new();
     private readonly List<ProducerBatch> _inFlight = [];
+    private readonly List<ProducerBatch> _reporting = [];
     private BatchQueue _queue;
     private ProducerBatch? _open;
     private long _nextNumber;
@@ -166,7 +167,25 @@ internal sealed partial class PartitionQueue(string topic, int index, ProducerRe
             {
                 Await(batch, flush);
             }
+
+            // Their handlers have not heard of them yet, and a transaction does not know that one of them is lost.
+            foreach (ProducerBatch batch in _reporting)
+            {
+                Await(batch, flush);
+            }
         }
+    }
+
+    /// <summary>Everybody has heard what became of a batch: ends the flushes that wait for it.</summary>
+    public void OnReported(ProducerBatch batch)
+    {
+        lock (_gate)
+        {
+            _reporting.Remove(batch);
+        }
+
+        batch.Flushes.ForEach(flush => flush.OnBatchEnded());
+        batch.Flushes.Clear();
     }
 
     private static void Await(ProducerBatch batch, FlushWait flush)

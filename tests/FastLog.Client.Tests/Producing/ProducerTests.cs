@@ -253,6 +253,26 @@ public class ProducerTests
         Assert.Equal(100, even.Reports.Count + odd.Reports.Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_flush_waits_for_a_batch_that_is_being_reported(bool isGivenUp)
+    {
+        await using FakeCluster cluster = new();
+        cluster.Create("t");
+        await using Producer producer = new(Options(cluster) with { LingerMs = isGivenUp ? 600_000 : 0 });
+        FlushingHandler handler = new(producer);
+        TopicProducer topic = await producer.OpenTopicAsync("t", handler);
+        await AppendAsync(producer, topic, 1);
+        if (isGivenUp)
+        {
+            await producer.AbortAsync();
+        }
+
+        await Wait.UntilAsync(() => handler.Flush is { IsCompletedSuccessfully: true });
+        Assert.False(handler.HasFlushEndedEarly);
+    }
+
     [Fact]
     public async Task New_partitions_are_found_and_used()
     {
@@ -322,5 +342,20 @@ public class ProducerTests
         }
 
         return refusals;
+    }
+
+    /// <summary>Begins a flush between a batch's answer and the end of its report.</summary>
+    private sealed class FlushingHandler(Producer producer) : IDeliveryHandler
+    {
+        public Task? Flush { get; private set; }
+
+        public bool HasFlushEndedEarly { get; private set; }
+
+        public void OnDelivered(in DeliveryReport report)
+        {
+            Task flush = producer.FlushAsync();
+            HasFlushEndedEarly = flush.IsCompleted;
+            Flush = flush;
+        }
     }
 }
