@@ -316,7 +316,7 @@ public sealed class Partition : ILogListener
     /// </summary>
     private void BeginEpoch(int epoch)
     {
-        Log.AssignEpoch(epoch, Log.LogEndOffset);
+        Log.BeginEpoch(epoch);
         Log.CachedTailBytes = int.MaxValue;
         Volatile.Write(ref _leaderEpoch, epoch);
     }

@@ -7,6 +7,7 @@ namespace FastLog.Storage;
 public sealed partial class PartitionLog
 {
     private int _fencedBelowEpoch;
+    private int _begunEpoch = -1;
     private long _unflushedRecords;
     private long _appendedBytes;
     private long _appendedRecords;
@@ -51,6 +52,19 @@ public sealed partial class PartitionLog
         return admission.Reencoding is { } reencoding
             ? AppendReencoded(records, admission, reencoding, leaderEpoch, config, nowMs)
             : AppendAdmitted(records, admission, origin, leaderEpoch, config, nowMs, mayUseReserve);
+    }
+
+    /// <summary>
+    /// This broker leads from here on in a new epoch, also while it appends. A batch lies before the epoch's start or
+    /// carries the epoch: followers would cut any other as diverging, and copy it again, for ever.
+    /// </summary>
+    public void BeginEpoch(int epoch)
+    {
+        lock (_lock)
+        {
+            _epochs.Assign(epoch, LogEndOffset);
+            _begunEpoch = epoch;
+        }
     }
 
     /// <summary>
@@ -124,6 +138,7 @@ public sealed partial class PartitionLog
             return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, config, nowMs);
         if (leaderEpoch < _fencedBelowEpoch)
             return AppendResult.Failed(AppendError.NotLeader, "Another broker leads the partition.");
+        leaderEpoch = Math.Max(leaderEpoch, _begunEpoch);
         if (admission.First.HasProducerId && Judge(records, admission, origin) is { } verdict)
             return verdict;
         return admission.BatchesCount == 1

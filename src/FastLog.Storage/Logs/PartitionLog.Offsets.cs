@@ -17,7 +17,7 @@ public sealed partial class PartitionLog
     /// <summary>Where a leader epoch ended, for OffsetForLeaderEpoch and diverging fetches (KIP-101, KIP-320, KIP-595).</summary>
     public EpochEndOffset EndOffsetForEpoch(int epoch) => _epochs.EndOffsetFor(epoch, LogEndOffset);
 
-    /// <summary>Notes that a leader epoch starts at an offset, normally the log's end at an election.</summary>
+    /// <summary>Notes that a leader epoch starts at an offset, while nobody appends; see <see cref="BeginEpoch"/>.</summary>
     public void AssignEpoch(int epoch, long startOffset)
     {
         lock (_lock)
