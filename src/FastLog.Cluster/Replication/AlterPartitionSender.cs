@@ -53,7 +53,7 @@ internal sealed class AlterPartitionSender(
     {
         lock (_lock)
         {
-            _waiting[(replica.TopicId, replica.Index)] = new Item(partition, replica, change);
+            Enqueue((replica.TopicId, replica.Index), new Item(partition, replica, change));
             if (_isSending)
             {
                 return;
@@ -67,6 +67,15 @@ internal sealed class AlterPartitionSender(
 
     /// <summary>Asks for nothing more.</summary>
     public void Dispose() => _stopping.Cancel();
+
+    // Threads submit in any order. A leader waits for the answer to its latest change, and asks for no other meanwhile.
+    private void Enqueue((Guid TopicId, int Index) key, Item item)
+    {
+        if (!_waiting.TryGetValue(key, out var other) || other.Change.PartitionEpoch <= item.Change.PartitionEpoch)
+        {
+            _waiting[key] = item;
+        }
+    }
 
     private async Task SendAllAsync()
     {
@@ -166,7 +175,7 @@ internal sealed class AlterPartitionSender(
 
         lock (_lock)
         {
-            _waiting.TryAdd(key, item);
+            Enqueue(key, item);
         }
 
         return false;

@@ -1,0 +1,56 @@
+using FastLog.Cluster.Control;
+using FastLog.Cluster.Replication;
+using FastLog.Cluster.Tests.Node;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FastLog.Cluster.Tests.Replication;
+
+public sealed class AlterPartitionSenderTests
+{
+    [Theory]
+    [InlineData(7, 8)]
+    [InlineData(8, 7)]
+    public async Task Of_two_changes_that_wait_the_later_one_is_sent(int firstEpoch, int secondEpoch)
+    {
+        var test = await new TestNode(new SimulatedFileSystem(seed: 1), ["/a"]).Start();
+        await test.Create("t");
+        var replica = test.Node.Replicas.Find("t", 0)!.Replica;
+        var (controller, background) = (new SilentController(), new HeldWork());
+        using var sender = new AlterPartitionSender(
+            nodeId: 1, () => 1, controller, new ManualClock(), NullLogger.Instance, background);
+
+        // No answer comes, so no leader is needed to hear it.
+        sender.Submit(null!, replica, new IsrChange(0, firstEpoch, [], IsExpansion: true));
+        sender.Submit(null!, replica, new IsrChange(0, secondEpoch, [], IsExpansion: true));
+        _ = background.Work!();
+
+        Assert.Equal(8, controller.Asked!.Topics[0].Partitions[0].PartitionEpoch);
+        await test.Stop();
+    }
+
+    private sealed class HeldWork : BackgroundWork
+    {
+        public Func<Task>? Work { get; private set; }
+
+        public override Task Run(Func<Task> work)
+        {
+            Work = work;
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class SilentController : IControllerChannel
+    {
+        public AlterPartitionRequest? Asked { get; private set; }
+
+        public Task<TResponse> SendAsync<TResponse>(
+            IRequest<TResponse> request, TimeSpan timeout, CancellationToken cancellation = default)
+            where TResponse : class, IResponse, new()
+        {
+            Asked = request as AlterPartitionRequest;
+            return new TaskCompletionSource<TResponse>().Task;
+        }
+    }
+}
