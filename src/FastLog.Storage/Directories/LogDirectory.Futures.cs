@@ -198,7 +198,6 @@ public sealed partial class LogDirectory
             throw;
         }
 
-        ForgetFuture(future);
         source._logs.TryRemove(partition, out _);
         try
         {
@@ -210,6 +209,9 @@ public sealed partial class LogDirectory
             // The log is here all the same, and the next start deletes the old folder.
             source.FailAnywhere(failure);
         }
+
+        // Last, so that whoever waits for the end of the move finds one folder.
+        ForgetFuture(future);
     }
 
     private void Discard(TopicPartition partition, string path)
