@@ -5,6 +5,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Security.Authorization;
+using FastLog.Storage;
 
 namespace FastLog.Broker.Tests.Allocation;
 
@@ -63,7 +64,7 @@ public sealed class SteadyStateAllocationTests
     [Fact]
     public async Task Waiting_at_the_end_of_the_log_allocates_nothing_per_record_or_batch()
     {
-        await using var broker = await TestBroker.StartAsync();
+        await using var broker = await StartAsync();
         using var producer = broker.Connect();
         using var consumer = broker.Connect();
         CreateTopic(producer);
@@ -86,7 +87,7 @@ public sealed class SteadyStateAllocationTests
     [Fact]
     public async Task Committing_offsets_allocates_a_bounded_amount()
     {
-        await using var broker = await TestBroker.StartAsync();
+        await using var broker = await StartAsync();
         using var client = broker.Connect();
         OffsetRequests.Prepare(client, "t");
         var frame = client.Frame(OffsetRequests.Commit("g", "t", (0, 5)), version: 8);
@@ -95,15 +96,21 @@ public sealed class SteadyStateAllocationTests
         Assert.Equal(5, OffsetRequests.Fetch(client, "g")[("t", 0)]);
     }
 
+    /// <summary>Its clock stands, so that a slow disk does not add heartbeats and checkpoints to a window.</summary>
+    private static Task<TestBroker> StartAsync(params string[] overrides) => TestBroker.StartAsync(
+        new PosixFileSystem(),
+        _ => overrides,
+        new ManualClock { NowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() });
+
     /// <summary>With an authorizer the client has ACLs that allow it just this.</summary>
     private static async Task<TestBroker> StartAsync(bool hasAuthorizer)
     {
         if (!hasAuthorizer)
         {
-            return await TestBroker.StartAsync();
+            return await StartAsync();
         }
 
-        var broker = await TestBroker.StartAsync(
+        var broker = await StartAsync(
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "allow.everyone.if.no.acl.found=true");
         using var client = broker.Connect();

@@ -10,10 +10,12 @@ internal sealed class TestBroker : IAsyncDisposable
 {
     private readonly ScratchDirectory _scratch;
     private readonly IFileSystem _files;
+    private readonly TimeProvider _time;
 
-    private TestBroker(BrokerServer server, ScratchDirectory scratch, IFileSystem files)
+    private TestBroker(BrokerServer server, ScratchDirectory scratch, IFileSystem files, TimeProvider time)
     {
         _files = files;
+        _time = time;
         Server = server;
         _scratch = scratch;
     }
@@ -29,10 +31,13 @@ internal sealed class TestBroker : IAsyncDisposable
         StartAsync(new PosixFileSystem(), _ => overrides);
 
     /// <summary>Starts a broker on any disk, with properties that may name its directory.</summary>
-    public static async Task<TestBroker> StartAsync(IFileSystem files, Func<string, string[]> overrides)
+    public static async Task<TestBroker> StartAsync(
+        IFileSystem files, Func<string, string[]> overrides, TimeProvider? time = null)
     {
+        time ??= TimeProvider.System;
         var scratch = new ScratchDirectory();
-        return new TestBroker(await StartServerAsync(scratch.Path, files, overrides(scratch.Path)), scratch, files);
+        var server = await StartServerAsync(scratch.Path, files, time, overrides(scratch.Path));
+        return new TestBroker(server, scratch, files, time);
     }
 
     /// <summary>A client of this broker.</summary>
@@ -42,7 +47,7 @@ internal sealed class TestBroker : IAsyncDisposable
     public async Task RestartAsync(params string[] overrides)
     {
         await Server.DisposeAsync();
-        Server = await StartServerAsync(_scratch.Path, _files, overrides);
+        Server = await StartServerAsync(_scratch.Path, _files, _time, overrides);
     }
 
     public async ValueTask DisposeAsync()
@@ -52,12 +57,11 @@ internal sealed class TestBroker : IAsyncDisposable
     }
 
     private static async Task<BrokerServer> StartServerAsync(
-        string directory, IFileSystem files, string[] overrides)
+        string directory, IFileSystem files, TimeProvider time, string[] overrides)
     {
         var properties = ServerProperties.Empty.With(
             ["listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={directory}", .. overrides]);
         var (config, _) = BrokerConfig.Parse(properties, "localhost");
-        return await BrokerServer.StartAsync(
-            config, files, NullLoggerFactory.Instance, TimeProvider.System, CancellationToken.None);
+        return await BrokerServer.StartAsync(config, files, NullLoggerFactory.Instance, time, CancellationToken.None);
     }
 }
