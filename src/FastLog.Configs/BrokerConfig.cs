@@ -119,6 +119,9 @@ public sealed partial record BrokerConfig
     /// none.</summary>
     public required int CommitJournalBytes { get; init; }
 
+    /// <summary>log.flush.backoff.ms: the least time between the beginnings of two group commits.</summary>
+    public required int FlushBackoffMs { get; init; }
+
     /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
     public required int CachedTailBytes { get; init; }
 

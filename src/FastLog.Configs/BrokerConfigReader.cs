@@ -96,6 +96,7 @@ internal sealed partial class BrokerConfigReader
             },
             RecoveryThreadsPerDataDir = Int("num.recovery.threads.per.data.dir"),
             CommitJournalBytes = Int("log.flush.journal.bytes"),
+            FlushBackoffMs = Int("log.flush.backoff.ms"),
             CachedTailBytes = Int("log.cache.tail.bytes") is >= 0 and var tailBytes ? tailBytes : int.MaxValue,
             RecoveryPointCheckpointIntervalMs = Int("log.flush.offset.checkpoint.interval.ms"),
             HighWatermarkCheckpointIntervalMs = Long("replica.high.watermark.checkpoint.interval.ms"),

@@ -50,6 +50,9 @@ public sealed record ClusterNodeOptions
     /// <summary>Size in bytes of each log directory's commit journal, 0 for none: log.flush.journal.bytes.</summary>
     public int CommitJournalBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>log.flush.backoff.ms: the least time between the beginnings of two group commits.</summary>
+    public int FlushBackoffMs { get; init; }
+
     /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
     public int CachedTailBytes { get; init; } = int.MaxValue;
 
@@ -103,6 +106,7 @@ public sealed record ClusterNodeOptions
             },
             Config = live,
             CommitJournalBytes = config.CommitJournalBytes,
+            FlushBackoffMs = config.FlushBackoffMs,
             CachedTailBytes = config.CachedTailBytes,
             RecoveryThreadsPerDirectory = config.RecoveryThreadsPerDataDir,
             RecoveryPointCheckpointInterval = TimeSpan.FromMilliseconds(config.RecoveryPointCheckpointIntervalMs),

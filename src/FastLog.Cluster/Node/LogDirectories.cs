@@ -149,6 +149,7 @@ internal sealed class LogDirectories
             NewDirectoryId = RandomIds.New(),
             ProducerIdExpirationMs = options.Config.Given.ProducerIdExpirationMs,
             CommitJournalBytes = options.CommitJournalBytes,
+            FlushBackoffMs = options.FlushBackoffMs,
             CachedTailBytes = options.CachedTailBytes,
             OpenFilesMax = OpenFilesLimit.ForSegments(options.LogDirectories.Count),
         };

@@ -51,6 +51,9 @@ internal static class LogKeys
         IntKey("log.flush.journal.bytes", "67108864", Between(0, 1073741824), Medium, ReadOnly,
             "FastLog's own: size of the file in each log directory through which one fdatasync makes the small " +
             "appends of many partitions durable; 0 syncs partition by partition.").Used(),
+        IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,
+            "FastLog's own: least time between the beginnings of two group commits. Small writes then share more " +
+            "syncs and cost less, and each may wait so much longer for its acknowledgement.").Used(),
         IntKey("log.cache.tail.bytes", "-1", AtLeast(-1), Low, ReadOnly,
             "FastLog's own: how much of a segment's end stays in the page cache once it is synced; -1 leaves that " +
             "to the system. Writes cost less, and consumers that lag by more read from the disk.").Used(),

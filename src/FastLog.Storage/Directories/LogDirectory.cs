@@ -66,7 +66,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
         if (_journal is not null)
             _journal.OnHalfFull = _catchUp.Enqueue;
-        _flusher = new GroupCommitFlusher(path, this, _journal, SyncRootIfDirty, Fail);
+        _flusher = new GroupCommitFlusher(path, this, _journal, SyncRootIfDirty, Fail) { BackoffMs = options.FlushBackoffMs };
         _removal = new DelayedRemoval(files, time, logger, () => IsFull);
         _reserve = new SpaceReserve(files, path, options.SpaceReserveBytes, logger);
         _recoveryPoints = new OffsetCheckpoints(files, path, OffsetCheckpointFile.RecoveryPoint, UseReserve, logger);

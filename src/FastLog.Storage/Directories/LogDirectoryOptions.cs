@@ -24,6 +24,9 @@ public sealed record LogDirectoryOptions
     /// </summary>
     public int CommitJournalBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>log.flush.backoff.ms: the least time between the beginnings of two group commits.</summary>
+    public int FlushBackoffMs { get; init; }
+
     /// <summary>log.cache.tail.bytes: how much of a segment's synced end stays in the page cache.</summary>
     public int CachedTailBytes { get; init; } = int.MaxValue;
 

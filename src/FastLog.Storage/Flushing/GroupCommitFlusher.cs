@@ -37,6 +37,9 @@ internal sealed class GroupCommitFlusher
         _thread = new Thread(Run) { Name = "flusher " + name, IsBackground = true };
     }
 
+    /// <summary>The least time between the beginnings of two rounds.</summary>
+    public int BackoffMs { get; init; }
+
     /// <summary>Group commits so far.</summary>
     public long RoundsCount => Volatile.Read(ref _roundsCount);
 
@@ -136,7 +139,11 @@ internal sealed class GroupCommitFlusher
         try
         {
             while (TakeRound(waits: true))
+            {
+                long startedAt = _home.Time.GetTimestamp();
                 FlushRound();
+                BackOff(startedAt);
+            }
         }
         catch (Exception failure)
         {
@@ -148,6 +155,14 @@ internal sealed class GroupCommitFlusher
             }
             _onFailure(failure);
         }
+    }
+
+    // After a round and not before it, so that an append on a quiet disk is still committed at once. It sleeps apart
+    // from the gate, where the next append would wake it.
+    private void BackOff(long startedAt)
+    {
+        while (_home.Time.GetElapsedTime(startedAt).TotalMilliseconds < BackoffMs && !Volatile.Read(ref _isStopping))
+            Thread.Sleep(1);
     }
 
     private void FlushRound()

@@ -35,6 +35,29 @@ public sealed class GroupCommitTests
             Assert.Equal(acknowledged[i], again.CreateOrOpen(new TopicPartition("t", i), LogStand.TopicId, config).LogEndOffset);
     }
 
+    [Fact]
+    public async Task Appends_during_a_backoff_share_the_round_after_it()
+    {
+        ManualClock clock = new();
+        await using LogDirectory directory = LogDirectory.Open(
+            "/data", LogStand.Options with { FlushBackoffMs = 5 }, new SimulatedFileSystem(1), clock, NullLogger.Instance);
+        PartitionLog log = directory.CreateOrOpen(LogStand.Partition, LogStand.TopicId, new LogConfig());
+
+        // The clock stands, so the first append did not wait.
+        log.Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, 0);
+        await Wait.UntilAsync(() => log.DurableEndOffset == 1);
+        for (int i = 0; i < 1_000; i++)
+        {
+            log.Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, 0);
+            Thread.Yield();
+        }
+        Assert.Equal(1, log.DurableEndOffset);
+
+        clock.Advance(5);
+        await Wait.UntilAsync(() => directory.FlushCounts == (2, 2));
+        Assert.Equal(1_001, log.DurableEndOffset);
+    }
+
     private static void Write(Waiter[] waiters, int writer)
     {
         Random random = new(writer);
