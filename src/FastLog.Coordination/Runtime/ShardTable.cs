@@ -37,6 +37,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
 
             var before = _runners;
             var after = new ShardRunner<TShard>?[logs.Count];
+            List<ShardRunner<TShard>> unloaded = [];
             for (var i = 0; i < Math.Max(before.Length, after.Length); i++)
             {
                 var runner = i < before.Length ? before[i] : null;
@@ -49,11 +50,14 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
 
                 if (i < after.Length)
                 {
-                    after[i] = runner ?? (log is null ? null : Begin(log));
+                    after[i] = runner ?? (log is null ? null : Begin(log, unloaded));
                 }
             }
 
+            // Before the loads: a loaded shard sends its markers, and their answers look for it in this table.
             Volatile.Write(ref _runners, after);
+            var ending = _ending.Token;
+            unloaded.ForEach(runner => _ = Task.Run(() => runner.Load(ending), ending));
         }
     }
 
@@ -116,7 +120,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         }
     }
 
-    private ShardRunner<TShard> Begin(ICoordinatorLog log)
+    private ShardRunner<TShard> Begin(ICoordinatorLog log, List<ShardRunner<TShard>> unloaded)
     {
         var runner = new ShardRunner<TShard>(newShard(), log, options);
         if (log.EndOffset == log.StartOffset)
@@ -126,8 +130,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         }
         else
         {
-            var ending = _ending.Token;
-            _ = Task.Run(() => runner.Load(ending), ending);
+            unloaded.Add(runner);
         }
 
         return runner;

@@ -153,6 +153,26 @@ public sealed class ShardRunnerTests : IDisposable
         Assert.Equal([10, 10, 10, 10], counted);
     }
 
+    [Fact]
+    public async Task A_shard_is_in_its_table_when_its_first_turn_runs()
+    {
+        Flushed(Add("a"));
+        var wasFound = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        ShardTable<CounterShard>? table = null;
+        using var shards = table = new ShardTable<CounterShard>(() => new CounterShard(LookForShard), Options);
+
+        // The empty ones keep the table busy while the first could be loaded.
+        shards.Follow([_log, .. Enumerable.Range(0, 5_000).Select(_ => new SimulatedLog())]);
+
+        Assert.True(await wasFound.Task.WaitAsync(Wait.Limit));
+
+        long LookForShard()
+        {
+            wasFound.TrySetResult(table!.Runners.Any());
+            return long.MaxValue;
+        }
+    }
+
     private static string[] IdsOf(ShardRunner<CounterShard> runner)
     {
         string[] ids = [];
