@@ -27,6 +27,7 @@ internal sealed class FollowerReplica : ILogListener
     private ReplicaFetcher? _fetcher;
     private long _leaderHighWatermark = -1;
     private long _leaderLogStart = -1;
+    private long _doubtedOffset = -1;
     private bool _isStopped;
     private bool _isInSync;
     private bool _hasFailed;
@@ -138,18 +139,20 @@ internal sealed class FollowerReplica : ILogListener
             var diverging = new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
             var answer = new FetchAnswer(data.ErrorCode, !records.IsEmpty, diverging);
             var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, Log.EndOffsetForEpoch, _context.NowMs);
-            if (data.ErrorCode == ErrorCode.None)
+            // Where the logs part, the leader's offsets are those of other records.
+            var agrees = data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0;
+            if (agrees)
             {
                 Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
                 _leaderLogStart = data.LogStartOffset;
             }
 
             Do(step, records);
-            if (data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0)
+            if (agrees)
             {
                 _state.OnApplied(Log.LogEndOffset, data.HighWatermark);
                 // Of what came, more may be read once it is on the disk.
-                AdvanceHighWatermark(Log.DurableEndOffset);
+                AdvanceHighWatermark();
             }
 
             return step;
@@ -210,10 +213,11 @@ internal sealed class FollowerReplica : ILogListener
     {
     }
 
+    // The log is asked anew, because it may have been cut since.
     public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
     {
-        AdvanceHighWatermark(durableEndOffset);
-        Partition.AdvanceDurableWaiters(durableEndOffset);
+        AdvanceHighWatermark();
+        Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
     }
 
     public void OnFailed(PartitionLog log, Exception failure)
@@ -224,8 +228,8 @@ internal sealed class FollowerReplica : ILogListener
 
     public override string ToString() => Replica.ToString();
 
-    private void AdvanceHighWatermark(long durableEnd) =>
-        Partition.AdvanceHighWatermark(Math.Min(Volatile.Read(ref _leaderHighWatermark), durableEnd));
+    private void AdvanceHighWatermark() =>
+        Partition.AdvanceHighWatermark(Math.Min(Volatile.Read(ref _leaderHighWatermark), Log.DurableEndOffset));
 
     private void Do(in FollowerStep step, in ReadOnlySequence<byte> records)
     {
@@ -243,8 +247,43 @@ internal sealed class FollowerReplica : ILogListener
         }
     }
 
-    private void Append(in ReadOnlySequence<byte> records)
+    /// <summary>
+    /// The leader sends straight from its file. If it is deposed meanwhile, cuts its log and copies another's, the
+    /// answer goes on with that one's batches. Their epochs give them away.
+    /// </summary>
+    private ReadOnlySequence<byte> OfThisLeader(in ReadOnlySequence<byte> records)
     {
+        var rest = records;
+        // A deposed leader does not answer again. So where an epoch goes back twice, the leader's log is like that.
+        var end = Log.LogEndOffset;
+        var epochBefore = end == _doubtedOffset ? int.MinValue : Log.EpochOf(end - 1);
+        while (RecordBatchHeader.TryRead(rest, out var header)
+            && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes
+            && header.TotalSizeInBytes <= rest.Length)
+        {
+            if (header.PartitionLeaderEpoch < epochBefore || header.PartitionLeaderEpoch > LeaderEpoch)
+            {
+                return records.Slice(0, rest.Start);
+            }
+
+            epochBefore = header.PartitionLeaderEpoch;
+            rest = rest.Slice(header.TotalSizeInBytes);
+        }
+
+        return records;
+    }
+
+    private void Append(in ReadOnlySequence<byte> answered)
+    {
+        var records = OfThisLeader(answered);
+        if (records.IsEmpty)
+        {
+            _doubtedOffset = Log.LogEndOffset;
+            _logger.LogDebug("{Partition}: the leader sent another epoch at offset {Offset}", this, _doubtedOffset);
+            _state.BackOff(_context.NowMs);
+            return;
+        }
+
         var result = Log.Append(records, AppendOrigin.Replication, leaderEpoch: -1);
         if (result.Error == AppendError.UnexpectedOffset && Log.LogStartOffset == Log.LogEndOffset
             && RecordBatchHeader.TryRead(records, out var first) && first.NextOffset > Log.LogEndOffset)
@@ -282,6 +321,9 @@ internal sealed class FollowerReplica : ILogListener
             Volatile.Write(ref _partition, Partition.OfFollower(Replica, _logger, Log.LogEndOffset));
             before.Fail(ErrorCode.NotLeaderOrFollower);
         }
+
+        // A cut syncs by itself, so no flush will tell of this end.
+        Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
     }
 
     private void Guarded(Action change)
