@@ -44,7 +44,7 @@ public sealed class Partition : ILogListener
         BeginEpoch(replica.Image.LeaderEpoch);
         if (context is not null && ReplicasCount > 1)
         {
-            LeadFollowers(context, replica.HighWatermark);
+            LeadFollowers(context, replica.HighWatermark, wasAlone: false);
         }
         else
         {
@@ -274,8 +274,7 @@ public sealed class Partition : ILogListener
         InSyncReplicasCount = image.Isr.Length;
         if (context is not null && ReplicasCount > 1)
         {
-            // All that became durable while this broker was alone is committed.
-            LeadFollowers(context, Log.DurableEndOffset);
+            LeadFollowers(context, HighWatermark, wasAlone: true);
         }
     }
 
@@ -321,11 +320,13 @@ public sealed class Partition : ILogListener
         Volatile.Write(ref _leaderEpoch, epoch);
     }
 
-    private void LeadFollowers(ReplicationContext context, long highWatermark)
+    private void LeadFollowers(ReplicationContext context, long highWatermark, bool wasAlone)
     {
         var followers = new LeaderReplication(this, context, highWatermark);
+        followers.Start(wasAlone);
+
+        // Only now may a follower join: until the start, this broker's disk alone committed records.
         Volatile.Write(ref _followers, followers);
-        followers.Start();
     }
 
     private void AdvanceDurableEnd(long durableEnd)

@@ -283,15 +283,16 @@ public sealed partial class ReplicaRegistry
             replica.Lead(null);
             leading?.Fail(ErrorCode.NotLeaderOrFollower);
         }
-        else if (replica.Leading is { } leading)
+        else if (replica.Leading is { } leading && replica.Image.LeaderEpoch <= leading.LeaderEpoch + 1)
         {
             leading.GoOnLeading(_replication?.Context);
         }
         else
         {
-            // Nothing of the leader before may reach the log once this broker appends.
-            var following = replica.Following;
-            following?.Stop(ErrorCode.NotLeaderOrFollower);
+            // Nothing of the leader before may reach the log once this broker appends. Where a snapshot skipped an
+            // epoch, another broker may have led meanwhile, so what this one knew as the leader does not hold either.
+            replica.Log.Fence(replica.Image.LeaderEpoch);
+            Release(replica, ErrorCode.NotLeaderOrFollower);
             replica.Lead(new Partition(replica, _logger, _replication?.Context));
             replica.Follow(null);
         }

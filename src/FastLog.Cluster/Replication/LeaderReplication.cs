@@ -64,9 +64,18 @@ internal sealed class LeaderReplication : ILogListener
     }
 
     /// <summary>Begins to hear of the log.</summary>
-    public void Start()
+    /// <param name="wasAlone">The partition heard of it until now, and committed all that became durable.</param>
+    public void Start(bool wasAlone)
     {
         _partition.Log.Listener = this;
+        if (wasAlone)
+        {
+            lock (_lock)
+            {
+                _state.WasAloneUntil(_partition.Log.LogEndOffset);
+            }
+        }
+
         _endWaiters.Advance(_partition.Log.LogEndOffset);
         OnDurableEndAdvanced(_partition.Log, _partition.Log.DurableEndOffset);
     }

@@ -14,6 +14,7 @@ internal sealed class LeaderState
     private readonly IsrState _isr;
     private readonly Dictionary<int, FollowerProgress> _followers = [];
     private long _durableEnd;
+    private long _aloneEnd;
 
     /// <summary>This broker begins to lead.</summary>
     /// <param name="nodeId">This broker.</param>
@@ -80,6 +81,12 @@ internal sealed class LeaderState
 
         AdvanceHighWatermark(logEndOffset, nowMs);
     }
+
+    /// <summary>
+    /// This broker had the only replica until now. What it took so far is committed by its disk alone, as its
+    /// producers were promised, and no follower joins without it.
+    /// </summary>
+    public void WasAloneUntil(long logEndOffset) => EpochStartOffset = _aloneEnd = logEndOffset;
 
     /// <summary>Records of this broker became durable.</summary>
     public void OnDurable(long durableEnd, long logEndOffset, long nowMs)
@@ -183,6 +190,7 @@ internal sealed class LeaderState
 
     private void AdvanceHighWatermark(long logEndOffset, long nowMs)
     {
+        HighWatermark = Math.Max(HighWatermark, Math.Min(_durableEnd, _aloneEnd));
         if (!HasEnoughInSync)
         {
             // What is committed must be on as many disks as min.insync.replicas says (KIP-966).

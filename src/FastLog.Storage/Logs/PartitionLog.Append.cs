@@ -87,6 +87,7 @@ public sealed partial class PartitionLog
     {
         AppendResult result;
         bool becameDurable;
+        ILogListener? listener;
         try
         {
             if (!mayUseReserve && !_home.TryKeepSpace())
@@ -103,6 +104,7 @@ public sealed partial class PartitionLog
                     ReleaseWritten();
                 }
                 becameDurable = DurableEndOffset > durableBefore;
+                listener = Listener;
             }
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
@@ -118,7 +120,7 @@ public sealed partial class PartitionLog
             return AppendResult.Failed(AppendError.StorageError, "The log directory failed.");
         }
         if (result.Error == AppendError.None && !result.IsDuplicate && admission.BatchesCount > 0)
-            AnnounceAppend(result.LastOffset + 1, becameDurable, config);
+            AnnounceAppend(listener, result.LastOffset + 1, becameDurable, config);
         return result;
     }
 
@@ -320,11 +322,10 @@ public sealed partial class PartitionLog
         _unflushedRecords += Math.Max(recordsCount, 1);
     }
 
-    private void AnnounceAppend(long logEndOffset, bool becameDurable, LogConfig config)
+    private void AnnounceAppend(ILogListener? listener, long logEndOffset, bool becameDurable, LogConfig config)
     {
         if (Volatile.Read(ref _unflushedRecords) >= config.FlushMessages)
             _home.MarkDirty(this);
-        ILogListener? listener = Listener;
         if (listener is null)
             return;
         listener.OnAppended(this, logEndOffset);

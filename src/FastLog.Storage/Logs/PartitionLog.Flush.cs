@@ -84,21 +84,20 @@ public sealed partial class PartitionLog
     {
         if (!flush.IsCommitted)
             return;
-        bool advanced = false;
+        ILogListener? listener = null;
         lock (_lock)
         {
             // A cut meanwhile has synced what it left, and what this flush committed may be gone.
             if (flush.CutsCount == _cutsCount)
             {
                 flush.Segments[^1].CommittedBytes = flush.ToPosition;
-                advanced = _offsets.Commit(flush.TargetOffset);
+                listener = _offsets.Commit(flush.TargetOffset) ? Listener : null;
                 if (isInFile)
                     _offsets.AdvanceRecoveryPoint(flush.TargetOffset);
             }
         }
         Volatile.Write(ref _lastFlushMs, NowMs);
-        if (advanced)
-            Listener?.OnDurableEndAdvanced(this, flush.TargetOffset);
+        listener?.OnDurableEndAdvanced(this, flush.TargetOffset);
         if (isInFile)
             Uncache(flush);
     }

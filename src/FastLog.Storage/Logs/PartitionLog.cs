@@ -105,11 +105,18 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Who hears of appends, durability and failure; one per log.</summary>
+    /// <summary>
+    /// Who hears of appends, durability and failure; one per log. News goes to who listened when it happened, so a
+    /// new listener reads the log's offsets first.
+    /// </summary>
     public ILogListener? Listener
     {
         get => Volatile.Read(ref _listener);
-        set => Volatile.Write(ref _listener, value);
+        set
+        {
+            lock (_lock)
+                Volatile.Write(ref _listener, value);
+        }
     }
 
     private LogSegment[] Segments => Volatile.Read(ref _segments);

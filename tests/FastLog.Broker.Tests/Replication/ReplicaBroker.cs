@@ -22,7 +22,6 @@ namespace FastLog.Broker.Tests.Replication;
 internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
 {
     private readonly TestController _controller;
-    private readonly LogDirectory _directory;
     private readonly PinnedBlockPool _blocks = new();
     private readonly TimerWheel _wheel = new(TimeProvider.System);
     private readonly SocketListener _listener;
@@ -41,13 +40,13 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         loggers ??= NullLoggerFactory.Instance;
         options ??= new ReplicationConfig();
         var time = TimeProvider.System;
-        _directory = LogDirectory.Open(
+        Directory = LogDirectory.Open(
             directory,
             new LogDirectoryOptions { ClusterId = controller.Image.ClusterId, NodeId = id },
             new PosixFileSystem(),
             time,
             loggers.CreateLogger<LogDirectory>());
-        var store = new ReplicaStore([_directory], areAllOpen: true, 1, time, loggers.CreateLogger<ReplicaStore>());
+        var store = new ReplicaStore([Directory], areAllOpen: true, 1, time, loggers.CreateLogger<ReplicaStore>());
         Replicas = new ReplicaRegistry(
             id, store, LiveBrokerConfig.Defaults.TopicSettingsIn, loggers.CreateLogger<ReplicaRegistry>());
         _replication = new BrokerReplication(id, () => options, Replicas, controller, time, loggers);
@@ -58,6 +57,8 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
     }
 
     public int NodeId { get; }
+
+    public LogDirectory Directory { get; }
 
     public ReplicaRegistry Replicas { get; }
 
@@ -74,7 +75,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         await _listener.DisposeAsync();
         Replicas.Close();
         _wheel.Dispose();
-        await _directory.DisposeAsync();
+        await Directory.DisposeAsync();
         Assert.Equal(0, _blocks.Outstanding);
         _blocks.Dispose();
     }

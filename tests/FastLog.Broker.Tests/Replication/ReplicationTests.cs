@@ -204,6 +204,39 @@ public sealed class ReplicationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_write_to_the_only_replica_is_answered_when_one_is_added_that_never_comes()
+    {
+        await StopAsync(2, fences: true);
+        _controller.Create("t", [1], ("min.insync.replicas", "2"));
+        var partition = Partition(_brokers[1]);
+        using var client = _brokers[1].Connect();
+        _brokers[1].Directory.HoldCommits();
+        var producing = Task.Run(() => client.TryProduce("t", TestBatches.Make()).ErrorCode);
+        await Wait.UntilAsync(() => partition.HighWatermarkWaitersCount == 1);
+
+        _controller.Change("t", record => record.Replicas = [1, 2]);
+        _brokers[1].Directory.ReleaseCommits();
+
+        Assert.Equal(ErrorCode.NotEnoughReplicasAfterAppend, await producing.WaitAsync(Wait.Limit));
+        Assert.True(partition.HasCommittedEpoch);
+    }
+
+    [Fact]
+    public async Task A_leader_that_missed_the_epoch_of_another_begins_anew()
+    {
+        _controller.Create("t", [1, 2, 3]);
+        using var client = _brokers[1].Connect();
+        client.Produce("t", TestBatches.Make());
+        var before = Partition(_brokers[1]);
+
+        _controller.ElectInTurn("t", 2, 1);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, before.Failure);
+        Assert.Equal(1, client.Produce("t", TestBatches.Make()));
+        await AssertSameLogsAsync("t", 2);
+    }
+
+    [Fact]
     public async Task A_consumer_reads_from_the_replica_in_its_rack()
     {
         await StopAsync(2, fences: true);

@@ -99,6 +99,17 @@ internal sealed class TestController : IControllerChannel
             record.Isr = isr is null ? null : [.. isr];
         }, index);
 
+    /// <summary>Names leaders one after the other, and tells only the outcome, as a snapshot does.</summary>
+    public void ElectInTurn(string topic, params int[] leaders)
+    {
+        lock (_lock)
+        {
+            var id = Image.FindTopic(topic)!.Id;
+            Apply([.. leaders.Select(leader =>
+                new PartitionChangeRecord { TopicId = id, PartitionId = 0, Leader = leader })]);
+        }
+    }
+
     public void Change(string topic, Action<PartitionChangeRecord> change, int index = 0)
     {
         lock (_lock)

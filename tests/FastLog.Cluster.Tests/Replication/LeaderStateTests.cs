@@ -150,6 +150,19 @@ public sealed class LeaderStateTests
         Assert.Equal(-1, leader.FindReadableInRack("c", 7));
     }
 
+    [Fact]
+    public void What_the_only_replica_took_is_committed_by_its_disk_and_no_follower_joins_without_it()
+    {
+        var leader = Lead([1], [1, 2], insyncMin: 2);
+        leader.WasAloneUntil(_end = 20);
+        Fetch(leader, 2, 15);
+        Assert.Null(leader.TryExpand(2));
+
+        leader.OnDurable(30, _end = 30, nowMs: 0);
+
+        Assert.Equal(20, leader.HighWatermark);
+    }
+
     private LeaderState Lead(int[] isr, int[]? replicas = null, int insyncMin = 1) =>
         new(1, LagMsMax, id => _brokers[id], Image(isr, replicas ?? isr), highWatermark: 5, _end, nowMs: 0)
         {
