@@ -41,7 +41,8 @@ internal sealed class GroupService : IAsyncDisposable
         };
         Coordinator = new GroupCoordinator(options, CurrentTopics, Guid.NewGuid, runnerOptions);
         node.Metadata.Published += Follow;
-        Follow(deleted: []);
+        node.Replicas.Retried += Follow;
+        Follow();
     }
 
     /// <summary>The coordinator.</summary>
@@ -54,6 +55,7 @@ internal sealed class GroupService : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _node.Metadata.Published -= Follow;
+        _node.Replicas.Retried -= Follow;
         await _changes.EndAsync().ConfigureAwait(false);
         Coordinator.Dispose();
     }
@@ -107,6 +109,8 @@ internal sealed class GroupService : IAsyncDisposable
             Follow(deleted);
         }
     }
+
+    private void Follow() => Follow(deleted: []);
 
     private void Follow(HashSet<string> deleted) => _changes.Add(() => FollowNow(deleted));
 

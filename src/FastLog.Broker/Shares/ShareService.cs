@@ -30,7 +30,8 @@ internal sealed class ShareService : IAsyncDisposable
         Partitions = new LedSharePartitions(Context, Store);
         Sessions = new ShareSessions(Partitions, config.SessionsMax);
         node.Metadata.Published += Follow;
-        _changes.Add(() => FollowNow(deleted: []));
+        node.Replicas.Retried += Follow;
+        Follow();
     }
 
     public ShareContext Context { get; }
@@ -47,6 +48,7 @@ internal sealed class ShareService : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Context.Node.Metadata.Published -= Follow;
+        Context.Node.Replicas.Retried -= Follow;
         await _changes.EndAsync().ConfigureAwait(false);
         await _stopping.CancelAsync().ConfigureAwait(false);
         Partitions.CloseAll();
@@ -62,6 +64,8 @@ internal sealed class ShareService : IAsyncDisposable
             _changes.Add(() => FollowNow(deleted));
         }
     }
+
+    private void Follow() => _changes.Add(() => FollowNow(deleted: []));
 
     private void FollowNow(HashSet<Guid> deleted)
     {

@@ -48,7 +48,8 @@ internal sealed class TransactionService : IAsyncDisposable
             "transactions", CompressionType.None, new SteadyClock(time), time, _logger);
         Coordinator = new TransactionCoordinator(options, _markers.Send, runnerOptions);
         node.Metadata.Published += Follow;
-        _changes.Add(FollowNow);
+        node.Replicas.Retried += Follow;
+        Follow();
     }
 
     /// <summary>The coordinator.</summary>
@@ -113,6 +114,7 @@ internal sealed class TransactionService : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _node.Metadata.Published -= Follow;
+        _node.Replicas.Retried -= Follow;
         await _changes.EndAsync().ConfigureAwait(false);
         _markers.Dispose();
         Coordinator.Dispose();
@@ -122,9 +124,11 @@ internal sealed class TransactionService : IAsyncDisposable
     {
         if (delta.Touches(_node, InternalTopics.TransactionState))
         {
-            _changes.Add(FollowNow);
+            Follow();
         }
     }
+
+    private void Follow() => _changes.Add(FollowNow);
 
     private void FollowNow()
     {

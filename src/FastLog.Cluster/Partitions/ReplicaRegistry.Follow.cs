@@ -98,6 +98,8 @@ public sealed partial class ReplicaRegistry
                     HostAll(pending);
                 }
             }
+
+            Retried?.Invoke();
         }
     }
 

@@ -47,6 +47,10 @@ public sealed partial class ReplicaRegistry
     /// <summary>Every partition led here, in no particular order.</summary>
     public IEnumerable<Partition> Partitions => Replicas.Select(replica => replica.Leading).OfType<Partition>();
 
+    /// <summary>Logs that a full disk had no space for were tried again. No change of the metadata tells of
+    /// them.</summary>
+    public event Action? Retried;
+
     /// <summary>Every replica here, led here or elsewhere, in no particular order.</summary>
     public IEnumerable<Replica> Replicas => _byId.Values.SelectMany(topic => topic.All);
 
