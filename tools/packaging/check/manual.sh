@@ -9,6 +9,7 @@ systemctl stop fastlog
 useradd --create-home reader
 install -d -o reader /data /disk1 /disk2
 for n in 1 2 3 4; do echo "127.0.0.1$n host$n"; done >>/etc/hosts
+echo 127.0.0.1 broker >>/etc/hosts
 
 for page in /check/pages/*.sh; do
   # shellcheck disable=SC2016 # for the reader's shell

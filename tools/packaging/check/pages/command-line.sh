@@ -1,0 +1,116 @@
+# shellcheck shell=bash
+# The tables of command-line.md. deb.sh has Records, Groups, Quotas and Configs, and cluster.sh the change of nodes.
+
+# pick HEADING [PATTERN]: prints the examples that match. FILL is a sed script for what the reader has to fill in.
+pick() { examples command-line.md "$1" | grep -E -e "${2:-}" | sed "${FILL:-}" || fail "no such example: $*"; }
+
+# try HEADING [PATTERN]: runs them. One that asks for a password gets "secret".
+try() {
+  local picked example
+  picked=$(pick "$@")
+  while read -r example; do quietly bash -o pipefail -c "$example" <<<secret; done <<<"$picked"
+  echo "ok  ran $(wc -l <<<"$picked") of command-line.md: $1${2:+ ($2)}"
+}
+
+# serve HEADING PATTERN: starts an example that runs until `stop .`.
+serve() {
+  : >server.log
+  bash -c "$(pick "$@")" >>server.log 2>&1 &
+  brokers[.]=$!
+  eventually grep -E ' ready (on|in) ' server.log
+}
+
+check_one_broker() {
+  touch server.properties
+  serve Broker 'fastlog server'
+  expect "doctor reads the file" "*fdatasync*" bash -c "$(pick Broker doctor)"
+  seq 1200 | quietly fastlog produce orders
+  try Files
+  try Load
+  stop .
+
+  echo log.dirs=/data/fastlog,/disk2 >server.properties
+  start .
+  try Broker log-dirs
+  eventually test -d /disk2/orders-0
+}
+
+# A producer whose input has no end keeps its transaction open, at the offset that the page names.
+check_transactions() {
+  fastlog produce orders --transactional-id import < <(echo open && sleep 60) >/dev/null 2>&1 &
+  eventually bash -c 'fastlog consume orders | grep open'
+  echo later | quietly fastlog produce orders
+  try Transactions
+  expect "readers get past the aborted transaction" "*1200?later" fastlog consume orders --read-committed
+  kill -KILL $!
+  wait $! 2>/dev/null || true
+}
+
+check_completion() {
+  try "Completion and man pages" 'bash|fastlog man'
+  quietly zsh -fc "autoload compinit; compinit -u; $(pick "Completion and man pages" zsh)"
+  quietly fish -c "$(pick "Completion and man pages" fish)"
+  expect "man finds the user's pages" "$HOME/.local/*" env PATH="$HOME/.local/bin:$PATH" man -w fastlog
+}
+
+check_cluster() {
+  local -x FASTLOG_BOOTSTRAP_SERVER
+  local create
+  serve Cluster demo
+  FASTLOG_BOOTSTRAP_SERVER=$(grep -oP 'connect to \K\S+' server.log)
+  for create in replica-assignment replication-factor; do
+    try Topics "create.*--$create"
+    try Topics 'topic delete '
+  done
+  try Topics 'create.*--partitions|list|describe|add-partitions|alter|delete-records'
+  try Cluster 'describe|health|quorum|elect|reassign|drain|balance|features'
+}
+
+# Clients log in on broker:9093, over TLS. The node talks to itself without a login.
+check_closed_broker() {
+  FILL=s/broker.local/broker/ try "Clusters that are closed" 'tls dev'
+  cp keys/{ca,client}.pem .
+  cat >server.properties <<'END'
+listeners=SASL_SSL://broker:9093,PLAINTEXT://localhost:9092,CONTROLLER://localhost:9094
+listener.security.protocol.map=SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+controller.listener.names=CONTROLLER
+ssl.keystore.location=keys/broker.pem
+sasl.enabled.mechanisms=SCRAM-SHA-512
+delegation.token.secret.key=secret
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users=User:admin;User:ANONYMOUS
+END
+  cat >client.properties <<'END'
+security.protocol=SASL_SSL
+ssl.truststore.location=ca.pem
+sasl.mechanism=SCRAM-SHA-512
+sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="...";
+END
+  local options
+  options="-t $(fastlog storage random-uuid) -c server.properties --standalone"
+  FILL="s/-t CLUSTER_ID.*/$options/" try "Log directories" 'uuid|standalone|info'
+  rm -r fastlog-data
+  FILL="s/ \.\.\. / $options /" try "Log directories" add-scram
+  start .
+  try "Clusters that are closed" command-config
+
+  try Profiles --from
+  export FASTLOG_PROFILE=prod
+  try "Who may do what"
+  try Users 'user (add|list)|token (create|list)'
+  FILL="s/ID/$(fastlog token list --json | jq -r '.[0].id')/" try Users ID
+  try Profiles --user
+  quietly fastlog token create
+  expect "a profile logs in" "*alice*" fastlog token list
+  unset FASTLOG_PROFILE
+  try Users 'user delete'
+  try Profiles 'certificate|describe|none|delete'
+}
+
+check_one_broker
+check_transactions
+check_completion
+stop .
+check_cluster
+stop .
+check_closed_broker
