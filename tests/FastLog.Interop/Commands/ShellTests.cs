@@ -28,6 +28,17 @@ public sealed class ShellTests(CommandBroker broker) : IClassFixture<CommandBrok
     }
 
     [Fact]
+    public async Task A_profile_without_an_address_is_not_saved()
+    {
+        using var home = new DataDirectory();
+
+        var result = await broker.ShellAsync($"XDG_CONFIG_HOME={home.Path} $fastlog profile set prod --tls");
+
+        Assert.Contains("repeat this with -b HOST:PORT", result.Errors, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(home.Path, "*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
     public async Task Alter_changes_all_that_was_asked_or_nothing()
     {
         var text = await RunAsync("""

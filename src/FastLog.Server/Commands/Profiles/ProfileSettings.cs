@@ -77,7 +77,9 @@ internal sealed class ProfileSettings
             Set(key, properties.GetValueOrDefault(key) is { Length: > 0 } path ? Path.GetFullPath(path) : null);
         }
 
-        _ = BrokerEndpoint.ParseList(profile.BootstrapServers);
+        _ = BrokerEndpoint.ParseList(
+            properties.GetValueOrDefault(Profile.ServersKey)
+            ?? throw new FormatException("the profile is not saved without an address: repeat this with -b HOST:PORT"));
         _ = ClientSecurity.FromProperties(properties).ChannelBuilder;
 
         bool ProtocolHas(string part) =>
