@@ -104,7 +104,7 @@ function CreateTopic() {
     go("topics", { id: name, tab: "partitions" });
     return `Created ${name}.`;
   }
-  const number = { type: "number", min: 1, placeholder: "Broker's default" } as const;
+  const number = { type: "number", min: 1, placeholder: "Default" } as const;
   return (
     <Action primary label="Create topic" run={run}>
       <Field label="Name" name="name" required />
@@ -115,7 +115,7 @@ function CreateTopic() {
           label="Cleanup policy"
           name="policy"
           options={{
-            "": "Broker's default",
+            "": "Default",
             delete: "Delete",
             compact: "Compact",
             "compact,delete": "Compact and delete",
