@@ -158,13 +158,21 @@ public sealed class ShardRunnerTests : IDisposable
     {
         Flushed(Add("a"));
         var wasFound = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var shardsCount = 0;
         ShardTable<CounterShard>? table = null;
-        using var shards = table = new ShardTable<CounterShard>(() => new CounterShard(LookForShard), Options);
+        using var shards = table = new ShardTable<CounterShard>(NewShard, Options);
 
-        // The empty ones keep the table busy while the first could be loaded.
-        shards.Follow([_log, .. Enumerable.Range(0, 5_000).Select(_ => new SimulatedLog())]);
+        shards.Follow([_log, new SimulatedLog()]);
 
         Assert.True(await wasFound.Task.WaitAsync(Wait.Limit));
+
+        // The second holds the table up, so that a load that began too early has time to show.
+        CounterShard NewShard()
+        {
+            SpinWait.SpinUntil(() => shardsCount == 0 || wasFound.Task.IsCompleted, TimeSpan.FromSeconds(1));
+            shardsCount++;
+            return new CounterShard(LookForShard);
+        }
 
         long LookForShard()
         {
