@@ -4,13 +4,16 @@ namespace FastLog.Protocol;
 
 /// <summary>
 /// Remembers strings by their UTF-8 bytes, so that a topic name that arrives with every request is one string and not
-/// one per request. Bounded: a new string takes the place of another with the same hash slot. Several threads may share
-/// a cache; at worst they decode a string twice.
+/// one per request. Bounded: a new string takes the place of another when the slots that it may lie in are all taken.
+/// Several threads may share a cache; at worst they decode a string twice.
 /// </summary>
 public sealed class StringCache
 {
     /// <summary>Longest string that is remembered, in UTF-8 bytes; a topic name has at most 249.</summary>
     public const int StringBytesMax = 256;
+
+    // With one slot each, two names with the same hash would push each other out in every request.
+    private const int SlotsPerString = 8;
 
     private readonly Entry?[] _entries;
 
@@ -32,21 +35,27 @@ public sealed class StringCache
 
         var hash = default(HashCode);
         hash.AddBytes(utf8);
-        ref Entry? slot = ref _entries[hash.ToHashCode() & (_entries.Length - 1)];
-        Entry? entry = slot;
-        if (entry is null || !utf8.SequenceEqual(entry.Utf8))
+        var first = hash.ToHashCode();
+        for (var step = 0; step < SlotsPerString; step++)
         {
-            entry = new Entry(utf8.ToArray(), Encoding.UTF8.GetString(utf8));
-            slot = entry;
+            ref var slot = ref Slot(first + step);
+            var entry = slot ??= new Entry(utf8);
+            if (utf8.SequenceEqual(entry.Utf8))
+            {
+                return entry.Text;
+            }
         }
 
-        return entry.Text;
+        // Chance picks the string that goes, so that two in use do not keep picking each other.
+        return (Slot(first + Random.Shared.Next(SlotsPerString)) = new Entry(utf8)).Text;
     }
 
-    private sealed class Entry(byte[] utf8, string text)
-    {
-        public byte[] Utf8 { get; } = utf8;
+    private ref Entry? Slot(int index) => ref _entries[index & (_entries.Length - 1)];
 
-        public string Text { get; } = text;
+    private sealed class Entry(ReadOnlySpan<byte> utf8)
+    {
+        public byte[] Utf8 { get; } = utf8.ToArray();
+
+        public string Text { get; } = Encoding.UTF8.GetString(utf8);
     }
 }
