@@ -22,6 +22,7 @@ public sealed partial class Producer : IAsyncDisposable
     private readonly DeliveryTable _awaited;
     private readonly BatchPool _batches;
     private readonly ConcurrentDictionary<string, ProducerTopic> _topics = new(StringComparer.Ordinal);
+    private readonly ProduceLines _lines = new();
     private int _isClosed;
 
     /// <summary>A producer that connects when it is first used.</summary>
@@ -88,8 +89,8 @@ public sealed partial class Producer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stores one record; ends when it is acknowledged. Records of calls that are not awaited one after another may
-    /// change places while they wait for buffer memory, or for the metadata of a topic that is used for the first time.
+    /// Stores one record; ends when it is acknowledged. Records for one partition keep the order of the calls, awaited
+    /// or not.
     /// </summary>
     /// <remarks>In a transaction it need not be awaited: <see cref="CommitTransactionAsync"/> waits for all records, and
     /// fails when one was not stored.</remarks>
@@ -118,8 +119,47 @@ public sealed partial class Producer : IAsyncDisposable
         return space;
     }
 
-    /// <summary>Sends everything that was appended before, and ends when all of it was acknowledged or given up.</summary>
+    /// <summary>Sends everything that was produced before, and ends when all of it was acknowledged or given up.</summary>
     public async Task FlushAsync(CancellationToken cancellationToken = default)
+    {
+        await _lines.PassedAsync(cancellationToken).ConfigureAwait(false);
+        await FlushAppendedAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Flushes and closes. What is not acknowledged within delivery.timeout.ms is reported as failed; a
+    /// transaction that is open is aborted.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await AppendWaitingAsync().ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _isClosed, 1) != 0)
+        {
+            return;
+        }
+
+        await AbortOpenTransactionAsync().ConfigureAwait(false);
+        await FlushAppendedAsync(CancellationToken.None).ConfigureAwait(false);
+        await AbortAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Closes at once; what is not acknowledged yet is reported as failed, and may be stored or not.</summary>
+    public async ValueTask AbortAsync()
+    {
+        Volatile.Write(ref _isClosed, 1);
+        await _engine.DisposeAsync().ConfigureAwait(false);
+        Transactions?.Dispose();
+        _batches.Dispose();
+    }
+
+    internal void ThrowIfClosed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed) != 0, this);
+
+    internal long NowMs() => Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+
+    internal void OnAppended(PartitionQueue partition, AppendOutcome outcome) => _engine.OnAppended(partition, outcome);
+
+    /// <summary>Somebody will wait for memory: batches that linger go out now.</summary>
+    internal void OnRefused() => _engine.PokeAll();
+
+    private async Task FlushAppendedAsync(CancellationToken cancellationToken)
     {
         _resources.BeginFlush();
         try
@@ -143,64 +183,54 @@ public sealed partial class Producer : IAsyncDisposable
         }
     }
 
-    /// <summary>Flushes and closes. What is not acknowledged within delivery.timeout.ms is reported as failed; a
-    /// transaction that is open is aborted.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Lets the calls that wait append before the producer closes. Those of a transaction would be aborted.
+    /// </summary>
+    private async Task AppendWaitingAsync()
     {
-        if (Interlocked.Exchange(ref _isClosed, 1) != 0)
+        if (Transactions is null && Volatile.Read(ref _isClosed) == 0)
         {
-            return;
+            using CancellationTokenSource limit = new(
+                TimeSpan.FromMilliseconds(Options.DeliveryTimeoutMs), Options.TimeProvider);
+            await _lines.PassedAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        await AbortOpenTransactionAsync().ConfigureAwait(false);
-        await FlushAsync().ConfigureAwait(false);
-        await AbortAsync().ConfigureAwait(false);
     }
-
-    /// <summary>Closes at once; what is not acknowledged yet is reported as failed, and may be stored or not.</summary>
-    public async ValueTask AbortAsync()
-    {
-        Volatile.Write(ref _isClosed, 1);
-        await _engine.DisposeAsync().ConfigureAwait(false);
-        Transactions?.Dispose();
-        _batches.Dispose();
-    }
-
-    internal void ThrowIfClosed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed) != 0, this);
-
-    internal long NowMs() => Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
-
-    internal void OnAppended(PartitionQueue partition, AppendOutcome outcome) => _engine.OnAppended(partition, outcome);
-
-    /// <summary>Somebody will wait for memory: batches that linger go out now.</summary>
-    internal void OnRefused() => _engine.PokeAll();
 
     private async Task<DeliveryResult> ProduceAdmittedAsync(
         string topic, ProducerRecord record, Action? onAppended, CancellationToken cancellationToken)
     {
-        TopicProducer producer = _topics.TryGetValue(topic, out ProducerTopic? known)
-            ? new TopicProducer(this, known, _awaited)
-            : await OpenTopicAsync(topic, _awaited, cancellationToken).ConfigureAwait(false);
         RecordHeader[] headers = record.Headers.Count == 0 ? [] : [.. record.Headers];
         Task<DeliveryResult> delivery = _awaited.Add(out long token);
-        bool isAppended = false;
         try
         {
-            while (!(isAppended = TryAppend(producer, record, headers, token)))
+            if (!_topics.TryGetValue(topic, out ProducerTopic? known)
+                || _lines.HasLine(topic)
+                || !TryAppend(new TopicProducer(this, known, _awaited), record, headers, token))
             {
-                await WaitForSpaceAsync(cancellationToken).ConfigureAwait(false);
+                await AppendInLineAsync(topic, record, headers, token, cancellationToken).ConfigureAwait(false);
             }
         }
-        finally
+        catch
         {
-            if (!isAppended)
-            {
-                _awaited.Remove(token);
-            }
+            _awaited.Remove(token);
+            throw;
         }
 
         onAppended?.Invoke();
         return await delivery.ConfigureAwait(false);
+    }
+
+    private async Task AppendInLineAsync(
+        string topic, ProducerRecord record, RecordHeader[] headers, long token, CancellationToken cancellationToken)
+    {
+        using var place = _lines.Join(topic);
+
+        // Before the turn, so that calls for a topic that cannot be found give up together, not one after another.
+        var producer = await OpenTopicAsync(topic, _awaited, cancellationToken).ConfigureAwait(false);
+        await place.Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        while (!TryAppend(producer, record, headers, token))
+        {
+            await WaitForSpaceAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private static bool TryAppend(TopicProducer producer, ProducerRecord record, RecordHeader[] headers, long token) =>
