@@ -35,7 +35,7 @@ public sealed partial class Consumer
         ArgumentNullException.ThrowIfNull(offsets);
         RequireGroup();
         return CommitAsync(
-            (offsets, _topicIds), Options.ApiTimeoutMs, static error => error == ErrorCode.UnknownTopicOrPartition, cancellationToken);
+            new(offsets, _topicIds), Options.ApiTimeoutMs, static error => error == ErrorCode.UnknownTopicOrPartition, cancellationToken);
     }
 
     /// <summary>Commits the position in every partition, or given offsets, with one attempt; need not be awaited (commitAsync).
@@ -46,7 +46,7 @@ public sealed partial class Consumer
     public Task CommitOnceAsync(IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>? offsets = null)
     {
         RequireGroup();
-        return CommitAsync((offsets ?? Positions(), _topicIds), 0, null, Closing);
+        return CommitAsync(new(offsets ?? Positions(), _topicIds), 0, null, Closing);
     }
 
     /// <summary>Goes back to what the group has committed, in every partition: after a transaction that was to commit what
@@ -120,28 +120,35 @@ public sealed partial class Consumer
         return positions;
     }
 
+    private Task CommitAsync(
+        OffsetsRead read, int timeoutMs, Func<ErrorCode, bool>? isRetriable, CancellationToken cancellationToken) =>
+        read.Offsets.Count == 0
+            ? Task.CompletedTask
+            : CommitInTurnAsync(() => read, timeoutMs, isRetriable, checksTopics: false, cancellationToken);
+
     /// <summary>Commits one after the other: a late attempt of an earlier one must not undo a later one.</summary>
-    /// <param name="read">What to commit, and the ids of the topics as they were when it was read.</param>
+    /// <param name="take">Says what to commit when its turn has come.</param>
     /// <param name="timeoutMs">How long to retry; 0 for one attempt.</param>
     /// <param name="isRetriable">Which errors to retry, besides those that all requests share.</param>
-    /// <param name="cancellationToken">Gives up.</param>
     /// <param name="checksTopics">Whether to ask anew which topics there are, however short ago that was.</param>
-    private async Task CommitAsync(
-        (IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> Offsets, ImmutableDictionary<string, Guid> TopicIds) read,
+    /// <param name="cancellationToken">Gives up.</param>
+    private async Task CommitInTurnAsync(
+        Func<OffsetsRead> take,
         int timeoutMs,
         Func<ErrorCode, bool>? isRetriable,
-        CancellationToken cancellationToken,
-        bool checksTopics = false)
+        bool checksTopics,
+        CancellationToken cancellationToken)
     {
-        IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> offsets = read.Offsets;
-        if (offsets.Count == 0)
-        {
-            return;
-        }
-
         await _committing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            OffsetsRead read = take();
+            IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> offsets = read.Offsets;
+            if (offsets.Count == 0)
+            {
+                return;
+            }
+
             // Until there is an answer nobody knows, and not after a failure either.
             OnCommitted(offsets.Keys, static _ => PartitionProgress.Unknown);
             int epoch = -1;
@@ -184,11 +191,22 @@ public sealed partial class Consumer
     /// the partition, and no reason to stop.</summary>
     private async Task CommitQuietlyAsync(int timeoutMs, CancellationToken cancellationToken)
     {
+        try
+        {
+            // What is due is found in turn: found earlier, it could undo a commit that the application makes meanwhile.
+            await CommitInTurnAsync(Due, timeoutMs, null, checksTopics: true, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
+        {
+            Options.Logger.LogWarning("group {GroupId}: offsets were not committed: {Reason}", Options.GroupId, e.Message);
+        }
+    }
+
+    private OffsetsRead Due()
+    {
         Dictionary<TopicAndPartition, OffsetAndMetadata> due = [];
-        ImmutableDictionary<string, Guid> topicIds;
         lock (_gate)
         {
-            topicIds = _topicIds;
             foreach ((TopicAndPartition name, AssignedPartition partition) in _assigned)
             {
                 OffsetAndMetadata offset = _commitsFirst
@@ -199,15 +217,8 @@ public sealed partial class Consumer
                     due[name] = offset;
                 }
             }
-        }
 
-        try
-        {
-            await CommitAsync((due, topicIds), timeoutMs, null, cancellationToken, checksTopics: true).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
-        {
-            Options.Logger.LogWarning("group {GroupId}: offsets were not committed: {Reason}", Options.GroupId, e.Message);
+            return new(due, _topicIds);
         }
     }
 
@@ -394,4 +405,8 @@ public sealed partial class Consumer
                 partition, Options.OffsetReset == OffsetReset.Earliest ? StartPosition.Earliest : StartPosition.Latest));
         }
     }
+
+    /// <summary>What to commit, and the ids of the topics as they were when it was read.</summary>
+    private readonly record struct OffsetsRead(
+        IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> Offsets, ImmutableDictionary<string, Guid> TopicIds);
 }
