@@ -31,6 +31,10 @@ public sealed partial class Consumer
     /// <summary>The id of this member, empty outside of a group, and the generation or member epoch, or -1.</summary>
     public (string MemberId, int Epoch) Member => _session is { } session ? (session.Identity.MemberId, session.Identity.Epoch) : ("", -1);
 
+    /// <summary>Whether this member waits for its group to assign, or has yet to take that over by reading on. Then an
+    /// empty <see cref="Assignment"/> does not mean that there is nothing for it.</summary>
+    public bool IsRebalancing => _session is { IsSettled: false };
+
     /// <summary>As whom a producer sends this consumer's offsets to its transaction.</summary>
     /// <exception cref="InvalidOperationException">The consumer has no group.</exception>
     public ConsumerGroupMetadata GroupMetadata

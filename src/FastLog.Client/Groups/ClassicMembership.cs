@@ -60,6 +60,8 @@ internal sealed partial class ClassicMembership : GroupMembership
     /// <inheritdoc/>
     public override bool IsMember => MemberId.Length > 0;
 
+    public override bool IsSettled => _phase == Phase.In && Step is null;
+
     public override bool WantsMetadata => _phase == Phase.Leading;
 
     public override IReadOnlyCollection<string>? TopicsWanted => TopicsOfGroup;

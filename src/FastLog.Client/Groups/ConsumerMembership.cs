@@ -36,6 +36,8 @@ internal sealed class ConsumerMembership : GroupMembership
 
     public override bool IsMember => _isMember;
 
+    public override bool IsSettled => _isMember && Step is null && (_target is null || _target.Count == Owned.Count);
+
     public override bool WantsMetadata => _wantsMetadata;
 
     /// <summary>When the subscription's own topics did not explain an assignment, only all topics can.</summary>

@@ -50,6 +50,9 @@ internal abstract class GroupMembership(ConsumerOptions options)
     /// <summary>Whether requests of this member can name it: it is in the group.</summary>
     public abstract bool IsMember { get; }
 
+    /// <summary>Whether the group has said what this member reads, and the reader has taken it over.</summary>
+    public abstract bool IsSettled { get; }
+
     protected ConsumerOptions Options { get; } = options;
 
     /// <summary>Whether a failure is waited out.</summary>

@@ -72,6 +72,18 @@ internal sealed class GroupSession : IDisposable
         }
     }
 
+    /// <summary>Whether the group has said what this member reads, and the reader has taken it over.</summary>
+    public bool IsSettled
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _membership.IsSettled;
+            }
+        }
+    }
+
     private long NowMs => (long)_options.TimeProvider.GetElapsedTime(_startedAt).TotalMilliseconds;
 
     /// <summary>Changes what is read.</summary>

@@ -116,11 +116,11 @@ internal sealed class ConsumeGroupRun(ConsumerOptions options)
         }
     }
 
-    /// <summary>Whether a partition was given to this member and no fetch of it is answered yet: nobody can say that it has
-    /// no records. One without a leader is not waited for for ever.</summary>
+    /// <summary>Whether partitions are still being given to this member, or no fetch of one is answered yet: nobody can
+    /// say that there are no records. One without a leader is not waited for for ever.</summary>
     private bool IsStarting(Consumer consumer) =>
         Stopwatch.GetElapsedTime(_startedAt).TotalMilliseconds < options.ApiTimeoutMs
-        && consumer.Assignment.Any(partition => consumer.HighWatermark(partition) is null);
+        && (consumer.IsRebalancing || consumer.Assignment.Any(partition => consumer.HighWatermark(partition) is null));
 
     private void Print(FetchedRecords fetched, RecordPrinter printer)
     {

@@ -111,6 +111,28 @@ public class MembershipTests
     }
 
     [Fact]
+    public void A_member_is_settled_only_when_it_has_taken_over_what_the_group_assigns()
+    {
+        foreach (GroupMembership member in new GroupMembership[] { Lead(Options), JoinNew() })
+        {
+            Assert.False(member.IsSettled);
+            Do(member);
+            Assert.True(member.IsSettled);
+        }
+
+        // A generation is not yet an assignment, and an empty assignment is one.
+        ClassicMembership follower = new(Options);
+        follower.Subscribe(GroupSubscription.Of(["t"]));
+        var join = Assert.IsType<JoinGroupRequest>(follower.NextRequest(0, NoDeadline));
+        follower.OnResponse(
+            new JoinGroupResponse { MemberId = "m", Leader = "other", GenerationId = 2, ProtocolName = join.Protocols[0].Name }, 10);
+        Assert.IsType<SyncGroupRequest>(follower.NextRequest(10, NoDeadline));
+        Assert.Equal((2, false), (follower.Epoch, follower.IsSettled));
+        follower.OnResponse(new SyncGroupResponse { Assignment = ConsumerProtocol.Assignment([]) }, 20);
+        Assert.True(follower.IsSettled);
+    }
+
+    [Fact]
     public void What_may_not_have_arrived_is_said_again()
     {
         ConsumerMembership member = JoinNew();
