@@ -151,6 +151,17 @@ public sealed class OutgoingConnectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_request_that_comes_after_the_peer_has_closed_hears_that_it_was_the_peer()
+    {
+        using var listening = new FakeBroker();
+        await using OutgoingConnection connection = await ConnectAsync(listening.EndPoint);
+        (await listening.AcceptAsync()).Dispose();
+        await connection.Ended.WaitAsync(Until.Limit);
+        var lost = await Assert.ThrowsAsync<ConnectionLostException>(() => SendAsync(connection, 1, []).AsTask());
+        Assert.True(lost.IsClosedByPeer);
+    }
+
+    [Fact]
     public async Task Disposing_fails_what_is_pending()
     {
         using var listening = new FakeBroker();

@@ -26,6 +26,7 @@ public sealed class ConnectionLostException : IOException
     }
 
     /// <summary>Whether the peer ended it: without a word, or with a reset since it had not read everything.</summary>
-    public bool IsClosedByPeer =>
-        InnerException is EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset };
+    public bool IsClosedByPeer => InnerException
+        is EndOfStreamException
+        or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
 }

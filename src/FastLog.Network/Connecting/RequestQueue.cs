@@ -44,7 +44,8 @@ internal sealed class RequestQueue(OutgoingConnectionOptions options)
             startSending = false;
             if (_failure is not null)
             {
-                return new ConnectionLostException(_failure.Message, _failure);
+                // With the same cause as for those that were queued: callers tell from it what went wrong.
+                return new ConnectionLostException(_failure.Message, _failure.InnerException!);
             }
 
             if (_unsent.Count >= options.RequestsQueuedMax)
