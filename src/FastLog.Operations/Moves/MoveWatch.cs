@@ -11,13 +11,14 @@ internal sealed class MoveWatch(AdminClient admin, IMoveDisplay? display, bool i
     private const int PauseMsMin = 50;
     private const int PauseMsMax = 1000;
 
-    /// <summary>So long a broker may not have heard of moves that the controller has begun.</summary>
+    /// <summary>So long a broker may not have heard of moves that the controller has begun or ended.</summary>
     private const long LagMsMax = 5_000;
 
     /// <summary>So long no broker may answer: they may be restarting.</summary>
     private const long SilenceMsMax = 60_000;
 
     private readonly long _startedAtMs = Environment.TickCount64;
+    private readonly Dictionary<TopicAndPartition, long> _seenOngoingAtMs = [];
 
     /// <summary>Waits.</summary>
     /// <param name="moves">Moves that have begun.</param>
@@ -61,7 +62,13 @@ internal sealed class MoveWatch(AdminClient admin, IMoveDisplay? display, bool i
             var key = new TopicAndPartition(move.Topic, move.Partition);
             var isThere = known.TryGetValue(key, out var metadata) && metadata.Replicas.SequenceEqual(move.NewReplicas);
             var isDone = isThere && (isCancelled || move.NewReplicas.All(metadata!.Isr.Contains));
-            if (move.Error is null && (ongoing.Contains(key) || (!isDone && nowMs - _startedAtMs < LagMsMax)))
+            if (ongoing.Contains(key))
+            {
+                _seenOngoingAtMs[key] = nowMs;
+            }
+
+            var mayLag = nowMs - _seenOngoingAtMs.GetValueOrDefault(key, _startedAtMs) < LagMsMax;
+            if (move.Error is null && (ongoing.Contains(key) || (!isDone && mayLag)))
             {
                 left.Add(move);
             }
