@@ -34,9 +34,10 @@ internal sealed class HangingTransactions(AdminClient admin, TimeProvider time)
                 && nowMs - producer.LastTimestampMs > timeoutMax.TotalMilliseconds),
         ];
         var known = await KnownAsync(old, cancellationToken).ConfigureAwait(false);
+        old.RemoveAll(producer => known.Contains((producer.ProducerId, producer.Partition)));
         return
         [
-            .. old.Where(producer => !known.Contains((producer.ProducerId, producer.Partition)))
+            .. (await StillOpenAsync(old, brokerId, cancellationToken).ConfigureAwait(false))
                 .Select(producer => new HangingTransaction(
                     producer.Partition.Topic,
                     producer.Partition.Partition,
@@ -49,6 +50,24 @@ internal sealed class HangingTransactions(AdminClient admin, TimeProvider time)
                 .OrderBy(item => item.Topic, StringComparer.Ordinal).ThenBy(item => item.Partition)
                 .ThenBy(item => item.StartOffset),
         ];
+    }
+
+    /// <summary>A coordinator does not know a transaction either that it has ended since the first look.</summary>
+    private async Task<IEnumerable<ProducerDescription>> StillOpenAsync(
+        List<ProducerDescription> suspects, int? brokerId, CancellationToken cancellationToken)
+    {
+        if (suspects.Count == 0)
+        {
+            return suspects;
+        }
+
+        var producers = await admin.DescribeProducersAsync(
+            [.. suspects.Select(producer => producer.Partition).Distinct()], brokerId, cancellationToken)
+            .ConfigureAwait(false);
+        return suspects.IntersectBy(producers.Select(TransactionOf), TransactionOf);
+
+        static (TopicAndPartition, long, long?) TransactionOf(ProducerDescription producer) =>
+            (producer.Partition, producer.ProducerId, producer.TransactionStartOffset);
     }
 
     /// <summary>Where the coordinators will still write the end of a producer's transaction.</summary>
