@@ -53,23 +53,17 @@ internal sealed class DemoCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Waits until a client sees all brokers.</summary>
+    /// <summary>Waits until a client sees all brokers, whichever it asks.</summary>
     /// <exception cref="IOException">A node has ended, or it takes too long.</exception>
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(StartTimeMax);
-        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = BootstrapServers });
         try
         {
-            while (!await SeesAllAsync(admin, deadline.Token).ConfigureAwait(false))
+            foreach (var server in BootstrapServers.Split(','))
             {
-                if (_nodes.Find(node => node.Ended.IsCompleted) is { } dead)
-                {
-                    throw new IOException(await dead.Ended.ConfigureAwait(false));
-                }
-
-                await Task.Delay(PauseBetweenLooks, deadline.Token).ConfigureAwait(false);
+                await WaitUntilSeesAllAsync(server, deadline.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -153,6 +147,20 @@ internal sealed class DemoCluster : IAsyncDisposable
         finally
         {
             sockets.ForEach(socket => socket.Dispose());
+        }
+    }
+
+    private async Task WaitUntilSeesAllAsync(string server, CancellationToken cancellationToken)
+    {
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = server });
+        while (!await SeesAllAsync(admin, cancellationToken).ConfigureAwait(false))
+        {
+            if (_nodes.Find(node => node.Ended.IsCompleted) is { } dead)
+            {
+                throw new IOException(await dead.Ended.ConfigureAwait(false));
+            }
+
+            await Task.Delay(PauseBetweenLooks, cancellationToken).ConfigureAwait(false);
         }
     }
 
