@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using FastLog.Broker;
 using FastLog.Configs;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -14,8 +12,8 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
 {
     private const string ClusterId = "WholeNodesAAAAAAAAAAAA";
 
-    private readonly ScratchDirectory _scratch = new();
-    private readonly int[] _ports = FreePorts(2 * count);
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+    private readonly int[] _ports = [.. Enumerable.Range(0, 2 * count).Select(_ => LoopbackPort.Free())];
     private readonly BrokerServer?[] _servers = new BrokerServer?[count];
 
     /// <summary>The nodes that run, by ascending id.</summary>
@@ -78,15 +76,5 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
     {
         await Task.WhenAll(Enumerable.Range(1, count).Select(StopAsync));
         _scratch.Dispose();
-    }
-
-    /// <summary>Ports of this machine that nobody listens on.</summary>
-    public static int[] FreePorts(int count)
-    {
-        var sockets = Enumerable.Range(0, count).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
-        sockets.ForEach(socket => socket.Bind(new IPEndPoint(IPAddress.Loopback, 0)));
-        int[] ports = [.. sockets.Select(socket => ((IPEndPoint)socket.LocalEndPoint!).Port)];
-        sockets.ForEach(socket => socket.Dispose());
-        return ports;
     }
 }

@@ -5,10 +5,14 @@ public sealed class ScratchDirectory : IDisposable
 {
     private const string MemoryRoot = "/dev/shm";
 
+    // Containers often have no more than 64 MB there.
+    private static readonly bool HasMemory =
+        Directory.Exists(MemoryRoot) && new DriveInfo(MemoryRoot).AvailableFreeSpace > 2L << 30;
+
     /// <param name="isInMemory">For what is small and often synced: in memory, where the machine can.</param>
     public ScratchDirectory(bool isInMemory = false)
     {
-        var root = isInMemory && Directory.Exists(MemoryRoot) ? MemoryRoot : System.IO.Path.GetTempPath();
+        var root = isInMemory && HasMemory ? MemoryRoot : System.IO.Path.GetTempPath();
         Path = System.IO.Path.Combine(root, "fastlog-test-" + Guid.NewGuid().ToString("N"));
         Directory.CreateDirectory(Path);
     }

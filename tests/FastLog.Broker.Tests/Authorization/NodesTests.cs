@@ -20,8 +20,8 @@ public sealed class NodesTests : IAsyncLifetime
         "*",
         AclOperation.ClusterAction, AclPermissionType.Allow);
 
-    private readonly ScratchDirectory _scratch = new();
-    private readonly int[] _ports = BrokerCluster.FreePorts(2);
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+    private readonly int[] _ports = [LoopbackPort.Free(), LoopbackPort.Free()];
     private BrokerServer _first = null!;
     private TestClient _admin = null!;
 

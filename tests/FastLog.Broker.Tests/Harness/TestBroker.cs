@@ -35,7 +35,7 @@ internal sealed class TestBroker : IAsyncDisposable
         IFileSystem files, Func<string, string[]> overrides, TimeProvider? time = null)
     {
         time ??= TimeProvider.System;
-        var scratch = new ScratchDirectory();
+        var scratch = new ScratchDirectory(isInMemory: true);
         var server = await StartServerAsync(scratch.Path, files, time, overrides(scratch.Path));
         return new TestBroker(server, scratch, files, time);
     }

@@ -13,7 +13,7 @@ namespace FastLog.WebConsole.Tests.Api;
 /// <summary>A broker with its console in this process, and a client that has the token.</summary>
 public sealed class RunningConsole : IAsyncLifetime, IAsyncDisposable
 {
-    private readonly ScratchDirectory _scratch = new();
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
     private HttpSockets _sockets = null!;
     private HttpConsole _console = null!;
 
@@ -42,6 +42,7 @@ public sealed class RunningConsole : IAsyncLifetime, IAsyncDisposable
         var config = ConfigOf(
         [
             "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={_scratch.Path}", "offsets.topic.num.partitions=1",
+            "log.initial.task.delay.ms=3600000", // Tests write records of 1970.
             .. Properties,
         ]);
         Broker = await BrokerServer.StartAsync(config, NullLoggerFactory.Instance, TimeProvider.System, default);

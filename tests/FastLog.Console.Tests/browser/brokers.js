@@ -67,11 +67,24 @@ export async function startBroker(...properties) {
   return { child, url, client, api, produce };
 }
 
+// Below the ports that Linux hands out by itself, since a broker may be given one of those before its controller binds.
+let lastPort = 20000 + Math.floor(Math.random() * 10000);
+
+async function freeAddress() {
+  const port = ++lastPort;
+  const server = createServer().listen(port, "127.0.0.1");
+  try {
+    await once(server, "listening");
+  } catch (error) {
+    if (error.code !== "EADDRINUSE") throw error;
+    return freeAddress();
+  }
+  await once(server.close(), "close");
+  return `127.0.0.1:${port}`;
+}
+
 export async function startCluster(...properties) {
-  const servers = [1, 2, 3].map(() => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  const addresses = await Promise.all([1, 2, 3].map(freeAddress));
   return Promise.all(
     addresses.map((address, at) =>
       startBroker(

@@ -21,7 +21,7 @@ internal sealed class LoadedBroker : IAsyncDisposable
 
     public static async Task<LoadedBroker> StartAsync()
     {
-        var scratch = new ScratchDirectory();
+        var scratch = new ScratchDirectory(isInMemory: true);
         ServerProperties properties = ServerProperties.Empty.With(
         [
             "listeners=PLAINTEXT://127.0.0.1:0", $"log.dirs={scratch.Path}", "offsets.topic.num.partitions=4",

@@ -14,7 +14,7 @@ public sealed class ClusterChangeTests : IAsyncLifetime
 {
     private const int RecordsPerPartition = 10;
 
-    private readonly ScratchDirectory _scratch = new();
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
     private BrokerServer _broker = null!;
     private AdminClient _admin = null!;
 

@@ -16,7 +16,7 @@ public sealed class TlsClusterTests : IAsyncLifetime
 {
     private const int NodesCount = 3;
 
-    private readonly ScratchDirectory _keys = new();
+    private readonly ScratchDirectory _keys = new(isInMemory: true);
     private readonly CertificateAuthority _authority =
         CertificateAuthority.Create("CN=authority", DateTimeOffset.UtcNow.AddDays(1));
 
