@@ -13,8 +13,9 @@ internal static class FullDisk
     /// <summary>Leaves a node without one free byte for a while.</summary>
     public static async Task HoldAsync(ServerCluster cluster, ClusterNode node, TimeSpan time)
     {
+        // The node runs, and a file that is listed may be renamed before its length is asked for.
         var usedMebibytes = (int)(new DirectoryInfo(node.DataPath)
-            .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) >> 20);
+            .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0) >> 20);
         var (mounted, reason) = await SmallDisk.TryMountAsync(usedMebibytes + SpareMebibytes);
         await using var disk = mounted ?? throw new FaultNotPossibleException($"no small disk ({reason.Trim()})");
         var data = Path.Combine(disk.Path, "data");

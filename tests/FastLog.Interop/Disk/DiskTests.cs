@@ -48,6 +48,7 @@ public sealed class DiskTests(ITestOutputHelper output)
             Assert.Equal(WireErrors.None, await TryProduceAsync(client, acknowledged));
         }
 
+        await broker.Output.FirstAsync(line => line.Contains("No space left for log directory", StringComparison.Ordinal)).WaitAsync(Wait.Limit);
         Assert.Single(broker.Output.ToString().Split('\n'), line => line.Contains("No space left for log directory", StringComparison.Ordinal));
         await broker.KillAsync();
         await broker.RestartAsync();

@@ -25,8 +25,12 @@ public sealed class GroupLeaveTests
             };
             consumer.Start();
             await UntilAsync(broker, text => text.Contains("\"state\": \"Stable\"", StringComparison.Ordinal));
+
+            // It cannot have left, and ended, before the second signal.
+            broker.Pause();
             Signals.Terminate(consumer);
             Signals.Terminate(consumer);
+            broker.Continue();
             await consumer.WaitForExitAsync();
             Assert.Equal(0, consumer.ExitCode);
             Assert.Contains("\"state\": \"Empty\"", (await DescribeAsync(broker)).Text, StringComparison.Ordinal);

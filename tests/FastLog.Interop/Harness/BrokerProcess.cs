@@ -83,6 +83,12 @@ internal sealed class BrokerProcess : IAsyncDisposable
         await _process.WaitForExitAsync();
     }
 
+    /// <summary>Lets the process do nothing until <see cref="Continue"/>.</summary>
+    public void Pause() => Signals.Pause(_process);
+
+    /// <summary>Lets it go on.</summary>
+    public void Continue() => Signals.Continue(_process);
+
     /// <summary>Asks the process to end (SIGTERM) and returns its exit code.</summary>
     public async Task<int> TerminateAsync()
     {

@@ -155,8 +155,14 @@ public sealed class KafkaDirectoryTests
                     continue;
                 }
 
-                // Kafka had ended the transaction that the kill left open when it was asked.
-                Assert.InRange(latest, topic.Name == "crash-txn" ? expected.Latest - 1 : expected.Latest, expected.Latest);
+                if (topic.Name == "crash-txn")
+                {
+                    // Kafka had ended the transaction that the kill left open when it was asked; here that follows the start.
+                    await Wait.UntilAsync(async () =>
+                        (latest = (await KafkaBroker.ListAsync(admin, partition, StartPosition.Latest)).Offset) >= expected.Latest);
+                }
+
+                Assert.Equal((partition, expected.Latest), (partition, latest));
                 Assert.Equal((partition, asked), (partition, (await KafkaBroker.ListAsync(admin, partition, StartPosition.AtTimestamp(KafkaTopic.AskedTimestampMs))).Offset));
                 Assert.Equal((partition, largest), (partition, (await KafkaBroker.ListAsync(admin, partition, StartPosition.MaxTimestamp)).Offset));
             }

@@ -11,7 +11,9 @@ public sealed class KafkaJsBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() => _broker = await BrokerProcess.StartAsync("auto.create.topics.enable=false");
+    public async Task InitializeAsync() => _broker = await BrokerProcess.StartAsync(
+        "auto.create.topics.enable=false",
+        "log.initial.task.delay.ms=3600000"); // Scripts write records that are years old.
 
     /// <inheritdoc/>
     public async Task DisposeAsync() => await Broker.DisposeAsync();

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using FastLog.Interop.Wire;
 
 namespace FastLog.Interop.Kill;
@@ -36,7 +37,7 @@ internal abstract class PartitionWriter(Ledger ledger, int inFlightMax)
 
             await Task.WhenAll(inFlight);
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or SocketException)
         {
             // The broker is gone: what was not acknowledged may or may not be stored.
         }

@@ -94,7 +94,7 @@ public sealed class RestartTests
         return [.. acknowledged.Where(answer => answer.Error == WireErrors.None)];
     }
 
-    private static byte[] Batch(int run) => WireBatch.Encode([$"run {run}", "second", "third"], timestampMs: 1, WireProducer.None);
+    private static byte[] Batch(int run) => WireBatch.Encode([$"run {run}", "second", "third"], DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), WireProducer.None);
 
     private static async Task CreateAsync(BrokerProcess broker)
     {

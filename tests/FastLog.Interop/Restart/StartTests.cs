@@ -61,6 +61,7 @@ public sealed class StartTests
     {
         await using BrokerProcess broker = await BrokerProcess.StartAsync("num.partition=3");
 
+        await broker.Output.FirstAsync(line => line.Contains("num.partitions", StringComparison.Ordinal)).WaitAsync(Wait.Limit);
         Assert.Single(broker.Output.Lines, line => line.Contains("num.partition", StringComparison.Ordinal)
             && line.Contains("num.partitions", StringComparison.Ordinal));
     }

@@ -35,6 +35,8 @@ public sealed class SaslClientTests(SaslBroker broker) : IClassFixture<SaslBroke
         var topic = $"kcat-{mechanism}";
         var login = KcatOptions(mechanism, user, password);
 
+        // kcat does not log in again, so its short session must not be spent on making the topic.
+        Assert.Equal(0, (await broker.CommandAsync($"$fastlog topic create {topic}")).ExitCode);
         await kcat.ProduceAsync(topic, "key:value\n", ["-K", ":", .. login]);
 
         Assert.Equal(new TextLine("key", "value"), Assert.Single(await kcat.ConsumeAsync(topic, login)).Line);
