@@ -25,7 +25,7 @@ public sealed class TransactionMetricsTests
         Assert.Equal(0, look.Now("fastlog.transaction.age.max{}"));
         Assert.Equal(0, look.Now("fastlog.transaction.timeouts{}"));
         producer.Init(timeoutMs: 50);
-        Assert.Equal(ErrorCode.None, producer.Produce(client, "t", "v", version: 12));
+        Assert.Equal(ErrorCode.None, producer.Add("t"));
         Wait.Until(() => look.Has("fastlog.transactions{state=CompleteAbort}"));
 
         Assert.Equal(2, look.Now("fastlog.transaction.commits{}"));

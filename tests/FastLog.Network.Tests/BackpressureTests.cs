@@ -75,6 +75,7 @@ public sealed class BackpressureTests
         await using var host = new TestHost(new NetworkOptions { ConnectionQueuedBytesMax = 2_000_000 });
         (TestPeer peer, Connection connection) = await host.ConnectServedAsync(receiveBufferBytes: 10_000);
         Task sending = SendMany(peer, 400, 100_000);
+        await Until.True(() => connection.BytesReceived >= 2_000_000, "the connection's share is read");
         long received = await Until.Settled(() => connection.BytesReceived);
         // The responses that the socket's buffers took do not count; those in memory do.
         Assert.InRange(received, 2_000_000, 30_000_000);

@@ -68,6 +68,7 @@ public sealed class FileRegionTests
         (TestPeer peer, Connection connection) = await host.ConnectServedAsync(receiveBufferBytes: 10_000);
         await peer.SendFrameAsync([1]);
         await peer.SendFrameAsync([2]);
+        await Until.True(() => connection.PendingResponses == 2, "both requests are read");
         await Until.Settled(() => connection.BytesSent);
         Assert.InRange(connection.BytesSent, 0, FileBytes - 1);
         Assert.Equal(2, connection.PendingResponses);

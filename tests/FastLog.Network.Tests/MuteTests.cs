@@ -22,6 +22,7 @@ public sealed class MuteTests
         // Both arrive together, and only the first is handled.
         await peer.SendAsync((byte[])[.. TestPeer.NumberedFrame(1), .. TestPeer.NumberedFrame(2)]);
         Assert.Equal(1, TestPeer.NumberOf(await peer.ReadFrameAsync()));
+        await Until.True(() => host.Listener.Counters.Requests > 0, "the request is counted");
         time.Advance(1999);
         Assert.Equal(1, host.Listener.Counters.Requests);
         time.Advance(1);
@@ -69,6 +70,7 @@ public sealed class MuteTests
         Assert.Equal(1, TestPeer.NumberOf(await peer.ReadFrameAsync()));
         await Until.True(() => host.Listener.QueuedBytes == 0, "nothing is charged any more");
         await Until.True(() => connection.Queue.IsReaderWaiting, "the next request waits");
+        await Until.True(() => host.Listener.Counters.Requests > 0, "the first request is counted");
         Assert.Equal(1, host.Listener.Counters.Requests);
         time.Advance(10_000);
         Assert.Equal(2, TestPeer.NumberOf(await peer.ReadFrameAsync()));

@@ -35,6 +35,7 @@ public sealed class SaslNodesTests : IAsyncLifetime
         var topic = create.Topics.Add();
         (topic.Name, topic.NumPartitions, topic.ReplicationFactor) = ("t", 1, 3);
         Assert.Equal(ErrorCode.None, Assert.Single(client.Send(create, 7).Topics).ErrorCode);
+        await _nodes.AgreeAsync();
         var leaderId = _nodes[1].Image.FindPartition("t", 0)!.Leader;
         using var leader = Connect(leaderId, new PlainClient("node", "secret"), SaslMechanism.Plain);
 

@@ -112,6 +112,8 @@ public sealed class LogDirsHandlerTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, Alter(B, "t", moved));
 
         await Wait.UntilAsync(() => log.DirectoryPath == $"{B}/t-{moved}");
+        await Wait.UntilAsync(() => !Describe(null, 4).Results[1].Topics
+            .Any(topic => topic.Partitions.Any(replica => replica.IsFutureKey)));
         Assert.Equal(first + 1, Client.Produce("t", TestBatch.Of("second"), moved));
         Assert.Equal(first, Client.FetchOne("t", first, partition: moved).HighWatermark - 2);
         Assert.Contains($"t-{moved}", NamesOf(Describe(null, 4).Results[1]));

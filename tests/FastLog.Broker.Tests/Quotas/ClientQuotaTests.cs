@@ -2,6 +2,7 @@ using System.Diagnostics;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Storage;
 
 namespace FastLog.Broker.Tests.Quotas;
 
@@ -24,10 +25,11 @@ public sealed class ClientQuotaTests
         Assert.Equal(ErrorCode.None, client.SetQuota("producer_byte_rate", 10_000, ("user", null)).ErrorCode);
 
         Assert.Equal(0, Produce(client, 100).ThrottleTimeMs);
+        var sinceRequest = Stopwatch.StartNew();
         var throttled = Produce(client, 25_000);
         Assert.Equal(ErrorCode.None, throttled.Responses[0].PartitionResponses[0].ErrorCode);
         Assert.InRange(throttled.ThrottleTimeMs, 100, 2000);
-        AssertMuted(client, throttled.ThrottleTimeMs);
+        AssertMuted(client, throttled.ThrottleTimeMs, sinceRequest);
         Assert.Equal(1, look.Now("fastlog.quota.throttles{type=Produce,user=ANONYMOUS,client_id=}"));
         Assert.True(look.Has("fastlog.quota.rate{type=Produce,user=ANONYMOUS,client_id=}"));
 
@@ -43,8 +45,9 @@ public sealed class ClientQuotaTests
         using var client = broker.Connect();
         client.CreateTopic(Topic);
         client.SetQuota("producer_byte_rate", 10_000, ("client-id", "test"));
+        var sinceRequest = Stopwatch.StartNew();
         client.SendOnly(client.Frame(RecordRequests.Produce(Topic, 0, (0, TestBatch.Sized(25_000))), 9));
-        AssertMuted(client, 400);
+        AssertMuted(client, 400, sinceRequest);
     }
 
     [Fact]
@@ -62,11 +65,12 @@ public sealed class ClientQuotaTests
         Assert.InRange(first.Only().Records.SizeInBytes, 15_000, 15_200);
         Assert.Equal(0, first.ThrottleTimeMs);
 
+        var sinceRequest = Stopwatch.StartNew();
         var second = client.Send(RecordRequests.Fetch().From(Topic, 1), 12);
         Assert.Empty(second.Responses);
         Assert.Equal(ErrorCode.None, second.ErrorCode);
         Assert.InRange(second.ThrottleTimeMs, 1, 3000);
-        AssertMuted(client, second.ThrottleTimeMs);
+        AssertMuted(client, second.ThrottleTimeMs, sinceRequest);
         while (second.ThrottleTimeMs > 0)
         {
             second = client.Send(RecordRequests.Fetch().From(Topic, 1), 12);
@@ -130,8 +134,7 @@ public sealed class ClientQuotaTests
 
         // Without a login a node is the same user as the client.
         using var node = broker.Connect();
-        var hello = new ApiVersionsRequest { ClientSoftwareName = "x", ClientSoftwareVersion = "1" };
-        Assert.Equal(0, node.Send(hello, 3).ThrottleTimeMs);
+        Assert.Equal(0, node.Send(Hello(), 3).ThrottleTimeMs);
         Assert.Equal(0, node.Send(Offsets(replicaId: 1), 9).ThrottleTimeMs);
         var fetch = RecordRequests.Fetch().From(Topic, 0);
         fetch.ReplicaId = 1;
@@ -155,8 +158,9 @@ public sealed class ClientQuotaTests
     [Fact]
     public async Task Partitions_are_refused_or_for_old_clients_slowed_down()
     {
+        var clock = new ManualClock();
         await using var broker = await TestBroker.StartAsync(
-            "controller.quota.window.num=1", "auto.create.topics.enable=true");
+            new PosixFileSystem(), _ => ["controller.quota.window.num=1", "auto.create.topics.enable=true"], clock);
         using var client = broker.Connect();
         client.SetQuota("controller_mutation_rate", 2, ("user", null));
 
@@ -164,15 +168,19 @@ public sealed class ClientQuotaTests
         client.CreateTopic("first", partitions: 4);
         var refused = client.Send(Create("second"), 7);
         Assert.Equal(ErrorCode.ThrottlingQuotaExceeded, refused.Topics[0].ErrorCode);
-        Assert.InRange(refused.ThrottleTimeMs, 1, 1000);
-        AssertMuted(client, refused.ThrottleTimeMs);
+        Assert.Equal(1000, refused.ThrottleTimeMs);
+        using var other = broker.Connect();
+        client.SendOnly(client.Frame(Hello(), 3));
+        other.Send(Hello(), 3);
+        Assert.False(client.HasResponse);
+        clock.Advance(1000);
+        client.Receive();
 
         var old = client.Send(Create("third", partitions: 6), 5);
         Assert.Equal(ErrorCode.None, old.Topics[0].ErrorCode);
-        Assert.InRange(old.ThrottleTimeMs, 1, 3000);
+        Assert.Equal(3000, old.ThrottleTimeMs);
 
         // Who asks for metadata is told to ask again.
-        using var other = broker.Connect();
         var metadata = new MetadataRequest { Topics = [], AllowAutoTopicCreation = true };
         metadata.Topics.Add().Name = "fourth";
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, other.Send(metadata, 9).Topics[0].ErrorCode);
@@ -251,12 +259,13 @@ public sealed class ClientQuotaTests
     private static ProduceResponse Produce(TestClient client, int bytes) =>
         client.Send(RecordRequests.Produce(Topic, -1, (0, TestBatch.Sized(bytes))), 9);
 
-    private static void AssertMuted(TestClient client, int muteMs)
-    {
-        var waiting = Stopwatch.StartNew();
-        client.Send(new ApiVersionsRequest { ClientSoftwareName = "x", ClientSoftwareVersion = "1" }, 3);
+    private static ApiVersionsRequest Hello() => new() { ClientSoftwareName = "x", ClientSoftwareVersion = "1" };
 
-        // The time ran already while the answer travelled here.
-        Assert.InRange(waiting.ElapsedMilliseconds, muteMs * 2 / 3, long.MaxValue);
+    private static void AssertMuted(TestClient client, int muteMs, Stopwatch sinceRequest)
+    {
+        client.Send(Hello(), 3);
+
+        // Timers go by a coarser clock than the stopwatch.
+        Assert.InRange(sinceRequest.ElapsedMilliseconds, muteMs - 20, long.MaxValue);
     }
 }

@@ -109,7 +109,11 @@ public class ProducerTests
         TopicProducer topic = await producer.OpenTopicAsync("t", handler);
         await AppendAsync(producer, topic, 100);
         await Wait.UntilAsync(() => handler.Reports.Count > 50);
-        Assert.All(partitions[0].Batches, batch => Assert.InRange(batch.Length, 400, 500));
+        lock (cluster.Gate)
+        {
+            Assert.All(partitions[0].Batches, batch => Assert.InRange(batch.Length, 400, 500));
+        }
+
         await producer.FlushAsync();
         Assert.Equal(100, handler.Reports.Count);
     }

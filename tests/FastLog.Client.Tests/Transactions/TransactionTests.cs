@@ -120,32 +120,24 @@ public sealed class TransactionTests
         cluster.Create("t");
         cluster.Transactions.NextFault = api =>
         {
-            if (api != ApiKey.EndTxn || cluster.Transactions.Commits.Count > 0)
+            if (api != ApiKey.EndTxn)
             {
                 return TransactionFault.None;
             }
 
-            return TransactionFault.LoseAnswer;
+            if (cluster.Transactions.Commits.Count == 0)
+            {
+                return TransactionFault.LoseAnswer;
+            }
+
+            cluster.Transactions.TakeOver();
+            return TransactionFault.None;
         };
-        await using var producer = new Producer(
-            Options(cluster) with { RetryBackoffMs = 300, RetryBackoffMsMax = 300 });
+        await using var producer = new Producer(Options(cluster));
         await producer.BeginTransactionAsync();
         await producer.ProduceAsync("t", Record);
 
-        var commit = producer.CommitTransactionAsync();
-        await Wait.UntilAsync(() =>
-        {
-            lock (cluster.Gate)
-            {
-                return cluster.Transactions.Commits.Count == 1;
-            }
-        });
-        lock (cluster.Gate)
-        {
-            cluster.Transactions.TakeOver();
-        }
-
-        var refused = await Assert.ThrowsAsync<KafkaException>(() => commit);
+        var refused = await Assert.ThrowsAsync<KafkaException>(() => producer.CommitTransactionAsync());
         Assert.True(refused is { IsFatal: true, MayHaveCommitted: true });
     }
 

@@ -220,7 +220,7 @@ public sealed class ClusterNodeTests
 
         Assert.Null(test.Image.FindTopic("t"));
         Assert.Equal(ErrorCode.KafkaStorageError, await test.Create("t"));
-        Assert.Equal(ErrorCode.KafkaStorageError, test.Node.Replicas.Find("before", 0)!.Failure);
+        await Wait.UntilAsync(() => test.Node.Replicas.Find("before", 0)!.Failure == ErrorCode.KafkaStorageError);
         await test.Stop();
     }
 

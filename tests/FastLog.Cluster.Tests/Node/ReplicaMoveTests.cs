@@ -30,7 +30,8 @@ public sealed class ReplicaMoveTests
                 Assert.True(await test.Produce(Topic));
             }
 
-            Assert.Equal(destination.DirectoryId, test.Image.FindPartition(Topic, 0)!.DirectoryOf(1));
+            var recorded = test.Node.Controller.Current.FindPartition(Topic, 0)!;
+            Assert.Equal(destination.DirectoryId, recorded.DirectoryOf(1));
         }
 
         Assert.Same(partition, test.Node.Replicas.Find(Topic, 0));
@@ -77,7 +78,10 @@ public sealed class ReplicaMoveTests
         Assert.Equal(ErrorCode.None, await test.Delete(Topic));
 
         // The replica is forgotten before its files are gone.
-        await Wait.UntilAsync(() => destination.Futures.Count == 0 && !destination.ArrivingPartitions().Any());
+        await Wait.UntilAsync(() => !files.ListDirectories(destination.DirectoryPath)
+            .Any(name => name.EndsWith("-future", StringComparison.Ordinal)));
+        Assert.Empty(destination.Futures);
+        Assert.Empty(destination.ArrivingPartitions());
         await test.Stop();
     }
 

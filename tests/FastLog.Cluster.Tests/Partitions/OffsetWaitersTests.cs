@@ -225,18 +225,8 @@ public sealed class OffsetWaitersTests : IDisposable
             _test.MoveDurableEnd(offset);
         }
 
-        for (var warmUp = 0; warmUp < 50; warmUp++)
-        {
-            Round();
-        }
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var round = 0; round < 100; round++)
-        {
-            Round();
-        }
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
-        Assert.Equal(150, waiter.CallsCount);
+        Assert.Equal(0, Allocations.OfSteadyState(Round, warmUps: 50));
+        Assert.Equal(offset / 101, waiter.CallsCount);
     }
 
     public void Dispose() => _test.Dispose();
