@@ -33,6 +33,8 @@ public sealed partial class Consumer
 
     /// <summary>Whether this member waits for its group to assign, or has yet to take that over by reading on. Then an
     /// empty <see cref="Assignment"/> does not mean that there is nothing for it.</summary>
+    /// <remarks>A group may first assign nothing while other members give partitions up. The member cannot tell that
+    /// from the end of a rebalance.</remarks>
     public bool IsRebalancing => _session is { IsSettled: false };
 
     /// <summary>As whom a producer sends this consumer's offsets to its transaction.</summary>

@@ -10,10 +10,13 @@ internal sealed class ProduceLines
     private readonly Dictionary<string, LinkedList<Place>> _lines = new(StringComparer.Ordinal);
     private int _placesCount;
 
+    /// <summary>Whether no call waits.</summary>
+    public bool IsEmpty => Volatile.Read(ref _placesCount) == 0;
+
     /// <summary>Whether a call for the topic waits; takes no lock while none waits at all.</summary>
     public bool HasLine(string topic)
     {
-        if (Volatile.Read(ref _placesCount) == 0)
+        if (IsEmpty)
         {
             return false;
         }

@@ -120,24 +120,40 @@ public sealed partial class Producer : IAsyncDisposable
     }
 
     /// <summary>Sends everything that was produced before, and ends when all of it was acknowledged or given up.</summary>
+    /// <remarks>While no broker answers, that takes delivery.timeout.ms for each buffer full of records that wait.
+    /// </remarks>
     public async Task FlushAsync(CancellationToken cancellationToken = default)
     {
-        await _lines.PassedAsync(cancellationToken).ConfigureAwait(false);
-        await FlushAppendedAsync(cancellationToken).ConfigureAwait(false);
+        // What is appended goes out at once, also while other calls wait for a topic that cannot be found.
+        _resources.BeginFlush();
+        try
+        {
+            _engine.PokeAll();
+            await _lines.PassedAsync(cancellationToken).ConfigureAwait(false);
+            await FlushAppendedAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _resources.EndFlush();
+        }
     }
 
     /// <summary>Flushes and closes. What is not acknowledged within delivery.timeout.ms is reported as failed; a
     /// transaction that is open is aborted.</summary>
     public async ValueTask DisposeAsync()
     {
-        await AppendWaitingAsync().ConfigureAwait(false);
+        bool hasTimeLeft = await TryFlushWaitingAsync().ConfigureAwait(false);
         if (Interlocked.Exchange(ref _isClosed, 1) != 0)
         {
             return;
         }
 
         await AbortOpenTransactionAsync().ConfigureAwait(false);
-        await FlushAppendedAsync(CancellationToken.None).ConfigureAwait(false);
+        if (hasTimeLeft)
+        {
+            await FlushAppendedAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+
         await AbortAsync().ConfigureAwait(false);
     }
 
@@ -183,16 +199,18 @@ public sealed partial class Producer : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets the calls that wait append before the producer closes. Those of a transaction would be aborted.
-    /// </summary>
-    private async Task AppendWaitingAsync()
+    /// <summary>Sends the records of the calls that wait, which a closed producer would refuse; false when
+    /// delivery.timeout.ms has passed. Those of a transaction would only be aborted.</summary>
+    private async Task<bool> TryFlushWaitingAsync()
     {
-        if (Transactions is null && Volatile.Read(ref _isClosed) == 0)
+        if (_lines.IsEmpty || Transactions is not null || Volatile.Read(ref _isClosed) != 0)
         {
-            using CancellationTokenSource limit = new(
-                TimeSpan.FromMilliseconds(Options.DeliveryTimeoutMs), Options.TimeProvider);
-            await _lines.PassedAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return true;
         }
+
+        using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(Options.DeliveryTimeoutMs), Options.TimeProvider);
+        await FlushAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !limit.IsCancellationRequested;
     }
 
     private async Task<DeliveryResult> ProduceAdmittedAsync(

@@ -50,6 +50,28 @@ public sealed class UnawaitedProduceTests
     }
 
     [Fact]
+    public async Task Closing_takes_one_delivery_timeout_however_many_calls_wait()
+    {
+        await using FakeCluster cluster = new();
+        cluster.Create("t");
+        cluster.NextFault = () => ProduceFault.Refuse;
+        ManualClock clock = new();
+        Producer producer = new(ProducerTests.Options(cluster) with
+        {
+            BufferMemoryBytes = 1024,
+            LingerMs = 0,
+            TimeProvider = clock,
+        });
+        var calls = ProduceAll(producer, cluster);
+        await Wait.UntilAsync(() => producer.LongestRetry is not null);
+        clock.Advance(1000);
+        var closed = producer.DisposeAsync().AsTask();
+        clock.Advance(producer.Options.DeliveryTimeoutMs);
+        await closed.WaitAsync(Wait.Limit);
+        await Wait.UntilAsync(() => calls.All(call => call.IsFaulted));
+    }
+
+    [Fact]
     public async Task Aborting_fails_the_calls_that_wait()
     {
         await using FakeCluster cluster = new();
@@ -67,13 +89,17 @@ public sealed class UnawaitedProduceTests
     {
         await using FakeCluster cluster = new();
         cluster.Create("t");
-        await using Producer producer = new(ProducerTests.Options(cluster) with { MaxBlockMs = 600_000 });
+        await using Producer producer = new(
+            ProducerTests.Options(cluster) with { MaxBlockMs = 600_000, LingerMs = 600_000 });
         using CancellationTokenSource patience = new();
         var lost = producer.ProduceAsync("missing", new ProducerRecord(), patience.Token);
-        await producer.ProduceAsync("t", new ProducerRecord()).WaitAsync(Wait.Limit);
+        var stored = producer.ProduceAsync("t", new ProducerRecord());
+        var flushed = producer.FlushAsync();
+        await stored.WaitAsync(Wait.Limit);
         Assert.False(lost.IsCompleted);
         await patience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => lost);
+        await flushed.WaitAsync(Wait.Limit);
     }
 
     [Fact]
