@@ -162,6 +162,8 @@ internal sealed class DeliveryEngine : IAsyncDisposable
         {
             Route(partition);
         }
+
+        GiveUpIfClosed();
     }
 
     /// <summary>What is refused for longest; null when nothing is.</summary>
@@ -184,7 +186,16 @@ internal sealed class DeliveryEngine : IAsyncDisposable
         await _wake.DisposeAsync().ConfigureAwait(false);
         await _check.DisposeAsync().ConfigureAwait(false);
         await Cluster.DisposeAsync().ConfigureAwait(false);
-        GiveUp(all: true, new KafkaException(ErrorCode.NetworkException, "the producer was closed"));
+        GiveUpIfClosed();
+    }
+
+    /// <summary>To be called after a batch was queued: once the producer is closed, no timer will find it.</summary>
+    public void GiveUpIfClosed()
+    {
+        if (Closing.IsCancellationRequested)
+        {
+            GiveUp(all: true, new KafkaException(ErrorCode.NetworkException, "the producer was closed"));
+        }
     }
 
     private BrokerSender SenderOf(int nodeId) =>

@@ -170,7 +170,15 @@ public sealed partial class Producer : IAsyncDisposable
 
     internal long NowMs() => Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
 
-    internal void OnAppended(PartitionQueue partition, AppendOutcome outcome) => _engine.OnAppended(partition, outcome);
+    internal void OnAppended(PartitionQueue partition, AppendOutcome outcome)
+    {
+        if (outcome != AppendOutcome.Appended)
+        {
+            _engine.OnAppended(partition, outcome);
+        }
+
+        _engine.GiveUpIfClosed();
+    }
 
     /// <summary>Somebody will wait for memory: batches that linger go out now.</summary>
     internal void OnRefused() => _engine.PokeAll();

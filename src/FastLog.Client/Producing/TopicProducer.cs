@@ -109,11 +109,7 @@ public sealed class TopicProducer
             _topic.CountSticky(key.Length + value.Length);
         }
 
-        if (outcome != AppendOutcome.Appended)
-        {
-            _producer.OnAppended(queue, outcome);
-        }
-
+        _producer.OnAppended(queue, outcome);
         return true;
     }
 

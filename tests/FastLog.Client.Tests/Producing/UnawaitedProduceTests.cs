@@ -85,6 +85,22 @@ public sealed class UnawaitedProduceTests
     }
 
     [Fact]
+    public async Task A_record_that_is_appended_while_the_producer_closes_is_reported()
+    {
+        await using FakeCluster cluster = new();
+        cluster.Create("t");
+        InterruptingTime time = new();
+        await using Producer producer = new(ProducerTests.Options(cluster) with { TimeProvider = time });
+        await producer.ProduceAsync("t", new ProducerRecord());
+
+        // The record gets its timestamp after the producer was found open, and before it is appended.
+        time.OnNextLook = () => Assert.True(Task.Run(() => producer.AbortAsync().AsTask()).Wait(Wait.Limit));
+        var late = producer.ProduceAsync("t", new ProducerRecord());
+        var failure = await Assert.ThrowsAsync<KafkaException>(() => late.WaitAsync(Wait.Limit));
+        Assert.Contains("the producer was closed", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_topic_that_is_not_found_holds_up_no_other()
     {
         await using FakeCluster cluster = new();
@@ -122,6 +138,18 @@ public sealed class UnawaitedProduceTests
         lock (cluster.Gate)
         {
             return [.. records.Select(record => producer.ProduceAsync("t", record))];
+        }
+    }
+
+    private sealed class InterruptingTime : TimeProvider
+    {
+        public Action? OnNextLook { get; set; }
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            (var interrupt, OnNextLook) = (OnNextLook, null);
+            interrupt?.Invoke();
+            return base.GetUtcNow();
         }
     }
 }
