@@ -146,6 +146,13 @@ internal sealed class TransactionRun(ServerCluster cluster, string client, int s
         {
             await cluster.UntilAsync($"{program.Id} has offsets", async () =>
             {
+                // The end of a transaction is answered before its marker has reached the group.
+                var state = (await cluster.Admin.DescribeTransactionAsync(program.Id)).State;
+                if (state.StartsWith("Prepare", StringComparison.Ordinal))
+                {
+                    return false;
+                }
+
                 var offsets = (await cluster.Admin.ListGroupOffsetsAsync([program.Id]))[program.Id];
                 found.Add(new GroupOffset(program.Id, "0", offsets.Single().Value.Offset));
                 return true;

@@ -28,6 +28,8 @@ async function open(admin) {
     retry,
   })
   await producer.connect()
+  // kafkajs takes the id over with its first transaction, not when it connects. An empty one sends nothing else.
+  await (await producer.transaction()).abort()
   const [found] = await admin.fetchOffsets({ groupId: id, topics: [topic] })
   const { offset } = found.partitions.find(({ partition }) => partition === 0)
   return { producer, offset: Math.max(0, Number(offset)) }
