@@ -19,7 +19,7 @@ public sealed class AllocationCountTests
             BenchmarkConverter.TypeToBenchmarks(typeof(Garbage)).BenchmarksCases,
             benchmark => benchmark.Descriptor.WorkloadMethod.Name == method);
         using var trial = BenchmarkTrial.SetUp(benchmark);
-        Assert.Equal(bytesPerCall, trial.Measure((long)bytesPerCall, TimeSpan.FromSeconds(30)).AllocatedBytesPerCall);
+        Assert.Equal(bytesPerCall, trial.Measure((long)bytesPerCall, TimeSpan.FromSeconds(5)).AllocatedBytesPerCall);
     }
 
     public class Garbage

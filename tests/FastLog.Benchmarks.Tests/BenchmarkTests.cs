@@ -10,7 +10,7 @@ namespace FastLog.Benchmarks.Tests;
 public sealed class BenchmarkTests
 {
     /// <summary>How long to wait for a window in which nothing but the benchmark allocates.</summary>
-    private static readonly TimeSpan QuietWindowTimeMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan QuietWindowTimeMax = TimeSpan.FromSeconds(5);
 
     private static readonly Dictionary<string, BenchmarkCase> Cases = BenchmarkTrial.Cases.ToDictionary(BenchmarkTrial.NameOf);
 

@@ -10,7 +10,7 @@ public sealed class TransactionSettingsTests
     [Fact]
     public async Task An_id_that_nobody_uses_is_forgotten_also_by_a_restart()
     {
-        await using var broker = await TestBroker.StartAsync("transactional.id.expiration.ms=3000");
+        await using var broker = await TestBroker.StartAsync("transactional.id.expiration.ms=1500");
         using (var client = broker.Connect())
         {
             client.CreateTopic("t");

@@ -66,7 +66,7 @@ public class ProducerFaultTests(ITestOutputHelper output)
         await using FakeCluster cluster = new() { FaultError = ErrorCode.KafkaStorageError };
         cluster.Create("t");
         cluster.NextFault = () => ProduceFault.Refuse;
-        await using Producer producer = new(ProducerTests.Options(cluster) with { RequestTimeoutMs = 4000, DeliveryTimeoutMs = 5000 });
+        await using Producer producer = new(ProducerTests.Options(cluster) with { RequestTimeoutMs = 1000, DeliveryTimeoutMs = 1500 });
         ProducerRecord record = new() { Value = new byte[10] };
         Task<DeliveryResult> refused = producer.ProduceAsync("t", record);
         await Wait.UntilAsync(() => producer.LongestRetry is not null);

@@ -111,7 +111,7 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
     public async Task A_transaction_that_took_too_long_can_be_aborted_and_written_again()
     {
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = _servers });
-        await using var producer = new Producer(Options("slow") with { TransactionTimeoutMs = 3000 });
+        await using var producer = new Producer(Options("slow") with { TransactionTimeoutMs = 50 });
         await producer.BeginTransactionAsync();
         await producer.ProduceAsync("out", Value("lost"));
         await WaitForStateAsync(admin, "slow", "CompleteAbort");

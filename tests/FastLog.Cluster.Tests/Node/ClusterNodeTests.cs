@@ -220,7 +220,8 @@ public sealed class ClusterNodeTests
 
         Assert.Null(test.Image.FindTopic("t"));
         Assert.Equal(ErrorCode.KafkaStorageError, await test.Create("t"));
-        await Wait.UntilAsync(() => test.Node.Replicas.Find("before", 0)!.Failure == ErrorCode.KafkaStorageError);
+        await test.Node.Failed.WaitAsync(Wait.Limit);
+        Assert.Equal(ErrorCode.KafkaStorageError, test.Node.Replicas.Find("before", 0)!.Failure);
         await test.Stop();
     }
 

@@ -20,7 +20,7 @@ public sealed class NodeClusterTests
         await using var cluster = new NodeCluster(1, 2, 3);
         await cluster.StartAsync(1, 2, 3);
 
-        await Wait.UntilAsync(() => cluster.Nodes.Count(node => node.Controller.IsActive) == 1);
+        Assert.Single(cluster.Nodes, node => node.Controller.IsActive);
         await Wait.UntilAsync(() => cluster.Nodes.All(node => Alive(node) == "1 2 3"));
         Assert.All(cluster.Nodes, node => Assert.Equal(node.BrokerEpoch, node.Image.FindBroker(node.NodeId)!.Epoch));
     }
@@ -113,7 +113,7 @@ public sealed class NodeClusterTests
 
         Assert.True(Stopwatch.GetElapsedTime(startedAt) < TimeSpan.FromSeconds(15), "all of them stop soon");
         await cluster.StartAsync(1, 2, 3);
-        await Wait.UntilAsync(() => cluster.Nodes.Count(node => node.Controller.IsActive) == 1);
+        Assert.Single(cluster.Nodes, node => node.Controller.IsActive);
     }
 
     [Fact]

@@ -138,21 +138,13 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Makes a topic with a replica on every broker, and waits until it is shown in sync.</summary>
     public async Task CreateTopicAsync(string topic, int partitions, int inSyncMin = 1)
     {
-        try
+        await Admin.CreateTopicAsync(new NewTopic(topic, partitions, (short)Brokers.Count())
         {
-            await Admin.CreateTopicAsync(new NewTopic(topic, partitions, (short)Brokers.Count())
+            Configs = new Dictionary<string, string>
             {
-                Configs = new Dictionary<string, string>
-                {
-                    ["min.insync.replicas"] = inSyncMin.ToString(CultureInfo.InvariantCulture),
-                },
-            });
-        }
-        catch (KafkaException e) when (e.ErrorCode == Protocol.ErrorCode.TopicAlreadyExists)
-        {
-            // Made by an attempt whose controller was deposed while its disk stood still.
-        }
-
+                ["min.insync.replicas"] = inSyncMin.ToString(CultureInfo.InvariantCulture),
+            },
+        });
         await UntilInSyncAsync(topic);
     }
 

@@ -84,7 +84,6 @@ public sealed class QuorumChangeTests : IAsyncLifetime
             process.roles=broker,controller
             node.id={id}
             controller.quorum.bootstrap.servers=127.0.0.1:{_controllerPorts[1]},127.0.0.1:{_controllerPorts[3]}
-            controller.quorum.request.timeout.ms=20000
             controller.listener.names=CONTROLLER
             listeners=PLAINTEXT://127.0.0.1:{_brokerPorts[id]},CONTROLLER://127.0.0.1:{_controllerPorts[id]}
             log.dirs={Path.Combine(_data.Path, $"data-{id}")}

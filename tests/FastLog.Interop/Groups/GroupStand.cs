@@ -12,7 +12,7 @@ internal sealed class GroupStand : IAsyncDisposable
     public const int Partitions = 6;
 
     // Longer than a busy machine keeps a member from its heartbeat.
-    private const int SessionTimeoutMs = 10_000;
+    private const int SessionTimeoutMs = 6_000;
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan WaitCheckTime = TimeSpan.FromMilliseconds(50);
 

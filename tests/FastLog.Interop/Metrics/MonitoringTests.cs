@@ -25,8 +25,7 @@ public sealed class MonitoringTests
     [Fact]
     public async Task Every_query_returns_series_from_a_cluster_under_load()
     {
-        await using var cluster = await ServerCluster.StartCombinedAsync(
-            2, "http.listeners=http://127.0.0.1:0", "controller.quorum.fetch.timeout.ms=30000");
+        await using var cluster = await ServerCluster.StartCombinedAsync(2, "http.listeners=http://127.0.0.1:0");
         await Wait.UntilAsync(() => cluster.Nodes.All(node => HttpAddresses(node).Length > 0));
         await using var prometheus = PrometheusProcess.Start([.. cluster.Nodes.SelectMany(HttpAddresses)]);
         await prometheus.WaitForAsync("sum(fastlog_ready)", ready => ready == 2);

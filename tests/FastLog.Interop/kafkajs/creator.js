@@ -17,15 +17,12 @@ async function main() {
     try {
       // False is for a topic that is there: made by an attempt whose answer was lost.
       // Time enough for a controller that stands still: others notice after some seconds.
-      // Without waiting for leaders: kafkajs takes a broker that has not heard of the topic yet for a refusal.
-      const topics = [{ topic, numPartitions: 1 }]
-      const isNew = await admin.createTopics({ topics, timeout: 20000, waitForLeaders: false })
+      const isNew = await admin.createTopics({ topics: [{ topic, numPartitions: 1 }], timeout: 20000 })
       process.stdout.write(`created ${topic}${isNew ? '' : ' before'}\n`)
     } catch (error) {
       const reasons = error.errors?.map(one => one.type).join(' ') ?? ''
       process.stdout.write(`refused ${topic} ${error.message} ${reasons}\n`)
     }
-    await new Promise(resolve => setTimeout(resolve, 100))
   }
   await admin.disconnect()
 }
