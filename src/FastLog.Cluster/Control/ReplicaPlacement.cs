@@ -19,7 +19,8 @@ internal sealed class ReplicaPlacement
         var brokers = new List<BrokerImage>();
         foreach (var broker in image.Brokers)
         {
-            if (!broker.IsInControlledShutdown)
+            // A broker that has stopped is fenced, and keeps the mark of its shutdown until it registers again.
+            if (broker.IsFenced || !broker.IsInControlledShutdown)
             {
                 brokers.Add(broker);
             }

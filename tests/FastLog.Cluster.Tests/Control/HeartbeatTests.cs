@@ -54,6 +54,29 @@ public sealed class HeartbeatTests : BrokerRunTests
     }
 
     [Fact]
+    public void A_broker_that_has_stopped_gets_replicas_of_new_topics_and_partitions()
+    {
+        Start(1, 2);
+        Cluster.Create(new NewTopic { Name = "old", Assignments = [new(0, [1, 2])] });
+        var topic = new NewTopic { Name = "new", PartitionsCount = 2, ReplicationFactor = 2 };
+        Beat(1, wantsShutdown: true);
+        Assert.Equal(ErrorCode.InvalidReplicationFactor, Cluster.Create(topic).Error);
+        Beat(2);
+        Assert.True(Beat(1, wantsShutdown: true).ShouldShutDown);
+
+        Assert.Equal(ErrorCode.None, Cluster.Create(topic).Error);
+        Assert.Equal(ErrorCode.None, Cluster.AddPartitions(false, new PartitionIncrease("new", 3, null))[0].Error);
+        Cluster.Create(new NewTopic { Name = "own", Assignments = [new(0, [1, 2])] });
+
+        Assert.Equal((2, "2"), Partition("own"));
+        Assert.All(Enumerable.Range(0, 3).Select(Cluster.Image.FindTopic("new")!.FindPartition), partition =>
+        {
+            Assert.Equal([2, 1], partition!.Replicas);
+            Assert.Equal([2], partition.Isr);
+        });
+    }
+
+    [Fact]
     public void The_last_broker_may_stop_too_and_finds_its_partitions_again()
     {
         Start(1);
