@@ -18,10 +18,18 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
     // Clients of earlier versions do not know LISTENER_NOT_FOUND.
     private const short ListenerErrorVersionMin = 6;
 
+    // Versions 10 and 11 have the fields for it, but their answers have no way to leave out a name.
+    private const short TopicIdVersionMin = 12;
+
     public override ApiKey ApiKey => ApiKey.Metadata;
 
     internal override async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request)
     {
+        if (context.Version < TopicIdVersionMin && request.Topics?.Any(topic => NameIn(topic) is null) == true)
+        {
+            return Refuse(request.Topics);
+        }
+
         var created = await CreateMissingAsync(context, request).ConfigureAwait(false);
         var image = broker.Image;
         var listener = context.Connection.ListenerName;
@@ -43,13 +51,30 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         }
         else
         {
-            foreach (var asked in request.Topics!)
+            var named = request.Topics!.Select(topic => new TopicReference(NameIn(topic), topic.TopicId));
+            foreach (var asked in named.Distinct())
             {
                 Add(response.Topics.Add(), asked, image, created, context);
             }
         }
 
         AddOperations(response, request, context);
+        return response;
+    }
+
+    /// <summary>Null for a topic that is asked for by id: Java sends an empty name beside it.</summary>
+    private static string? NameIn(MetadataRequest.MetadataRequestTopic topic) =>
+        topic.TopicId == Guid.Empty ? topic.Name : null;
+
+    private static MetadataResponse Refuse(IEnumerable<MetadataRequest.MetadataRequestTopic> asked)
+    {
+        var response = new MetadataResponse();
+        foreach (var topic in asked)
+        {
+            var entry = response.Topics.Add();
+            (entry.Name, entry.TopicId, entry.ErrorCode) = (topic.Name ?? "", topic.TopicId, ErrorCode.InvalidRequest);
+        }
+
         return response;
     }
 
@@ -93,7 +118,7 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         List<string>? missing = null;
         foreach (var topic in request.Topics)
         {
-            if (topic.Name is { } name && broker.Image.FindTopic(name) is null
+            if (NameIn(topic) is { } name && broker.Image.FindTopic(name) is null
                 && context.Allows(AclOperation.Describe, AclResourceType.Topic, name))
             {
                 (missing ??= []).Add(name);
@@ -107,17 +132,17 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
 
     private static void Add(
         MetadataResponse.MetadataResponseTopic entry,
-        MetadataRequest.MetadataRequestTopic asked,
+        TopicReference asked,
         MetadataImage image,
         IReadOnlyDictionary<string, ErrorCode> created,
         in RequestContext context)
     {
-        var topic = asked.Name is null ? image.FindTopic(asked.TopicId) : image.FindTopic(asked.Name);
+        var topic = asked.Name is null ? image.FindTopic(asked.Id) : image.FindTopic(asked.Name);
         if ((asked.Name ?? topic?.Name) is { } name
             && context.Check(AclResourceType.Topic, name) is not ErrorCode.None and var refusal)
         {
             // As he named it: the topic of an id has a name that he may not know.
-            (entry.Name, entry.TopicId, entry.ErrorCode) = (asked.Name, asked.TopicId, refusal);
+            (entry.Name, entry.TopicId, entry.ErrorCode) = (asked.Name, asked.Id, refusal);
             return;
         }
 
@@ -128,7 +153,8 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         }
 
         entry.Name = asked.Name;
-        entry.TopicId = asked.TopicId;
+        entry.TopicId = asked.Id;
+        entry.IsInternal = asked.Name is not null && InternalTopics.IsInternal(asked.Name);
         entry.ErrorCode = asked.Name is null ? ErrorCode.UnknownTopicId
             : TopicNames.Check(asked.Name) is not null ? ErrorCode.InvalidTopicException
             : created.GetValueOrDefault(asked.Name, ErrorCode.UnknownTopicOrPartition);

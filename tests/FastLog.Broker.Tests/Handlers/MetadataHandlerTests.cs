@@ -51,8 +51,11 @@ public sealed class MetadataHandlerTests(BrokerFixture fixture) : HandlerTests(f
         Assert.Contains(Client.Send(new MetadataRequest { Topics = [] }, 0).Topics, topic => topic.Name == name);
     }
 
-    [Fact]
-    public void Topics_are_found_by_id_and_unknown_ids_have_their_error()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    [InlineData("beside-the-id")]
+    public void Topics_are_found_by_id_and_unknown_ids_have_their_error(string? nameBeside)
     {
         var name = NewName();
         var id = Client.CreateTopic(name);
@@ -62,13 +65,51 @@ public sealed class MetadataHandlerTests(BrokerFixture fixture) : HandlerTests(f
         {
             var topic = request.Topics!.Add();
             topic.TopicId = asked;
-            topic.Name = null;
+            topic.Name = nameBeside;
         }
 
         var topics = Client.Send(request, 12).Topics;
 
         Assert.Equal((ErrorCode.None, name, id), (topics[0].ErrorCode, topics[0].Name, topics[0].TopicId));
         Assert.Equal((ErrorCode.UnknownTopicId, (string?)null, unknown), (topics[1].ErrorCode, topics[1].Name, topics[1].TopicId));
+        Assert.Null(Broker.Server.Image.FindTopic("beside-the-id"));
+    }
+
+    [Theory]
+    [InlineData(10, null, true)]
+    [InlineData(11, "", true)]
+    [InlineData(11, null, false)]
+    public void Before_version_12_a_topic_is_asked_for_by_name_alone(short version, string? name, bool hasId)
+    {
+        var request = Named(NewName());
+        var other = request.Topics!.Add();
+        (other.Name, other.TopicId) = (name, hasId ? Guid.NewGuid() : Guid.Empty);
+
+        var topics = Client.Send(request, version).Topics;
+
+        Assert.Equal([ErrorCode.InvalidRequest, ErrorCode.InvalidRequest], topics.Select(topic => topic.ErrorCode));
+        Assert.Null(Broker.Server.Image.FindTopic(request.Topics![0].Name!));
+    }
+
+    [Fact]
+    public void A_topic_that_is_named_twice_is_described_once()
+    {
+        var request = Named(NewTopic());
+        var first = request.Topics![0];
+        request.Topics.Add().Name = first.Name;
+
+        Assert.Equal(ErrorCode.None, Assert.Single(Client.Send(request, 12).Topics).ErrorCode);
+    }
+
+    [Fact]
+    public void An_internal_topic_is_called_so_before_it_is_there()
+    {
+        var request = Named("__share_group_state");
+        request.AllowAutoTopicCreation = false;
+
+        var topic = Assert.Single(Client.Send(request, 12).Topics);
+
+        Assert.Equal((ErrorCode.UnknownTopicOrPartition, true), (topic.ErrorCode, topic.IsInternal));
     }
 
     [Theory]
