@@ -1,6 +1,7 @@
 using FastLog.Broker.Requests;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Records;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Authorization;
@@ -14,7 +15,7 @@ internal sealed class ProduceRefusals
     public static ProduceRefusals? Find(ProduceRequest request, in RequestContext context)
     {
         ProduceRefusals? refusals = null;
-        var ofAll = request.TransactionalId is { } transactionalId
+        var ofAll = request.TransactionalId is { } transactionalId && HasTransactionalBatch(request)
             ? context.Check(AclResourceType.TransactionalId, transactionalId)
             : ErrorCode.None;
         foreach (var topic in request.TopicData)
@@ -32,4 +33,21 @@ internal sealed class ProduceRefusals
 
     /// <summary>Why a topic's records are refused; NONE when they are not.</summary>
     public ErrorCode Of(string topic) => _byTopic.GetValueOrDefault(topic);
+
+    /// <summary>Without one the transactional id means nothing, and may be empty in place of null.</summary>
+    private static bool HasTransactionalBatch(ProduceRequest request)
+    {
+        foreach (var topic in request.TopicData)
+        {
+            foreach (var data in topic.PartitionData)
+            {
+                if (RecordBatchHeader.TryRead(data.Records.Bytes, out var header) && header.IsTransactional)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
 }

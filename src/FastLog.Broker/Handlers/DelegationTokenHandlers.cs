@@ -116,7 +116,7 @@ internal sealed class DescribeDelegationTokenHandler(MetadataUsers users)
             var owners = request.Owners?.Select(owner => new KafkaPrincipal(owner.PrincipalType, owner.PrincipalName))
                 .ToHashSet();
             foreach (var token in users.Tokens
-                .Where(token => owners?.Contains(token.Owner) != false)
+                .Where(token => owners?.Any(token.IsOf) != false)
                 .Where(token => token.IsOf(principal) || MaySee(context, token))
                 .OrderBy(token => token.IssuedAtMs))
             {

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Groups;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Shares;
 using FastLog.Protocol;
@@ -16,7 +17,7 @@ internal sealed class DeleteShareGroupOffsetsHandler(ShareService shares)
     internal override async ValueTask<DeleteShareGroupOffsetsResponse> HandleAsync(
         RequestContext context, DeleteShareGroupOffsetsRequest request)
     {
-        if (context.Check(AclResourceType.Group, request.GroupId) is not ErrorCode.None and var refusal)
+        if (context.CheckNamedGroup(request.GroupId) is not ErrorCode.None and var refusal)
         {
             return new() { ErrorCode = refusal, ErrorMessage = refusal.Message() };
         }

@@ -17,6 +17,9 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups)
 
     protected override string GroupOf(OffsetDeleteRequest request) => request.GroupId;
 
+    protected override ErrorCode Check(in RequestContext context, OffsetDeleteRequest request) =>
+        context.CheckNamedGroup(request.GroupId);
+
     protected override Action<OffsetDeleteResponse>? TakeOutRefused(
         in RequestContext context, OffsetDeleteRequest request)
     {

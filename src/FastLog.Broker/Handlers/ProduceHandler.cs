@@ -213,8 +213,8 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
 
         if (header.IsTransactional && request.TransactionalId is null)
         {
-            // Nobody could tell whether the transaction goes on.
-            return ErrorCode.InvalidTxnState;
+            // Nobody has the right to a transaction without a name, with or without an authorizer.
+            return ErrorCode.TransactionalIdAuthorizationFailed;
         }
 
         return request.Acks == AcksAll && !partition.HasEnoughInSyncReplicas

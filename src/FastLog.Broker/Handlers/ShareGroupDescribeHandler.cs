@@ -37,7 +37,7 @@ internal sealed class ShareGroupDescribeHandler(GroupCoordinator groups)
 
     private async Task<ShareGroupDescribeResponse.DescribedGroup> DescribeAsync(RequestContext context, string id)
     {
-        if (context.Check(AclResourceType.Group, id) is not ErrorCode.None and var refusal)
+        if (context.CheckNamedGroup(id) is not ErrorCode.None and var refusal)
         {
             return Failed(id, refusal);
         }

@@ -20,9 +20,7 @@ public sealed partial class OffsetProtocol
         var result = new DeleteGroupsResponse.DeletableGroupResult { GroupId = groupId };
         turn.Answer(reply, result);
         var group = context.Groups.Find(groupId);
-        result.ErrorCode = groupId.Length == 0
-            ? ErrorCode.InvalidGroupId
-            : group?.CheckDelete() ?? ErrorCode.GroupIdNotFound;
+        result.ErrorCode = group?.CheckDelete() ?? ErrorCode.GroupIdNotFound;
         if (result.ErrorCode == ErrorCode.None)
         {
             DeleteAll(turn, groupId, static _ => true, int.MaxValue);

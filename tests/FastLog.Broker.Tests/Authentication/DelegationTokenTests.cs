@@ -62,6 +62,11 @@ public sealed class DelegationTokenTests(SaslBroker broker) : IClassFixture<Sasl
         var shared = alice.Send(wanted, 3);
 
         Assert.Equal([shared.TokenId], Tokens(bob));
+        var filtered = new DescribeDelegationTokenRequest { Owners = [] };
+        Assert.Empty(alice.Send(filtered, 3).Tokens);
+        var named = filtered.Owners.Add();
+        (named.PrincipalType, named.PrincipalName) = ("User", "bob");
+        Assert.Equal(shared.TokenId, Assert.Single(alice.Send(filtered, 3).Tokens).TokenId);
         Assert.Equal(
             [own.TokenId, shared.TokenId], Tokens(alice).Where(id => id == own.TokenId || id == shared.TokenId));
         Assert.Equal(ErrorCode.None, Renew(bob, shared.Hmac));

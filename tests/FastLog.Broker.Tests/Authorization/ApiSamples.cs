@@ -30,8 +30,14 @@ internal static class ApiSamples
         switch (api)
         {
             case ApiKey.Produce:
-                var produce = RecordRequests.Produce(topic, 1, (0, TestBatch.Of("v")));
-                produce.TransactionalId = right.Resource == AclResourceType.TransactionalId ? id : null;
+                var isTransactional = right.Resource == AclResourceType.TransactionalId;
+                var batch = isTransactional
+                    ? TestBatch.Build(
+                        builder => builder.TryAppend(TestBatch.NowMs, "k"u8, "v"u8),
+                        producerId: 5, epoch: 0, baseSequence: 0, isTransactional: true)
+                    : TestBatch.Of("v");
+                var produce = RecordRequests.Produce(topic, 1, (0, batch));
+                produce.TransactionalId = isTransactional ? id : null;
                 return (produce, 9);
             case ApiKey.Fetch when right.Resource == AclResourceType.Topic:
                 return (RecordRequests.Fetch().From(topic, 0), 12);

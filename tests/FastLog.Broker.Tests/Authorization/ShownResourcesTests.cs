@@ -47,6 +47,12 @@ public sealed class ShownResourcesTests(GuardedBroker guarded) : IClassFixture<G
             ((string?)null, id, ErrorCode.TopicAuthorizationFailed), (topic.Name, topic.TopicId, topic.ErrorCode));
         Assert.Empty(topic.Partitions);
 
+        // The right to a name beside the id is no right to the topic.
+        asked.Name = NewTopic(out _);
+        using var other = ConnectWith(On(asked.Name, AclOperation.Describe));
+        topic = Assert.Single(other.Send(request, 12).Topics);
+        Assert.Equal(((string?)null, ErrorCode.TopicAuthorizationFailed), (topic.Name, topic.ErrorCode));
+
         var deletion = new DeleteTopicsRequest();
         deletion.Topics.Add().TopicId = id;
         var deleted = Assert.Single(user.Send(deletion, 6).Responses);
@@ -110,6 +116,17 @@ public sealed class ShownResourcesTests(GuardedBroker guarded) : IClassFixture<G
 
         Assert.Equal((ErrorCode.None, ErrorCode.TopicAuthorizationFailed), (answers[open], answers[secret]));
         Assert.Equal((1L, 0L), (guarded.Admin.EndOffset(open), guarded.Admin.EndOffset(secret)));
+    }
+
+    [Fact]
+    public void Records_outside_a_transaction_need_no_right_to_the_transactional_id_beside_them()
+    {
+        var name = NewTopic(out _);
+        using var user = ConnectWith(On(name, AclOperation.Write));
+        var request = RecordRequests.Produce(name, -1, (0, TestBatch.Of("v")));
+        request.TransactionalId = "";
+
+        Assert.Equal(ErrorCode.None, user.Send(request, 9).Responses[0].PartitionResponses[0].ErrorCode);
     }
 
     [Fact]

@@ -217,7 +217,7 @@ public sealed class OffsetHandlersTests
         var results = client.Send(request, 2).Results;
 
         Assert.Equal(
-            [("g", ErrorCode.None), ("nobody", ErrorCode.GroupIdNotFound), ("", ErrorCode.InvalidGroupId)],
+            [("g", ErrorCode.None), ("nobody", ErrorCode.GroupIdNotFound), ("", ErrorCode.GroupIdNotFound)],
             results.Select(result => (result.GroupId, result.ErrorCode)));
         Assert.Empty(client.Send(new ListGroupsRequest(), 5).Groups);
         Assert.Empty(OffsetRequests.Fetch(client, "g"));

@@ -32,7 +32,7 @@ public sealed class ProduceRefusalTests(BrokerFixture fixture) : HandlerTests(fi
         { "garbage for gzip", ErrorCode.InvalidRecord },
         { "two lz4 frames", ErrorCode.InvalidRecord },
         { "producer without sequence", ErrorCode.InvalidRecord },
-        { "transactional", ErrorCode.InvalidTxnState },
+        { "transactional", ErrorCode.TransactionalIdAuthorizationFailed },
         { "delete horizon", ErrorCode.InvalidRecord },
     };
 
