@@ -103,6 +103,21 @@ public sealed class DiskFailureTests : IAsyncLifetime
         Assert.Equal(2, client.EndOffset("t", 1));
     }
 
+    [Fact]
+    public void The_batches_behind_one_that_found_no_space_are_to_be_sent_again_too()
+    {
+        var batches = Enumerable.Range(0, 4).Select(i => TestBatch.Idempotent(7, 0, i, $"{i}")).ToArray();
+        Client.Produce("t", batches[0]);
+        _files.Fault = (step, _) => step == "pwrite" ? DiskException.OutOfSpace : 0;
+        Assert.Equal(ErrorCode.KafkaStorageError, Client.TryProduce("t", batches[1]).ErrorCode);
+        Assert.Equal(ErrorCode.KafkaStorageError, Client.TryProduce("t", batches[2]).ErrorCode);
+
+        _files.Fault = null;
+
+        Assert.Equal(ErrorCode.KafkaStorageError, Client.TryProduce("t", batches[3]).ErrorCode);
+        Assert.Equal([2L, 3L, 4L], batches[1..].Select(batch => Client.Produce("t", batch)));
+    }
+
     private (int InA, int InB) Places() =>
         Broker.Server.Replicas.Find("t", 0)!.Log.DirectoryPath.Contains("/a/", StringComparison.Ordinal) ? (0, 1) : (1, 0);
 

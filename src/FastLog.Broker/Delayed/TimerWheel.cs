@@ -102,6 +102,9 @@ public sealed class TimerWheel : IDisposable
         }
     }
 
+    /// <summary>The time since the wheel was made; it never goes back.</summary>
+    internal long ElapsedMs() => (long)_time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
+
     /// <summary>Moves the wheel to <paramref name="elapsedMs"/> since its start and calls what has become due.</summary>
     internal void Advance(long elapsedMs)
     {
@@ -208,8 +211,6 @@ public sealed class TimerWheel : IDisposable
         operation.DueTick = -1;
         _count--;
     }
-
-    private long ElapsedMs() => (long)_time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
 
     private void Loop()
     {

@@ -1,11 +1,10 @@
-using System.Buffers;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
+using FastLog.Broker.Producers;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
 using FastLog.Broker.Transactions;
 using FastLog.Cluster;
-using FastLog.Coordination.Transactions;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -30,6 +29,8 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
     private readonly OperationPool<ProduceOperation> _operations =
         new(pool => new ProduceOperation(pool, wheel, hints));
 
+    private readonly BatchOrder _order = new(wheel);
+
     public override ApiKey ApiKey => ApiKey.Produce;
 
     public override RequestStream? Stream => RequestStreams.Produces;
@@ -46,14 +47,14 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
         var admission = ProduceAdmission.Known;
         if (request.TransactionalId is not null && gate is not null)
         {
-            admission = gate.Look(request, context.Version, refusals, out var mustAsk);
-            if (mustAsk)
+            admission = gate.Look(request, context.Version, refusals);
+            if (admission.MustAsk)
             {
                 context.Response.HoldFollowing();
                 context.Response.MarkWaiting();
                 var copy = new byte[body.Consumed - start];
                 body.CopyTo(start, copy);
-                _ = HandleLaterAsync(context, copy, ProducerOf(request), admission, refusals);
+                _ = HandleLaterAsync(context, copy, admission, refusals);
                 return;
             }
         }
@@ -61,34 +62,17 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
         Append(request, context, admission, refusals);
     }
 
-    private static TransactionalProducer ProducerOf(ProduceRequest request)
-    {
-        foreach (var topic in request.TopicData)
-        {
-            foreach (var data in topic.PartitionData)
-            {
-                if (RecordBatchHeader.TryRead(data.Records.Bytes, out var header) && header.IsTransactional)
-                {
-                    return new TransactionalProducer(request.TransactionalId!, header.ProducerId, header.ProducerEpoch);
-                }
-            }
-        }
-
-        throw new InvalidOperationException("a produce that has to ask has a transactional batch");
-    }
-
     /// <summary>Goes on with a request when the coordinator has answered. Its frame is gone by then.</summary>
     private async Task HandleLaterAsync(
         RequestContext context,
         byte[] body,
-        TransactionalProducer producer,
         ProduceAdmission admission,
         ProduceRefusals? refusals)
     {
 #pragma warning disable CA1031 // Whatever goes wrong ends this one connection, with its reason in the log.
         try
         {
-            await gate!.AskAsync(admission, producer, context.Version).ConfigureAwait(false);
+            await gate!.AskAsync(admission, context.Version).ConfigureAwait(false);
             var request = new ProduceRequest();
             Decode(request, body, context.Version);
             Append(request, context, admission, refusals);
@@ -143,6 +127,7 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
                 if (refusal == ErrorCode.None)
                 {
                     Append(request, topic.Name, partition, context, operation, admission, entry);
+                    operation.NoteRefusal(entry.ErrorCode);
                 }
                 else
                 {
@@ -166,26 +151,37 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
         Entry entry)
     {
         var partition = replicas.Find(topic, data.Index);
+        var isBatch = RecordBatchHeader.TryRead(data.Records.Bytes, out var header);
         var refusal = request.Acks is not (0 or 1 or AcksAll) ? ErrorCode.InvalidRequiredAcks
             : partition is null ? replicas.WhyMissing(topic, data.Index)
-            : Refuse(request, partition, data.Records.Bytes, context);
-        refusal = refusal == ErrorCode.None ? admission.ErrorOf(topic, data.Index) : refusal;
+            : Refuse(request, partition, isBatch ? header : null, context);
+        refusal = refusal == ErrorCode.None ? admission.ErrorOf(partition!) : refusal;
         if (refusal != ErrorCode.None)
         {
             Fail(entry, refusal, null, context.Version);
-            operation.NoteRefusal(refusal);
+            if (isBatch)
+            {
+                _order.Note(context.State, topic, data.Index, header, refusal);
+            }
+
             return;
         }
 
-        var result = partition!.AppendAsLeader(
-            data.Records.Bytes, AppendOrigin.Client, admission.GuardOf(topic, data.Index));
+        if (_order.Check(context.State, partition!, header) is not ErrorCode.None and var behind)
+        {
+            Fail(entry, behind, BatchOrder.Message, context.Version);
+            return;
+        }
+
+        var result = partition!.AppendAsLeader(data.Records.Bytes, AppendOrigin.Client, admission.GuardOf(partition));
         if (result.Error != AppendError.None)
         {
             FailAppend(entry, result, partition, context.Version);
-            operation.NoteRefusal(entry.ErrorCode);
+            _order.Note(context.State, topic, data.Index, header, entry.ErrorCode);
             return;
         }
 
+        _order.Note(context.State, topic, data.Index, header, ErrorCode.None);
         entry.BaseOffset = result.BaseOffset;
         entry.LogAppendTimeMs = result.LogAppendTimeMs;
         entry.LogStartOffset = result.LogStartOffset;
@@ -193,14 +189,14 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
     }
 
     private static ErrorCode Refuse(
-        ProduceRequest request, Partition partition, in ReadOnlySequence<byte> records, in RequestContext context)
+        ProduceRequest request, Partition partition, RecordBatchHeader? batch, in RequestContext context)
     {
         if (InternalTopics.IsInternal(partition.Topic) && context.Header.ClientId != AdminClientId)
         {
             return ErrorCode.InvalidTopicException;
         }
 
-        if (!RecordBatchHeader.TryRead(records, out var header))
+        if (batch is not { } header)
         {
             // Null, nothing, or less than a header: not the one batch that there must be.
             return ErrorCode.InvalidRecord;

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Network;
 using FastLog.Protocol;
@@ -49,6 +50,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
 
     /// <summary>The produce request being handled; valid until its handler returns.</summary>
     public ProduceRequest Produce { get; } = new();
+
+    /// <summary>The batches that the client is to send again; null while there has been none.</summary>
+    public RefusedBatches? Refused { get; set; }
 
     /// <summary>The fetch request being handled; valid until its handler returns.</summary>
     public FetchRequest Fetch { get; } = new();

@@ -1,4 +1,5 @@
 using FastLog.Cluster;
+using FastLog.Coordination.Transactions;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
@@ -11,6 +12,7 @@ namespace FastLog.Broker.Transactions;
 internal sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
 {
     private readonly Dictionary<TopicPartition, Entry> _entries = [];
+    private HashSet<TopicPartition>? _notLed;
 
     /// <summary>Nobody asks coordinators: transaction.partition.verification.enable is false.</summary>
     public static ProduceAdmission Unchecked { get; } = new(isChecked: false);
@@ -18,12 +20,24 @@ internal sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
     /// <summary>All that the produce writes to is part of the transaction already.</summary>
     public static ProduceAdmission Known { get; } = new(isChecked: true);
 
+    /// <summary>The batches name several producers, and a transactional id has one: nothing is written.</summary>
+    public static ProduceAdmission OfSeveralProducers { get; } = new(isChecked: true);
+
+    /// <summary>Whose transaction it is.</summary>
+    public TransactionalProducer Producer { get; init; }
+
+    /// <summary>Whether there are partitions to ask for.</summary>
+    public bool MustAsk => _entries.Count > 0;
+
     /// <summary>The partitions to ask for.</summary>
     public IReadOnlyList<TopicPartition> Partitions => [.. _entries.Keys];
 
     /// <summary>The transaction of a batch is not open in its partition's log.</summary>
     public void Add(Partition partition, in RecordBatchHeader header) =>
-        _entries[new TopicPartition(partition.Topic, partition.Index)] = new Entry(partition, header);
+        _entries[KeyOf(partition)] = new Entry(partition, header);
+
+    /// <summary>A partition is not led here. Should it be by the time of the append, nobody has asked for it.</summary>
+    public void AddNotLed(TopicPartition partition) => (_notLed ??= []).Add(partition);
 
     /// <summary>Takes the guards of all partitions; the coordinator is to be asked after.</summary>
     public void TakeGuards()
@@ -40,14 +54,21 @@ internal sealed class ProduceAdmission(bool isChecked, bool movesEpoch = false)
     public void Answer(TopicPartition partition, ErrorCode error) => _entries[partition].Error = error;
 
     /// <summary>Why the batch for a partition is refused; None when it is not.</summary>
-    public ErrorCode ErrorOf(string topic, int index) => Find(topic, index)?.Error ?? ErrorCode.None;
+    public ErrorCode ErrorOf(Partition partition) =>
+        this == OfSeveralProducers ? ErrorCode.InvalidProducerIdMapping
+        : _notLed?.Contains(KeyOf(partition)) == true ? ErrorCode.NotLeaderOrFollower
+        : Find(partition) is not { } entry ? ErrorCode.None
+        // Another broker has led meanwhile, and the guard is worth nothing.
+        : entry.Partition != partition ? ErrorCode.NotLeaderOrFollower
+        : entry.Error;
 
     /// <summary>What the log is given with the batch for a partition.</summary>
-    public TransactionGuard? GuardOf(string topic, int index) =>
-        isChecked ? Find(topic, index)?.Guard ?? TransactionGuard.Opened : null;
+    public TransactionGuard? GuardOf(Partition partition) =>
+        isChecked ? Find(partition)?.Guard ?? TransactionGuard.Opened : null;
 
-    private Entry? Find(string topic, int index) =>
-        _entries.Count == 0 ? null : _entries.GetValueOrDefault(new TopicPartition(topic, index));
+    private static TopicPartition KeyOf(Partition partition) => new(partition.Topic, partition.Index);
+
+    private Entry? Find(Partition partition) => MustAsk ? _entries.GetValueOrDefault(KeyOf(partition)) : null;
 
     private sealed class Entry(Partition partition, RecordBatchHeader header)
     {

@@ -23,17 +23,11 @@ internal sealed class ProduceGate(ClusterNode node, TransactionPartitions partit
     /// <param name="request">The request.</param>
     /// <param name="version">Its version.</param>
     /// <param name="refusals">The topics that are not written to; null for none.</param>
-    /// <param name="mustAsk">Whether <see cref="AskAsync"/> comes before the append.</param>
-    public ProduceAdmission Look(
-        ProduceRequest request, short version, ProduceRefusals? refusals, out bool mustAsk)
+    public ProduceAdmission Look(ProduceRequest request, short version, ProduceRefusals? refusals)
     {
-        mustAsk = false;
-        if (version < AddingVersionMin && !node.Config.Transactions.IsVerificationEnabled)
-        {
-            return ProduceAdmission.Unchecked;
-        }
-
         var movesEpoch = version >= AddingVersionMin;
+        var isChecked = movesEpoch || node.Config.Transactions.IsVerificationEnabled;
+        TransactionalProducer? first = null;
         ProduceAdmission? admission = null;
         foreach (var topic in request.TopicData)
         {
@@ -44,37 +38,57 @@ internal sealed class ProduceGate(ClusterNode node, TransactionPartitions partit
 
             foreach (var data in topic.PartitionData)
             {
-                if (node.Replicas.Find(topic.Name, data.Index) is { } partition
-                    && RecordBatchHeader.TryRead(data.Records.Bytes, out var header)
-                    && header.IsTransactional
-                    && partition.Log.GuardTransaction(
-                        header.ProducerId, header.ProducerEpoch, header.BaseSequence, movesEpoch) is not null)
+                if (!RecordBatchHeader.TryRead(data.Records.Bytes, out var header) || !header.IsTransactional)
                 {
-                    admission ??= new ProduceAdmission(isChecked: true, movesEpoch);
+                    continue;
+                }
+
+                var producer = new TransactionalProducer(
+                    request.TransactionalId!, header.ProducerId, header.ProducerEpoch);
+                if ((first ??= producer) != producer)
+                {
+                    return ProduceAdmission.OfSeveralProducers;
+                }
+
+                var partition = node.Replicas.Find(topic.Name, data.Index);
+                if (!isChecked || (partition is not null && IsOpen(partition, header, movesEpoch)))
+                {
+                    continue;
+                }
+
+                admission ??= new ProduceAdmission(isChecked: true, movesEpoch) { Producer = producer };
+                if (partition is null)
+                {
+                    admission.AddNotLed(new TopicPartition(topic.Name, data.Index));
+                }
+                else
+                {
                     admission.Add(partition, header);
                 }
             }
         }
 
-        mustAsk = admission is not null;
-        return admission ?? ProduceAdmission.Known;
+        return admission ?? (isChecked ? ProduceAdmission.Known : ProduceAdmission.Unchecked);
     }
 
     /// <summary>Asks the coordinator for the partitions that the transaction is not open in.</summary>
     /// <param name="admission">What <see cref="Look"/> gave; takes the answers.</param>
-    /// <param name="producer">Whose transaction.</param>
     /// <param name="version">The version of the produce.</param>
-    public async Task AskAsync(ProduceAdmission admission, TransactionalProducer producer, short version)
+    public async Task AskAsync(ProduceAdmission admission, short version)
     {
         var asked = admission.Partitions;
         var errors = await partitions
-            .AskAsync(producer, asked, isVerifyOnly: version < AddingVersionMin, admission.TakeGuards)
+            .AskAsync(admission.Producer, asked, isVerifyOnly: version < AddingVersionMin, admission.TakeGuards)
             .ConfigureAwait(false);
         for (var i = 0; i < asked.Count; i++)
         {
             admission.Answer(asked[i], InProduce(version, errors[i]));
         }
     }
+
+    private static bool IsOpen(Partition partition, in RecordBatchHeader header, bool movesEpoch) =>
+        partition.Log.GuardTransaction(header.ProducerId, header.ProducerEpoch, header.BaseSequence, movesEpoch)
+            is null;
 
     /// <summary>The coordinator's errors as producers know them.</summary>
     private static ErrorCode InProduce(short version, ErrorCode error) => error switch
@@ -84,6 +98,8 @@ internal sealed class ProduceGate(ClusterNode node, TransactionPartitions partit
         // Producers come again for this one, without looking for another leader.
         ErrorCode.ConcurrentTransactions or ErrorCode.NetworkException or ErrorCode.CoordinatorLoadInProgress
             or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator => ErrorCode.NotEnoughReplicas,
+        // The coordinator has yet to hear of another partition of the produce.
+        ErrorCode.OperationNotAttempted => ErrorCode.NotEnoughReplicas,
         _ => error,
     };
 }

@@ -101,6 +101,10 @@ public readonly partial record struct RecordBatchHeader
     /// <summary>The sequence number <paramref name="decrement"/> before <paramref name="sequence"/>, both at least 0; wraps from 0 to 2^31-1.</summary>
     public static int DecrementSequence(int sequence, int decrement) => (int)(((long)sequence - decrement) & int.MaxValue);
 
+    /// <summary>Whether a sequence number comes after another one, by the shorter way around the wrap.</summary>
+    public static bool IsSequenceAfter(int sequence, int other) =>
+        DecrementSequence(sequence, other) is > 0 and <= int.MaxValue / 2;
+
     /// <summary>Reads the fields; false when fewer than <see cref="SizeInBytes"/> bytes are there. Does not look at the magic.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out RecordBatchHeader header)
     {

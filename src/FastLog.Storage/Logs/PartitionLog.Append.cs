@@ -8,6 +8,8 @@ public sealed partial class PartitionLog
 {
     private int _fencedBelowEpoch;
     private int _begunEpoch = -1;
+    private long _epochBegunMs;
+    private bool _hasCopied;
     private long _unflushedRecords;
     private long _appendedBytes;
     private long _appendedRecords;
@@ -64,6 +66,25 @@ public sealed partial class PartitionLog
         {
             _epochs.Assign(epoch, LogEndOffset);
             _begunEpoch = epoch;
+            Volatile.Write(ref _epochBegunMs, NowMs);
+        }
+    }
+
+    /// <summary>Whether this broker began to lead a moment ago, and another one may have led before.</summary>
+    /// <param name="withinMs">How long a moment is.</param>
+    /// <param name="hasOtherReplicas">Whether other brokers have the partition now.</param>
+    public bool HasTakenOver(int withinMs, bool hasOtherReplicas) =>
+        _begunEpoch > 0
+        // An only replica that has read its records from its own disk was merely restarted.
+        && (hasOtherReplicas || _hasCopied || LogEndOffset == 0)
+        && NowMs - Volatile.Read(ref _epochBegunMs) < withinMs;
+
+    /// <summary>Whether a producer's batch would leave a gap, or be its first here with a sequence above 0.</summary>
+    public bool LacksBatchBefore(in RecordBatchHeader header)
+    {
+        lock (_lock)
+        {
+            return _producers.LacksBatchBefore(header);
         }
     }
 
@@ -249,6 +270,7 @@ public sealed partial class PartitionLog
     private AppendResult AppendAsGiven(
         in ReadOnlySequence<byte> records, in BatchAdmission admission, LogConfig config, long nowMs)
     {
+        _hasCopied = true;
         long first = admission.First.BaseOffset;
         if (first < LogEndOffset)
             return AppendResult.Failed(AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");

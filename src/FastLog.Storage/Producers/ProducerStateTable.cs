@@ -58,6 +58,19 @@ internal sealed partial class ProducerStateTable
         return SequenceCheck.Accepted;
     }
 
+    /// <summary>Whether a batch leaves a gap behind what its producer has written, which may be nothing.</summary>
+    public bool LacksBatchBefore(in RecordBatchHeader header)
+    {
+        if (!_producers.TryGetValue(header.ProducerId, out var producer))
+        {
+            return header.BaseSequence > 0;
+        }
+
+        return producer.Epoch == header.ProducerEpoch && producer.Batches.Count > 0
+            ? RecordBatchHeader.IsSequenceAfter(header.BaseSequence, Following(producer.Batches.Newest.LastSequence))
+            : producer.Epoch <= header.ProducerEpoch && header.BaseSequence > 0;
+    }
+
     /// <summary>Takes over a batch that is in the log now. Batches without a producer id change nothing.</summary>
     /// <param name="header">The batch as it lies in the log.</param>
     /// <param name="marker">What a control batch says; null when compaction emptied it.</param>

@@ -247,6 +247,60 @@ public sealed class TransactionMistakesTests(BrokerFixture fixture) : HandlerTes
         Assert.Equal(["heir"], Client.ReadCommitted(topic));
     }
 
+    [Theory]
+    [InlineData(OldProduce)]
+    [InlineData(NewProduce)]
+    public void A_produce_with_the_batches_of_two_producers_writes_nothing(short version)
+    {
+        var topic = NewTopic(partitions: 2);
+        var (producer, other) = (NewProducer(NewName()), NewProducer(NewName()));
+        producer.Add(topic);
+        producer.Add(topic, 1);
+        var request = producer.Request(topic, "own");
+        request.TopicData[0].PartitionData.Add(other.Request(topic, "foreign", 1).TopicData[0].PartitionData[0]);
+
+        var answers = Client.Send(request, version).Responses[0].PartitionResponses;
+
+        Assert.All(answers, answer => Assert.Equal(ErrorCode.InvalidProducerIdMapping, answer.ErrorCode));
+        Assert.Equal((0L, 0L), (Client.EndOffset(topic), Client.EndOffset(topic, 1)));
+    }
+
+    [Fact]
+    public async Task The_batch_behind_one_that_waited_too_long_for_the_coordinator_is_to_be_sent_again_too()
+    {
+        var files = new FaultyFileSystem();
+        using var isWritable = new ManualResetEventSlim();
+        await using var broker = await TestBroker.StartAsync(files, _ => []);
+        using var client = broker.Connect();
+        client.CreateTopic("t");
+        client.CreateTopic("slow");
+        var producer = new TransactionalClient(client, "x");
+        producer.Init();
+        producer.Produce(client, "slow", "before", NewProduce);
+        files.Fault = (call, path) =>
+        {
+            if (call == "pwrite" && path.Contains("/slow-0/", StringComparison.Ordinal))
+            {
+                isWritable.Wait();
+            }
+
+            return 0;
+        };
+        producer.End(isCommit: true, NewEnd);
+        var (first, second) = (producer.Request("t", "first"), producer.Request("t", "second"));
+
+        var refusal = Send(first);
+        isWritable.Set();
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, refusal);
+        Assert.Equal(ErrorCode.None, producer.Add("t"));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(second));
+        Assert.Equal((ErrorCode.None, ErrorCode.None), (Send(first), Send(second)));
+
+        ErrorCode Send(ProduceRequest request) =>
+            client.Send(request, NewProduce).Responses[0].PartitionResponses[0].ErrorCode;
+    }
+
     private static EndTxnRequest EndOf(TransactionalClient producer, string id, bool isCommit) => new()
     {
         TransactionalId = id,

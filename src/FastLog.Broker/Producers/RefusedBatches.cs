@@ -1,0 +1,73 @@
+using FastLog.Protocol;
+using FastLog.Records;
+
+namespace FastLog.Broker.Producers;
+
+/// <summary>
+/// The batches of idempotent producers that one connection was told to send again. Those that were in flight behind
+/// them get the same answer. OUT_OF_ORDER_SEQUENCE_NUMBER would make a producer take a new epoch and write again what
+/// is stored already, and a log that does not know the producer yet would take them out of order.
+/// <para>Producers send again in order. So a batch that comes a second time, and still leaves a gap, follows one that
+/// was given up or lost: the log judges it.</para>
+/// </summary>
+internal sealed class RefusedBatches
+{
+    /// <summary>How long a batch may be in flight: clients give a request up after a minute at most.</summary>
+    public const int InFlightMsMax = 60_000;
+
+    private const int CountMax = 16_384;
+
+    private readonly Dictionary<Key, Refusal> _refusals = [];
+
+    /// <summary>Whether a producer sends a batch again as it is after an error.</summary>
+    public static bool IsPassing(ErrorCode error) => error.IsRetriable() && error != ErrorCode.CorruptMessage;
+
+    /// <summary>Notes a batch that was refused for a passing reason.</summary>
+    public void Add(string topic, int partition, in RecordBatchHeader batch, ErrorCode error, long nowMs)
+    {
+        if (_refusals.Count == CountMax)
+        {
+            _refusals.Clear();
+        }
+
+        _refusals[KeyOf(topic, partition, batch)] = new Refusal(batch.LastSequence, error, nowMs);
+    }
+
+    /// <summary>Forgets a producer's refusals in a partition, which has taken a batch of it.</summary>
+    public void Remove(string topic, int partition, in RecordBatchHeader batch)
+    {
+        if (_refusals.Count > 0)
+        {
+            _refusals.Remove(KeyOf(topic, partition, batch));
+        }
+    }
+
+    /// <summary>Whether a batch of the same producer was refused lately.</summary>
+    public bool Has(string topic, int partition, in RecordBatchHeader batch, long nowMs) =>
+        _refusals.Count > 0
+        && _refusals.TryGetValue(KeyOf(topic, partition, batch), out var refusal)
+        && nowMs - refusal.AtMs < InFlightMsMax;
+
+    /// <summary>Judges a batch that leaves a gap, when <see cref="Has"/> is true for it.</summary>
+    /// <returns>The error of the batch before it; None when it was refused once already.</returns>
+    public ErrorCode RefuseBehind(string topic, int partition, in RecordBatchHeader batch)
+    {
+        var key = KeyOf(topic, partition, batch);
+        var refusal = _refusals[key];
+        if (!RecordBatchHeader.IsSequenceAfter(batch.BaseSequence, refusal.LastSequence))
+        {
+            return ErrorCode.None;
+        }
+
+        _refusals[key] = refusal with { LastSequence = batch.LastSequence };
+        return refusal.Error;
+    }
+
+    // Names of unknown topics may have any length, so only their hash is kept.
+    private static Key KeyOf(string topic, int partition, in RecordBatchHeader batch) =>
+        new(topic.GetHashCode(StringComparison.Ordinal), partition, batch.ProducerId, batch.ProducerEpoch);
+
+    private readonly record struct Key(int TopicHash, int Partition, long ProducerId, short ProducerEpoch);
+
+    private readonly record struct Refusal(int LastSequence, ErrorCode Error, long AtMs);
+}

@@ -1,0 +1,142 @@
+using FastLog.Broker.Tests.Harness;
+using FastLog.Broker.Tests.Replication;
+using FastLog.Configs;
+using FastLog.Protocol;
+
+namespace FastLog.Broker.Tests.Producers;
+
+/// <summary>What an idempotent producer is told of a batch whose predecessor was refused, here or elsewhere.</summary>
+public sealed class BatchOrderTests : IAsyncLifetime
+{
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+    private readonly TestController _controller = new();
+    private readonly List<ReplicaBroker> _brokers = [];
+    private TestClient _first = null!;
+    private TestClient _second = null!;
+
+    public Task InitializeAsync()
+    {
+        var config = new ReplicationConfig { FetchWaitMsMax = 100, FetchBackoffMs = 50 };
+        for (var id = 1; id <= 2; id++)
+        {
+            _brokers.Add(new ReplicaBroker(id, Path.Combine(_scratch.Path, $"{id}"), _controller, config, null));
+        }
+
+        (_first, _second) = (_brokers[0].Connect(), _brokers[1].Connect());
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync()
+    {
+        _first.Dispose();
+        _second.Dispose();
+        foreach (var broker in _brokers)
+        {
+            await broker.DisposeAsync();
+        }
+
+        _scratch.Dispose();
+    }
+
+    [Fact]
+    public void A_partition_that_was_made_between_two_batches_does_not_begin_with_the_second()
+    {
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, Send(_first, 0));
+
+        _controller.Create("t", [1]);
+
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, Send(_first, 1));
+        AssertStored(_first, 0, 1, 2);
+    }
+
+    [Fact]
+    public void A_broker_that_began_to_lead_between_two_batches_refuses_both_alike()
+    {
+        _controller.Create("t", [1, 2]);
+        AssertStored(_first, 0);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_second, 1));
+
+        _controller.Elect("t", 2);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_second, 2));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_second, 3));
+        AssertStored(_second, 1, 2, 3);
+    }
+
+    [Fact]
+    public void A_batch_with_acks_1_does_not_overtake_one_that_found_too_few_replicas()
+    {
+        _controller.Create("t", [1, 2], ("min.insync.replicas", "2"));
+        AssertStored(_first, 0);
+        _controller.Fence(2);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_first, 1));
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, _first.TryProduce("t", Batch(2), acks: 1).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    public void A_new_leader_waits_for_the_batch_that_went_to_the_one_before(int storedCount, bool isMoved)
+    {
+        _controller.Create("t", [1, 2]);
+        AssertStored(_first, [.. Enumerable.Range(0, storedCount)]);
+        _controller.Change("t", record =>
+        {
+            record.Leader = 2;
+            if (isMoved)
+            {
+                (record.Replicas, record.Isr) = ([2], [2]);
+            }
+        });
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_second, storedCount + 1));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_second, storedCount + 2));
+        AssertStored(_second, storedCount, storedCount + 1, storedCount + 2);
+    }
+
+    [Fact]
+    public void A_gap_that_is_still_there_when_the_batches_come_again_is_out_of_order()
+    {
+        _controller.Create("t", [1, 2]);
+        AssertStored(_first, 0);
+        _controller.Elect("t", 2);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_second, 2));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_second, 3));
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(_second, 2));
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(_second, 3));
+    }
+
+    [Fact]
+    public void A_producer_that_the_log_has_forgotten_goes_on_with_its_second_try()
+    {
+        _controller.Create("t", [1, 2]);
+        _controller.Elect("t", 2);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(_second, 500));
+        Assert.Equal(ErrorCode.None, Send(_second, 500));
+        Assert.Equal(ErrorCode.None, Send(_second, 501));
+    }
+
+    [Fact]
+    public void A_refused_batch_that_another_leader_has_stored_holds_nothing_back()
+    {
+        _controller.Create("t", [1, 2]);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_second, 0));
+        AssertStored(_first, 0);
+
+        _controller.Elect("t", 2);
+
+        AssertStored(_second, 1);
+    }
+
+    private static byte[] Batch(int sequence) => TestBatch.Idempotent(7, 0, sequence, $"{sequence}");
+
+    private static ErrorCode Send(TestClient client, int sequence) => client.TryProduce("t", Batch(sequence)).ErrorCode;
+
+    private static void AssertStored(TestClient client, params int[] sequences) =>
+        Assert.Equal(sequences, sequences.Select(sequence => (int)client.Produce("t", Batch(sequence))));
+}

@@ -1,0 +1,45 @@
+using FastLog.Broker.Producers;
+using FastLog.Broker.Tests.Harness;
+using FastLog.Protocol;
+using FastLog.Records;
+
+namespace FastLog.Broker.Tests.Producers;
+
+/// <summary>Whose refusals a connection remembers, and for how long.</summary>
+public sealed class RefusedBatchesTests
+{
+    private readonly RefusedBatches _refused = new();
+
+    [Fact]
+    public void A_producer_that_never_sends_again_is_held_back_for_a_bounded_time()
+    {
+        _refused.Add("t", 0, Batch(1), ErrorCode.KafkaStorageError, nowMs: 0);
+
+        Assert.True(_refused.Has("t", 0, Batch(2), RefusedBatches.InFlightMsMax - 1));
+        Assert.Equal(ErrorCode.KafkaStorageError, _refused.RefuseBehind("t", 0, Batch(2)));
+        Assert.False(_refused.Has("t", 0, Batch(3), RefusedBatches.InFlightMsMax));
+    }
+
+    [Fact]
+    public void A_refusal_holds_for_one_partition_and_one_epoch_of_one_producer()
+    {
+        _refused.Add("t", 0, Batch(1), ErrorCode.KafkaStorageError, nowMs: 0);
+
+        Assert.False(_refused.Has("u", 0, Batch(2), 0));
+        Assert.False(_refused.Has("t", 1, Batch(2), 0));
+        Assert.False(_refused.Has("t", 0, Batch(2) with { ProducerId = 8 }, 0));
+        Assert.False(_refused.Has("t", 0, Batch(2) with { ProducerEpoch = 1 }, 0));
+    }
+
+    [Fact]
+    public void Sequence_0_is_behind_the_largest_one()
+    {
+        _refused.Add("t", 0, Batch(int.MaxValue), ErrorCode.NotEnoughReplicas, nowMs: 0);
+
+        Assert.Equal(ErrorCode.NotEnoughReplicas, _refused.RefuseBehind("t", 0, Batch(0)));
+        Assert.Equal(ErrorCode.None, _refused.RefuseBehind("t", 0, Batch(int.MaxValue)));
+    }
+
+    private static RecordBatchHeader Batch(int sequence) =>
+        new RecordBatchView(TestBatch.Idempotent(7, 0, sequence, "v")).Header;
+}
