@@ -147,6 +147,7 @@ internal sealed class LogDirectories
             ClusterId = ClusterId,
             NodeId = options.NodeId,
             NewDirectoryId = RandomIds.New(),
+            FileDeleteDelayMs = options.Config.Given.TopicDefaults.FileDeleteDelayMs,
             ProducerIdExpirationMs = options.Config.Given.ProducerIdExpirationMs,
             CommitJournalBytes = options.CommitJournalBytes,
             FlushBackoffMs = options.FlushBackoffMs,

@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -44,6 +45,24 @@ public sealed class RetentionTests
         Assert.True(await test.Produce("small"));
         await test.Restart();
         Assert.Equal((2L, 6L), (test.Node.Replicas.Find("small", 0)!.LogStartOffset, test.Node.Replicas.Find("small", 0)!.HighWatermark));
+        await test.Stop();
+    }
+
+    [Fact]
+    public async Task What_a_start_finds_of_a_deleted_topic_goes_after_the_brokers_delay()
+    {
+        var config = BrokerConfig.Parse(ServerProperties.Empty.With(["log.segment.delete.delay.ms=0"]), "box").Config;
+        var test = await new TestNode(_files) { Config = new(config) }.Start();
+        await test.Create("t");
+        var id = test.Image.FindTopic("t")!.Id;
+        await test.Delete("t");
+        // As on a broker that was down when the topic was deleted.
+        test.Node.LogDirectories[0].CreateOrOpen(new TopicPartition("t", 0), id, new LogConfig());
+
+        await test.Restart();
+        test.Node.LogDirectories[0].RemoveDueFiles();
+
+        Assert.Empty(TestNode.PartitionDirectories(_files, test.Directories));
         await test.Stop();
     }
 

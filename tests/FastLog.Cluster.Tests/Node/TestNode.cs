@@ -21,6 +21,8 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
 
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
+    public LiveBrokerConfig Config { get; init; } = LiveBrokerConfig.Defaults;
+
     public IReadOnlyList<string> Directories { get; } = directories.Length == 0 ? ["/data"] : directories;
 
     public static ClusterNodeOptions Options(IReadOnlyList<string> directories) => new()
@@ -34,7 +36,7 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
     public async Task<TestNode> Start()
     {
         // The simulated disk copies the whole journal at each crash.
-        var options = Options(Directories) with { CommitJournalBytes = 1024 * 1024 };
+        var options = Options(Directories) with { Config = Config, CommitJournalBytes = 1024 * 1024 };
         _node = await ClusterNode.StartAsync(options, files, Loggers, new ManualClock());
         return this;
     }
