@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Share;
 
@@ -13,9 +14,7 @@ internal static unsafe partial class LibrdkafkaWorker
 
     public static void Run(string servers, QueueWorker worker)
     {
-        // On x64 the default build wants a libsasl2 that Debian does not have. This one does without.
-        NativeLibrary.SetDllImportResolver(typeof(LibrdkafkaWorker).Assembly, (name, assembly, path) =>
-            NativeLibrary.TryLoad($"centos8-{name}", assembly, path, out var handle) ? handle : 0);
+        PackagedLibrdkafka.UseIn(typeof(LibrdkafkaWorker).Assembly);
         var consumer = Subscribe(servers);
         while (true)
         {

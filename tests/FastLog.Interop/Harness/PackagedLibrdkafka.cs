@@ -1,0 +1,15 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+
+namespace FastLog.Interop.Harness;
+
+/// <summary>The librdkafka that Confluent.Kafka brings. On x64 its default build wants a libsasl2 that Debian does not
+/// have, and .NET then takes any librdkafka.so of the machine without a word: that of librdkafka-dev is years
+/// older.</summary>
+internal static class PackagedLibrdkafka
+{
+    /// <summary>Has an assembly call the build that does without libsasl2. Once for each, before its first
+    /// call.</summary>
+    public static void UseIn(Assembly caller) => NativeLibrary.SetDllImportResolver(caller, (name, assembly, path) =>
+        NativeLibrary.TryLoad($"centos8-{name}", assembly, path, out var handle) ? handle : 0);
+}
