@@ -39,6 +39,11 @@ public sealed class TopicProducer
     public bool TryAppend(ReadOnlySpan<byte> value, long token = 0) =>
         TryAppend(AnyPartition, Now, default, keyIsNull: true, value, valueIsNull: false, default, token);
 
+    /// <summary>The same for an array: a null one is stored as null, which a span cannot tell from empty.</summary>
+    /// <returns>False when there is no buffer memory: <see cref="Producer.WaitForSpaceAsync"/>, then try again.</returns>
+    public bool TryAppend(byte[]? value, long token = 0) =>
+        TryAppend(AnyPartition, Now, default, keyIsNull: true, value, valueIsNull: value is null, default, token);
+
     /// <summary>Appends a record.</summary>
     /// <param name="partition">The partition, or <see cref="AnyPartition"/>.</param>
     /// <param name="timestampMs">In ms since 1970, or <see cref="Now"/>.</param>

@@ -11,6 +11,14 @@ public readonly struct RecordHeader
         ValueIsNull = false;
     }
 
+    /// <summary>A header with a value, or without one when the array is null.</summary>
+    public RecordHeader(ReadOnlyMemory<byte> key, byte[]? value)
+    {
+        Key = key;
+        Value = value;
+        ValueIsNull = value is null;
+    }
+
     /// <summary>A header without a value.</summary>
     public RecordHeader(ReadOnlyMemory<byte> key)
     {
