@@ -175,8 +175,20 @@ internal sealed class DeliveryEngine : IAsyncDisposable
     public void GiveUp()
     {
         KafkaException? failure = _resources.Failure;
+        string cause = _resources.ProducerIds.LastFailure is { } noId ? $"; {noId.Message}" : "";
         GiveUp(all: failure is not null, failure ?? new KafkaException(
-            ErrorCode.RequestTimedOut, $"not acknowledged within {_resources.Options.DeliveryTimeoutMs} ms"));
+            ErrorCode.RequestTimedOut, $"not acknowledged within {_resources.Options.DeliveryTimeoutMs} ms{cause}"));
+    }
+
+    /// <summary>The records that wait for a producer id try again, or fail with the refusal.</summary>
+    public void OnProducerIdAnswer(KafkaException? refusal)
+    {
+        if (refusal is not null)
+        {
+            GiveUp(all: true, refusal);
+        }
+
+        PokeAll();
     }
 
     /// <summary>Closes the connections and reports every batch that is left as failed.</summary>

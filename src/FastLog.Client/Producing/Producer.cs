@@ -40,7 +40,7 @@ public sealed partial class Producer : IAsyncDisposable
             options,
             new BufferMemory(options.BufferMemoryBytes),
             _batches,
-            new ProducerIdSource(_cluster, options, () => _engine!.PokeAll()),
+            new ProducerIdSource(_cluster, options, refusal => _engine!.OnProducerIdAnswer(refusal)),
             options.TransactionalId is null
                 ? null
                 : new ProducerTransactions(_cluster, options, () => _engine!.PokeAll()));

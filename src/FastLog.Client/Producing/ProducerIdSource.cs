@@ -6,16 +6,21 @@ namespace FastLog.Client;
 
 /// <summary>The producer id of an idempotent producer: asked for when first needed, and anew when its epochs are used up.
 /// </summary>
-internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions options, Action onAnswer)
+/// <remarks>No failure lasts: whoever still waits asks again after a pause, until his records run out of time.</remarks>
+/// <param name="cluster">Whom to ask.</param>
+/// <param name="options">The pauses.</param>
+/// <param name="onAnswer">Called after each attempt; with the refusal, if the records that wait are to be given up.</param>
+internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions options, Action<KafkaException?> onAnswer)
 {
     private readonly Lock _gate = new();
     private long _producerId = SequenceAssignment.None.ProducerId;
     private short _epoch;
     private bool _isAsking;
-    private KafkaException? _failure;
+    private int _failures;
+    private KafkaException? _lastFailure;
 
-    /// <summary>Why there is no id and never will be, or null.</summary>
-    public KafkaException? Failure => Volatile.Read(ref _failure);
+    /// <summary>Why the last attempt brought no id; null when it did.</summary>
+    public KafkaException? LastFailure => Volatile.Read(ref _lastFailure);
 
     /// <summary>The id and its first epoch; false when it has to be waited for.</summary>
     public bool TryGet(out long producerId, out short epoch)
@@ -29,7 +34,7 @@ internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions op
                 return true;
             }
 
-            if (!_isAsking && _failure is null)
+            if (!_isAsking)
             {
                 _isAsking = true;
                 _ = Task.Run(AskAsync);
@@ -53,30 +58,33 @@ internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions op
 
     private async Task AskAsync()
     {
-        RetryBackoff backoff = RetryBackoff.From(options);
-        long startedAt = options.TimeProvider.GetTimestamp();
-        for (int failures = 1; ; failures++)
+        try
         {
-            try
+            Take(await AskOnceAsync().ConfigureAwait(false));
+        }
+        catch (ObjectDisposedException)
+        {
+            // The producer was closed.
+            return;
+        }
+        catch (KafkaException e)
+        {
+            options.Logger.LogDebug("no producer id yet: {Reason}", e.Message);
+            Volatile.Write(ref _lastFailure, e);
+            if (!e.IsRetriable)
             {
-                Take(await AskOnceAsync().ConfigureAwait(false));
-                break;
-            }
-            catch (Exception e) when (e is KafkaException or ObjectDisposedException)
-            {
-                options.Logger.LogDebug("no producer id yet: {Reason}", e.Message);
-                bool isInTime = options.TimeProvider.GetElapsedTime(startedAt).TotalMilliseconds < options.DeliveryTimeoutMs;
-                if (e is not KafkaException { IsRetriable: true } || !isInTime)
-                {
-                    Fail(e as KafkaException ?? new KafkaException(ErrorCode.NetworkException, e.Message, e));
-                    break;
-                }
+                onAnswer(e);
             }
 
-            await Task.Delay(backoff.After(failures), options.TimeProvider).ConfigureAwait(false);
+            await Task.Delay(RetryBackoff.From(options).After(++_failures), options.TimeProvider).ConfigureAwait(false);
         }
 
-        onAnswer();
+        lock (_gate)
+        {
+            _isAsking = false;
+        }
+
+        onAnswer(null);
     }
 
     private async Task<InitProducerIdResponse> AskOnceAsync()
@@ -96,16 +104,8 @@ internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions op
         {
             _producerId = response.ProducerId;
             _epoch = response.ProducerEpoch;
-            _isAsking = false;
-        }
-    }
-
-    private void Fail(KafkaException failure)
-    {
-        lock (_gate)
-        {
-            Volatile.Write(ref _failure, failure);
-            _isAsking = false;
+            _failures = 0;
+            Volatile.Write(ref _lastFailure, null);
         }
     }
 }

@@ -25,7 +25,7 @@ internal sealed class ProducerResources(
     public ProducerTransactions? Transactions => transactions;
 
     /// <summary>Why nothing more can be stored, or null.</summary>
-    public KafkaException? Failure => transactions?.Failure ?? producerIds.Failure;
+    public KafkaException? Failure => transactions?.Failure;
 
     public RetryBackoff Backoff { get; } = RetryBackoff.From(options);
 

@@ -125,13 +125,23 @@ internal sealed partial class FakeBroker
                 data.Records = RecordsField.Empty;
                 FakePartition? partition = name is null ? null : _cluster.Partition(name, wanted.Partition);
                 data.ErrorCode = partition is null ? ErrorCode.UnknownTopicOrPartition
+                    : partition.FollowerId == NodeId ? partition.FollowerError
                     : partition.LeaderId != NodeId ? ErrorCode.NotLeaderOrFollower
+                    : wanted.CurrentLeaderEpoch >= 0 && wanted.CurrentLeaderEpoch < partition.LeaderEpoch
+                        ? ErrorCode.FencedLeaderEpoch
                     : wanted.FetchOffset < partition.LogStartOffset || wanted.FetchOffset > partition.EndOffset
                         ? ErrorCode.OffsetOutOfRange
                         : partition.FetchError;
                 isReady |= data.ErrorCode != ErrorCode.None;
-                if (data.ErrorCode == ErrorCode.None)
+                if (data.ErrorCode == ErrorCode.None && request.RackId is not "" && partition!.FollowerId >= 0
+                    && partition.FollowerId != NodeId)
                 {
+                    data.PreferredReadReplica = partition.FollowerId;
+                    isReady = true;
+                }
+                else if (data.ErrorCode == ErrorCode.None)
+                {
+                    _cluster.LastSourceId = NodeId;
                     data.HighWatermark = partition!.EndOffset;
                     data.LastStableOffset = partition.EndOffset;
                     data.LogStartOffset = partition.LogStartOffset;
@@ -142,6 +152,25 @@ internal sealed partial class FakeBroker
         }
 
         return (answer, isReady);
+    }
+
+    private OffsetForLeaderEpochResponse EpochEnds(OffsetForLeaderEpochRequest request)
+    {
+        OffsetForLeaderEpochResponse answer = new();
+        foreach (var topic in request.Topics)
+        {
+            var topicAnswer = answer.Topics.Add();
+            topicAnswer.Topic = topic.Topic;
+            foreach (var wanted in topic.Partitions)
+            {
+                var end = topicAnswer.Partitions.Add();
+                end.Partition = wanted.Partition;
+                end.LeaderEpoch = wanted.LeaderEpoch;
+                end.EndOffset = _cluster.Partition(topic.Topic, wanted.Partition)?.EndOffsetOf(wanted.LeaderEpoch) ?? -1;
+            }
+        }
+
+        return answer;
     }
 
     private ListOffsetsResponse ListOffsets(ListOffsetsRequest request)

@@ -83,7 +83,13 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
                 Complete(header, ListOffsets(listOffsets), response);
                 break;
             case InitProducerIdRequest:
-                Complete(header, new InitProducerIdResponse { ProducerId = _cluster.NextProducerId() }, response);
+                Complete(
+                    header,
+                    new InitProducerIdResponse { ErrorCode = _cluster.ProducerIdError, ProducerId = _cluster.NextProducerId() },
+                    response);
+                break;
+            case OffsetForLeaderEpochRequest epochs:
+                Complete(header, EpochEnds(epochs), response);
                 break;
             case CreateTopicsRequest create:
                 Complete(header, CreateTopics(create), response);
@@ -189,6 +195,11 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
             partition.LeaderEpoch = known.Partitions[i].LeaderEpoch;
             partition.ReplicaNodes.Add(partition.LeaderId);
             partition.IsrNodes.Add(partition.LeaderId);
+            if (known.Partitions[i].FollowerId is >= 0 and var followerId)
+            {
+                partition.ReplicaNodes.Add(followerId);
+                partition.IsrNodes.Add(followerId);
+            }
         }
     }
 

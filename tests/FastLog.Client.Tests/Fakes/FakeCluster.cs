@@ -54,6 +54,12 @@ internal sealed class FakeCluster : IAsyncDisposable
 
     public ErrorCode FaultError { get; set; } = ErrorCode.NotLeaderOrFollower;
 
+    /// <summary>What InitProducerId without a transactional id is answered with.</summary>
+    public ErrorCode ProducerIdError { get; set; }
+
+    /// <summary>The broker that served the last fetch.</summary>
+    public int LastSourceId { get; set; }
+
     public bool AutoCreates { get; set; }
 
     /// <summary>The level of the feature transaction.version.</summary>

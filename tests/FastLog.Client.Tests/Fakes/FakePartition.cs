@@ -16,6 +16,12 @@ internal sealed class FakePartition
 
     public int LeaderEpoch { get; set; }
 
+    /// <summary>The follower that the leader names to consumers with a rack, or -1.</summary>
+    public int FollowerId { get; set; } = -1;
+
+    /// <summary>What that follower answers fetches with.</summary>
+    public ErrorCode FollowerError { get; set; }
+
     public long LogStartOffset { get; set; }
 
     public long EndOffset { get; private set; }
@@ -54,10 +60,25 @@ internal sealed class FakePartition
     public void AppendUnchecked(byte[] batch)
     {
         RecordBatchHeader.WriteBaseOffset(batch, EndOffset);
+        RecordBatchHeader.WritePartitionLeaderEpoch(batch, LeaderEpoch);
         RecordBatchHeader.TryRead(batch, out RecordBatchHeader header);
         _batches.Add(batch);
         EndOffset = header.NextOffset;
     }
+
+    /// <summary>An election: the new leader has only the first batches.</summary>
+    public void Elect(int batchesCount)
+    {
+        _batches.RemoveRange(batchesCount, _batches.Count - batchesCount);
+        EndOffset = _batches.Count == 0 ? 0 : new RecordBatchView(_batches[^1]).Header.NextOffset;
+        LeaderEpoch++;
+    }
+
+    /// <summary>Where the first batch of a later epoch begins, or the end.</summary>
+    public long EndOffsetOf(int epoch) => _batches.Select(batch => new RecordBatchView(batch).Header)
+        .Where(header => header.PartitionLeaderEpoch > epoch)
+        .Select(header => header.BaseOffset)
+        .FirstOrDefault(EndOffset);
 
     /// <summary>Forgets producers, as after losing the log's end.</summary>
     public void ForgetProducers() => _producers.Clear();

@@ -20,7 +20,7 @@ public sealed class PartitionOrderTests : IAsyncDisposable
             _options,
             new BufferMemory(_options.BufferMemoryBytes),
             _batches,
-            new ProducerIdSource(_cluster, _options, () => { }));
+            new ProducerIdSource(_cluster, _options, _ => { }));
         _partition = new PartitionQueue("t", 0, resources) { LeaderId = 1 };
         for (var record = 0; record < 3; record++)
         {

@@ -29,7 +29,7 @@ public sealed class PartitionRetryTests : IAsyncDisposable
             _options,
             new BufferMemory(_options.BufferMemoryBytes),
             _batches,
-            new ProducerIdSource(_cluster, _options, () => { }));
+            new ProducerIdSource(_cluster, _options, _ => { }));
         _pause = resources.ToTicks(TimeSpan.FromMilliseconds(_options.RetryBackoffMs));
         _partition = new PartitionQueue("t", 0, resources) { LeaderId = 1 };
         for (var record = 0; record < InFlight; record++)
