@@ -1,10 +1,10 @@
 namespace FastLog.Client;
 
 /// <summary>What was asked of one partition: an answer that finds the partition elsewhere is dropped.</summary>
-internal readonly record struct FetchAsk(AssignedPartition Partition, int Generation, Guid TopicId, long Offset)
+internal readonly record struct FetchAsk(
+    AssignedPartition Partition, int Generation, Guid TopicId, long Offset, int LeaderEpoch)
 {
-    public bool IsCurrent =>
-        Partition.Generation == Generation && Partition.FetchOffset == Offset && Partition.TopicId == TopicId;
+    public bool IsCurrent => this == Partition.Ask;
 }
 
 /// <summary>Where a consumer is in one partition. Guarded by the consumer's lock.</summary>
@@ -14,6 +14,9 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
 
     // What the reader has and has not given back, in the order of offsets.
     private readonly List<FetchedRecords> _lent = [];
+
+    // The leader epoch in which the log was last known to reach FetchOffset.
+    private int _validatedEpoch = -1;
 
     public TopicAndPartition Name => name;
 
@@ -26,10 +29,19 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     /// <summary>The topic that is read; zero when the broker does not say. Stays when the topic is gone.</summary>
     public Guid TopicId { get; set; }
 
-    /// <summary>The broker to fetch from, or -1.</summary>
+    /// <summary>The broker that leads it, or -1.</summary>
     public int LeaderId { get; set; } = -1;
 
     public int LeaderEpoch { get; set; } = -1;
+
+    /// <summary>The follower in the consumer's rack that the leader has named (KIP-392), and when; null for none.</summary>
+    public (int NodeId, long NamedAt)? Follower { get; set; }
+
+    /// <summary>The broker to fetch from, or -1.</summary>
+    public int SourceId => Follower?.NodeId ?? LeaderId;
+
+    /// <summary>Whether the consumer has said that nobody leads it.</summary>
+    public bool IsOffline { get; set; }
 
     /// <summary>Grows with every jump: what was fetched before it is dropped.</summary>
     public int Generation { get; private set; }
@@ -42,6 +54,16 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
 
     /// <summary>The next offset to fetch.</summary>
     public long FetchOffset { get; private set; } = Unknown;
+
+    /// <summary>The leader epoch of the record before <see cref="FetchOffset"/>, or -1.</summary>
+    public int FetchEpoch { get; private set; } = -1;
+
+    /// <summary>Whether the leader has to say first that it has what was read from an earlier one (KIP-320).</summary>
+    public bool NeedsValidation =>
+        FetchOffset >= 0 && FetchEpoch >= 0 && LeaderEpoch > FetchEpoch && LeaderEpoch != _validatedEpoch;
+
+    /// <summary>What a request that is made now asks.</summary>
+    public FetchAsk Ask => new(this, Generation, TopicId, FetchOffset, LeaderEpoch);
 
     /// <summary>The offset after the last record that was handed to the reader, or -1 when not known yet.</summary>
     public long Position { get; private set; } = Unknown;
@@ -83,6 +105,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     public void SeekTo(StartPosition start)
     {
         Wanted = start;
+        progress?.ForgetExplicit();
         JumpTo(start);
     }
 
@@ -96,6 +119,8 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         FetchOffset = start.Offset ?? Unknown;
         Position = FetchOffset;
         PositionEpoch = leaderEpoch;
+        FetchEpoch = leaderEpoch;
+        _validatedEpoch = -1;
         progress?.MoveTo(Position, leaderEpoch);
     }
 
@@ -107,6 +132,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         if (progress is not null)
         {
             progress.Committed = PartitionProgress.Unknown;
+            progress.ForgetExplicit();
         }
     }
 
@@ -116,6 +142,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         JumpTo(StartPosition.Latest);
         Start = null;
         NeedsCommitted = true;
+        progress?.ForgetExplicit();
     }
 
     /// <summary>Goes back to an offset among those handed out; what was fetched behind it is dropped.</summary>
@@ -124,7 +151,26 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         Generation++;
         Start = null;
         FetchOffset = offset;
+        FetchEpoch = PositionEpoch;
         Position = offset;
+    }
+
+    /// <summary>The leader has all that was read, or cannot tell.</summary>
+    public void OnValidated() => _validatedEpoch = LeaderEpoch;
+
+    /// <summary>The leader's log has other records from an offset on than those that were fetched: reading goes on there.
+    /// </summary>
+    public void OnTruncated(long endOffset, int leaderEpoch)
+    {
+        if (endOffset < Position)
+        {
+            PositionEpoch = leaderEpoch;
+            _lent.ForEach(records => records.ValidUntil = Math.Min(records.ValidUntil, endOffset));
+            progress?.Truncate(endOffset, leaderEpoch);
+        }
+
+        CutBackTo(Math.Min(endOffset, Position));
+        OnValidated();
     }
 
     /// <summary>Lent records come back; true when reading goes back to those of them that were not taken.</summary>
@@ -152,13 +198,15 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     {
         Start = start;
         FetchOffset = Unknown;
+        progress?.ForgetExplicit();
     }
 
     /// <summary>The offset that was asked for came.</summary>
-    public void Resolve(long offset)
+    public void Resolve(long offset, int leaderEpoch)
     {
         Start = null;
         FetchOffset = offset;
+        FetchEpoch = leaderEpoch;
         if (Position == Unknown)
         {
             Position = offset;
@@ -172,15 +220,22 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         // What was fetched ahead is dropped, and fetched again after the pause.
         Generation++;
         FetchOffset = Position;
+        FetchEpoch = PositionEpoch;
         Start = Position == Unknown ? Start : null;
     }
 
     public void Resume() => IsPaused = false;
 
     public bool IsFetchableFrom(int nodeId, long now) =>
-        LeaderId == nodeId && !IsPaused && !HasFailed && Start is null && FetchOffset >= 0 && now >= NotBefore;
+        SourceId == nodeId && !IsPaused && !HasFailed && Start is null && FetchOffset >= 0 && now >= NotBefore
+        && !NeedsValidation;
 
-    public void OnFetched(long nextOffset) => FetchOffset = nextOffset;
+    public void OnFetched(long nextOffset, int leaderEpoch)
+    {
+        FetchOffset = nextOffset;
+        FetchEpoch = leaderEpoch;
+        OnValidated();
+    }
 
     public void OnDelivered(FetchedRecords records)
     {

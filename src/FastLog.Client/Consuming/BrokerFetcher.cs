@@ -84,13 +84,10 @@ internal sealed class BrokerFetcher
     private async Task RecoverAsync(Exception e)
     {
         Options.Logger.LogDebug("fetching from broker {NodeId}: {Reason}", _nodeId, e.Message);
-        if (e is KafkaException { IsRetriable: false } fatal)
-        {
-            _consumer.Fail(_asked, fatal);
-        }
-
+        // A broker that has left the metadata has a successor.
+        _consumer.OnFetchLost(
+            _asked, e is KafkaException { IsRetriable: false, ErrorCode: not ErrorCode.BrokerNotAvailable } fatal ? fatal : null);
         _failures++;
-        _consumer.OnLeadersStale();
         await Task.Delay(RetryBackoff.From(Options).After(_failures), Options.TimeProvider, _consumer.Closing)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -148,8 +145,9 @@ internal sealed class BrokerFetcher
         _request.MinBytes = Options.FetchMinBytes;
         _request.MaxBytes = Options.FetchMaxBytes;
         _request.IsolationLevel = (sbyte)Options.IsolationLevel;
+        _request.RackId = _consumer.FetchRack;
         FetchRequest.FetchTopic? topic = null;
-        foreach ((AssignedPartition partition, _, Guid topicId, long offset) in _asked)
+        foreach ((AssignedPartition partition, _, Guid topicId, long offset, int leaderEpoch) in _asked)
         {
             if (topic is null || topic.Topic != partition.Name.Topic)
             {
@@ -158,7 +156,7 @@ internal sealed class BrokerFetcher
 
             FetchRequest.FetchPartition wanted = topic.Partitions.Add();
             wanted.Partition = partition.Name.Partition;
-            wanted.CurrentLeaderEpoch = partition.LeaderEpoch;
+            wanted.CurrentLeaderEpoch = leaderEpoch;
             wanted.FetchOffset = offset;
             wanted.PartitionMaxBytes = Options.MaxPartitionFetchBytes;
         }
@@ -197,6 +195,10 @@ internal sealed class BrokerFetcher
                 if (data.ErrorCode != ErrorCode.None)
                 {
                     _consumer.OnFetchError(asked, data.ErrorCode);
+                }
+                else if (data.PreferredReadReplica >= 0 && data.PreferredReadReplica != _nodeId)
+                {
+                    _consumer.OnFollowerNamed(asked, data.PreferredReadReplica);
                 }
                 else
                 {

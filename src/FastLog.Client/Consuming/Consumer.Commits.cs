@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
-/// <content>Committing, and starting where the group has committed.</content>
+/// <content>Committing.</content>
 public sealed partial class Consumer
 {
     private readonly GroupOffsets? _offsets;
@@ -34,8 +34,7 @@ public sealed partial class Consumer
     {
         ArgumentNullException.ThrowIfNull(offsets);
         RequireGroup();
-        return CommitAsync(
-            new(offsets, _topicIds), Options.ApiTimeoutMs, static error => error == ErrorCode.UnknownTopicOrPartition, cancellationToken);
+        return CommitExplicitAsync(offsets, Options.ApiTimeoutMs, IsTopicNotKnownYet, cancellationToken);
     }
 
     /// <summary>Commits the position in every partition, or given offsets, with one attempt; need not be awaited (commitAsync).
@@ -46,7 +45,7 @@ public sealed partial class Consumer
     public Task CommitOnceAsync(IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>? offsets = null)
     {
         RequireGroup();
-        return CommitAsync(new(offsets ?? Positions(), _topicIds), 0, null, Closing);
+        return CommitExplicitAsync(offsets ?? Positions(), 0, null, Closing);
     }
 
     /// <summary>Goes back to what the group has committed, in every partition: after a transaction that was to commit what
@@ -120,6 +119,30 @@ public sealed partial class Consumer
         return positions;
     }
 
+    private static bool IsTopicNotKnownYet(ErrorCode error) => error == ErrorCode.UnknownTopicOrPartition;
+
+    /// <summary>Commits for the application. Automatic commits stay at or above that from the call on, unless it fails.
+    /// </summary>
+    private async Task CommitExplicitAsync(
+        IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> offsets,
+        int timeoutMs,
+        Func<ErrorCode, bool>? isRetriable,
+        CancellationToken cancellationToken)
+    {
+        ForEachProgress(offsets.Keys, (name, progress) => progress.Explicit = offsets[name]);
+        try
+        {
+            await CommitAsync(new(offsets, _topicIds), timeoutMs, isRetriable, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            ForEachProgress(
+                offsets.Keys,
+                (name, progress) => progress.Explicit = progress.Explicit == offsets[name] ? null : progress.Explicit);
+            throw;
+        }
+    }
+
     private Task CommitAsync(
         OffsetsRead read, int timeoutMs, Func<ErrorCode, bool>? isRetriable, CancellationToken cancellationToken) =>
         read.Offsets.Count == 0
@@ -150,7 +173,7 @@ public sealed partial class Consumer
             }
 
             // Until there is an answer nobody knows, and not after a failure either.
-            OnCommitted(offsets.Keys, static _ => PartitionProgress.Unknown);
+            ForEachProgress(offsets.Keys, static (_, progress) => progress.Committed = PartitionProgress.Unknown);
             int epoch = -1;
             await _coordinator!.AskAsync(
                 async connection =>
@@ -165,7 +188,7 @@ public sealed partial class Consumer
                 error => isRetriable?.Invoke(error) == true
                     || (error == ErrorCode.StaleMemberEpoch && Identity().Epoch > epoch),
                 cancellationToken).ConfigureAwait(false);
-            OnCommitted(offsets.Keys, partition => offsets[partition].Offset);
+            ForEachProgress(offsets.Keys, (name, progress) => progress.Committed = offsets[name].Offset);
         }
         finally
         {
@@ -173,7 +196,7 @@ public sealed partial class Consumer
         }
     }
 
-    private void OnCommitted(IEnumerable<TopicAndPartition> partitions, Func<TopicAndPartition, long> offsetOf)
+    private void ForEachProgress(IEnumerable<TopicAndPartition> partitions, Action<TopicAndPartition, PartitionProgress> change)
     {
         lock (_gate)
         {
@@ -181,7 +204,7 @@ public sealed partial class Consumer
             {
                 if (_assigned.GetValueOrDefault(name)?.Progress is { } progress)
                 {
-                    progress.Committed = offsetOf(name);
+                    change(name, progress);
                 }
             }
         }
@@ -209,10 +232,10 @@ public sealed partial class Consumer
         {
             foreach ((TopicAndPartition name, AssignedPartition partition) in _assigned)
             {
-                OffsetAndMetadata offset = _commitsFirst
+                OffsetAndMetadata offset = partition.Progress!.NotBelowExplicit(_commitsFirst
                     ? new OffsetAndMetadata(partition.Taken, partition.PositionEpoch)
-                    : partition.Progress!.Confirmed;
-                if (offset.Offset >= 0 && offset.Offset != partition.Progress!.Committed)
+                    : partition.Progress.Confirmed);
+                if (offset.Offset >= 0 && offset.Offset != partition.Progress.Committed)
                 {
                     due[name] = offset;
                 }
@@ -273,7 +296,8 @@ public sealed partial class Consumer
                 fetched.Add(records);
                 if (records.Generation == records.Assigned.Generation)
                 {
-                    offsets[records.Assigned.Name] = new OffsetAndMetadata(records.NextOffset, records.LeaderEpoch);
+                    offsets[records.Assigned.Name] = records.Assigned.Progress!.NotBelowExplicit(
+                        new OffsetAndMetadata(records.NextOffset, records.LeaderEpoch));
                 }
             }
         }
@@ -281,7 +305,8 @@ public sealed partial class Consumer
         bool isCommitted = false;
         try
         {
-            await CommitAsync(offsets, cancellationToken).ConfigureAwait(false);
+            await CommitAsync(new(offsets, _topicIds), Options.ApiTimeoutMs, IsTopicNotKnownYet, cancellationToken)
+                .ConfigureAwait(false);
             isCommitted = true;
         }
         catch (KafkaException e) when (IsRebalance(e.ErrorCode))
@@ -326,83 +351,6 @@ public sealed partial class Consumer
         if (!isCommitted)
         {
             OnChange();
-        }
-    }
-
-    /// <summary>Asks what the group has committed for partitions that start there; false when some are still open.</summary>
-    private async Task<bool> FindCommittedAsync()
-    {
-        List<(AssignedPartition Partition, int Generation)> open;
-        lock (_gate)
-        {
-            open = [.. _assigned.Values.Where(partition => partition.NeedsCommitted && !partition.HasFailed)
-                .Select(partition => (partition, partition.Generation))];
-        }
-
-        if (open.Count == 0)
-        {
-            return true;
-        }
-
-        Dictionary<TopicAndPartition, OffsetAndMetadata> committed;
-        try
-        {
-            committed = await _coordinator!.AskAsync(
-                connection => _offsets!.FetchAsync(
-                    connection, [.. open.Select(item => item.Partition.Name)], Identity(), Closing),
-                0,
-                null,
-                Closing).ConfigureAwait(false);
-        }
-        catch (KafkaException e) when (!IsRebalance(e.ErrorCode) && !e.IsRetriable && !GroupCoordinator.IsWorthRetrying(e.ErrorCode))
-        {
-            committed = [];
-            lock (_gate)
-            {
-                open.ForEach(item => FailLocked(item.Partition, e));
-            }
-        }
-
-        lock (_gate)
-        {
-            foreach ((AssignedPartition partition, int generation) in open)
-            {
-                if (partition.Generation == generation && partition is { NeedsCommitted: true, HasFailed: false })
-                {
-                    StartLocked(partition, committed.TryGetValue(partition.Name, out OffsetAndMetadata offset) ? offset : null);
-                }
-            }
-        }
-
-        _readable.Set();
-        lock (_gate)
-        {
-            return !_assigned.Values.Any(partition => partition is { NeedsCommitted: true, HasFailed: false });
-        }
-    }
-
-    private void StartLocked(AssignedPartition partition, OffsetAndMetadata? committed)
-    {
-        if (committed is { } there)
-        {
-            partition.JumpTo(StartPosition.AtOffset(there.Offset), there.LeaderEpoch);
-            partition.Progress!.Committed = there.Offset;
-        }
-        else if (Options.InitialPosition is { } initial)
-        {
-            partition.JumpTo(InitialPositionOfLocked(partition, initial));
-        }
-        else if (Options.OffsetReset == OffsetReset.None)
-        {
-            FailLocked(partition, KafkaException.For(
-                ErrorCode.OffsetOutOfRange,
-                partition.Name.ToString(),
-                $"group {Options.GroupId} has committed nothing for it, and there is no offset reset"));
-        }
-        else
-        {
-            partition.JumpTo(InitialPositionOfLocked(
-                partition, Options.OffsetReset == OffsetReset.Earliest ? StartPosition.Earliest : StartPosition.Latest));
         }
     }
 

@@ -1,12 +1,30 @@
 using System.Buffers;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
 /// <content>What the fetchers ask and bring.</content>
 public sealed partial class Consumer
 {
+    /// <summary>So long after a follower has failed, leaders are not told the rack: they would name it again.</summary>
+    private const int RackPauseMs = 10_000;
+
+    private long? _followerFailedAt;
+
+    /// <summary>The rack that fetches name; empty for none.</summary>
+    internal string FetchRack
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _followerFailedAt is { } at && MsSince(at) < RackPauseMs ? "" : Options.ClientRack ?? "";
+            }
+        }
+    }
+
     /// <summary>Lists the partitions that can be fetched from a broker now.</summary>
     internal void CollectFetchable(int nodeId, List<FetchAsk> into)
     {
@@ -17,7 +35,7 @@ public sealed partial class Consumer
             {
                 if (partition.IsFetchableFrom(nodeId, now))
                 {
-                    into.Add(new FetchAsk(partition, partition.Generation, partition.TopicId, partition.FetchOffset));
+                    into.Add(partition.Ask);
                 }
             }
         }
@@ -49,7 +67,7 @@ public sealed partial class Consumer
                 FetchedRecords records = _spares.TryPop(out FetchedRecords? spare) ? spare : new FetchedRecords(this);
                 next.Offset = Math.Max(next.Offset, partition.FetchOffset);
                 records.Fill(frame, partition, next, wholeBatches, data);
-                partition.OnFetched(next.Offset);
+                partition.OnFetched(next.Offset, next.LeaderEpoch);
                 _fetched.Enqueue(records);
             }
         }
@@ -58,6 +76,38 @@ public sealed partial class Consumer
         {
             _readable.Set();
         }
+    }
+
+    /// <summary>The leader names a follower in the consumer's rack to read from (KIP-392).</summary>
+    internal void OnFollowerNamed(in FetchAsk asked, int followerId)
+    {
+        lock (_gate)
+        {
+            if (asked.IsCurrent)
+            {
+                asked.Partition.Follower = (followerId, Options.TimeProvider.GetTimestamp());
+            }
+        }
+
+        WakeFetchers();
+    }
+
+    /// <summary>A broker did not answer a fetch; with a failure, it never will.</summary>
+    internal void OnFetchLost(List<FetchAsk> partitions, KafkaException? failure)
+    {
+        lock (_gate)
+        {
+            foreach (FetchAsk asked in partitions)
+            {
+                if (!TryLeaveFollowerLocked(asked.Partition) && asked.IsCurrent && failure is not null)
+                {
+                    FailLocked(asked.Partition, failure);
+                }
+            }
+        }
+
+        OnLeadersStale();
+        _readable.Set();
     }
 
     internal void OnFetchError(in FetchAsk asked, ErrorCode error)
@@ -70,10 +120,14 @@ public sealed partial class Consumer
             }
 
             AssignedPartition partition = asked.Partition;
-            if (error == ErrorCode.OffsetOutOfRange && Options.OffsetReset != OffsetReset.None)
+            if (TryLeaveFollowerLocked(partition))
             {
-                partition.ResetTo(
-                    Options.OffsetReset == OffsetReset.Earliest ? StartPosition.Earliest : StartPosition.Latest);
+                // A follower may lag or be gone: only the leader's word counts.
+                Options.Logger.LogDebug("{Partition}: the follower answers {Error}", partition.Name, error);
+            }
+            else if (error == ErrorCode.OffsetOutOfRange && Options.OffsetReset != OffsetReset.None)
+            {
+                partition.ResetTo(ResetPosition);
             }
             else if (error == ErrorCode.CorruptMessage)
             {
@@ -111,14 +165,6 @@ public sealed partial class Consumer
         _readable.Set();
     }
 
-    internal void Fail(List<FetchAsk> partitions, KafkaException error)
-    {
-        foreach (FetchAsk asked in partitions)
-        {
-            Fail(asked, error);
-        }
-    }
-
     internal void TakeBack(FetchedRecords records, AssignedPartition partition)
     {
         bool isCut;
@@ -153,6 +199,20 @@ public sealed partial class Consumer
 
         return isCut;
     }
+
+    private bool TryLeaveFollowerLocked(AssignedPartition partition)
+    {
+        if (partition.Follower is null)
+        {
+            return false;
+        }
+
+        partition.Follower = null;
+        _followerFailedAt = Options.TimeProvider.GetTimestamp();
+        return true;
+    }
+
+    private double MsSince(long timestamp) => Options.TimeProvider.GetElapsedTime(timestamp).TotalMilliseconds;
 
     private void FailLocked(AssignedPartition partition, KafkaException error)
     {

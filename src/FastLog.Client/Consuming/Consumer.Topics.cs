@@ -73,8 +73,7 @@ public sealed partial class Consumer
         var known = topic is not null && (uint)partition.Name.Partition < (uint)topic.Partitions.Count
             ? topic.Partitions[partition.Name.Partition]
             : null;
-        partition.LeaderId = known?.LeaderId ?? -1;
-        partition.LeaderEpoch = known?.LeaderEpoch ?? -1;
+        TakeLeaderLocked(partition, known);
         if (topic is null)
         {
             return;
@@ -86,6 +85,27 @@ public sealed partial class Consumer
         if (isAnother)
         {
             StartAnewLocked(partition);
+        }
+    }
+
+    private void TakeLeaderLocked(AssignedPartition partition, PartitionMetadata? known)
+    {
+        var isFollowerGood = partition.Follower is { } follower && known?.LeaderEpoch == partition.LeaderEpoch
+            && known.Isr.Contains(follower.NodeId) && MsSince(follower.NamedAt) < Options.MetadataAgeMsMax;
+        if (!isFollowerGood)
+        {
+            partition.Follower = null;
+        }
+
+        partition.LeaderId = known?.LeaderId ?? -1;
+        partition.LeaderEpoch = known?.LeaderEpoch ?? -1;
+        if (known is not null && partition.IsOffline != (known.LeaderId < 0))
+        {
+            partition.IsOffline = known.LeaderId < 0;
+            Options.Logger.LogWarning(
+                "{Partition} {State}",
+                partition.Name,
+                partition.IsOffline ? $"{OffsetLookup.WhyOffline(known)}; waiting for it" : "has a leader again");
         }
     }
 
@@ -167,7 +187,7 @@ public sealed partial class Consumer
         CancellationToken cancellationToken)
     {
         var isFresh = !isFreshNeeded && _topicsCheckedAt is { } checkedAt
-            && Options.TimeProvider.GetElapsedTime(checkedAt).TotalMilliseconds < TopicsCheckedAgeMsMax;
+            && MsSince(checkedAt) < TopicsCheckedAgeMsMax;
         if (!isFresh)
         {
             await LearnTopicsAsync(cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
@@ -50,6 +49,7 @@ public sealed partial class Consumer
             bool isComplete = await TryAsync(RefreshLeadersAsync).ConfigureAwait(false);
             isComplete &= await TryAsync(FindCommittedAsync).ConfigureAwait(false);
             isComplete &= await TryAsync(ResolvePositionsAsync).ConfigureAwait(false);
+            isComplete &= await TryAsync(ValidatePositionsAsync).ConfigureAwait(false);
             WakeFetchers();
             failures = isComplete ? 0 : failures + 1;
             await RestAsync(failures == 0 ? null : backoff.After(failures)).ConfigureAwait(false);
@@ -120,72 +120,6 @@ public sealed partial class Consumer
         return !isNeeded || await LearnTopicsAsync(Closing).ConfigureAwait(false);
     }
 
-    /// <summary>Asks for the offsets of partitions that start at a place without one; false when some are still open.</summary>
-    private async Task<bool> ResolvePositionsAsync()
-    {
-        List<(AssignedPartition Partition, int Generation, StartPosition Start)> open;
-        lock (_gate)
-        {
-            open = [.. _assigned.Values
-                .Where(partition => partition.Start is not null && partition.LeaderId >= 0 && !partition.HasFailed)
-                .Select(partition => (partition, partition.Generation, partition.Start!.Value))];
-        }
-
-        bool isComplete = true;
-        foreach (var ofLeader in open.GroupBy(item => item.Partition.LeaderId).ToList())
-        {
-            BrokerConnection connection = await _cluster.BrokerAsync(ofLeader.Key, ConnectionUse.Requests, Closing)
-                .ConfigureAwait(false);
-            Dictionary<TopicAndPartition, FoundOffset> found = await OffsetLookup.AskAsync(
-                connection,
-                ofLeader.Select(item => (item.Partition.Name, item.Start.ListOffsetsTimestamp)),
-                Options.IsolationLevel,
-                Closing).ConfigureAwait(false);
-            foreach ((AssignedPartition partition, int generation, _) in ofLeader)
-            {
-                FoundOffset offset = found.GetValueOrDefault(
-                    partition.Name, new FoundOffset(ErrorCode.UnknownTopicOrPartition, -1, -1, -1));
-                isComplete &= TryResolve(partition, generation, offset);
-            }
-        }
-
-        return isComplete;
-    }
-
-    private bool TryResolve(AssignedPartition partition, int generation, FoundOffset found)
-    {
-        lock (_gate)
-        {
-            if (partition.Generation != generation)
-            {
-                return false;
-            }
-
-            if (found.ErrorCode == ErrorCode.None && found.Offset >= 0)
-            {
-                partition.Resolve(found.Offset);
-                return true;
-            }
-
-            if (found.ErrorCode == ErrorCode.None)
-            {
-                // No record is that late: at the end, which takes another question.
-                partition.JumpTo(StartPosition.Latest);
-                return false;
-            }
-
-            if (!found.ErrorCode.IsRetriable())
-            {
-                FailLocked(partition, KafkaException.For(found.ErrorCode, partition.Name.ToString()));
-                _readable.Set();
-                return true;
-            }
-
-            _areLeadersStale |= found.ErrorCode.RefreshesMetadata();
-            return false;
-        }
-    }
-
     private void WakeFetchers()
     {
         lock (_gate)
@@ -195,11 +129,11 @@ public sealed partial class Consumer
                 return;
             }
 
-            foreach (int leaderId in _assigned.Values.Select(partition => partition.LeaderId).Where(id => id >= 0).Distinct())
+            foreach (int nodeId in _assigned.Values.Select(partition => partition.SourceId).Where(id => id >= 0).Distinct())
             {
-                if (!_fetchers.ContainsKey(leaderId))
+                if (!_fetchers.ContainsKey(nodeId))
                 {
-                    _fetchers.Add(leaderId, new BrokerFetcher(leaderId, this, _cluster));
+                    _fetchers.Add(nodeId, new BrokerFetcher(nodeId, this, _cluster));
                 }
             }
 

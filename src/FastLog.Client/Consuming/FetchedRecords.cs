@@ -59,7 +59,10 @@ public sealed partial class FetchedRecords : IDisposable
 
     /// <summary>Where <see cref="TakeUntil"/> said, or <see cref="NextOffset"/> or more. Commits of other threads look at it.
     /// </summary>
-    internal long TakenUntil => Volatile.Read(ref _takenUntil);
+    internal long TakenUntil => Math.Min(Volatile.Read(ref _takenUntil), ValidUntil);
+
+    /// <summary>From here on the log has lost these records since they were lent. Guarded by the consumer's lock.</summary>
+    internal long ValidUntil { get; set; }
 
     /// <summary>Whether some of the records are not taken.</summary>
     internal bool IsPartlyTaken => TakenUntil < NextOffset;
@@ -140,6 +143,7 @@ public sealed partial class FetchedRecords : IDisposable
         Generation = partition.Generation;
         (NextOffset, LeaderEpoch) = next;
         _takenUntil = long.MaxValue;
+        ValidUntil = long.MaxValue;
         LoanNumber = -1;
         bool isCommittedOnly = _consumer.Options.IsolationLevel == IsolationLevel.ReadCommitted;
         EndOffset = isCommittedOnly && data.LastStableOffset >= 0 ? data.LastStableOffset : data.HighWatermark;

@@ -13,6 +13,10 @@ public readonly record struct FoundOffset(ErrorCode ErrorCode, long Offset, long
 /// <summary>Asks leaders for offsets.</summary>
 internal static class OffsetLookup
 {
+    /// <summary>What follows the name of a partition that nobody leads.</summary>
+    public static string WhyOffline(PartitionMetadata partition) =>
+        $"has no leader: no in-sync replica runs (replicas: {string.Join(',', partition.Replicas)})";
+
     /// <summary>Asks one broker for offsets of partitions that it leads.</summary>
     /// <param name="connection">The broker.</param>
     /// <param name="wanted">The partitions, each with what ListOffsets calls its timestamp.</param>
@@ -51,5 +55,39 @@ internal static class OffsetLookup
         }
 
         return found;
+    }
+
+    /// <summary>Asks one broker where epochs end in partitions that it leads; the offset is -1 where it cannot say.</summary>
+    /// <param name="connection">The broker.</param>
+    /// <param name="wanted">The partitions, each with the epoch of its leader and the one that is asked about.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <exception cref="KafkaException">There is no answer.</exception>
+    public static async Task<Dictionary<TopicAndPartition, FoundOffset>> AskEpochEndsAsync(
+        BrokerConnection connection,
+        IEnumerable<(TopicAndPartition Partition, int CurrentEpoch, int Epoch)> wanted,
+        CancellationToken cancellationToken)
+    {
+        // Before version 3 only brokers were allowed to ask.
+        if (!connection.Supports(ApiKey.OffsetForLeaderEpoch, 3))
+        {
+            return wanted.ToDictionary(item => item.Partition, _ => new FoundOffset(ErrorCode.None, -1, -1, -1));
+        }
+
+        OffsetForLeaderEpochRequest request = new() { ReplicaId = -1 };
+        foreach (var topic in wanted.GroupBy(item => item.Partition.Topic))
+        {
+            var added = request.Topics.Add();
+            added.Topic = topic.Key;
+            foreach (var (partition, currentEpoch, epoch) in topic)
+            {
+                var item = added.Partitions.Add();
+                (item.Partition, item.CurrentLeaderEpoch, item.LeaderEpoch) = (partition.Partition, currentEpoch, epoch);
+            }
+        }
+
+        var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+        return response.Topics.SelectMany(topic => topic.Partitions.Select(end => (
+            new TopicAndPartition(topic.Topic, end.Partition),
+            new FoundOffset(end.ErrorCode, end.EndOffset, -1, end.LeaderEpoch)))).ToDictionary();
     }
 }

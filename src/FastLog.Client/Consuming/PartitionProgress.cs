@@ -19,6 +19,32 @@ internal sealed class PartitionProgress
     /// <summary>What was committed last, or below 0 when that is not known.</summary>
     public long Committed { get; set; } = Unknown;
 
+    /// <summary>What the application has committed itself, until it goes back; null for nothing.</summary>
+    public OffsetAndMetadata? Explicit { get; set; }
+
+    /// <summary>What an automatic commit may make of an offset: it never sets back what the application committed.</summary>
+    public OffsetAndMetadata NotBelowExplicit(OffsetAndMetadata offset) =>
+        Explicit is { } own && own.Offset >= offset.Offset ? own : offset;
+
+    /// <summary>Reading goes back, and automatic commits with it.</summary>
+    public void ForgetExplicit() => Explicit = null;
+
+    /// <summary>The log has lost its records from an offset on: those that take their place are not processed.</summary>
+    public void Truncate(long endOffset, int leaderEpoch)
+    {
+        OffsetAndMetadata end = new(endOffset, leaderEpoch);
+        _processed = _processed.Offset > endOffset ? end : _processed;
+        Confirmed = Confirmed.Offset > endOffset ? end : Confirmed;
+        Explicit = Explicit?.Offset > endOffset ? end : Explicit;
+        for (int i = 0; i < _loans.Count; i++)
+        {
+            if (_loans[i].NextOffset > endOffset)
+            {
+                _loans[i] = _loans[i] with { NextOffset = endOffset, LeaderEpoch = leaderEpoch };
+            }
+        }
+    }
+
     /// <summary>Records up to an offset were lent; the number to give them back under.</summary>
     public int Lend(long nextOffset, int leaderEpoch)
     {
@@ -79,6 +105,7 @@ internal sealed class PartitionProgress
         if (position < _processed.Offset)
         {
             _processed = new OffsetAndMetadata(position, loan.LeaderEpoch);
+            ForgetExplicit();
         }
 
         return GiveBack(number);

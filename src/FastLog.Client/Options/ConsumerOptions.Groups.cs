@@ -67,7 +67,8 @@ public sealed partial record ConsumerOptions
     /// broker's choice. Consumer protocol only.</summary>
     public string? GroupRemoteAssignor { get; init; }
 
-    /// <summary>The rack of this client (client.rack); null for none.</summary>
+    /// <summary>The rack of this client (client.rack); null for none. Leaders that select replicas by rack then have
+    /// it read from a follower there (KIP-392).</summary>
     public string? ClientRack { get; init; }
 
     /// <summary>Without a heartbeat for so long a member is removed (session.timeout.ms); classic protocol only, the
@@ -83,7 +84,7 @@ public sealed partial record ConsumerOptions
     public int MaxPollIntervalMs { get; init; } = 300_000;
 
     /// <summary>Whether offsets are committed without being asked to (enable.auto.commit): as <see cref="Delivery"/>
-    /// says.</summary>
+    /// says. They do not set back an offset that the application has committed itself, until it seeks.</summary>
     public bool EnableAutoCommit { get; init; } = true;
 
     /// <summary>How often offsets of processed records are committed (auto.commit.interval.ms); at least once only.</summary>

@@ -42,7 +42,9 @@ public sealed partial record ConsumerOptions : ClientOptions
     /// <summary>Which records are seen (isolation.level).</summary>
     public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadUncommitted;
 
-    /// <summary>Where to go when the wanted offset is not in the log (auto.offset.reset).</summary>
+    /// <summary>Where to go when the wanted offset is not in the log (auto.offset.reset). When a new leader lacks
+    /// records that were read (KIP-320), reading goes back to where the logs part, or fails with
+    /// <see cref="OffsetReset.None"/>.</summary>
     public OffsetReset OffsetReset { get; init; } = OffsetReset.Earliest;
 
     /// <summary>Whether reading goes on when a topic was deleted and one of the same name made: at the first record of the new
