@@ -1,5 +1,6 @@
 using FastLog.Broker;
 using FastLog.Configs;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Testing.Brokers;
@@ -15,6 +16,9 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
     private readonly int[] _ports = [.. Enumerable.Range(0, 2 * count).Select(_ => LoopbackPort.Free())];
     private readonly BrokerServer?[] _servers = new BrokerServer?[count];
+
+    /// <summary>Where all nodes log.</summary>
+    public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
     /// <summary>The nodes that run, by ascending id.</summary>
     public IEnumerable<BrokerServer> Running => _servers.OfType<BrokerServer>();
@@ -58,7 +62,7 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
         ]);
         var (config, _) = BrokerConfig.Parse(properties, "localhost");
         _servers[id - 1] = await BrokerServer.StartAsync(
-            config, NullLoggerFactory.Instance, TimeProvider.System, CancellationToken.None);
+            config, Loggers, TimeProvider.System, CancellationToken.None);
     }
 
     /// <summary>Stops a node cleanly.</summary>

@@ -17,6 +17,9 @@ internal interface ILeaderConnection : IAsyncDisposable
     /// <summary>Version of Fetch that both speak.</summary>
     short FetchVersion { get; }
 
+    /// <summary>Whether it still works, as far as is known.</summary>
+    bool IsOpen { get; }
+
     /// <summary>Fetches. The response's records lie in the frame that came, until what is returned is
     /// disposed.</summary>
     /// <exception cref="IOException">The connection was lost.</exception>

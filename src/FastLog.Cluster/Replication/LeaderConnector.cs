@@ -56,6 +56,8 @@ internal sealed class LeaderConnector(
     {
         public short FetchVersion => fetchVersion;
 
+        public bool IsOpen => connection.IsOpen;
+
         public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
         {
             var frame = await connection.SendAsync(request, fetchVersion).ConfigureAwait(false);

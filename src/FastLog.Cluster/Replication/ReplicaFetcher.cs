@@ -117,6 +117,12 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         while (!_stopping.IsCancellationRequested)
         {
+            if (_connection is { IsOpen: false })
+            {
+                // The leader closes the connection of a lane that had nothing to fetch for long. That is no failure.
+                await DisconnectAsync().ConfigureAwait(false);
+            }
+
             var retryAtMs = long.MaxValue;
             TakeArrivals();
             Plan(ref retryAtMs);

@@ -15,6 +15,8 @@ internal sealed class LeaderWire(BrokerCluster cluster, BrokerMachine broker) : 
     {
         public short FetchVersion => ApiCatalog.Get(ApiKey.Fetch).MaxVersion;
 
+        public bool IsOpen => true;
+
         public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
         {
             var answer = await AskAsync(request);
