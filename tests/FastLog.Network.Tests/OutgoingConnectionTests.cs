@@ -175,6 +175,7 @@ public sealed class OutgoingConnectionTests : IDisposable
     [InlineData(new byte[] { 0, 0, 0, 4, 0, 0, 0, 2 }, "correlation id 2")]
     [InlineData(new byte[] { 0x7F, 0, 0, 0 }, "cannot be 2130706432 bytes long")]
     [InlineData(new byte[] { 0, 0, 0, 3, 1, 2, 3 }, "cannot be 3 bytes long")]
+    [InlineData(new byte[] { 0x48, 0x54, 0x54, 0x50 }, "speaks HTTP")]
     [InlineData(new byte[] { 0, 0, 0, 4, 0, 0, 0, 1, 0, 0, 0, 4, 0, 0, 0, 2 }, "without a request")]
     public async Task Bytes_that_are_no_response_end_the_connection(byte[] answer, string reason)
     {

@@ -20,7 +20,13 @@ internal sealed class UnregisterBrokerHandler(IBrokerView broker, Controller con
         return new UnregisterBrokerResponse
         {
             ErrorCode = error,
-            ErrorMessage = error == ErrorCode.InvalidRequest ? $"Broker {request.BrokerId} is running." : "",
+            ErrorMessage = error switch
+            {
+                ErrorCode.None => "",
+                ErrorCode.InvalidRequest => $"Broker {request.BrokerId} is running.",
+                ErrorCode.BrokerIdNotRegistered => $"Broker {request.BrokerId} is not registered.",
+                _ => error.Message(),
+            },
         };
     }
 }

@@ -26,6 +26,11 @@ public readonly record struct BrokerEndpoint(string Host, int Port)
     public static BrokerEndpoint Parse(string server)
     {
         ArgumentNullException.ThrowIfNull(server);
+        if (server.StartsWith("http://", StringComparison.Ordinal) || server.StartsWith("https://", StringComparison.Ordinal))
+        {
+            throw new FormatException($"'{server}' is a web address: take HOST:PORT of one of the broker's 'listeners'");
+        }
+
         int colon = server.LastIndexOf(':');
         string host = colon > 0 ? server[..colon].Trim('[', ']') : "";
         bool isPort = int.TryParse(server.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port);

@@ -7,6 +7,7 @@ namespace FastLog.Network;
 public sealed partial class OutgoingConnection
 {
     private const int CorrelationIdBytes = 4;
+    private const int HttpStart = ('H' << 24) | ('T' << 16) | ('T' << 8) | 'P';
 
     private async Task SendLoopAsync()
     {
@@ -127,7 +128,7 @@ public sealed partial class OutgoingConnection
 
             if (status == FrameStatus.BadSize || sizeBytes < CorrelationIdBytes)
             {
-                throw Lost($"a response cannot be {sizeBytes} bytes long", null);
+                throw Lost(WhyNoResponse(sizeBytes), null);
             }
 
             PendingRequest request = _queue.TakeAnswered()
@@ -145,6 +146,11 @@ public sealed partial class OutgoingConnection
             request.Succeed(ResponseFrame.Retain(frame));
         }
     }
+
+    // The first bytes of another protocol, read as a size, say which one it is.
+    private static string WhyNoResponse(int sizeBytes) => sizeBytes == HttpStart
+        ? "this port speaks HTTP, as that of the console does, and not the Kafka protocol: take a port of 'listeners'"
+        : $"a response cannot be {sizeBytes} bytes long";
 
     private static int ReadCorrelationId(in ReadOnlySequence<byte> frame)
     {

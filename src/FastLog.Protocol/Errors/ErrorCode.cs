@@ -15,7 +15,7 @@ public enum ErrorCode : short
     /// <summary>A record batch failed its checksum, has an invalid size, or is otherwise corrupt.</summary>
     CorruptMessage = 2,
 
-    /// <summary>This node does not host the topic or partition.</summary>
+    /// <summary>The topic or partition does not exist.</summary>
     UnknownTopicOrPartition = 3,
 
     /// <summary>The fetch size is invalid.</summary>
@@ -306,7 +306,7 @@ public enum ErrorCode : short
     /// <summary>The position lies outside of the snapshot.</summary>
     PositionOutOfRange = 99,
 
-    /// <summary>This node does not host the topic id.</summary>
+    /// <summary>No topic has this id.</summary>
     UnknownTopicId = 100,
 
     /// <summary>The broker id is registered by another broker.</summary>

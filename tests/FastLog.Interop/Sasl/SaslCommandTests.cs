@@ -10,6 +10,7 @@ public sealed class SaslCommandTests(SaslBroker broker) : IClassFixture<SaslBrok
     [Fact]
     public async Task A_user_is_added_listed_and_deleted()
     {
+        Assert.Equal("added user dora\n", await SucceedAsync("$fastlog user add dora", "first-secret\n"));
         Assert.Equal("user dora has a new password\n", await SucceedAsync("$fastlog user add dora", "dora-secret\n"));
         Assert.Contains("dora", await SucceedAsync("$fastlog user list"), StringComparison.Ordinal);
         var login = $"{Scram} username=dora password=\"dora-secret\";";

@@ -89,10 +89,13 @@ internal static class UserCommand
             var user = parsed.GetRequiredValue(name);
             var password = PasswordInput.Read($"Password for {ShownText.Of(user)}: ");
             await using var admin = ClientCommand.Connect(parsed);
+            var users = await admin.DescribeUsersAsync(cancellationToken).ConfigureAwait(false);
             await admin.SetPasswordAsync(
                 user, password, ChosenOf(parsed.GetValue(mechanisms)!), parsed.GetValue(iterations), cancellationToken)
                 .ConfigureAwait(false);
-            Console.WriteLine($"user {ShownText.Of(user)} has a new password");
+            Console.WriteLine(users.Any(known => known.Name == user)
+                ? $"user {ShownText.Of(user)} has a new password"
+                : $"added user {ShownText.Of(user)}");
             return 0;
         });
         return command;
