@@ -51,7 +51,7 @@ public sealed class BrokerMetrics : IDisposable
         if (clients is not null)
         {
             var coordination = Add(GroupMetrics.MeterName);
-            GroupMetrics.Attach(coordination, clients.Groups, node.Replicas);
+            GroupMetrics.Attach(coordination, clients.Groups, new PartitionRanges(node, time));
             TransactionMetrics.Attach(coordination, clients.Transactions.Coordinator, time);
             ShareMetrics.Attach(coordination, clients.Shares);
             Attach(meter, clients.Counts);

@@ -1,18 +1,17 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using FastLog.Cluster;
 using FastLog.Coordination;
 
 namespace FastLog.Broker.Groups;
 
 /// <summary>What groups have committed against what there is to consume, read when somebody asks.</summary>
 /// <param name="coordinator">The groups.</param>
-/// <param name="replicas">The partitions that they consume.</param>
+/// <param name="ranges">The partitions that they consume.</param>
 /// <param name="groupsMax">So many groups, the first by their ids, have figures of their own.</param>
 /// <param name="partitionsMax">Up to so many offsets have figures of their own: all of them, or with more of them
 /// none.</param>
 internal sealed class GroupGauges(
-    GroupCoordinator coordinator, ReplicaRegistry replicas, int groupsMax, int partitionsMax)
+    GroupCoordinator coordinator, PartitionRanges ranges, int groupsMax, int partitionsMax)
 {
     /// <summary>Offsets committed, those found when their shards were loaded among them.</summary>
     public long CommitsCount => Sum(shard => shard.Offsets.CommitsCount);
@@ -42,18 +41,26 @@ internal sealed class GroupGauges(
             entry.Value, new("type", entry.Key.Type), new KeyValuePair<string, object?>("state", entry.Key.State)));
     }
 
-    /// <summary>Records behind the high watermark, by group: the sum of its partitions.</summary>
+    /// <summary>Records behind the high watermark, by group: the sum of its partitions. A group has no figure
+    /// while the end of one of them is not known, since too low a figure would look like good news.</summary>
     public IEnumerable<Measurement<long>> LagByGroup()
     {
         // Summed as they are met: of millions of offsets no list is made.
-        var sums = new SortedDictionary<string, long>(StringComparer.Ordinal);
-        ForEachLag((group, _, _, records) => sums[group] = sums.GetValueOrDefault(group) + records);
-        return sums.Take(groupsMax).Select(sum => new Measurement<long>(
-            sum.Value, new KeyValuePair<string, object?>("group", sum.Key)));
+        var sums = new SortedDictionary<string, long?>(StringComparer.Ordinal);
+        ForEachLag((group, _, _, records) => sums[group] = sums.GetValueOrDefault(group, 0) + records);
+        return sums.Take(groupsMax).Where(sum => sum.Value is not null).Select(sum => new Measurement<long>(
+            sum.Value!.Value, new KeyValuePair<string, object?>("group", sum.Key)));
     }
 
     /// <summary>Records behind the high watermark, by group and partition.</summary>
-    public IEnumerable<Measurement<long>> LagByPartition() => ByPartition(ForEachLag);
+    public IEnumerable<Measurement<long>> LagByPartition() => ByPartition(take =>
+        ForEachLag((group, topic, index, records) =>
+        {
+            if (records is { } known)
+            {
+                take(group, topic, index, known);
+            }
+        }));
 
     /// <summary>Committed offsets, by group and partition, whoever leads the partition.</summary>
     public IEnumerable<Measurement<long>> OffsetsByPartition() => ByPartition(ForEachOffset);
@@ -73,15 +80,27 @@ internal sealed class GroupGauges(
         return figures;
     }
 
-    private void ForEachLag(Action<string, string, int, long> take) => ForEachOffset((group, topic, index, offset) =>
+    private void ForEachLag(Action<string, string, int, long?> take)
     {
-        // Only a leader knows the high watermark. For the other partitions, Prometheus joins the offsets with it.
-        if (replicas.Find(topic, index) is { } found)
+        ranges.Refresh(ConsumedPartitions);
+        ForEachOffset((group, topic, index, offset) =>
         {
-            // What retention took can be consumed no more, so it is not behind.
-            take(group, topic, index, Math.Max(0, found.HighWatermark - Math.Max(offset, found.LogStartOffset)));
-        }
-    });
+            if (ranges.Exists(topic, index))
+            {
+                // What retention took can be consumed no more, so it is not behind.
+                take(group, topic, index, ranges.Find(topic, index) is var (start, end)
+                    ? Math.Max(0, end - Math.Max(offset, start))
+                    : null);
+            }
+        });
+    }
+
+    private HashSet<(string Topic, int Index)> ConsumedPartitions()
+    {
+        HashSet<(string Topic, int Index)> partitions = [];
+        ForEachOffset((_, topic, index, _) => partitions.Add((topic, index)));
+        return partitions;
+    }
 
     private void ForEachOffset(Action<string, string, int, long> take) => LookAtAll(shard =>
     {

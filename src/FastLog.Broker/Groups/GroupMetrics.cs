@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using FastLog.Cluster;
 
 namespace FastLog.Broker.Groups;
 
@@ -13,9 +12,9 @@ internal static class GroupMetrics
     private const int PartitionSeriesMax = 1000;
 
     /// <summary>Makes the instruments; they live as long as the meter.</summary>
-    public static void Attach(Meter meter, GroupService groups, ReplicaRegistry replicas)
+    public static void Attach(Meter meter, GroupService groups, PartitionRanges ranges)
     {
-        var figures = new GroupGauges(groups.Coordinator, replicas, GroupSeriesMax, PartitionSeriesMax);
+        var figures = new GroupGauges(groups.Coordinator, ranges, GroupSeriesMax, PartitionSeriesMax);
         meter.CreateObservableGauge(
             "fastlog.groups", figures.Groups, null, "Groups coordinated by this broker, by type and state.");
         meter.CreateObservableCounter(
