@@ -88,7 +88,7 @@ public sealed partial class AdminClient
         return RetryAsync(
             async () =>
             {
-                BrokerConnection connection = await ConfigHolderAsync(type, name, cancellationToken).ConfigureAwait(false);
+                BrokerConnection connection = await ConnectAsync().ConfigureAwait(false);
                 IncrementalAlterConfigsResponse answer =
                     await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
                 IncrementalAlterConfigsResponse.AlterConfigsResourceResponse result = answer.Responses[0];
@@ -97,6 +97,20 @@ public sealed partial class AdminClient
                     : throw KafkaException.For(result.ErrorCode, $"{type} {name}".TrimEnd(), result.ErrorMessage);
             },
             cancellationToken);
+
+        async Task<BrokerConnection> ConnectAsync()
+        {
+            try
+            {
+                return await ConfigHolderAsync(type, name, cancellationToken).ConfigureAwait(false);
+            }
+            catch (KafkaException e) when (e.ErrorCode is ErrorCode.BrokerNotAvailable or ErrorCode.NetworkException
+                && type == ConfigResourceType.Broker && changes.All(change => change.Kind == ConfigChangeKind.Delete))
+            {
+                // A broker that is down cannot judge new values, but another one can take old ones away for it.
+                return await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 
     /// <summary>The names of resources that have configs and nothing else: client metrics subscriptions.</summary>

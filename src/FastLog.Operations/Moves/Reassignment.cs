@@ -34,10 +34,13 @@ public sealed record PartitionMove(
 /// <param name="Partitions">The partitions.</param>
 public sealed record Reassignment(bool Executed, IReadOnlyList<PartitionMove> Partitions)
 {
-    /// <summary>Moves that have begun and are not done.</summary>
+    /// <summary>Moves that have begun and are not done. A replica that is still being copied does not hold its
+    /// partition yet.</summary>
     public static Reassignment Ongoing(IEnumerable<PartitionReassignment> ongoing) =>
-        new(true, [.. ongoing.Select(move =>
-            Move(move.Partition, move.Replicas, [.. move.Replicas.Except(move.RemovingReplicas)]))]);
+        new(true, [.. ongoing.Select(move => Move(
+            move.Partition,
+            [.. move.Replicas.Except(move.AddingReplicas)],
+            [.. move.Replicas.Except(move.RemovingReplicas)]))]);
 
     /// <summary>Takes back moves that have begun.</summary>
     public static Reassignment Cancel(IEnumerable<PartitionReassignment> ongoing) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Protocol;
 
 namespace FastLog.Operations.Moves;
 
@@ -40,7 +41,7 @@ public static class ReplicationThrottle
         {
             await admin.IncrementalAlterConfigsAsync(
                 ConfigResourceType.Broker,
-                NameOf(broker),
+                NameOf(broker.NodeId),
                 [new(LeaderRate, ConfigChangeKind.Set, rate), new(FollowerRate, ConfigChangeKind.Set, rate)],
                 cancellationToken: cancellationToken).ConfigureAwait(false);
         }
@@ -56,11 +57,19 @@ public static class ReplicationThrottle
         }
 
         var wasSet = false;
-        var cluster = await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var broker in cluster.Brokers)
+        foreach (var broker in await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false))
         {
-            wasSet |= await TryClearAsync(ConfigResourceType.Broker, NameOf(broker), LeaderRate, FollowerRate)
-                .ConfigureAwait(false);
+            var name = NameOf(broker.NodeId);
+            try
+            {
+                wasSet |= await TryClearAsync(ConfigResourceType.Broker, name, LeaderRate, FollowerRate)
+                    .ConfigureAwait(false);
+            }
+            catch (KafkaException e) when (e.ErrorCode is ErrorCode.BrokerNotAvailable or ErrorCode.NetworkException)
+            {
+                await ClearAbsentAsync(admin, name, cancellationToken).ConfigureAwait(false);
+                wasSet = true;
+            }
         }
 
         if (!wasSet)
@@ -94,7 +103,25 @@ public static class ReplicationThrottle
         }
     }
 
-    private static string NameOf(BrokerMetadata broker) => broker.NodeId.ToString(CultureInfo.InvariantCulture);
+    /// <summary>A broker that is down cannot say whether it has a rate, and would come back with it.</summary>
+    private static async Task ClearAbsentAsync(AdminClient admin, string broker, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await admin.IncrementalAlterConfigsAsync(
+                ConfigResourceType.Broker,
+                broker,
+                [new(LeaderRate, ConfigChangeKind.Delete, null), new(FollowerRate, ConfigChangeKind.Delete, null)],
+                cancellationToken: cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (e.ErrorCode is ErrorCode.InvalidRequest or ErrorCode.ClusterAuthorizationFailed)
+        {
+            // Kafka's brokers change only their own configs, and a user may move replicas without that right. A rate
+            // that stays holds nothing back once no topic names throttled replicas.
+        }
+    }
+
+    private static string NameOf(int brokerId) => brokerId.ToString(CultureInfo.InvariantCulture);
 
     private static string Pairs(IEnumerable<PartitionMove> moves, Func<PartitionMove, IEnumerable<int>> replicasOf) =>
         string.Join(',', moves.SelectMany(move => replicasOf(move).Select(id =>

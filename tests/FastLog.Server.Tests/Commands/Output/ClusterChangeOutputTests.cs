@@ -85,7 +85,7 @@ public class ClusterChangeOutputTests
         using var text = new StringWriter();
         ReassignCommand.Write(Reassignment.Ongoing([Ongoing]), isJson: true, text);
         var move = JsonDocument.Parse(text.ToString()).RootElement.GetProperty("partitions")[0];
-        Assert.Equal([1, 2, 3], move.GetProperty("replicas").EnumerateArray().Select(id => id.GetInt32()));
+        Assert.Equal([1, 2], move.GetProperty("replicas").EnumerateArray().Select(id => id.GetInt32()));
         Assert.Equal([2, 3], move.GetProperty("newReplicas").EnumerateArray().Select(id => id.GetInt32()));
     }
 
