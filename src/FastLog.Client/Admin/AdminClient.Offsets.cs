@@ -21,23 +21,9 @@ public sealed partial class AdminClient
         return RetryAsync(
             async () =>
             {
-                Dictionary<TopicAndPartition, FoundOffset> found = [];
-                foreach (var ofLeader in await ByLeaderAsync(wanted, cancellationToken).ConfigureAwait(false))
-                {
-                    Dictionary<TopicAndPartition, FoundOffset> answer = await OffsetLookup.AskAsync(
-                        ofLeader.Key,
-                        ofLeader.Select(item => (item.Key, item.Value.ListOffsetsTimestamp)),
-                        isolationLevel,
-                        cancellationToken).ConfigureAwait(false);
-                    foreach ((TopicAndPartition partition, FoundOffset offset) in answer)
-                    {
-                        found[partition] = offset.ErrorCode == ErrorCode.None
-                            ? offset
-                            : throw KafkaException.For(offset.ErrorCode, partition.ToString());
-                    }
-                }
-
-                return (IReadOnlyDictionary<TopicAndPartition, FoundOffset>)found;
+                OffsetListing listing = await AskLeadersAsync(wanted, isolationLevel, Timeout.InfiniteTimeSpan, cancellationToken)
+                    .ConfigureAwait(false);
+                return listing.Missing is [var first, ..] ? throw new KafkaException(first.ErrorCode, first.Message!) : listing.Found;
             },
             cancellationToken);
     }
@@ -69,22 +55,6 @@ public sealed partial class AdminClient
                     : throw KafkaException.For(result.ErrorCode, partition.ToString());
             },
             cancellationToken);
-    }
-
-    private async Task<IEnumerable<IGrouping<BrokerConnection, KeyValuePair<TopicAndPartition, StartPosition>>>> ByLeaderAsync(
-        IReadOnlyCollection<KeyValuePair<TopicAndPartition, StartPosition>> wanted, CancellationToken cancellationToken)
-    {
-        Dictionary<TopicAndPartition, BrokerConnection> leaders = [];
-        foreach (IGrouping<string, TopicAndPartition> topic in wanted.Select(item => item.Key).GroupBy(key => key.Topic))
-        {
-            TopicMetadata metadata = await TopicAsync(topic.Key, cancellationToken).ConfigureAwait(false);
-            foreach (TopicAndPartition partition in topic)
-            {
-                leaders[partition] = await LeaderAsync(metadata, partition, cancellationToken).ConfigureAwait(false);
-            }
-        }
-
-        return wanted.GroupBy(item => leaders[item.Key]);
     }
 
     private async ValueTask<BrokerConnection> LeaderAsync(TopicAndPartition partition, CancellationToken cancellationToken) =>

@@ -11,13 +11,22 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>A group of the type classic, consumer or share. What cannot be read is null.</summary>
+/// <summary>A group of the type classic, consumer or share. What cannot be read is null. 'missing' counts the
+/// partitions that the lag leaves out, since their ends are not known.</summary>
 internal sealed record GroupRow(
-    string Id, string Type, string State, int? Members, IReadOnlyList<string> Topics, long? Lag);
+    string Id, string Type, string State, int? Members, IReadOnlyList<string> Topics, long? Lag, int Missing = 0);
 
-/// <summary>How far a group is in a partition. 'behindMs' is the age of the first record it has not read.</summary>
+/// <summary>How far a group is in a partition. 'behindMs' is the age of the first record it has not read.
+/// 'problem' says why the end is not known.</summary>
 internal sealed record LagRow(
-    string Topic, int Partition, long? Committed, long? End, long? Lag, long? BehindMs, string? ClientId);
+    string Topic,
+    int Partition,
+    long? Committed,
+    long? End,
+    long? Lag,
+    long? BehindMs,
+    string? ClientId,
+    string? Problem);
 
 /// <summary>A group with a page of its partitions, and its lag since it was first asked for.</summary>
 internal sealed record GroupState(GroupRow Group, Paged<LagRow> Partitions, IReadOnlyList<LagSample> History);
@@ -88,7 +97,8 @@ internal static class GroupApi
                 item.End,
                 item.Lag,
                 BehindMs(item),
-                item.Owner?.ClientId))),
+                item.Owner?.ClientId,
+                item.Problem))),
             [.. session.Lags.Watch(lag, nowMs).Where(sample => sample.AtMs > afterMs)]);
 
         long? BehindMs(PartitionLag item) => item.Lag == 0 ? 0 : heads?.GetValueOrDefault(item.Partition) switch
@@ -155,5 +165,6 @@ internal static class GroupApi
         lag.Group.State,
         lag.Group.Members.Count,
         [.. lag.Partitions.Select(partition => partition.Partition.Topic).Distinct()],
-        lag.Total);
+        lag.Total,
+        lag.Partitions.Count(partition => partition is { Problem: not null, Lag: null }));
 }

@@ -67,8 +67,10 @@ internal static class RecordApi
         ApiException.Require(part is "key" or "value", "A record's 'key' or 'value' can be downloaded.");
         var query = new RecordQuery(topic, "offset", offset, Partition: partition);
         query.Check();
-        await using var reader = new RangeReader(session.Options, await RecordRanges.FindAsync(
-            session.Admin, query, IsolationLevel.ReadUncommitted, goesBack: false, cancellationToken));
+        var (ranges, survey) = await RecordRanges.FindAsync(
+            session.Admin, query, IsolationLevel.ReadUncommitted, goesBack: false, cancellationToken);
+        survey.RequireAll();
+        await using var reader = new RangeReader(session.Options, ranges);
         byte[]? bytes = null;
         while (!reader.IsDone)
         {
@@ -120,9 +122,8 @@ internal static class RecordApi
         ? default(ReadOnlyMemory<byte>?)
         : isHex ? Convert.FromHexString(string.Concat(text.Split())) : Encoding.UTF8.GetBytes(text);
 
-    private static RecordHeader HeaderOf(string key, string? value) => value is null
-        ? new(Encoding.UTF8.GetBytes(key))
-        : new(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value));
+    private static RecordHeader HeaderOf(string key, string? value) =>
+        new(Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));
 
     private static async ValueTask<object?> BoundAsync(
         EndpointFilterInvocationContext call, EndpointFilterDelegate next)

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Moves;
 using FastLog.WebConsole.Sessions;
 using FastLog.WebConsole.Views;
@@ -32,6 +33,8 @@ internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions
 /// <summary>Topics and their partitions.</summary>
 internal static class TopicApi
 {
+    private const string Force = "force=true";
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/topics", ListAsync);
@@ -77,9 +80,9 @@ internal static class TopicApi
         var admin = session.Admin;
         var metadata = await admin.DescribeTopicAsync(topic, cancellationToken);
         var page = query.Cut(metadata.Partitions, partition => $"{partition.Index}");
-        var led = page.Items.Where(partition => partition.LeaderId >= 0).Select(KeyOf).ToList();
-        var starts = await Optional.OffsetsAsync(admin, led, StartPosition.Earliest, cancellationToken);
-        var ends = await Optional.OffsetsAsync(admin, led, StartPosition.Latest, cancellationToken);
+        var survey = new OffsetSurvey(admin, page.Items.Select(KeyOf));
+        var starts = await Optional.OffsetsAsync(survey, StartPosition.Earliest, cancellationToken);
+        var ends = await Optional.OffsetsAsync(survey, StartPosition.Latest, cancellationToken);
         var leaders = metadata.Partitions.Select(partition => partition.LeaderId).Where(id => id >= 0).Distinct();
         var sizes = new ReplicaSizes(
             await ClusterView.ReadDirectoriesAsync(admin, leaders, [topic], cancellationToken));
@@ -95,16 +98,19 @@ internal static class TopicApi
         TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic, partition.Index);
     }
 
-    /// <summary>Deletes a topic with all its records.</summary>
-    public static async Task<NoContent> DeleteAsync(Session session, string topic)
+    /// <summary>Deletes a topic with all its records; an internal one only with 'force'.</summary>
+    public static async Task<NoContent> DeleteAsync(Session session, string topic, bool force = false)
     {
+        InternalTopics.Protect(topic, force, Force);
         await session.Admin.DeleteTopicAsync(topic, session.Ended);
         return TypedResults.NoContent();
     }
 
-    /// <summary>Adds partitions to a topic.</summary>
-    public static async Task<NoContent> AddPartitionsAsync(Session session, string topic, PartitionsRequest partitions)
+    /// <summary>Adds partitions to a topic; to an internal one only with 'force'.</summary>
+    public static async Task<NoContent> AddPartitionsAsync(
+        Session session, string topic, PartitionsRequest partitions, bool force = false)
     {
+        InternalTopics.Protect(topic, force, Force);
         await session.Admin.CreatePartitionsAsync(topic, partitions.Count, cancellationToken: session.Ended);
         return TypedResults.NoContent();
     }

@@ -7,8 +7,8 @@ namespace FastLog.WebConsole.Browsing;
 /// <summary>Finds the offsets that a query means in each partition.</summary>
 internal static class RecordRanges
 {
-    /// <summary>All that the query covers, from its cursor on.</summary>
-    public static async Task<Ranges> FindAsync(
+    /// <summary>All that the query covers, from its cursor on, in the partitions that answer.</summary>
+    public static async Task<(Ranges Ranges, OffsetSurvey Survey)> FindAsync(
         AdminClient admin,
         RecordQuery query,
         IsolationLevel isolation,
@@ -19,19 +19,19 @@ internal static class RecordRanges
         var partitions = (await PartitionLookup.FindAsync(
                 admin, [(query.Topic, query.Partition is { } only ? [only] : [])], cancellationToken))
             .Select(found => found.Partition)
-            .Where(partition => cursor?.ContainsKey(partition.Partition) ?? true)
-            .ToList();
+            .Where(partition => cursor?.ContainsKey(partition.Partition) ?? true);
+        var survey = new OffsetSurvey(admin, partitions, isolation);
         var firsts = await AskAsync(
             query.From == "time" ? StartPosition.AtTimestamp(query.At) : StartPosition.Earliest);
         var ends = await AskAsync(StartPosition.Latest);
         var untils = query.Until is { } until ? await AskAsync(StartPosition.AtTimestamp(until)) : ends;
-        return partitions.ToDictionary(partition => partition, RangeOf);
+        return (survey.Available.ToDictionary(partition => partition, RangeOf), survey);
 
         (long First, long End) RangeOf(TopicAndPartition partition)
         {
             // A time that no record reaches has the offset -1.
-            var end = untils[partition].Offset < 0 ? ends[partition].Offset : untils[partition].Offset;
-            var first = firsts[partition].Offset < 0 ? end : firsts[partition].Offset;
+            var end = untils[partition] < 0 ? ends[partition] : untils[partition];
+            var first = firsts[partition] < 0 ? end : firsts[partition];
             first = Math.Min(end, Math.Max(first, query.From == "offset" ? query.At : 0));
             return query.From == "tail" ? (end, long.MaxValue)
                 : cursor is null ? (first, end)
@@ -39,8 +39,8 @@ internal static class RecordRanges
                 : (Math.Clamp(cursor[partition.Partition], first, end), end);
         }
 
-        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
-            admin.ListOffsetsAsync(partitions.ToDictionary(key => key, _ => position), isolation, cancellationToken);
+        Task<Dictionary<TopicAndPartition, long>> AskAsync(StartPosition position) =>
+            survey.AskAsync(position, cancellationToken);
     }
 
     /// <summary>The ends of the ranges that hold the newest records of all.</summary>

@@ -12,13 +12,15 @@ namespace FastLog.WebConsole.Browsing;
 /// <param name="Next">The cursor that goes on from here; null at the end.</param>
 /// <param name="Skipped">Whether a tail leaves records out here, because they come too fast.</param>
 /// <param name="Error">Why the stream ends early.</param>
+/// <param name="Missing">The partitions that are left out, and why.</param>
 internal sealed record ScanStep(
     IReadOnlyList<ShownRecord> Records,
     long Scanned = 0,
     long? Total = null,
     string? Next = null,
     bool Skipped = false,
-    string? Error = null);
+    string? Error = null,
+    IReadOnlyList<string>? Missing = null);
 
 /// <summary>Answers a query for records step by step: a page, a search or a tail.</summary>
 internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanStep, Task> send)
@@ -39,8 +41,7 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
     {
         var searches = _search.Length > 0;
         var goesBack = query.From == "newest" && !searches;
-        var all = await RecordRanges.FindAsync(
-            session.Admin, query, _options.IsolationLevel, goesBack, cancellationToken);
+        var (all, missing) = await FindRangesAsync(goesBack, cancellationToken);
         var ranges = searches ? all
             : goesBack ? await RecordRanges.NewestAsync(_options, all, query.Limit, cancellationToken)
             : await RecordRanges.OldestAsync(_options, all, query.Limit, cancellationToken);
@@ -53,12 +54,12 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
             left -= found.Count;
             if (found.Count > 0 || Environment.TickCount64 - sentAtMs >= ProgressPeriodMs)
             {
-                await send(new(found, reader.OffsetsRead, total, searches ? Next() : null));
+                await send(new(found, reader.OffsetsRead, total, searches ? Next() : null, Missing: missing));
                 sentAtMs = Environment.TickCount64;
             }
         }
 
-        await send(new([], reader.OffsetsRead, total, left == 0 ? Next() : null));
+        await send(new([], reader.OffsetsRead, total, left == 0 ? Next() : null, Missing: missing));
 
         string? Next() => RecordQuery.CursorOf(
             from range in all
@@ -73,9 +74,8 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
     {
         while (true)
         {
-            var ranges = await RecordRanges.FindAsync(
-                session.Admin, query, _options.IsolationLevel, goesBack: false, cancellationToken);
-            await send(new([]));
+            var (ranges, missing) = await FindRangesAsync(goesBack: false, cancellationToken);
+            await send(new([], Missing: missing));
             await using (var reader = new RangeReader(_options, ranges))
             {
                 for (var (count, sinceMs) = (0, 0L); count < query.Limit;)
@@ -89,13 +89,26 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
                     count += found.Count;
                     if (found.Count > 0)
                     {
-                        await send(new(found, Skipped: count >= query.Limit));
+                        await send(new(found, Skipped: count >= query.Limit, Missing: missing));
                     }
                 }
             }
 
             await Task.Delay(TailPeriodMs, cancellationToken);
         }
+    }
+
+    private async Task<(Dictionary<TopicAndPartition, (long First, long End)> Ranges, string[] Missing)>
+        FindRangesAsync(bool goesBack, CancellationToken cancellationToken)
+    {
+        var (ranges, survey) = await RecordRanges.FindAsync(
+            session.Admin, query, _options.IsolationLevel, goesBack, cancellationToken);
+        if (ranges.Count == 0)
+        {
+            survey.RequireAll();
+        }
+
+        return (ranges, [.. survey.Missing.Select(partition => partition.Message!)]);
     }
 
     private async Task<List<ShownRecord>> FindAsync(RangeReader reader, int count, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations;
 
 namespace FastLog.WebConsole.Views;
 
@@ -25,16 +26,9 @@ internal static class Optional
         }
     }
 
-    /// <summary>The offsets of partitions at a position; none when they cannot be read.</summary>
+    /// <summary>The offsets of partitions at a position; without those that cannot be read.</summary>
     public static async Task<Dictionary<TopicAndPartition, long?>> OffsetsAsync(
-        AdminClient admin,
-        IEnumerable<TopicAndPartition> partitions,
-        StartPosition position,
-        CancellationToken cancellationToken)
-    {
-        var wanted = partitions.ToDictionary(partition => partition, _ => position);
-        var found = await ReadAsync(
-            token => admin.ListOffsetsAsync(wanted, cancellationToken: token), cancellationToken);
-        return found?.ToDictionary(entry => entry.Key, entry => (long?)entry.Value.Offset) ?? [];
-    }
+        OffsetSurvey survey, StartPosition position, CancellationToken cancellationToken) =>
+        (await ReadAsync(token => survey.AskAsync(position, token), cancellationToken) ?? [])
+            .ToDictionary(entry => entry.Key, entry => (long?)entry.Value);
 }

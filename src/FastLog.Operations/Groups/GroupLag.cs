@@ -1,5 +1,4 @@
 using FastLog.Client;
-using FastLog.Protocol;
 
 namespace FastLog.Operations.Groups;
 
@@ -13,6 +12,9 @@ public sealed record PartitionLag(
 {
     /// <summary>What a share group has left to do: it may have finished records beyond its start offset.</summary>
     public long? ShareLag { get; init; }
+
+    /// <summary>Why the end of the log is not known, or null.</summary>
+    public string? Problem { get; init; }
 
     /// <summary>How many offsets are not read yet; null where one side is not known. Behind a log that was cut it is 0.
     /// </summary>
@@ -32,7 +34,7 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
     /// <exception cref="KafkaException">GroupIdNotFound, ...</exception>
     public static async Task<GroupLag> ReadAsync(AdminClient admin, string groupId, CancellationToken cancellationToken)
     {
-        var group = await admin.DescribeGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
+        var group = await OffsetsTopic.DescribeGroupAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
         var shared = group.Type == "share"
             ? await admin.ListShareGroupOffsetsAsync(groupId, cancellationToken).ConfigureAwait(false)
             : null;
@@ -52,7 +54,9 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
             .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)
             .ToList();
         // The ends after the offsets: the other way round a lag could be negative.
-        var ends = await EndsAsync(admin, partitions, cancellationToken).ConfigureAwait(false);
+        var survey = new OffsetSurvey(admin, partitions);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var problems = survey.Missing.ToDictionary(missing => missing.Partition, missing => missing.Message);
         return new GroupLag(group, [.. partitions.Select(partition => new PartitionLag(
             partition,
             offsets.TryGetValue(partition, out var offset) ? offset.Offset : null,
@@ -60,33 +64,7 @@ public sealed record GroupLag(GroupDescription Group, IReadOnlyList<PartitionLag
             owners.GetValueOrDefault(partition))
         {
             ShareLag = shared is not null && shared.TryGetValue(partition, out var start) ? start.Lag : null,
+            Problem = problems.GetValueOrDefault(partition),
         })]);
-    }
-
-    /// <summary>The ends of those partitions whose topic can be asked: a group may remember topics that are
-    /// gone.</summary>
-    private static async Task<Dictionary<TopicAndPartition, long>> EndsAsync(
-        AdminClient admin, List<TopicAndPartition> partitions, CancellationToken cancellationToken)
-    {
-        Dictionary<TopicAndPartition, long> ends = [];
-        foreach (var topic in partitions.GroupBy(partition => partition.Topic))
-        {
-            try
-            {
-                var found = await admin.ListOffsetsAsync(
-                    [.. topic.Select(partition => KeyValuePair.Create(partition, StartPosition.Latest))],
-                    cancellationToken: cancellationToken).ConfigureAwait(false);
-                foreach (var (partition, offset) in found)
-                {
-                    ends[partition] = offset.Offset;
-                }
-            }
-            catch (KafkaException e) when (e.ErrorCode != ErrorCode.NetworkException)
-            {
-                // Shown as not known.
-            }
-        }
-
-        return ends;
     }
 }

@@ -52,19 +52,19 @@ public sealed record GroupReset(
                 .Select(found => found.Partition);
         TopicAndPartition[] partitions =
             [.. wanted.OrderBy(item => item.Topic, StringComparer.Ordinal).ThenBy(item => item.Partition)];
-        var firsts = await AskAsync(StartPosition.Earliest).ConfigureAwait(false);
-        var ends = await AskAsync(StartPosition.Latest).ConfigureAwait(false);
-        var asked = target.Position is { Offset: null } time ? await AskAsync(time).ConfigureAwait(false) : ends;
+        var survey = new OffsetSurvey(admin, partitions);
+        var firsts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var asked = target.Position is { Offset: null } time
+            ? await survey.AskAsync(time, cancellationToken).ConfigureAwait(false)
+            : ends;
+        survey.RequireAll();
         var resets = partitions.Select(partition => target.Reset(
             partition,
             current.TryGetValue(partition, out var offset) ? offset : null,
-            asked[partition].Offset,
-            (firsts[partition].Offset, ends[partition].Offset)));
+            asked[partition],
+            (firsts[partition], ends[partition])));
         return new GroupReset(groupId, false, group?.Members.Count ?? 0, [.. resets]);
-
-        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
-            admin.ListOffsetsAsync(
-                partitions.ToDictionary(partition => partition, _ => position), cancellationToken: cancellationToken);
     }
 
     /// <summary>The same plan for a share group, which need not exist yet.</summary>
@@ -111,7 +111,7 @@ public sealed record GroupReset(
     {
         try
         {
-            return await admin.DescribeGroupAsync(groupId, cancellationToken).ConfigureAwait(false);
+            return await OffsetsTopic.DescribeGroupAsync(admin, groupId, cancellationToken).ConfigureAwait(false);
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.GroupIdNotFound)
         {

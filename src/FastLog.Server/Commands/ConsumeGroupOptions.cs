@@ -38,7 +38,7 @@ internal sealed class ConsumeGroupOptions
     /// <summary><c>--timeout-ms</c>.</summary>
     public Option<int?> TimeoutMs { get; } = new("--timeout-ms")
     {
-        Description = "With --group: stop after so many ms without a record, counted from joining the group.",
+        Description = "With --group: stop after so many ms without a record, counted from the assignment.",
         HelpName = "MS",
     };
 

@@ -12,26 +12,25 @@ internal sealed class ConsumeGroupRun(ConsumerOptions options)
     private const int RetryMs = 500;
     private const int JoinedCheckMs = 20;
 
-    private readonly long _startedAt = Stopwatch.GetTimestamp();
-
     public required IReadOnlyList<string> Topics { get; init; }
 
     public long CountMax { get; init; } = long.MaxValue;
 
-    /// <summary>Stop when no record came for so long, once the group was joined; null to wait for ever.</summary>
+    /// <summary>Stop when no record came for so long, once the group has assigned; null to wait for ever.</summary>
     public int? TimeoutMs { get; init; }
 
     /// <summary>Prints, and leaves the group at the end. What was printed and flushed counts as processed; what could not be
     /// written is not committed.</summary>
     public async Task RunAsync(RecordPrinter printer, CancellationToken cancellationToken)
     {
-        await LookForTopicsAsync(cancellationToken).ConfigureAwait(false);
+        await using var admin = new AdminClient(options);
+        await LookForTopicsAsync(admin, cancellationToken).ConfigureAwait(false);
         await using var consumer = new Consumer(options);
         consumer.Subscribe(Topics);
         try
         {
             await WaitUntilJoinedAsync(consumer, cancellationToken).ConfigureAwait(false);
-            await PrintAsync(consumer, printer, cancellationToken).ConfigureAwait(false);
+            await PrintAsync(consumer, admin, printer, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -49,9 +48,8 @@ internal sealed class ConsumeGroupRun(ConsumerOptions options)
 
     /// <summary>A member waits for brokers and topics that are not there. Says so, lest it look as if there were no records.
     /// </summary>
-    private async Task LookForTopicsAsync(CancellationToken cancellationToken)
+    private async Task LookForTopicsAsync(AdminClient admin, CancellationToken cancellationToken)
     {
-        await using var admin = new AdminClient(options);
         var startedAt = Stopwatch.GetTimestamp();
         while (true)
         {
@@ -93,34 +91,25 @@ internal sealed class ConsumeGroupRun(ConsumerOptions options)
         }
     }
 
-    private async Task PrintAsync(Consumer consumer, RecordPrinter printer, CancellationToken cancellationToken)
+    private async Task PrintAsync(
+        Consumer consumer, AdminClient admin, RecordPrinter printer, CancellationToken cancellationToken)
     {
-        while (printer.Count < CountMax)
+        var quiet = TimeoutMs is { } timeoutMs ? new QuietTime(consumer, admin, Topics, timeoutMs) : null;
+        while (printer.Count < CountMax && !cancellationToken.IsCancellationRequested)
         {
-            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            waiting.CancelAfter(TimeoutMs ?? Timeout.Infinite);
-            try
+            using var fetched = quiet is null
+                ? await consumer.ReadAsync(cancellationToken).ConfigureAwait(false)
+                : await quiet.ReadAsync(cancellationToken).ConfigureAwait(false);
+            if (fetched is null)
             {
-                using var fetched = await consumer.ReadAsync(waiting.Token).ConfigureAwait(false);
-                Print(fetched, printer);
-                // To read on says that these are processed, so they must be out by then.
-                printer.Flush();
+                return;
             }
-            catch (OperationCanceledException) when (waiting.IsCancellationRequested)
-            {
-                if (cancellationToken.IsCancellationRequested || !IsStarting(consumer))
-                {
-                    return;
-                }
-            }
+
+            Print(fetched, printer);
+            // To read on says that these are processed, so they must be out by then.
+            printer.Flush();
         }
     }
-
-    /// <summary>Whether partitions are still being given to this member, or no fetch of one is answered yet: nobody can
-    /// say that there are no records. One without a leader is not waited for for ever.</summary>
-    private bool IsStarting(Consumer consumer) =>
-        Stopwatch.GetElapsedTime(_startedAt).TotalMilliseconds < options.ApiTimeoutMs
-        && (consumer.IsRebalancing || consumer.Assignment.Any(partition => consumer.HighWatermark(partition) is null));
 
     private void Print(FetchedRecords fetched, RecordPrinter printer)
     {

@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Protocol;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Server.Commands;
 
@@ -9,6 +10,9 @@ internal sealed class ConsumeRun(ConsumerOptions options)
 {
     /// <summary>Partitions that are not read to the end as of the start, with that end.</summary>
     private readonly Dictionary<int, long> _ends = [];
+
+    /// <summary>Partitions that are left out, since their leaders did not say where they end.</summary>
+    private readonly List<PartitionOutcome> _missing = [];
 
     public required string Topic { get; init; }
 
@@ -24,6 +28,7 @@ internal sealed class ConsumeRun(ConsumerOptions options)
     public bool Follow { get; init; }
 
     /// <summary>Prints until there is nothing more to print, or until cancelled.</summary>
+    /// <exception cref="KafkaException">A partition could not be read; the others were.</exception>
     public async Task RunAsync(RecordPrinter printer, CancellationToken cancellationToken)
     {
         // Who reads up to an end does not mean that of another topic.
@@ -57,6 +62,11 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         }
 
         printer.Flush();
+        if (_missing.Count > 0 && printer.Count < CountMax && !cancellationToken.IsCancellationRequested)
+        {
+            throw new KafkaException(
+                _missing[0].ErrorCode, $"not all was read: {string.Join(", ", _missing.Select(item => item.Partition))} left out");
+        }
     }
 
     private bool IsDone(RecordPrinter printer) => printer.Count >= CountMax || (!Follow && _ends.Count == 0);
@@ -87,36 +97,44 @@ internal sealed class ConsumeRun(ConsumerOptions options)
         List<TopicAndPartition> wanted, CancellationToken cancellationToken)
     {
         await using var admin = new AdminClient(options);
-        var ends = await AskAsync(StartPosition.Latest).ConfigureAwait(false);
-        var firsts = await AskAsync(StartPosition.Earliest).ConfigureAwait(false);
+        var beganAt = StartPosition.AtTimestamp(options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds());
+        var survey = new OffsetSurvey(admin, wanted, options.IsolationLevel);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var firsts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
         var asked = Last is { } last
             ? await LastRecords.FindAsync(
                 options,
-                wanted.ToDictionary(partition => partition, partition => (firsts[partition].Offset, ends[partition].Offset)),
+                survey.Available.ToDictionary(partition => partition, partition => (firsts[partition], ends[partition])),
                 last,
                 cancellationToken).ConfigureAwait(false)
-            : (await AskAsync(From).ConfigureAwait(false)).ToDictionary(
-                found => found.Key, found => From.Offset ?? found.Value.Offset);
+            : await survey.AskAsync(From, cancellationToken).ConfigureAwait(false);
         Dictionary<TopicAndPartition, StartPosition> starts = [];
-        foreach (var partition in wanted)
+        foreach (var partition in survey.Available)
         {
-            var end = ends[partition].Offset;
+            var end = ends[partition];
             // No record that late means the end; an offset before the first record means the first.
-            var start = asked[partition] < 0 ? end : asked[partition];
-            if (Follow || Math.Max(start, firsts[partition].Offset) < end)
+            var start = From.Offset ?? (asked[partition] < 0 ? end : asked[partition]);
+            if (Follow || Math.Max(start, firsts[partition]) < end)
             {
                 _ends[partition.Partition] = end;
                 starts[partition] = StartPosition.AtOffset(start);
             }
         }
 
-        return starts;
+        foreach (var missing in survey.Missing)
+        {
+            if (Follow)
+            {
+                starts[missing.Partition] = beganAt;
+            }
+            else
+            {
+                options.Logger.LogWarning("{Reason}", missing.Message);
+                _missing.Add(missing);
+            }
+        }
 
-        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
-            admin.ListOffsetsAsync(
-                [.. wanted.Select(partition => KeyValuePair.Create(partition, position))],
-                options.IsolationLevel,
-                cancellationToken);
+        return starts;
     }
 
     /// <summary>An error comes before the records that were fetched by then.</summary>

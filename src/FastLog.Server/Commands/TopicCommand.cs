@@ -165,7 +165,10 @@ internal static class TopicCommand
     {
         var names = Names();
         var server = ClientCommand.BootstrapServer();
-        var command = new Command("delete", "Delete topics and all their records.") { names, server };
+        var command = new Command("delete", "Delete topics and all their records.")
+        {
+            names, ForceOption.Create(), server,
+        };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
@@ -173,6 +176,7 @@ internal static class TopicCommand
 
             async Task DeleteAsync(string name)
             {
+                ForceOption.Protect(parsed, name);
                 await admin.DeleteTopicAsync(name, cancellationToken).ConfigureAwait(false);
                 Console.WriteLine($"deleted topic {name}");
             }
@@ -190,11 +194,15 @@ internal static class TopicCommand
             Required = true,
         };
         var server = ClientCommand.BootstrapServer();
-        var command = new Command("add-partitions", "Add partitions to a topic.") { name, partitions, server };
+        var command = new Command("add-partitions", "Add partitions to a topic.")
+        {
+            name, partitions, ForceOption.Create(), server,
+        };
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
             var count = parsed.GetValue(partitions);
+            ForceOption.Protect(parsed, parsed.GetRequiredValue(name));
             await admin
                 .CreatePartitionsAsync(parsed.GetRequiredValue(name), count, cancellationToken: cancellationToken)
                 .ConfigureAwait(false);

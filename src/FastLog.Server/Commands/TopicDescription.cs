@@ -1,5 +1,6 @@
 using FastLog.Client;
-using FastLog.Protocol;
+using FastLog.Operations;
+using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
 
@@ -14,42 +15,25 @@ internal sealed record TopicDescription(
     public IReadOnlyList<PartitionState> States { get; init; } =
         [.. Topic.Partitions.Select(partition => new PartitionState(partition))];
 
-    /// <summary>Asks for what metadata do not say.</summary>
+    /// <summary>Asks for what metadata do not say, and names the leaders that do not answer.</summary>
     public static async Task<TopicDescription> ReadAsync(
         AdminClient admin, TopicMetadata topic, CancellationToken cancellationToken)
     {
         var configs = await admin.DescribeConfigsAsync(ConfigResourceType.Topic, topic.Name, cancellationToken)
             .ConfigureAwait(false);
+        var led = topic.Partitions.Where(partition => partition.LeaderId >= 0);
+        var survey = new OffsetSurvey(admin, led.Select(KeyOf));
+        var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        Notices.Tell(survey.Missing.Select(missing => missing.Message));
         return new TopicDescription(
             topic,
-            await OffsetsAsync(admin, topic, cancellationToken).ConfigureAwait(false),
+            [.. topic.Partitions.Select(KeyOf).Select(Range)],
             [.. configs.Where(config => config.Source == ConfigSource.DynamicTopic)]);
-    }
 
-    private static async Task<IReadOnlyList<(long Start, long End)?>> OffsetsAsync(
-        AdminClient admin, TopicMetadata topic, CancellationToken cancellationToken)
-    {
-        var led = topic.Partitions.Where(partition => partition.LeaderId >= 0)
-            .Select(partition => new TopicAndPartition(topic.Name, partition.Index)).ToList();
-        try
-        {
-            var starts = await AskAsync(StartPosition.Earliest).ConfigureAwait(false);
-            var ends = await AskAsync(StartPosition.Latest).ConfigureAwait(false);
-            return [.. topic.Partitions.Select(partition => Range(new TopicAndPartition(topic.Name, partition.Index)))];
+        TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic.Name, partition.Index);
 
-            (long Start, long End)? Range(TopicAndPartition partition) =>
-                starts.TryGetValue(partition, out var start) && ends.TryGetValue(partition, out var end)
-                    ? (start.Offset, end.Offset)
-                    : null;
-        }
-        catch (KafkaException e) when (e.ErrorCode != ErrorCode.NetworkException)
-        {
-            return [.. topic.Partitions.Select(_ => ((long, long)?)null)];
-        }
-
-        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
-            admin.ListOffsetsAsync(
-                [.. led.Select(partition => KeyValuePair.Create(partition, position))],
-                cancellationToken: cancellationToken);
+        (long Start, long End)? Range(TopicAndPartition partition) =>
+            ends.TryGetValue(partition, out var end) ? (starts[partition], end) : null;
     }
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Groups;
+using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
 
@@ -41,6 +43,13 @@ internal static class GroupCommand
             GroupOutput.List(
                 await admin.ListGroupsAsync(parsed.GetValue(states), parsed.GetValue(types), cancellationToken).ConfigureAwait(false),
                 parsed.GetValue(json));
+            var partitions = await OffsetsTopic.PartitionsAsync(admin, cancellationToken).ConfigureAwait(false);
+            if (partitions.Count(partition => partition.LeaderId < 0) is > 0 and var offline)
+            {
+                Notices.Tell([$"groups may be missing: {offline} of {partitions.Count} partitions of "
+                    + $"{InternalTopics.ConsumerOffsets} have no leader"]);
+            }
+
             return 0;
         });
         return command;
@@ -61,10 +70,9 @@ internal static class GroupCommand
         {
             await using var admin = ClientCommand.Connect(parsed);
             var view = parsed.GetValue(state) ? GroupView.State : parsed.GetValue(members) ? GroupView.Members : GroupView.Lag;
-            GroupOutput.Describe(
-                await GroupLag.ReadAsync(admin, parsed.GetRequiredValue(group), cancellationToken).ConfigureAwait(false),
-                view,
-                parsed.GetValue(json));
+            var lag = await GroupLag.ReadAsync(admin, parsed.GetRequiredValue(group), cancellationToken).ConfigureAwait(false);
+            GroupOutput.Describe(lag, view, parsed.GetValue(json));
+            Notices.Tell(lag.Partitions.Where(item => item.Problem is not null).Select(item => $"no lag is known: {item.Problem}"));
             return 0;
         });
         return command;

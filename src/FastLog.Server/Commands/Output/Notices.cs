@@ -11,6 +11,16 @@ internal sealed class Notices(TextWriter? writer = null) : ILogger
     private readonly Lock _gate = new();
     private string _last = "";
 
+    /// <summary>Prints a line for each text that is not null.</summary>
+    public static void Tell(IEnumerable<string?> texts)
+    {
+        var notices = new Notices();
+        foreach (var text in texts.OfType<string>())
+        {
+            notices.LogWarning("{Text}", text);
+        }
+    }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 

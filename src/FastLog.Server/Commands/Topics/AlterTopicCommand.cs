@@ -28,7 +28,7 @@ internal static class AlterTopicCommand
         var dryRun = new Option<bool>("--dry-run") { Description = "Check the change without making it." };
         var command = new Command("alter", "Change the configs or the number of partitions of topics.")
         {
-            names, partitions, set, deleted, dryRun, ClientCommand.BootstrapServer(),
+            names, partitions, set, deleted, dryRun, ForceOption.Create(), ClientCommand.BootstrapServer(),
         };
         command.SetRun(async (parsed, cancellationToken) =>
         {
@@ -74,6 +74,7 @@ internal static class AlterTopicCommand
 
                 if (count is { } total)
                 {
+                    ForceOption.Protect(parsed, topic);
                     await admin.CreatePartitionsAsync(topic, total, validateOnly, cancellationToken)
                         .ConfigureAwait(false);
                 }

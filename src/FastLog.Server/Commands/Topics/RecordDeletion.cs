@@ -31,19 +31,15 @@ internal sealed record RecordDeletion(bool Executed, IReadOnlyList<PartitionDele
         CancellationToken cancellationToken)
     {
         var found = await PartitionLookup.FindAsync(admin, [topic], cancellationToken).ConfigureAwait(false);
-        var starts = await AskAsync(StartPosition.Earliest).ConfigureAwait(false);
-        var ends = await AskAsync(StartPosition.Latest).ConfigureAwait(false);
-        var asked = before.Offset is null ? await AskAsync(before).ConfigureAwait(false) : ends;
-        return new RecordDeletion(false, [.. found.Select(item => Plan(
-            item.Partition,
-            starts[item.Partition].Offset,
-            ends[item.Partition].Offset,
-            before.Offset ?? asked[item.Partition].Offset))]);
-
-        Task<IReadOnlyDictionary<TopicAndPartition, FoundOffset>> AskAsync(StartPosition position) =>
-            admin.ListOffsetsAsync(
-                [.. found.Select(item => KeyValuePair.Create(item.Partition, position))],
-                cancellationToken: cancellationToken);
+        var survey = new OffsetSurvey(admin, found.Select(item => item.Partition));
+        var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var asked = before.Offset is null
+            ? await survey.AskAsync(before, cancellationToken).ConfigureAwait(false)
+            : ends;
+        survey.RequireAll();
+        return new RecordDeletion(false, [.. survey.Available.Select(partition =>
+            Plan(partition, starts[partition], ends[partition], before.Offset ?? asked[partition]))]);
     }
 
     /// <summary>Deletes the records; each partition for itself.</summary>

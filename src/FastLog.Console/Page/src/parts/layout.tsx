@@ -99,6 +99,22 @@ export const Problem = ({ error, retry }: { error?: Failure; retry?: () => void 
     </div>
   ) : null;
 
+const reasonsMax = 5;
+
+/** Says which partitions a view leaves out, and why. */
+export const Missing = ({ title, reasons }: { title: string; reasons: string[] }) =>
+  reasons.length > 0 ? (
+    <div class="notice warn" role="status">
+      <div>
+        <p>{title}</p>
+        {reasons.slice(0, reasonsMax).map((reason) => (
+          <p>{reason}</p>
+        ))}
+        {reasons.length > reasonsMax && <p>And {reasons.length - reasonsMax} more.</p>}
+      </div>
+    </div>
+  ) : null;
+
 export function Loaded<T>({ answer, children }: { answer: Answer<T>; children: (data: T) => Children }) {
   return (
     <>

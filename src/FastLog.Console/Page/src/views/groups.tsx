@@ -2,7 +2,7 @@ import { get, lastHour, type Paged, send, usePolled } from "../api";
 import { compact, count, duration, plural } from "../format";
 import { Chart } from "../parts/chart";
 import { Action } from "../parts/forms";
-import { Badge, Bar, Heading, Loaded, Tabs } from "../parts/layout";
+import { Badge, Bar, Heading, Loaded, Missing, Tabs } from "../parts/layout";
 import { List, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Configs } from "./configs";
@@ -15,10 +15,12 @@ type GroupRow = {
   members: number | null;
   topics: string[];
   lag: number | null;
+  missing: number;
 };
 export type TopicPartition = { topic: string; partition: number };
 type LagRow = TopicPartition &
-  Record<"committed" | "end" | "lag" | "behindMs", number | null> & { clientId: string | null };
+  Record<"committed" | "end" | "lag" | "behindMs", number | null> &
+  Record<"clientId" | "problem", string | null>;
 type Sample = { atMs: number; total: number; partitions: Record<string, number> };
 type GroupState = { group: GroupRow; partitions: Paged<LagRow>; history: Sample[] };
 type Member = {
@@ -42,6 +44,9 @@ const State = ({ state }: GroupRow) => (
   <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{state}</Badge>
 );
 
+const lagOf = ({ lag, missing }: GroupRow) =>
+  count(lag) + (missing > 0 ? ` (without ${plural(missing, "partition")})` : "");
+
 export const Groups = () => (
   <>
     <Heading title="Groups" />
@@ -60,7 +65,7 @@ export const Groups = () => (
         ["Type", (group) => group.type],
         ["Topics", (group) => some(group.topics, 3), "wrap"],
         ["Members", (group) => count(group.members), "number"],
-        ["Lag", (group) => <b>{count(group.lag)}</b>, "number"],
+        ["Lag", (group) => <b>{lagOf(group)}</b>, "number"],
       ]}
     />
   </>
@@ -86,7 +91,7 @@ export function Group({ id }: { id: string }) {
         about={
           group && (
             <>
-              <State {...group} /> {group.type} group · {plural(group.members ?? 0, "member")} · lag {count(group.lag)}
+              <State {...group} /> {group.type} group · {plural(group.members ?? 0, "member")} · lag {lagOf(group)}
             </>
           )
         }
@@ -121,6 +126,10 @@ function Lag({ group, partitions, history }: GroupState) {
   const lagMax = Math.max(...partitions.items.map((row) => row.lag ?? 0));
   return (
     <>
+      <Missing
+        title="The lag of some partitions is not known."
+        reasons={partitions.items.flatMap((row) => row.problem ?? [])}
+      />
       {history.length > 0 && (
         <div class="columns">
           <Chart title="Total lag" samples={history} format={compact} series={{ Records: (at) => at.total }} />

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { apiUrl, type Failure, send, stream } from "../api";
 import { count, optionalNumber, pairs, plural, time } from "../format";
 import { Action, Check, Field, type Values, valuesOf } from "../parts/forms";
-import { Badge, Problem } from "../parts/layout";
+import { Badge, Missing, Problem } from "../parts/layout";
 import { Table } from "../parts/tables";
 import { go, here, route } from "../route";
 import { Excerpt, RecordDialog, type ShownRecord } from "./record";
@@ -14,6 +14,7 @@ type Step = {
   next?: string;
   skipped?: boolean;
   error?: string;
+  missing?: string[];
 };
 type Scan = Step & { state: "starting" | "reading" | "done"; failure?: Failure };
 
@@ -104,6 +105,7 @@ export function Records({ topic, path }: { topic: string; path: string }) {
           </div>
         </header>
         <Problem error={scan.failure} retry={rescan} />
+        <Missing title="Records of some partitions are not shown." reasons={scan.missing ?? []} />
         <Table
           label="Records"
           rows={rows}

@@ -1,0 +1,34 @@
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations;
+
+/// <summary>Keeps operators from wrecking the topics in which the coordinators store their state.</summary>
+public static class InternalTopics
+{
+    /// <summary>The topic of the group coordinator.</summary>
+    public const string ConsumerOffsets = "__consumer_offsets";
+
+    private static readonly Dictionary<string, string> Contents = new()
+    {
+        [ConsumerOffsets] = "every group's offsets",
+        ["__transaction_state"] = "the state of every transaction",
+        ["__share_group_state"] = "the progress of every share group",
+    };
+
+    /// <summary>Refuses to delete an internal topic or to add partitions to it. With another number of partitions the
+    /// coordinators look for their state in the wrong ones, which is as bad as deleting it.</summary>
+    /// <param name="topic">The topic that is to be changed.</param>
+    /// <param name="isForced">Whether the operator insists.</param>
+    /// <param name="force">How he would insist.</param>
+    /// <exception cref="KafkaException">PolicyViolation.</exception>
+    public static void Protect(string topic, bool isForced, string force)
+    {
+        if (!isForced && Contents.TryGetValue(topic, out var content))
+        {
+            throw new KafkaException(
+                ErrorCode.PolicyViolation,
+                $"topic {topic} is internal, and this would lose {content}: add {force} to do it anyway");
+        }
+    }
+}

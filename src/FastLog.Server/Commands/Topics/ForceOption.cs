@@ -1,0 +1,20 @@
+using System.CommandLine;
+using FastLog.Operations;
+
+namespace FastLog.Server.Commands;
+
+/// <summary><c>--force</c> of the commands that would wreck an internal topic.</summary>
+internal static class ForceOption
+{
+    private const string Name = "--force";
+
+    /// <summary>The option.</summary>
+    public static Option<bool> Create() => new(Name)
+    {
+        Description = "Also delete or add partitions to an internal topic, which loses what coordinators keep there.",
+    };
+
+    /// <summary>Refuses an internal topic, unless the command line has the option.</summary>
+    public static void Protect(ParseResult parsed, string topic) =>
+        InternalTopics.Protect(topic, parsed.GetValue<bool>(Name), Name);
+}
