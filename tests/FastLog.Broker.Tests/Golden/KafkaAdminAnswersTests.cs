@@ -28,7 +28,6 @@ public sealed class KafkaAdminAnswersTests : IAsyncLifetime
 
     [Theory]
     [InlineData(ApiKey.UpdateFeatures, 5)]
-    [InlineData(ApiKey.UnregisterBroker, 1)]
     [InlineData(ApiKey.ListPartitionReassignments, 1)]
     [InlineData(ApiKey.AlterPartitionReassignments, 1)]
     [InlineData(ApiKey.ElectLeaders, 5)]
@@ -53,6 +52,17 @@ public sealed class KafkaAdminAnswersTests : IAsyncLifetime
         {
             Assert.Equal(Convert.ToHexStringLower(row.Response), Convert.ToHexStringLower(Ask(row)));
         }
+    }
+
+    [Fact]
+    public void UnregisterBroker_has_the_same_error_and_says_why()
+    {
+        var row = Assert.Single(GoldenRow.Of(ApiKey.UnregisterBroker), row => row.Client == Generated);
+        var ours = Decode<UnregisterBrokerResponse>(row, Ask(row));
+
+        // Kafka 4.0 sends an empty message, which is all that its admin client then shows.
+        Assert.Equal(Decode<UnregisterBrokerResponse>(row, row.Response).ErrorCode, ours.ErrorCode);
+        Assert.Equal("Broker 99 is not registered.", ours.ErrorMessage);
     }
 
     [Fact]
