@@ -47,7 +47,7 @@ internal sealed class ShareAcknowledgeHandler(ShareService shares, LeaderHints h
 
         if (request.ShareSessionEpoch == ShareSessions.CloseEpoch)
         {
-            shares.Sessions.Close(session);
+            shares.Sessions.Close(session, isOrderly: true);
         }
 
         foreach (var (entry, stored) in all)

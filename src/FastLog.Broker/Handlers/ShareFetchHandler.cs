@@ -44,7 +44,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
         }
         else
         {
-            shares.Sessions.Close(session);
+            shares.Sessions.Close(session, isOrderly: false);
             context.Respond(Refuse(
                 ErrorCode.InvalidRequest, $"A share session may have {ShareSession.PartitionsMax} partitions."));
         }
@@ -82,7 +82,7 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
             var acknowledged = Acknowledge(context, request, session, fetch);
             if (request.ShareSessionEpoch == ShareSessions.CloseEpoch)
             {
-                shares.Sessions.Close(session);
+                shares.Sessions.Close(session, isOrderly: true);
                 partitions = [];
             }
 

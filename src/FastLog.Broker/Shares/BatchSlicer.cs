@@ -35,6 +35,10 @@ internal sealed class BatchSlicer : IDisposable
     /// <summary>The offset of the first record at an offset or behind it; null when there is none.</summary>
     public long? FindRecord(long offset) => offset <= _offsets[^1] ? _offsets[IndexOf(offset)] : null;
 
+    /// <summary>How many bytes <see cref="Write"/> would write.</summary>
+    public int SizeOf(long firstOffset, long lastOffset) =>
+        RecordBatchHeader.SizeInBytes + _positions[IndexOf(lastOffset + 1)] - _positions[IndexOf(firstOffset)];
+
     /// <summary>Writes the records between two offsets as a batch without compression.</summary>
     public void Write(long firstOffset, long lastOffset, PooledBufferWriter output)
     {

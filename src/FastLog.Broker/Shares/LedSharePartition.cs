@@ -104,12 +104,20 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         }
     }
 
-    /// <summary>Releases all that a member holds.</summary>
-    public void Release(string memberId)
+    /// <summary>Releases all that a member holds. The try counts unless the member leaves in order.</summary>
+    public void Release(string memberId, bool isOrderly)
     {
         lock (_gate)
         {
-            Current()?.ReleaseAll(memberId, NowMs);
+            if (isOrderly)
+            {
+                Current()?.TakeBack(memberId, NowMs);
+            }
+            else
+            {
+                Current()?.ReleaseAll(memberId, NowMs);
+            }
+
             Settle();
         }
     }

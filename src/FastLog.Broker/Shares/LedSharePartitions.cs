@@ -66,11 +66,11 @@ internal sealed class LedSharePartitions(ShareContext context, ShareStateStore s
     }
 
     /// <summary>Releases all that the member of a session holds.</summary>
-    public void Release(ShareSession session)
+    public void Release(ShareSession session, bool isOrderly)
     {
         foreach (var led in All.Where(led => led.Key.GroupId == session.GroupId))
         {
-            led.Release(session.MemberId);
+            led.Release(session.MemberId, isOrderly);
         }
     }
 

@@ -53,17 +53,19 @@ internal sealed class ShareLogReader(Partition partition, bool isReadCommitted) 
             first ?? offset, header.LastOffset, header.MaxTimestamp, first.HasValue && _batches[_found].IsDeliverable);
     }
 
+    public int SizeOf(long firstOffset, long lastOffset) =>
+        TrySlice(firstOffset, lastOffset) ? _slicer.SizeOf(firstOffset, lastOffset) : Found.Bytes.Length;
+
     public int Send(long firstOffset, long lastOffset)
     {
-        var batch = Found;
         var before = Output!.WrittenCount;
-        if ((firstOffset > batch.Header.BaseOffset || lastOffset < batch.Header.LastOffset) && _slicer.TryOpen(batch))
+        if (TrySlice(firstOffset, lastOffset))
         {
             _slicer.Write(firstOffset, lastOffset, Output);
         }
         else
         {
-            Output.Write(batch.Bytes);
+            Output.Write(Found.Bytes);
         }
 
         return Output.WrittenCount - before;
@@ -73,6 +75,13 @@ internal sealed class ShareLogReader(Partition partition, bool isReadCommitted) 
     {
         _bytes.Dispose();
         _slicer.Dispose();
+    }
+
+    private bool TrySlice(long firstOffset, long lastOffset)
+    {
+        var batch = Found;
+        return (firstOffset > batch.Header.BaseOffset || lastOffset < batch.Header.LastOffset)
+            && _slicer.TryOpen(batch);
     }
 
     private bool TryRead(long offset)

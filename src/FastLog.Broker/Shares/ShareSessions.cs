@@ -66,7 +66,10 @@ internal sealed class ShareSessions(LedSharePartitions partitions, int sessionsM
         }
     }
 
-    public void Close(ShareSession session)
+    /// <summary>Ends a session.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="isOrderly">Whether its member asked for that: then what it holds does not count as tried.</param>
+    public void Close(ShareSession session, bool isOrderly)
     {
         lock (_sessions)
         {
@@ -74,7 +77,7 @@ internal sealed class ShareSessions(LedSharePartitions partitions, int sessionsM
             {
                 session.Close();
                 _sessions.Remove((session.GroupId, session.MemberId));
-                partitions.Release(session);
+                partitions.Release(session, isOrderly);
             }
         }
     }
@@ -83,7 +86,10 @@ internal sealed class ShareSessions(LedSharePartitions partitions, int sessionsM
     {
         lock (_sessions)
         {
-            _sessions.Values.Where(session => session.Connection == connection).ToList().ForEach(Close);
+            foreach (var session in _sessions.Values.Where(session => session.Connection == connection).ToList())
+            {
+                Close(session, isOrderly: false);
+            }
         }
     }
 }

@@ -9,6 +9,9 @@ public interface IShareLog
     /// <summary>The batch that holds an offset, or else the next one; null when none can be read now.</summary>
     LogBatch? Find(long offset);
 
+    /// <summary>How many bytes <see cref="Send"/> would put into the answer.</summary>
+    int SizeOf(long firstOffset, long lastOffset);
+
     /// <summary>Puts records of the batch that was found last into the member's answer.</summary>
     /// <returns>Their size in bytes.</returns>
     int Send(long firstOffset, long lastOffset);
@@ -21,7 +24,7 @@ public interface IShareLog
 /// <param name="IsDeliverable">False for markers, aborted records and what retention or compaction removed.</param>
 public readonly record struct LogBatch(long FirstOffset, long LastOffset, long TimestampMs, bool IsDeliverable);
 
-/// <summary>What one fetch may still take, over all its partitions. The last batch may exceed the bytes.</summary>
+/// <summary>What one fetch may still take, over all its partitions. Only its first batch may exceed the bytes.</summary>
 /// <param name="records">How many records.</param>
 /// <param name="bytes">How many bytes.</param>
 /// <param name="isExact">False lets the last batch exceed the number of records too (KIP-1206).</param>

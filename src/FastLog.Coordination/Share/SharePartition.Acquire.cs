@@ -38,16 +38,17 @@ public sealed partial class SharePartition
             {
                 _delayedUntilMs = dueMs;
             }
-            else if (budget.HasRecords && IsLastTry(FindAvailable(offset)))
-            {
-                break;
-            }
             else
             {
-                var held = new Run(
-                    offset, batch.LastOffset, RunState.Acquired, 0, nowMs + _rules.LockDurationMs, memberId);
+                var last = LastToLock(offset, batch, budget);
+                if (budget.HasRecords && (IsLastTry(FindAvailable(offset)) || log.SizeOf(offset, last) > budget.Bytes))
+                {
+                    break;
+                }
+
+                var held = new Run(offset, last, RunState.Acquired, 0, nowMs + _rules.LockDurationMs, memberId);
                 Lock(held, budget, acquired);
-                budget.Bytes -= log.Send(offset, acquired[^1].LastOffset);
+                budget.Bytes -= log.Send(offset, last);
             }
 
             offset = FindAvailable(offset).First;
@@ -96,23 +97,41 @@ public sealed partial class SharePartition
             : new Run(Nothing, Nothing, RunState.Available, 0);
     }
 
-    /// <summary>Locks those of the wanted records that are available, as far as the budget goes.</summary>
+    /// <summary>How far a batch's available records are taken from an offset on, as their number goes.</summary>
+    private long LastToLock(long offset, LogBatch batch, FetchBudget budget)
+    {
+        var (last, records) = (offset, budget.IsExact ? budget.Records : batch.LastOffset - offset + 1);
+        var free = FindAvailable(offset);
+        while (free.First <= batch.LastOffset && !IsLastTry(free))
+        {
+            last = Math.Min(Math.Min(free.Last, batch.LastOffset), free.First + records - 1);
+            records -= last - free.First + 1;
+            if (records == 0 || last == batch.LastOffset || last >= EndOffset)
+            {
+                break;
+            }
+
+            free = FindAvailable(last + 1);
+        }
+
+        return last;
+    }
+
+    /// <summary>Locks those of the wanted records that are available.</summary>
     private void Lock(Run wanted, FetchBudget budget, List<StateBatch> acquired)
     {
         var free = FindAvailable(wanted.First);
         if (IsLastTry(free))
         {
-            (wanted, budget.Records) = (wanted with { Last = wanted.First }, 1);
+            budget.Records = 1;
         }
 
-        while (free.First <= wanted.Last && (budget.Records > 0 || !budget.IsExact)
-            && !(budget.HasRecords && IsLastTry(free)))
+        while (free.First <= wanted.Last)
         {
-            var last = Math.Min(free.Last, wanted.Last);
             var held = wanted with
             {
                 First = free.First,
-                Last = budget.IsExact ? Math.Min(last, free.First + budget.Records - 1) : last,
+                Last = Math.Min(free.Last, wanted.Last),
                 DeliveryCount = (short)(free.DeliveryCount + 1),
             };
             if (held.First == EndOffset)

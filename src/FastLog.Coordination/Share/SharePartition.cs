@@ -102,6 +102,18 @@ public sealed partial class SharePartition
     public void ReleaseAll(string memberId, long nowMs) =>
         _unfinished.ChangeAll(run => run.MemberId == memberId ? Release(run, nowMs) : run);
 
+    /// <summary>
+    /// Takes back what a member holds that leaves in order. It has acknowledged what it worked on, so the try does not
+    /// count. Nothing is stored: the count that is stored is still the one of before.
+    /// </summary>
+    public void TakeBack(string memberId, long nowMs)
+    {
+        Expire(nowMs);
+        _unfinished.ChangeAll(run => run.MemberId == memberId
+            ? run.In(RunState.Available) with { DeliveryCount = (short)(run.DeliveryCount - 1) }
+            : run);
+    }
+
     /// <summary>Ends the locks, back-offs and delays whose time is up.</summary>
     public void Expire(long nowMs)
     {

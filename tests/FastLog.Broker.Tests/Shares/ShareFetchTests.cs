@@ -84,14 +84,55 @@ public sealed class ShareFetchTests : QueueTests
         closing.Epoch = -1;
         closing.Client.SendOnly(closing.Client.Frame(closing.AcknowledgeRequest(0, Accept), 2));
         Assert.Equal("", closing.EndFetch());
-        Assert.Equal("b2", dying.Fetch());
+        Assert.Equal("b1", dying.Fetch());
         dying.BeginFetch();
         Configure("share.record.lock.duration.ms", "1000");
         dying.Dispose();
-        Assert.Equal("b3", hanging.Fetch());
-        Assert.Equal("b4", NewWorker().Fetch());
+        Assert.Equal("b2", hanging.Fetch());
+        Assert.Equal("b3", NewWorker().Fetch());
         Assert.Equal(ErrorCode.InvalidRecordState, hanging.TrySay(1, Accept));
         Assert.Equal(1000, hanging.Poll().AcquisitionLockTimeoutMs);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Sessions_that_are_closed_in_order_use_up_no_tries(bool isOnFetch)
+    {
+        Produce("a");
+        for (var i = 0; i < 7; i++)
+        {
+            var worker = NewWorker();
+            Assert.Equal("a1", worker.Fetch());
+            var closing = worker.AcknowledgeRequest(0, Accept);
+            closing.Topics.Clear();
+            (closing.ShareSessionEpoch, worker.Epoch) = (-1, -1);
+            worker.Client.SendOnly(worker.Client.Frame(isOnFetch ? worker.FetchRequest() : (IRequest)closing, 2));
+            worker.Client.Receive();
+        }
+    }
+
+    [Fact]
+    public void Only_the_first_batch_of_an_answer_may_exceed_its_bytes()
+    {
+        var large = new string('x', 5_000);
+        Client.Produce("jobs", TestBatch.Of("a"));
+        Client.Produce("jobs", TestBatch.Of(large));
+        Client.Produce("jobs", TestBatch.Of("b"));
+        Client.Produce("jobs", TestBatch.Of("c", large));
+        var worker = NewWorker();
+
+        Assert.Equal("a1", Fetch(100));
+        Assert.Equal(large + "1", Fetch(100));
+        // What counts is the part of a batch that is sent.
+        Assert.Equal("b1 c1", Fetch(2));
+
+        string Fetch(int count)
+        {
+            var request = worker.FetchRequest(count, int.MaxValue);
+            request.MaxBytes = 1_000;
+            return Show(worker.Client.Send(request, 2));
+        }
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime, IAsyncDisposable
         Assert.Throws<ObjectDisposedException>(() => held[1].Acknowledge());
         Assert.Empty((await _admin.DescribeShareGroupAsync("g")).Members);
         await using var second = Join();
-        Assert.Equal("b2", Show(await second.PollAsync(Wait.Limit)));
+        Assert.Equal("b1", Show(await second.PollAsync(Wait.Limit)));
     }
 
     [Fact]

@@ -17,5 +17,7 @@ internal sealed class MemoryShareLog : IShareLog
 
     public LogBatch? Find(long offset) => Batches.Find(batch => batch.LastOffset >= offset);
 
-    public int Send(long firstOffset, long lastOffset) => (int)(lastOffset - firstOffset + 1);
+    public int SizeOf(long firstOffset, long lastOffset) => (int)(lastOffset - firstOffset + 1);
+
+    public int Send(long firstOffset, long lastOffset) => SizeOf(firstOffset, lastOffset);
 }

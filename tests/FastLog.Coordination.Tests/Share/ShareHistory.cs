@@ -163,8 +163,13 @@ internal sealed class ShareHistory
 
     private void Fetch(Leader leader, string worker)
     {
-        var budget = new FetchBudget(Random.Next(1, 12), Random.Next(1, 30), isExact: Random.Next(2) == 0);
-        foreach (var batch in leader.State.Acquire(worker, budget, _log, NowMs))
+        var (records, bytes) = (Random.Next(1, 12), Random.Next(1, 30));
+        var budget = new FetchBudget(records, bytes, isExact: Random.Next(2) == 0);
+        var acquired = leader.State.Acquire(worker, budget, _log, NowMs);
+        SimulationFailure.Unless(
+            budget.Bytes >= 0 || _log.Find(acquired[0].FirstOffset) == _log.Find(acquired[^1].LastOffset),
+            () => $"an answer of several batches has more than {bytes} bytes");
+        foreach (var batch in acquired)
         {
             _world.Note($"leader {leader.Epoch} gives {worker} {batch}");
             for (var offset = batch.FirstOffset; offset <= batch.LastOffset; offset++)

@@ -74,6 +74,30 @@ public sealed class SharePartitionTests
     }
 
     [Fact]
+    public void A_member_that_leaves_in_order_uses_up_no_try_and_starts_no_back_off()
+    {
+        Acquire("a", 1);
+        Say("a", 0, 0, Release);
+        _partition.TakeChanges();
+        _partition.Follow(Rules with { BackoffMs = 10 });
+        for (var i = 0; i < 7; i++)
+        {
+            Assert.Equal("0-0#2 1-9#1", Acquire("a"));
+            _partition.TakeBack("a", 0);
+        }
+
+        Assert.False(_partition.HasChanges);
+    }
+
+    [Fact]
+    public void A_lock_that_ran_out_before_its_member_left_counts_as_a_try()
+    {
+        Acquire("a");
+        _partition.TakeBack("a", Rules.LockDurationMs);
+        Assert.Equal("0-9#2", Acquire("b", atMs: Rules.LockDurationMs));
+    }
+
+    [Fact]
     public void A_last_try_is_a_fetch_of_its_own()
     {
         Acquire("a", 3);
