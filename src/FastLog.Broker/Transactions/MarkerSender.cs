@@ -77,6 +77,7 @@ internal sealed class MarkerSender(
     {
         var delivery = new MarkerDelivery(order);
         var backoffMs = BackoffMsMin;
+        HashSet<TopicPartition>? refusing = null;
         while (true)
         {
             var image = node.Image;
@@ -90,6 +91,17 @@ internal sealed class MarkerSender(
                 foreach (var (partition, error) in answers)
                 {
                     delivery.OnAnswer(partition, error);
+                    if (error == ErrorCode.InvalidProducerEpoch
+                        && !delivery.IsFenced
+                        && (refusing ??= []).Add(partition))
+                    {
+                        logger.LogWarning(
+                            "{Partition} refuses to end the transaction of {TransactionalId}, since it knows producer "
+                            + "{ProducerId} in a later epoch: the id begins no transaction until the marker is taken",
+                            partition,
+                            order.TransactionalId,
+                            order.Marker.ProducerId);
+                    }
                 }
             }
 

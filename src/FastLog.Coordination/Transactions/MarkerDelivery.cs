@@ -8,12 +8,13 @@ namespace FastLog.Coordination.Transactions;
 public sealed class MarkerDelivery(MarkerOrder order)
 {
     private readonly HashSet<TopicPartition> _remaining = [.. order.Partitions];
+    private bool _isFenced;
 
     /// <summary>The partitions that still need the marker.</summary>
     public IReadOnlyCollection<TopicPartition> Remaining => _remaining;
 
-    /// <summary>Whether another broker coordinates the transaction by now, and will write what is missing.</summary>
-    public bool IsFenced { get; private set; }
+    /// <summary>Whether the transaction has another coordinator by now, which will write what is missing.</summary>
+    public bool IsFenced => _isFenced || order.IsDropped;
 
     /// <summary>Whether there is nothing more to do.</summary>
     public bool IsOver => IsFenced || _remaining.Count == 0;
@@ -30,16 +31,14 @@ public sealed class MarkerDelivery(MarkerOrder order)
         switch (error)
         {
             case ErrorCode.None:
-            // The partition has seen the producer in a later epoch, which began when this transaction had ended there.
-            case ErrorCode.InvalidProducerEpoch:
                 _remaining.Remove(partition);
                 break;
             case ErrorCode.TransactionCoordinatorFenced:
-                IsFenced = true;
+                _isFenced = true;
                 break;
             default:
-                // Its leader changes, its disk is full: it needs the marker all the same, so it is asked until it
-                // takes it.
+                // Its leader changes, its disk is full, it knows a later epoch of the producer: the transaction may be
+                // open there all the same, so it is asked until it takes the marker.
                 break;
         }
     }

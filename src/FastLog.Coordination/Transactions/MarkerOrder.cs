@@ -10,6 +10,8 @@ namespace FastLog.Coordination.Transactions;
 public sealed record MarkerOrder(
     string TransactionalId, TransactionMarker Marker, IReadOnlyCollection<TopicPartition> Partitions)
 {
-    /// <summary>Whether the decision was not stored after all: nothing is to be written.</summary>
-    public bool IsDropped { get; internal set; }
+    /// <summary>Whether the decision was not stored after all, or its shard is gone: nothing is to be sent.</summary>
+    public bool IsDropped { get; private set; }
+
+    internal void Drop() => IsDropped = true;
 }

@@ -53,6 +53,12 @@ public sealed record Transaction
     /// <summary>Whether no producer can be given a further epoch of the id.</summary>
     public bool IsEpochExhausted => ProducerEpoch >= EpochMax;
 
+    /// <summary>Whether the epoch is the one that is left for the coordinator: no producer writes in it.</summary>
+    public bool IsEpochOfCoordinator => ProducerEpoch > EpochMax;
+
+    /// <summary>The epoch that ends this one. It never wraps: partitions would refuse the markers.</summary>
+    public short NextEpoch => (short)Math.Min(ProducerEpoch + 1, short.MaxValue);
+
     /// <summary>Whether it is decided and markers are being written.</summary>
     public bool IsEnding => State is TransactionState.PrepareCommit or TransactionState.PrepareAbort;
 

@@ -37,7 +37,7 @@ public static class TransactionErrors
                 marker.Error = error;
                 break;
             case MarkerOrder order:
-                order.IsDropped = true;
+                order.Drop();
                 break;
             case TransactionListing listing:
                 listing.Error = error;

@@ -55,7 +55,8 @@ internal static class TransactionRecords
         ProducerId = value.ProducerId,
         PreviousProducerId = value.PreviousProducerId,
         NextProducerId = value.NextProducerId,
-        ProducerEpoch = value.ProducerEpoch,
+        // Earlier releases let the last epoch wrap.
+        ProducerEpoch = value.ProducerEpoch < -1 ? short.MaxValue : value.ProducerEpoch,
         TimeoutMs = value.TransactionTimeoutMs,
         State = (TransactionState)value.TransactionStatus,
         Partitions =

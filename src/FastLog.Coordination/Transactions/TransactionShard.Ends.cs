@@ -75,18 +75,24 @@ public sealed partial class TransactionShard
     private static Verdict JudgeStaying(Transaction transaction, EndTxnRequest request) =>
         request.ProducerId != transaction.ProducerId ? Verdict.OtherProducer
         : request.ProducerEpoch != transaction.ProducerEpoch ? Verdict.Fenced
-        : transaction.State == TransactionState.Ongoing ? Verdict.Decide
-        : transaction.State == TransactionState.Empty || transaction.IsCommit != request.Committed ? Verdict.WrongState
         : transaction.IsEnding ? Verdict.UnderWay
-        : Verdict.Repeated;
+        : transaction.State == TransactionState.Ongoing ? Verdict.Decide
+        : transaction.IsComplete && transaction.IsCommit == request.Committed ? Verdict.Repeated
+        : Verdict.WrongState;
 
     private static Verdict JudgeMoving(Transaction transaction, EndTxnRequest request)
     {
+        // The producer may be a step ahead: it was told its next epoch, or id, before the markers were sent.
+        if (transaction.IsEnding)
+        {
+            return Verdict.UnderWay;
+        }
+
         // A producer that has not heard the answer asks again with the epoch of before.
         var isRepeated = request.ProducerId == transaction.ProducerId
             ? request.ProducerEpoch == transaction.ProducerEpoch - 1
             : request.ProducerId == transaction.PreviousProducerId
-                && request.ProducerEpoch == Transaction.EpochMax
+                && request.ProducerEpoch >= Transaction.EpochMax
                 && transaction.ProducerEpoch == 0;
         if (request.ProducerId != transaction.ProducerId && !isRepeated)
         {
@@ -95,13 +101,14 @@ public sealed partial class TransactionShard
 
         if (isRepeated)
         {
-            return transaction.State is TransactionState.Empty or TransactionState.Ongoing ? Verdict.Fenced
+            return !transaction.IsComplete ? Verdict.Fenced
                 : transaction.IsCommit != request.Committed ? Verdict.WrongState
-                : transaction.IsEnding ? Verdict.UnderWay
+                // The coordinator has aborted in the very last epoch: the producer goes on under another id.
+                : transaction.IsEpochOfCoordinator ? Verdict.Decide
                 : Verdict.Repeated;
         }
 
-        if (request.ProducerEpoch != transaction.ProducerEpoch || transaction.IsEnding)
+        if (request.ProducerEpoch != transaction.ProducerEpoch)
         {
             return Verdict.Fenced;
         }
@@ -125,7 +132,7 @@ public sealed partial class TransactionShard
         var decided = before with
         {
             State = isCommit ? TransactionState.PrepareCommit : TransactionState.PrepareAbort,
-            ProducerEpoch = (short)(before.ProducerEpoch + (movesEpoch ? 1 : 0)),
+            ProducerEpoch = movesEpoch ? before.NextEpoch : before.ProducerEpoch,
             NextProducerId = movesEpoch && before.IsEpochExhausted ? newProducerId!.Value : Transaction.NoProducer,
             StartMs = isOpen ? before.StartMs : turn.NowMs,
             LastUpdateMs = turn.NowMs,

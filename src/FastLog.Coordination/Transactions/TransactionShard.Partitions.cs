@@ -20,7 +20,12 @@ public sealed partial class TransactionShard
     {
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(partitions);
-        var answer = new PartitionsAnswer { Error = CheckWriter(producer) };
+        // The producer may be a step ahead: it was told its next epoch, or id, before the markers were sent.
+        var isEnding = Find(producer.TransactionalId) is { IsEnding: true };
+        var answer = new PartitionsAnswer
+        {
+            Error = isEnding ? ErrorCode.ConcurrentTransactions : CheckWriter(producer),
+        };
         turn.Answer(reply, answer);
         if (answer.Error != ErrorCode.None)
         {
@@ -60,26 +65,13 @@ public sealed partial class TransactionShard
         turn.Answer(reply, answer);
     }
 
-    private ErrorCode CheckWriter(in TransactionalProducer producer)
-    {
-        if (_ids.GetValueOrDefault(producer.TransactionalId)?.Transaction is not { } transaction)
-        {
-            return ErrorCode.InvalidProducerIdMapping;
-        }
-
-        if (transaction.IsEnding
-            && producer.ProducerId == transaction.NextProducerId
-            && producer.ProducerEpoch == 0)
-        {
-            // It was told its next id already, which begins to count when the markers are written.
-            return ErrorCode.ConcurrentTransactions;
-        }
-
-        return producer.ProducerId != transaction.ProducerId ? ErrorCode.InvalidProducerIdMapping
-            : producer.ProducerEpoch != transaction.ProducerEpoch ? ErrorCode.ProducerFenced
-            : transaction.IsEnding ? ErrorCode.ConcurrentTransactions
-            : ErrorCode.None;
-    }
+    private ErrorCode CheckWriter(in TransactionalProducer producer) =>
+        Find(producer.TransactionalId) is not { } transaction || producer.ProducerId != transaction.ProducerId
+            ? ErrorCode.InvalidProducerIdMapping
+        : producer.ProducerEpoch != transaction.ProducerEpoch ? ErrorCode.ProducerFenced
+        : transaction.IsEnding ? ErrorCode.ConcurrentTransactions
+        : transaction.IsEpochOfCoordinator ? ErrorCode.ProducerFenced
+        : ErrorCode.None;
 }
 
 /// <summary>Who writes in a transaction, as its requests say.</summary>

@@ -33,7 +33,7 @@ public sealed partial class TransactionShard
         {
             // The producer asks again, and gets an epoch of its own once the transaction of the one before it has
             // ended.
-            Fence(turn, known);
+            Fence(turn, known, isFollowed: request.ProducerId < 0);
             turn.Answer(reply, TransactionErrors.Respond<InitProducerIdResponse>(ErrorCode.ConcurrentTransactions));
             return true;
         }
@@ -49,6 +49,11 @@ public sealed partial class TransactionShard
     private static ErrorCode CheckExpected(TransactionalId known, InitProducerIdRequest request)
     {
         var transaction = known.Transaction;
+        if (transaction.IsEnding)
+        {
+            return ErrorCode.ConcurrentTransactions;
+        }
+
         if (request.ProducerId >= 0
             && request.ProducerId != transaction.ProducerId
             && !(request.ProducerId == transaction.PreviousProducerId && request.ProducerEpoch >= Transaction.EpochMax))
@@ -58,14 +63,17 @@ public sealed partial class TransactionShard
 
         if (request.ProducerId >= 0
             && transaction.State == TransactionState.Ongoing
-            && request.ProducerEpoch != transaction.ProducerEpoch)
+            && !IsCurrent(transaction, request))
         {
             // Late, or of a producer that was followed by the one whose transaction this is.
             return ErrorCode.ProducerFenced;
         }
 
-        return transaction.IsEnding ? ErrorCode.ConcurrentTransactions : ErrorCode.None;
+        return ErrorCode.None;
     }
+
+    private static bool IsCurrent(Transaction transaction, InitProducerIdRequest request) =>
+        request.ProducerId == transaction.ProducerId && request.ProducerEpoch == transaction.ProducerEpoch;
 
     private bool Begin(
         Turn turn, InitProducerIdRequest request, long? newProducerId, Action<InitProducerIdResponse> reply)
@@ -95,18 +103,23 @@ public sealed partial class TransactionShard
     {
         var before = known.Transaction;
         var isExpected = request.ProducerId >= 0;
-        var isCurrent = request.ProducerId == before.ProducerId && request.ProducerEpoch == before.ProducerEpoch;
-        if (isExpected && !isCurrent)
+        if (isExpected && !IsCurrent(before, request))
         {
-            // Either it has not heard the answer that gave it this epoch, or it is an old one.
-            var isRepeated = request.ProducerEpoch >= 0
-                && (request.ProducerEpoch == known.LastEpoch || request.ProducerEpoch == before.EpochBeforeEnd);
-            turn.Answer(
-                reply,
-                isRepeated
-                    ? Given(before)
-                    : TransactionErrors.Respond<InitProducerIdResponse>(ErrorCode.ProducerFenced));
-            return true;
+            var isLast = request.ProducerEpoch == known.LastEpoch;
+            if (request.ProducerEpoch < 0 || !(isLast || request.ProducerEpoch == before.EpochBeforeEnd))
+            {
+                turn.Answer(reply, TransactionErrors.Respond<InitProducerIdResponse>(ErrorCode.ProducerFenced));
+                return true;
+            }
+
+            // The epoch of an abort by the coordinator is not given out: a late copy of its markers would end the
+            // producer's next transaction.
+            if (!(isLast && before.IsComplete) && !before.IsEpochOfCoordinator)
+            {
+                // It has not heard the answer that gave it this epoch.
+                turn.Answer(reply, Given(before));
+                return true;
+            }
         }
 
         var next = before with
@@ -119,7 +132,7 @@ public sealed partial class TransactionShard
         };
         if (!before.IsEpochExhausted)
         {
-            next = next with { ProducerEpoch = (short)(before.ProducerEpoch + 1) };
+            next = next with { ProducerEpoch = before.NextEpoch };
         }
         else if (newProducerId is { } producerId)
         {
@@ -131,7 +144,7 @@ public sealed partial class TransactionShard
         }
 
         Give(turn, known.Id, reply, next);
-        turn.OnAppended(_ => known.LastEpoch = isExpected ? before.ProducerEpoch : (short)-1);
+        turn.OnAppended(_ => known.LastEpoch = isExpected ? request.ProducerEpoch : (short)-1);
         return true;
     }
 

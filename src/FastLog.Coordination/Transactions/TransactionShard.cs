@@ -89,7 +89,11 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     /// <inheritdoc/>
     public void OnUnloaded(Turn turn, ErrorCode error)
     {
-        // Nobody waits here: every request is answered in its turn.
+        // Whoever loads the shard next sends the markers anew. Nobody else waits here.
+        foreach (var known in _ids.Values)
+        {
+            known.Order?.Drop();
+        }
     }
 
     /// <summary>What is kept here, in the words of a log.</summary>
@@ -117,7 +121,7 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         var known = _ids[id];
         if (known.Transaction.State == TransactionState.Ongoing)
         {
-            Fence(turn, known);
+            Fence(turn, known, isFollowed: false);
         }
         else
         {
@@ -131,17 +135,21 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     /// <summary>
     /// Aborts the open transaction, and leaves its producer behind with an epoch that counts no more.
     /// </summary>
-    private void Fence(Turn turn, TransactionalId known)
+    /// <param name="turn">The turn.</param>
+    /// <param name="known">The id.</param>
+    /// <param name="isFollowed">Whether another producer wants the id; else this one may ask for a new epoch.</param>
+    private void Fence(Turn turn, TransactionalId known, bool isFollowed)
     {
+        var lastEpoch = isFollowed ? (short)-1 : known.Transaction.ProducerEpoch;
         var aborted = known.Transaction with
         {
             State = TransactionState.PrepareAbort,
-            ProducerEpoch = (short)(known.Transaction.ProducerEpoch + 1),
+            ProducerEpoch = known.Transaction.NextEpoch,
             LastUpdateMs = turn.NowMs,
             ClientVersion = 0,
         };
         Write(turn, known.Id, aborted);
-        turn.OnAppended(_ => known.LastEpoch = -1);
+        turn.OnAppended(_ => known.LastEpoch = lastEpoch);
         SendMarkers(turn, known.Id, aborted);
     }
 

@@ -13,8 +13,8 @@ internal sealed class TransactionalId(string id)
     public required Transaction Transaction { get; set; }
 
     /// <summary>
-    /// The epoch before this one, if its producer asked for the new one itself: it may not have heard the answer, and
-    /// ask again. -1 for none, as after a start, when such a producer is fenced.
+    /// An earlier epoch with which InitProducerId is still taken, since no other producer has followed: this one may
+    /// not have heard its answer, or the coordinator has aborted its transaction. -1 for none, as after a start.
     /// </summary>
     public short LastEpoch { get; set; } = -1;
 

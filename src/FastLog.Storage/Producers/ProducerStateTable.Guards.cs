@@ -46,7 +46,9 @@ internal sealed partial class ProducerStateTable
         var isFirst = !_producers.TryGetValue(header.ProducerId, out var producer)
             || producer.Epoch != header.ProducerEpoch
             || producer.Batches.Count == 0;
-        return isFirst && header.BaseSequence > guard.SequenceMin ? SequenceCheck.OutOfOrder : SequenceCheck.Accepted;
+        // A producer that takes a new epoch from every end begins every transaction with sequence 0.
+        var firstSequenceMax = guard.MovesEpoch ? 0 : guard.SequenceMin;
+        return isFirst && header.BaseSequence > firstSequenceMax ? SequenceCheck.OutOfOrder : SequenceCheck.Accepted;
     }
 
     /// <summary>

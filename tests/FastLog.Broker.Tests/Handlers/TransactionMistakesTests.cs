@@ -301,6 +301,26 @@ public sealed class TransactionMistakesTests(BrokerFixture fixture) : HandlerTes
             client.Send(request, NewProduce).Responses[0].PartitionResponses[0].ErrorCode;
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_transaction_in_a_new_epoch_begins_with_sequence_0(bool isKnown)
+    {
+        var topic = NewTopic();
+        var producer = NewProducer(NewName());
+        if (isKnown)
+        {
+            producer.Produce(Client, topic, "before", NewProduce);
+            producer.End(isCommit: true, NewEnd);
+            Wait.Until(() => LastStable(topic) == 2);
+        }
+
+        _ = producer.Request(topic, "never sent");
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, producer.Produce(Client, topic, "second", NewProduce));
+        Assert.Equal(isKnown ? 2 : 0, Client.EndOffset(topic));
+    }
+
     private static EndTxnRequest EndOf(TransactionalClient producer, string id, bool isCommit) => new()
     {
         TransactionalId = id,

@@ -19,7 +19,7 @@ public sealed class TransactionEndTests : IDisposable
 
         Assert.Equal(ErrorCode.None, _stand.End(id, 0, isCommit, movesEpoch: false).ErrorCode);
         Assert.Equal(ErrorCode.ConcurrentTransactions, _stand.End(id, 0, isCommit, movesEpoch: false).ErrorCode);
-        Assert.Equal(ErrorCode.InvalidTxnState, _stand.End(id, 0, !isCommit, movesEpoch: false).ErrorCode);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, _stand.End(id, 0, !isCommit, movesEpoch: false).ErrorCode);
         Assert.Equal(ErrorCode.ConcurrentTransactions, _stand.Add(id, 0, 1));
         _stand.Complete();
         Assert.Equal(ErrorCode.None, _stand.End(id, 0, isCommit, movesEpoch: false).ErrorCode);
@@ -70,6 +70,69 @@ public sealed class TransactionEndTests : IDisposable
     }
 
     [Fact]
+    public void A_transaction_that_times_out_in_the_last_epoch_leads_to_another_id()
+    {
+        var id = TimeOutInLastEpoch();
+        Assert.Equal(ErrorCode.ProducerFenced, _stand.Add(id, short.MaxValue, 0));
+
+        var ended = _stand.End(id, Transaction.EpochMax, isCommit: false, movesEpoch: true);
+
+        Assert.Equal((ErrorCode.None, (short)0), (ended.ErrorCode, ended.ProducerEpoch));
+        Assert.NotEqual(id, ended.ProducerId);
+        _stand.Restart();
+        Assert.Equal(
+            ended.ProducerId, _stand.End(id, Transaction.EpochMax, isCommit: false, movesEpoch: true).ProducerId);
+        Assert.Equal(ErrorCode.None, _stand.Add(ended.ProducerId, 0, 0));
+        Assert.Equal((short)1, _stand.End(ended.ProducerId, 0, isCommit: true, movesEpoch: true).ProducerEpoch);
+    }
+
+    [Fact]
+    public void InitProducerId_after_a_timeout_in_the_last_epoch_gives_another_id()
+    {
+        var id = TimeOutInLastEpoch();
+
+        var (next, again) = (_stand.Init(id, Transaction.EpochMax), _stand.Init(id, Transaction.EpochMax));
+
+        Assert.Equal((ErrorCode.None, (short)0), (next.ErrorCode, next.ProducerEpoch));
+        Assert.NotEqual(id, next.ProducerId);
+        Assert.Equal((next.ProducerId, (short)0), (again.ProducerId, again.ProducerEpoch));
+    }
+
+    [Theory]
+    [InlineData(short.MaxValue)]
+    [InlineData(short.MinValue)]
+    public void A_transaction_that_was_stored_beyond_the_last_epoch_gets_markers_that_count(short stored)
+    {
+        Begin();
+        _stand.MoveToEpoch(stored);
+
+        _stand.TimeOut();
+
+        Assert.Equal(short.MaxValue, _stand.Orders[0].Marker.ProducerEpoch);
+        _stand.Complete();
+        Assert.Equal((short)0, _stand.Init().ProducerEpoch);
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.InvalidProducerEpoch)]
+    [InlineData(ErrorCode.NotLeaderOrFollower)]
+    [InlineData(ErrorCode.KafkaStorageError)]
+    [InlineData(ErrorCode.UnknownServerError)]
+    public void A_refused_marker_is_sent_until_it_is_taken_or_the_shard_is_gone(ErrorCode refusal)
+    {
+        _stand.End(Begin(), 0, isCommit: true, movesEpoch: true);
+        var delivery = new MarkerDelivery(_stand.Orders[0]);
+
+        delivery.OnAnswer(new("t", 0), ErrorCode.None);
+        delivery.OnAnswer(new("t", 1), refusal);
+
+        Assert.Equal((false, 1), (delivery.IsOver, Assert.Single(delivery.Remaining).Partition));
+        _stand.Restart();
+        Assert.True(delivery.IsFenced);
+        Assert.False(_stand.Orders[0].IsDropped);
+    }
+
+    [Fact]
     public void An_end_without_a_transaction()
     {
         var id = _stand.Init().ProducerId;
@@ -99,6 +162,15 @@ public sealed class TransactionEndTests : IDisposable
         Assert.Equal(TransactionState.CompleteCommit, _stand.State.State);
         _stand.Restart();
         Assert.Empty(_stand.Orders);
+    }
+
+    private long TimeOutInLastEpoch()
+    {
+        var id = Begin();
+        _stand.MoveToEpoch(Transaction.EpochMax);
+        _stand.TimeOut();
+        _stand.Complete();
+        return id;
     }
 
     private long Begin()

@@ -44,6 +44,19 @@ public sealed class TransactionProducerTests : IDisposable
     }
 
     [Fact]
+    public void A_producer_that_aborts_by_asking_for_a_new_epoch_does_not_fence_itself()
+    {
+        var id = _stand.Init().ProducerId;
+        _stand.Add(id, 0, 0);
+        Assert.Equal(ErrorCode.ConcurrentTransactions, _stand.Init(id, 0).ErrorCode);
+        _stand.Complete();
+
+        var (next, again) = (_stand.Init(id, 0), _stand.Init(id, 0));
+
+        Assert.Equal(((short)2, (short)2), (next.ProducerEpoch, again.ProducerEpoch));
+    }
+
+    [Fact]
     public void A_producer_that_missed_the_answer_gets_the_same_epoch_again()
     {
         var first = _stand.Init();

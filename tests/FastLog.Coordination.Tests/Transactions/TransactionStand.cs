@@ -86,6 +86,26 @@ internal sealed class TransactionStand : IDisposable
             return true;
         }).Error;
 
+    /// <summary>Asks whether a partition is part of the transaction; TRANSACTION_ABORTABLE when it is not.</summary>
+    public ErrorCode Verify(long producerId, short epoch, int partition)
+    {
+        var answer = Decide<PartitionsAnswer>((shard, turn, _, reply) =>
+        {
+            shard.VerifyPartitions(turn, new TransactionalProducer(Id, producerId, epoch), reply);
+            return true;
+        });
+        return answer.Error != ErrorCode.None || answer.Partitions.Contains(new TopicPartition("t", partition))
+            ? answer.Error
+            : ErrorCode.TransactionAbortable;
+    }
+
+    /// <summary>The open transaction runs out of time.</summary>
+    public void TimeOut()
+    {
+        Time.Advance(TimeoutMs);
+        _log.Flush();
+    }
+
     /// <summary>The markers of the last order are written.</summary>
     public void Complete()
     {
