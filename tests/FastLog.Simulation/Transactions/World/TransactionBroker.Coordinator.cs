@@ -13,7 +13,19 @@ internal sealed partial class TransactionBroker
     private const int MarkerBackoffMs = 20;
 
     public void InitProducerId(InitProducerIdRequest request, Action<InitProducerIdResponse> answer) =>
-        Decide((shard, turn, newId, reply) => shard.InitProducerId(turn, request, newId, reply), answer);
+        Decide(
+            (shard, turn, newId, reply) =>
+            {
+                if (cluster.Plan.EpochsLeft is not { } epochsLeft || shard.Find(request.TransactionalId!) is not null)
+                {
+                    return shard.InitProducerId(turn, request, newId, reply);
+                }
+
+                turn.Write(LongUsed(request, epochsLeft, turn.NowMs));
+                turn.Answer(reply, TransactionErrors.Respond<InitProducerIdResponse>(ErrorCode.ConcurrentTransactions));
+                return true;
+            },
+            answer);
 
     public void EndTransaction(EndTxnRequest request, bool movesEpoch, Action<EndTxnResponse> answer) =>
         Decide((shard, turn, newId, reply) => shard.EndTransaction(turn, request, movesEpoch, newId, reply), answer);
@@ -38,6 +50,19 @@ internal sealed partial class TransactionBroker
                 }
             },
             error => answer(new ErrorAnswer(error)));
+
+    /// <summary>The record of an id whose producers have used nearly all epochs.</summary>
+    private CoordinatorRecord LongUsed(InitProducerIdRequest request, int epochsLeft, long nowMs) =>
+        CoordinatorRecord.Of(
+            new TransactionLogKey { TransactionalId = request.TransactionalId! },
+            new TransactionLogValue
+            {
+                ProducerId = cluster.NewProducerId(),
+                ProducerEpoch = (short)(Transaction.EpochMax - epochsLeft),
+                TransactionTimeoutMs = request.TransactionTimeoutMs,
+                TransactionLastUpdateTimestampMs = nowMs,
+            },
+            0);
 
     private void Decide<TResponse>(
         Func<TransactionShard, Turn, long?, Action<TResponse>, bool> decide,

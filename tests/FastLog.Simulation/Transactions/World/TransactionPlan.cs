@@ -41,6 +41,9 @@ internal sealed record TransactionPlan
     /// <summary>The longest time until a coordinator begins to read its log after a start.</summary>
     public required int LoadMsMax { get; init; }
 
+    /// <summary>How many epochs of its first producer id a transactional id has left; null for all.</summary>
+    public required int? EpochsLeft { get; init; }
+
     public static TransactionPlan Draw(SimulatedWorld world) => new()
     {
         BrokersCount = world.Pick([1, 2, 3, 3]),
@@ -56,5 +59,6 @@ internal sealed record TransactionPlan
         CommitJournalBytes = world.Pick([0, 0, 64 * 1024]),
         SyncMsMax = world.Pick([1, 5, 50]),
         LoadMsMax = world.Pick([1, 50, 500]),
+        EpochsLeft = world.Happens(0.3) ? world.Random.Next(1, 8) : null,
     };
 }
