@@ -24,7 +24,7 @@ public interface IShareLog
 /// <param name="IsDeliverable">False for markers, aborted records and what retention or compaction removed.</param>
 public readonly record struct LogBatch(long FirstOffset, long LastOffset, long TimestampMs, bool IsDeliverable);
 
-/// <summary>What one fetch may still take, over all its partitions. Only its first batch may exceed the bytes.</summary>
+/// <summary>What one fetch may still take, over all partitions. Only its first batch may exceed the bytes.</summary>
 /// <param name="records">How many records.</param>
 /// <param name="bytes">How many bytes.</param>
 /// <param name="isExact">False lets the last batch exceed the number of records too (KIP-1206).</param>
