@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using FastLog.Security.Patterns;
 
 namespace FastLog.Configs;
 
@@ -13,13 +13,13 @@ public readonly record struct ClientTraits(
     string ClientId, string InstanceId, string SoftwareName, string SoftwareVersion, string SourceAddress,
     string SourcePort);
 
-/// <summary>One thing that clients are chosen by: a trait that matches a regular expression as a whole.</summary>
+/// <summary>One thing that clients are chosen by: a trait that matches a pattern of Java as a whole.</summary>
 public sealed class ClientMatch
 {
     private readonly Func<ClientTraits, string> _trait;
-    private readonly Regex _pattern;
+    private readonly JavaPattern _pattern;
 
-    private ClientMatch(Func<ClientTraits, string> trait, Regex pattern)
+    private ClientMatch(Func<ClientTraits, string> trait, JavaPattern pattern)
     {
         _trait = trait;
         _pattern = pattern;
@@ -37,21 +37,16 @@ public sealed class ClientMatch
 
         try
         {
-            // Without backtracking an expression takes time in proportion to the text, whoever wrote it.
-            return new ClientMatch(
-                trait,
-                new Regex(
-                    $@"\A(?:{text[(equalsSign + 1)..].Trim()})\z",
-                    RegexOptions.NonBacktracking | RegexOptions.CultureInvariant));
+            return new ClientMatch(trait, JavaPattern.ParseLinear(text[(equalsSign + 1)..].Trim()));
         }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
+        catch (FormatException)
         {
             return null;
         }
     }
 
     /// <summary>Whether a client is meant.</summary>
-    public bool Includes(in ClientTraits client) => _pattern.IsMatch(_trait(client));
+    public bool Includes(in ClientTraits client) => _pattern.Matches(_trait(client));
 
     private static Func<ClientTraits, string>? TraitOf(string name) => name switch
     {

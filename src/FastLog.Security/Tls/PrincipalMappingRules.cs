@@ -1,7 +1,7 @@
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.RegularExpressions;
+using FastLog.Security.Patterns;
 using FastLog.Security.Properties;
 
 namespace FastLog.Security.Tls;
@@ -10,6 +10,7 @@ namespace FastLog.Security.Tls;
 /// Makes the name of a principal out of a certificate's distinguished name (ssl.principal.mapping.rules): the first
 /// rule that fits counts. <c>DEFAULT</c> takes the name as it is, <c>RULE:pattern/replacement/</c> what the replacement
 /// makes of a name that the pattern fits as a whole; an L or U behind the rule makes small or capital letters of it.
+/// Pattern and replacement are in Java's notation.
 /// </summary>
 public sealed class PrincipalMappingRules
 {
@@ -78,7 +79,7 @@ public sealed class PrincipalMappingRules
         if (rest.StartsWith(DefaultRule, StringComparison.Ordinal))
         {
             rest = rest[DefaultRule.Length..].TrimStart();
-            return new Rule(null, "", ' ');
+            return new Rule(null, name => name, ' ');
         }
 
         var isRule = rest.StartsWith(RulePrefix, StringComparison.Ordinal);
@@ -95,11 +96,13 @@ public sealed class PrincipalMappingRules
         rest = rest[(letters == ' ' ? 0 : 1)..].TrimStart();
         try
         {
-            return new Rule(new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeMax), replacement, letters);
+            var parsed = JavaPattern.Parse(pattern, MatchTimeMax);
+            return new Rule(parsed, parsed.Replacing(replacement), letters);
         }
-        catch (ArgumentException e)
+        catch (FormatException e)
         {
-            throw new FormatException($"{Key}: {Quoted.Value(pattern)} is no pattern: {Quoted.Plain(e.Message)}", e);
+            throw new FormatException(
+                $"{Key}: {Quoted.Value($"{pattern}/{replacement}")} cannot be used: {Quoted.Plain(e.Message)}", e);
         }
     }
 
@@ -122,55 +125,20 @@ public sealed class PrincipalMappingRules
     private static FormatException Unusable(string rest) => new(
         $"{Key}: {Quoted.Value(rest)} is no rule (expected DEFAULT or RULE:pattern/replacement/, then perhaps L or U)");
 
-    private sealed record Rule(Regex? Pattern, string Replacement, char Letters)
+    private sealed record Rule(JavaPattern? Pattern, Func<string, string> Replace, char Letters)
     {
         /// <summary>What becomes of a name; null when the rule does not fit it.</summary>
         public string? Apply(string name)
         {
-            if (Pattern is null)
-            {
-                return name;
-            }
-
-            if (!FitsAll(name))
+            if (Pattern?.Matches(name) == false)
             {
                 return null;
             }
 
-            var made = Pattern.Replace(name, Expand);
+            var made = Replace(name);
 #pragma warning disable CA1308 // The rule asks for small letters.
             return Letters == 'L' ? made.ToLowerInvariant() : Letters == 'U' ? made.ToUpperInvariant() : made;
 #pragma warning restore CA1308
-        }
-
-        private bool FitsAll(string name) =>
-            Regex.IsMatch(name, $@"\A(?:{Pattern})\z", RegexOptions.CultureInvariant, MatchTimeMax);
-
-        /// <summary>The replacement with what its groups caught, in Java's notation: $1, and a backslash before what
-        /// is meant as it is.</summary>
-        private string Expand(Match match)
-        {
-            var made = new StringBuilder();
-            for (var i = 0; i < Replacement.Length; i++)
-            {
-                var next = i + 1 < Replacement.Length ? Replacement[i + 1] : '\0';
-                if (Replacement[i] == '\\' && next != '\0')
-                {
-                    made.Append(next);
-                    i++;
-                }
-                else if (Replacement[i] == '$' && char.IsAsciiDigit(next) && next - '0' < match.Groups.Count)
-                {
-                    made.Append(match.Groups[next - '0'].ValueSpan);
-                    i++;
-                }
-                else
-                {
-                    made.Append(Replacement[i]);
-                }
-            }
-
-            return made.ToString();
         }
     }
 }

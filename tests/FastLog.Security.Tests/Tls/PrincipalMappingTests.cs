@@ -19,6 +19,8 @@ public sealed class PrincipalMappingTests
     [InlineData("RULE:^CN=nobody.*$/x/ , RULE:^CN=([^.]*)\\..*$/$1/, DEFAULT", "kafka-1")]
     [InlineData("RULE:^CN=nobody$/x/,DEFAULT", Name)]
     [InlineData("RULE:^CN=([^,]*),.*$/a\\/b$1\\$9$9/", "a/bkafka-1.example.com$9$9")]
+    [InlineData("RULE:^CN=(?<cn>[^.]+).*,OU=(Servers),.*$/$1/", "kafka-1")]
+    [InlineData("RULE:^CN=(?<cn>[^.]+).*,OU=(Servers),.*$/${cn}@$2/", "kafka-1@Servers")]
     public void The_first_rule_that_fits_the_whole_name_counts(string rules, string expected) =>
         Assert.Equal(expected, PrincipalMappingRules.Parse(rules).NameOf(Name));
 
@@ -36,6 +38,7 @@ public sealed class PrincipalMappingTests
     [InlineData("RULE:a/b/X")]
     [InlineData("RULE:a/b/LL")]
     [InlineData("RULE:(/b/")]
+    [InlineData("RULE:(a)/${cn}/")]
     [InlineData("DEFAULT DEFAULT")]
     public void What_is_no_rule_is_an_error(string rules) =>
         Assert.StartsWith(
