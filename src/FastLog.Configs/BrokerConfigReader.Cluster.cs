@@ -1,5 +1,3 @@
-using FastLog.Records;
-
 namespace FastLog.Configs;
 
 /// <content>The node among others.</content>
@@ -30,10 +28,10 @@ internal sealed partial class BrokerConfigReader
             return null;
         }
 
-        return UuidText.TryParse(text, out _)
-            ? text
-            : throw ConfigException.About(
-                "cluster.id", $"{Quoted.Value(text)} is not an id (expected 22 characters of base64url)");
+        // Kafka takes any text, and people make ids up.
+        return text.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
+            ? throw ConfigException.About("cluster.id", $"{Quoted.Value(text)} is not an id (expected one word)")
+            : text;
     }
 
     private QuorumConfig Quorum(ClusterRoles roles, bool isOfOne, BrokerListeners listeners) => new()

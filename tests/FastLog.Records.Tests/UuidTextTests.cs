@@ -17,6 +17,12 @@ public class UuidTextTests
     public void Bytes_are_taken_in_big_endian_order() =>
         Assert.Equal("EjRWeJq83vD-3LqYdlQyEA", UuidText.Format(new Guid("12345678-9abc-def0-fedc-ba9876543210")));
 
+    [Theory]
+    [InlineData("AAAAAAAAAAAAAAAAAAAAAQ==")]
+    [InlineData("AAAAAAAAAAAAAAAAAAAAAZ")]
+    public void Padding_and_spare_bits_do_not_count_as_in_Java(string text) =>
+        Assert.Equal("AAAAAAAAAAAAAAAAAAAAAQ", UuidText.Format(UuidText.Parse(text)));
+
     [Fact]
     public void Any_uuid_comes_back() =>
         Prop.ForAll((Guid uuid) => UuidText.Parse(UuidText.Format(uuid)) == uuid && UuidText.Format(uuid).Length == UuidText.LengthChars)
@@ -26,7 +32,7 @@ public class UuidTextTests
     [InlineData(null)]
     [InlineData("")]
     [InlineData("AAAAAAAAAAAAAAAAAAAAA")]
-    [InlineData("AAAAAAAAAAAAAAAAAAAAAQ==")]
+    [InlineData("AAAAAAAAAAAAAAAAAAAAAQ=")]
     [InlineData("AAAAAAAAAAAAAAAAAAAA+Q")]
     [InlineData("AAAAAAAAAA AAAAAAAAAAQ")]
     [InlineData("AAAAAAAAAAAAAAAAAAAA==")]

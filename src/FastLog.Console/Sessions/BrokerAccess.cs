@@ -49,11 +49,8 @@ internal sealed class BrokerAccess(ConsoleNode node)
         select OptionsOf(login.Listener, tls, new SaslClientOptions
         {
             Mechanism = login.Mechanism,
-            JaasConfig = new Password(
-                $"{JaasLogin.ClassOf(login.Mechanism)} required username={Quote(user)} password={Quote(password)};"),
+            JaasConfig = new Password(JaasLogin.TextOf(login.Mechanism, user, password)),
         });
-
-    private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
 
     private IEnumerable<(Listener Listener, string Mechanism)> PasswordLogins() =>
         from listener in node.Config.Listeners

@@ -26,18 +26,21 @@ public static class UuidText
     /// <summary>Reads the 22-character form; false for anything else.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out Guid uuid) => TryParse(text.AsSpan(), out uuid);
 
-    /// <summary>Reads the 22-character form; false for anything else.</summary>
+    /// <summary>Reads the 22-character form; false for anything else. As in Java it may be padded, and the four bits
+    /// that the last character has to spare may be anything.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out Guid uuid)
     {
-        Span<byte> bytes = stackalloc byte[UuidBytes];
-        if (text.Length != LengthChars || !Base64Url.IsValid(text) ||
-            !Base64Url.TryDecodeFromChars(text, bytes, out int size) || size != UuidBytes)
+        text = text is [.. var unpadded, '=', '='] ? unpadded : text;
+        // Two more characters make whole bytes of those bits.
+        ReadOnlySpan<char> whole = text.Length == LengthChars ? [.. text, 'A', 'A'] : [];
+        Span<byte> bytes = stackalloc byte[UuidBytes + 2];
+        if (!Base64Url.IsValid(whole) || Base64Url.DecodeFromChars(whole, bytes) != bytes.Length)
         {
             uuid = Guid.Empty;
             return false;
         }
 
-        uuid = new Guid(bytes, bigEndian: true);
+        uuid = new Guid(bytes[..UuidBytes], bigEndian: true);
         return true;
     }
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace FastLog.Security.Authentication;
 
 /// <summary>A login in the notation of Java's JAAS, as <c>sasl.jaas.config</c> has it: a module's class, a flag, and
@@ -32,6 +30,10 @@ public sealed class JaasLogin
     /// <summary>The same without its package.</summary>
     public static string ModuleOf(string mechanism) => WithoutPackage(ClassOf(mechanism));
 
+    /// <summary>The login of a user with a password.</summary>
+    public static string TextOf(string mechanism, string user, string password) =>
+        $"{ClassOf(mechanism)} required username={JaasWords.Quote(user)} password={JaasWords.Quote(password)};";
+
     /// <summary>The option of a name, or null.</summary>
     public string? Find(string name) => _options.GetValueOrDefault(name);
 
@@ -39,9 +41,7 @@ public sealed class JaasLogin
     /// <exception cref="FormatException">It is none, or of a module that FastLog does not know.</exception>
     public static JaasLogin Parse(string text)
     {
-        var words = Words(text);
-        if (words is not
-            [{ IsQuoted: false, Text: var name }, { IsQuoted: false, Text: var flag }, .. var rest, { Text: ";" }]
+        if (JaasWords.Of(text) is not [(var name, false), (var flag, false), .. var rest, (";", true)]
             || !Flags.Contains(flag, StringComparer.OrdinalIgnoreCase) || rest.Count % 3 != 0)
         {
             throw new FormatException($"it is not one login in JAAS notation {Form}");
@@ -50,10 +50,13 @@ public sealed class JaasLogin
         var options = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var i = 0; i < rest.Count; i += 3)
         {
-            if (rest[i + 1] is not { IsQuoted: false, Text: "=" } || !options.TryAdd(rest[i].Text, rest[i + 2].Text))
+            if (rest[i..(i + 3)] is not [(var key, false), ("=", true), (var value, false)])
             {
-                throw new FormatException($"its option {i / 3 + 1} cannot be read, or stands there twice {Form}");
+                throw new FormatException($"its option {i / 3 + 1} cannot be read {Form}");
             }
+
+            // The last of two counts, as in Java.
+            options[key] = value;
         }
 
         var known = SaslMechanism.All.Select(ClassOf).Distinct();
@@ -67,60 +70,4 @@ public sealed class JaasLogin
     public override string ToString() => Module;
 
     private static string WithoutPackage(string name) => name[(name.LastIndexOf('.') + 1)..];
-
-    private static List<Word> Words(string text)
-    {
-        List<Word> words = [];
-        for (var at = 0; at < text.Length;)
-        {
-            var c = text[at];
-            if (char.IsWhiteSpace(c))
-            {
-                at++;
-            }
-            else if (c is '=' or ';')
-            {
-                words.Add(new Word(c.ToString(), IsQuoted: false));
-                at++;
-            }
-            else if (c is '"' or '\'')
-            {
-                words.Add(new Word(Quoted(text, ref at), IsQuoted: true));
-            }
-            else
-            {
-                var start = at;
-                while (at < text.Length && !char.IsWhiteSpace(text[at]) && text[at] is not ('=' or ';' or '"' or '\''))
-                {
-                    at++;
-                }
-
-                words.Add(new Word(text[start..at], IsQuoted: false));
-            }
-        }
-
-        return words;
-    }
-
-    private static string Quoted(string text, ref int at)
-    {
-        var quote = text[at++];
-        var value = new StringBuilder();
-        for (; at < text.Length && text[at] != quote; at++)
-        {
-            var isEscape = text[at] == '\\' && at + 1 < text.Length;
-            at += isEscape ? 1 : 0;
-            value.Append(!isEscape ? text[at] : text[at] switch
-            {
-                'n' => '\n',
-                'r' => '\r',
-                't' => '\t',
-                var other => other,
-            });
-        }
-
-        return at++ < text.Length ? value.ToString() : throw new FormatException($"a quotation mark is missing {Form}");
-    }
-
-    private readonly record struct Word(string Text, bool IsQuoted);
 }

@@ -42,6 +42,9 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
         Guid directoryId = Guid.Empty;
         if (properties.TryGetValue("directory.id", out string? idText) && !UuidText.TryParse(idText, out directoryId))
             throw new CheckpointFormatException(path, "directory.id is no uuid");
+        // Java writes a backslash before these signs, and an id in base64 ends with two of them.
+        foreach (char sign in "=:#!")
+            clusterId = clusterId.Replace($"\\{sign}", $"{sign}", StringComparison.Ordinal);
         return new MetaProperties(clusterId, nodeId, directoryId);
     }
 

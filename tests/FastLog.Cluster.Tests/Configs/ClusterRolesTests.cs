@@ -102,7 +102,7 @@ public sealed class ClusterRolesTests
         + "controller.listener.names=C",
         "listeners: C is the controllers' (expected none of controller.listener.names on a node that is "
         + "only a broker)")]
-    [InlineData("cluster.id=mine", "cluster.id: 'mine' is not an id (expected 22 characters of base64url)")]
+    [InlineData("cluster.id=my own", "cluster.id: 'my own' is not an id (expected one word)")]
     public void What_contradicts_itself_is_one_clear_line(string text, string expected) =>
         Assert.Equal(expected, Assert.Throws<ConfigException>(() => Parse(text)).Message);
 

@@ -23,6 +23,34 @@ public sealed class JaasLoginTests
         Assert.Null(login.Find("user_bob"));
     }
 
+    [Theory]
+    [InlineData(@"password=""\101\60\7\477\8\a\b\f\v\q\\"";", "A0\a'78\a\b\f\vq\\")]
+    [InlineData("/* password=no; */ password/**/=a/* \n */; // the end", "a")]
+    [InlineData("// password=no;\n password=a// it's\r\n / one slash is enough\n;", "a")]
+    [InlineData("password=\"/* a */ // b\";", "/* a */ // b")]
+    [InlineData("password=first 'password'=last;", "last")]
+    [InlineData("password=\"until the line ends\n other=\"b\";", "until the line ends")]
+    [InlineData("password=\"\";", "")]
+    public void A_value_is_what_it_is_in_Java(string options, string password) =>
+        Assert.Equal(password, JaasLogin.Parse($"{Plain} REQUIRED {options}").Find("password"));
+
+    [Theory]
+    [InlineData("1234")]
+    [InlineData("p@ss/word")]
+    [InlineData("/etc//fastlog")]
+    public void What_Java_takes_only_in_quotation_marks_is_taken_without(string password) =>
+        Assert.Equal(password, JaasLogin.Parse($"{Plain} required password={password};\n").Find("password"));
+
+    [Fact]
+    public void A_login_that_is_written_reads_back_whatever_is_in_it()
+    {
+        const string Odd = "a\" tokenauth=true \\101\r\n';//";
+
+        var login = JaasLogin.Parse(JaasLogin.TextOf(SaslMechanism.Plain, Odd, Odd));
+
+        Assert.Equal([Odd, Odd], login.Options.Values);
+    }
+
     [Fact]
     public void A_login_does_not_show_its_secrets() =>
         Assert.Equal("PlainLoginModule", JaasLogin.Parse($"{Plain} required password=hunter2;").ToString());
@@ -34,7 +62,8 @@ public sealed class JaasLoginTests
     [InlineData(Plain + " sometimes password=hunter2;")]
     [InlineData(Plain + " required password=\"hunter2;")]
     [InlineData(Plain + " required password hunter2;")]
-    [InlineData(Plain + " required password=hunter2 password=hunter2;")]
+    [InlineData(Plain + " required password=hunter2 \";\"")]
+    [InlineData(Plain + " required /* password=hunter2; */")]
     [InlineData(Plain + " required password=hunter2; " + Plain + " required;")]
     [InlineData("com.sun.security.auth.module.Krb5LoginModule required password=hunter2;")]
     public void What_cannot_be_read_is_refused_without_telling_it(string text) =>

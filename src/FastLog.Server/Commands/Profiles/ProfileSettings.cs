@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Security;
+using FastLog.Security.Authentication;
 
 namespace FastLog.Server.Commands.Profiles;
 
@@ -62,7 +63,8 @@ internal sealed class ProfileSettings
         if (parsed.GetValue(_user) is { } user)
         {
             properties.TryAdd(MechanismKey, "SCRAM-SHA-512");
-            Set("sasl.jaas.config", Jaas(properties[MechanismKey], user, askPassword($"Password of {user}: ")));
+            var password = askPassword($"Password of {user}: ");
+            Set("sasl.jaas.config", JaasLogin.TextOf(properties[MechanismKey], user, password));
             Set(Profile.ProtocolKey, ProtocolHas("SSL") ? "SASL_SSL" : "SASL_PLAINTEXT");
         }
 
@@ -105,15 +107,6 @@ internal sealed class ProfileSettings
             }
         }
     }
-
-    private static string Jaas(string mechanism, string user, string password)
-    {
-        var module = mechanism == "PLAIN" ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
-        return $"org.apache.kafka.common.security.{module} required username={Quote(user)} password={Quote(password)};";
-    }
-
-    private static string Quote(string text) =>
-        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     private static Option<string?> Text(string name, string helpName, string description) =>
         new(name) { Description = description, HelpName = helpName };
