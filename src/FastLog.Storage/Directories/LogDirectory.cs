@@ -201,6 +201,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private void Load()
     {
         Identify();
+        foreach (string path in _files.HideSecrets(DirectoryPath))
+            _logger.LogWarning("Other users can read {Path}, which may hold passwords: run 'chmod o-rwx' on it", path);
         RemoveLeftovers();
         _reserve.Fill();
         foreach (string name in _files.ListDirectories(DirectoryPath))

@@ -74,4 +74,9 @@ public interface IFileSystem
 
     /// <summary>Takes a lock that no other process can hold; null when another holds it.</summary>
     IDisposable? TryLock(string path);
+
+    /// <summary>Closes to other users the files of a log directory that can hold a password, whoever made them. A disk
+    /// without users has nothing to do.</summary>
+    /// <returns>The paths of those that stay open.</returns>
+    IReadOnlyList<string> HideSecrets(string directory) => [];
 }

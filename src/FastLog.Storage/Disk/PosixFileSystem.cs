@@ -18,6 +18,8 @@ public sealed class PosixFileSystem : IFileSystem
             _ => FileMode.Open,
         };
         FileAccess access = mode == FileOpenMode.Read ? FileAccess.Read : FileAccess.ReadWrite;
+        if (fileMode != FileMode.Open && SecretFiles.Includes(path))
+            SecretFiles.Create(path);
         return Run("open", path, () =>
         {
             SafeFileHandle handle = File.OpenHandle(path, fileMode, access, FileShare.ReadWrite | FileShare.Delete);
@@ -115,6 +117,10 @@ public sealed class PosixFileSystem : IFileSystem
             throw new DiskException("lock", path, failure.HResult, failure);
         }
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> HideSecrets(string directory) =>
+        Run("readdir", directory, () => SecretFiles.Hide(directory));
 
     // FileShare.None is flock, which another FastLog respects and Kafka does not see: Java locks records. A file system
     // that knows no such locks leaves us the first one.

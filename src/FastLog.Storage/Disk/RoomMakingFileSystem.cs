@@ -57,6 +57,8 @@ internal sealed class RoomMakingFileSystem(IFileSystem files, Action makeRoom) :
 
     public IDisposable? TryLock(string path) => files.TryLock(path);
 
+    public IReadOnlyList<string> HideSecrets(string directory) => files.HideSecrets(directory);
+
     private void Try(Action action)
     {
         try
