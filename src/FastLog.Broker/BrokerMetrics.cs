@@ -35,8 +35,11 @@ public sealed class BrokerMetrics : IDisposable
     /// <param name="clients">What it does as a broker, if it is one.</param>
     /// <param name="controllers">Its controller's listener, if it has one. Its connections are counted where there are no
     /// clients'.</param>
+    /// <param name="channels">Its certificates.</param>
     /// <param name="time">The clock.</param>
-    internal BrokerMetrics(ClusterNode node, ClientService? clients, RequestListener? controllers, TimeProvider time)
+    internal BrokerMetrics(
+        ClusterNode node, ClientService? clients, RequestListener? controllers, ListenerChannels channels,
+        TimeProvider time)
     {
         _node = node;
         if ((clients?.Listener ?? controllers)?.Sockets is { } sockets)
@@ -59,6 +62,7 @@ public sealed class BrokerMetrics : IDisposable
             _pushed = new PushedMeters(this, clients.Counts.Telemetry);
         }
 
+        channels.Attach(meter);
         Attach(meter, node, time);
     }
 

@@ -6,6 +6,7 @@ using FastLog.Broker.Listeners;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
 using FastLog.Cluster;
+using FastLog.Cluster.Configs;
 using FastLog.Cluster.Credentials;
 using FastLog.Configs;
 using FastLog.Network;
@@ -68,7 +69,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         if (config.ControllerListeners.Count > 0)
         {
             var handlers = ControllerHandlers.ForNodes(
-                node, this, forClients, _controller, _levels, _logins.Users, _authorizer is not null);
+                node, this, forClients, _controller, _levels, channels, _logins.Users, _authorizer is not null);
             var dispatcher = new RequestDispatcher(handlers, ApiRights.OfControllers, _authorizer)
             {
                 Principals = channels.PrincipalsOf(config.ControllerListeners),
@@ -120,9 +121,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var channels = new ListenerChannels(config, loggers);
+        var channels = new ListenerChannels(config, loggers, time);
         var node = await ClusterNode
-            .OpenAsync(ClusterNodeOptions.From(config), files, loggers, time)
+            .OpenAsync(ClusterNodeOptions.From(channels.Following(config)), files, loggers, time)
             .ConfigureAwait(false);
         var server = new BrokerServer(node, config, channels, loggers, time);
         try
@@ -141,20 +142,25 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     /// Makes the node's instruments, once; until then no clock is read for them. They end with the node. Not done by the
     /// start, which has no time for it.
     /// </summary>
-    public BrokerMetrics AttachMetrics() => _metrics ??= new BrokerMetrics(_node, _clients, _controllers, _time);
+    public BrokerMetrics AttachMetrics() =>
+        _metrics ??= new BrokerMetrics(_node, _clients, _controllers, _channels, _time);
 
     /// <summary>Looks whether somebody may read what is told of the cluster beside Kafka's protocol, by his name (null for
-    /// none), password and address. Null when there is no authorizer, so that everybody may.</summary>
-    public Func<string?, string, IPAddress, Task<ReadingRight>>? FindReadingRight => _authorizer is null
-        ? null
-        : new ClusterReaders(_authorizer, _logins, () => _node.Config, _time).CheckAsync;
+    /// none), password and address. Null when everybody may.</summary>
+    public Func<string?, string, IPAddress, Task<ReadingRight>>? FindReadingRight =>
+        _config.AreMetricsOpen ? null : new ClusterReaders(_authorizer, _logins, () => _node.Config, _time).CheckAsync;
 
     /// <summary>
     /// Takes over from another configuration what may change at run time: see <see cref="ClusterNode.ReloadAsync"/>.
     /// </summary>
     /// <param name="given">The configuration.</param>
     /// <returns>What differs from the one before.</returns>
-    public Task<IReadOnlyList<ConfigChange>> ReloadAsync(BrokerConfig given) => _node.ReloadAsync(given);
+    /// <exception cref="ConfigException">It cannot be used; nothing has changed.</exception>
+    public async Task<IReadOnlyList<ConfigChange>> ReloadAsync(BrokerConfig given)
+    {
+        _channels.Check(new LiveBrokerConfig(_node.LiveConfig.Given.WithGiven(given)).In(Image), keys: []);
+        return await _node.ReloadAsync(given).ConfigureAwait(false);
+    }
 
     /// <summary>Hands over what it leads, stops taking requests, answers those taken, flushes and marks the directories
     /// clean.</summary>

@@ -9,6 +9,9 @@ public sealed partial record BrokerConfig
     /// <summary>How clients log in, for each listener that speaks SASL.</summary>
     public required IReadOnlyDictionary<string, SaslServerOptions> SaslListeners { get; init; }
 
+    /// <summary>Whether any listener asks for a login.</summary>
+    public bool HasLogins => SaslListeners.Count > 0;
+
     /// <summary>The <c>delegation.token</c> keys.</summary>
     public required DelegationTokenConfig DelegationTokens { get; init; }
 }

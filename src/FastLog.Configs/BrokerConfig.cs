@@ -46,6 +46,12 @@ public sealed partial record BrokerConfig
     /// <summary><c>http.console.hosts</c>: more host names that the console answers to.</summary>
     public required IReadOnlyList<string> HttpConsoleHosts { get; init; }
 
+    /// <summary><c>http.metrics.anonymous</c>: metrics and health ask nobody for a password.</summary>
+    public required bool AreMetricsAnonymous { get; init; }
+
+    /// <summary>Whether everybody who reaches the port may read metrics and health.</summary>
+    public bool AreMetricsOpen => AreMetricsAnonymous || !(HasLogins || Authorization.IsEnabled);
+
     /// <summary><c>log.dirs</c>, or else <c>log.dir</c>: at least one, none twice.</summary>
     public required IReadOnlyList<string> LogDirs { get; init; }
 

@@ -12,9 +12,20 @@ internal sealed partial class BrokerConfigReader
     private Dictionary<string, TlsServerOptions> ListenerTls(BrokerListeners listeners) =>
         listeners.Opened.Concat(listeners.OfController)
             .Where(listener => listener.SecurityProtocol.UsesTls())
-            .ToDictionary(
-                listener => listener.Name,
-                listener => OfListener(listener.Name, () => TlsProperties.OfListener(key => ValueFor(listener, key))));
+            .ToDictionary(listener => listener.Name, listener => TlsOf(listener, listeners));
+
+    private TlsServerOptions TlsOf(Listener listener, BrokerListeners listeners)
+    {
+        var options = OfListener(listener.Name, () => TlsProperties.OfListener(key => ValueFor(listener, key)));
+        var isOfNodes = listener.Name == listeners.InterBrokerName || listeners.ControllerNames.Contains(listener.Name);
+        return options with { IsBetweenNodes = isOfNodes };
+    }
+
+    private TlsClientOptions TlsTowards(string listenerName)
+    {
+        var options = OfListener(listenerName, () => TlsProperties.OfClient(key => _values.GetFor(listenerName, key)));
+        return options with { IsBetweenNodes = true };
+    }
 
     /// <summary>How this node connects to a listener of another one, which its own keys of that listener say.</summary>
     private ClientSecurity SecurityTowards(string? listenerName, BrokerListeners listeners, string mechanismKey)
@@ -27,9 +38,7 @@ internal sealed partial class BrokerConfigReader
         return new ClientSecurity
         {
             Protocol = protocol,
-            Tls = protocol.UsesTls()
-                ? OfListener(listenerName, () => TlsProperties.OfClient(key => _values.GetFor(listenerName, key)))
-                : null,
+            Tls = protocol.UsesTls() ? TlsTowards(listenerName) : null,
             Sasl = NodeSasl(listeners, listenerName, mechanismKey),
         };
     }

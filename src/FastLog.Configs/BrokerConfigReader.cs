@@ -64,6 +64,7 @@ internal sealed partial class BrokerConfigReader
             AreHttpListenersGiven = _values.IsSet("http.listeners"),
             HttpConsoleMode = _values.IsSet("http.console") ? _values.Get("http.console").Value?.Trim() : null,
             HttpConsoleHosts = (IReadOnlyList<string>)Read("http.console.hosts"),
+            AreMetricsAnonymous = Flag("http.metrics.anonymous"),
             LogDirs = LogDirs(),
             NumPartitions = Int("num.partitions"),
             DefaultReplicationFactor = (short)Int("default.replication.factor"),

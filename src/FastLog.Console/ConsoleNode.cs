@@ -21,7 +21,7 @@ public sealed record ConsoleNode(
     // Opening http.listeners for Prometheus must not hand out records and a delete button by the way.
     internal bool ServesOtherMachines => Config.HttpConsoleMode is not null;
 
-    internal IEnumerable<string> HostNames =>
+    private IEnumerable<string> HostNames =>
     [
         "localhost",
         Config.MachineHostName,
@@ -29,4 +29,9 @@ public sealed record ConsoleNode(
         .. Config.AdvertisedListeners.Select(listener => listener.Host),
         .. Config.HttpConsoleHosts,
     ];
+
+    /// <summary>Whether a request with this Host header is meant for this node. Another site can point its own name at
+    /// this address (DNS rebinding), and would then be the same origin.</summary>
+    internal bool IsCalled(string host) =>
+        HostNames.Contains(host, StringComparer.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _);
 }

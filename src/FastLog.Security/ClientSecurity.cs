@@ -27,6 +27,7 @@ public sealed record ClientSecurity
         Protocol = other.Protocol;
         Tls = other.Tls;
         Sasl = other.Sasl;
+        Channels = other.Channels;
     }
 
     /// <summary>Connections that anybody can read, and without a login.</summary>
@@ -37,6 +38,9 @@ public sealed record ClientSecurity
 
     /// <summary>Whom to trust and what to show (the ssl. keys); null where <see cref="Protocol"/> has no TLS.</summary>
     public TlsClientOptions? Tls { get; init; }
+
+    /// <summary>Encrypts in place of <see cref="Tls"/>, for a node whose keys change at run time.</summary>
+    public TlsClientChannels? Channels { get; init; }
 
     /// <summary>As whom to log in (the sasl. keys); null where <see cref="Protocol"/> has no SASL.</summary>
     public SaslClientOptions? Sasl { get; init; }
@@ -80,6 +84,6 @@ public sealed record ClientSecurity
             Sasl ?? throw new FormatException("sasl.mechanism: there is no login for a protocol with SASL"));
 
     private IChannelBuilder BuildChannels() => Protocol.UsesTls()
-        ? new TlsClientChannels(() => Tls ?? new TlsClientOptions(), NullLogger.Instance)
+        ? Channels ?? new TlsClientChannels(() => Tls ?? new TlsClientOptions(), NullLogger.Instance)
         : new PlaintextChannelBuilder();
 }

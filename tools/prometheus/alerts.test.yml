@@ -243,3 +243,18 @@ tests:
             exp_annotations:
               summary: "a is running out of file descriptors."
               action: "Raise LimitNOFILE, or cap clients that leak connections with max.connections.per.ip."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_certificate_remaining_seconds{job="fastlog",instance="a",listener="SSL"}
+        values: 1210200-60x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogCertificateExpiring
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a, listener: SSL }
+            exp_annotations:
+              summary: "The certificate of listener SSL on a ends within 14 days."
+              action: "Replace the file with a renewed one; if that is done, the node's log says why it was refused."

@@ -146,3 +146,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running out of file descriptors."
           action: "Raise LimitNOFILE, or cap clients that leak connections with max.connections.per.ip."
+
+      - alert: FastLogCertificateExpiring
+        expr: fastlog_certificate_remaining_seconds < 14 * 86400
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} ends within 14 days."
+          action: "Replace the file with a renewed one; if that is done, the node's log says why it was refused."

@@ -23,13 +23,14 @@ public enum ReadingRight
 
 /// <summary>
 /// Those who read over HTTP: the users of PLAIN and SCRAM with their passwords, if they may describe the cluster.
-/// Whoever gives no name is <c>User:ANONYMOUS</c>, as on a listener without login.
+/// Where no listener asks for a login, whoever gives no name is <c>User:ANONYMOUS</c>.
 /// </summary>
-/// <param name="authorizer">Knows who may do what.</param>
+/// <param name="authorizer">Knows who may do what; null when every user may read.</param>
 /// <param name="logins">Knows the users of SCRAM.</param>
 /// <param name="config">Has the users of PLAIN.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ClusterReaders(Authorizer authorizer, Logins logins, Func<BrokerConfig> config, TimeProvider time)
+internal sealed class ClusterReaders(
+    Authorizer? authorizer, Logins logins, Func<BrokerConfig> config, TimeProvider time)
 {
     // Where no listener says how long (connection.failed.authentication.delay.ms).
     private const int FailureDelayMs = 100;
@@ -42,6 +43,12 @@ internal sealed class ClusterReaders(Authorizer authorizer, Logins logins, Func<
     /// <param name="address">Where he is.</param>
     public async Task<ReadingRight> CheckAsync(string? name, string password, IPAddress address)
     {
+        // ANONYMOUS often has rights for the sake of a listener between nodes, which others cannot reach.
+        if (name is null && config().HasLogins)
+        {
+            return ReadingRight.Unknown;
+        }
+
         var listeners = config().SaslListeners.Values.ToList();
         var principal = name is null ? KafkaPrincipal.Anonymous : LogIn(listeners, name, password);
         if (principal is null)
@@ -53,7 +60,7 @@ internal sealed class ClusterReaders(Authorizer authorizer, Logins logins, Func<
 
         var who = new Requester(principal, ClientHost.Of(address));
         // Who gave no name may still give one.
-        return authorizer.Has(
+        return authorizer is null || authorizer.Has(
             who, Describing, AclBinding.ClusterName, ApiKey.DescribeCluster, isAsked: name is not null)
             ? ReadingRight.Allowed
             : name is null ? ReadingRight.Unknown : ReadingRight.Forbidden;

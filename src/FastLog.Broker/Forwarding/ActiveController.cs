@@ -53,24 +53,24 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
         var forwarded = await ForwardAsync(context, request).ConfigureAwait(false);
         if (request is CreateTopicsRequest { ValidateOnly: false } && forwarded is CreateTopicsResponse created)
         {
-            await WhenKnownAsync(created).ConfigureAwait(false);
+            // Clients look at once for what they have made, and on this broker.
+            var made = created.Topics.Where(topic => topic.ErrorCode == ErrorCode.None).ToList();
+            await WhenKnownAsync(image => made.TrueForAll(topic => image.FindTopic(topic.Name) is not null))
+                .ConfigureAwait(false);
         }
 
         return forwarded;
     }
 
-    // Clients look at once for what they have made, and on this broker.
-    private async Task WhenKnownAsync(CreateTopicsResponse created)
+    /// <summary>Completes when this broker's metadata shows what the controller has done, or has had its time.
+    /// </summary>
+    public async Task WhenKnownAsync(Func<MetadataImage, bool> isShownBy)
     {
         if (Metadata is not { } metadata)
         {
             return;
         }
 
-        var names = created.Topics
-            .Where(topic => topic.ErrorCode == ErrorCode.None)
-            .Select(topic => topic.Name)
-            .ToList();
         var known = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         metadata.Published += OnPublished;
         Look(metadata.Current);
@@ -81,7 +81,7 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
 
         void Look(MetadataImage image)
         {
-            if (names.TrueForAll(name => image.FindTopic(name) is not null))
+            if (isShownBy(image))
             {
                 known.TrySetResult();
             }

@@ -16,23 +16,12 @@ internal sealed class AlterConfigsHandler(Controller controller)
     {
         var response = new AlterConfigsResponse();
         request.Resources.RemoveAll(resource => IsRefused(context, resource, response));
-        List<ConfigAlteration> alterations =
-        [
-            .. request.Resources.Select(resource => new ConfigAlteration(
-                new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName),
-                [.. resource.Configs.Select(config => new ConfigOperation(config.Name, ConfigOperationKind.Set, config.Value))],
-                ReplacesAll: true)),
-        ];
         var results = await controller
-            .AlterConfigsAsync(alterations, request.ValidateOnly, CancellationToken.None)
+            .AlterConfigsAsync(ConfigAnswers.AlterationsOf(request), request.ValidateOnly, CancellationToken.None)
             .ConfigureAwait(false);
         foreach (var result in results)
         {
-            var entry = response.Responses.Add();
-            entry.ResourceType = (sbyte)result.Resource.Type;
-            entry.ResourceName = result.Resource.Name;
-            entry.ErrorCode = result.Error;
-            entry.ErrorMessage = result.Error == ErrorCode.None ? null : result.Message ?? result.Error.Message();
+            ConfigAnswers.Add(response, result);
         }
 
         return response;

@@ -30,6 +30,7 @@ internal sealed class ClientService : IAsyncDisposable
     private readonly ActiveController _controller;
     private readonly LoggerConfigs _loggers;
     private readonly Logins _logins;
+    private readonly BrokerConfigGate _configs;
     private readonly TimeProvider _time;
     private readonly TimerWheel _wheel;
     private readonly ProducerIds _producerIds;
@@ -67,6 +68,10 @@ internal sealed class ClientService : IAsyncDisposable
         _controller = controller;
         _loggers = loggerConfigs;
         _logins = logins;
+        _configs = new BrokerConfigGate(node, channels, controller.AskAsync)
+        {
+            WhenKnownAsync = controller.WhenKnownAsync,
+        };
         _time = time;
         _wheel = new TimerWheel(time);
         _producerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
@@ -167,7 +172,7 @@ internal sealed class ClientService : IAsyncDisposable
             new DescribeClusterHandler(_view, DescribedNodes.Brokers),
             new DescribeTopicPartitionsHandler(_view, _config.RequestPartitionsMax),
             new DescribeConfigsHandler(_view, _node.LiveConfig, _loggers),
-            new IncrementalAlterConfigsHandler(_loggers, _controller.AskAsync),
+            new IncrementalAlterConfigsHandler(_loggers, _configs.AskAsync),
             new DescribeClientQuotasHandler(() => _quotas.In(_view.Image)),
             new ListClientMetricsResourcesHandler(_view),
             new GetTelemetrySubscriptionsHandler(_telemetry),
@@ -243,7 +248,7 @@ internal sealed class ClientService : IAsyncDisposable
         new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(_controller),
         new ForwardingHandler<DeleteTopicsRequest, DeleteTopicsResponse>(_controller),
         new ForwardingHandler<CreatePartitionsRequest, CreatePartitionsResponse>(_controller),
-        new ForwardingHandler<AlterConfigsRequest, AlterConfigsResponse>(_controller),
+        new ForwardingHandler<AlterConfigsRequest, AlterConfigsResponse>(_configs.AskAsync),
         new ForwardingHandler<AlterClientQuotasRequest, AlterClientQuotasResponse>(_controller),
         new ForwardingHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>(_controller),
         new ForwardingHandler<ElectLeadersRequest, ElectLeadersResponse>(_controller),

@@ -50,6 +50,7 @@ internal static class ControllerHandlers
     /// <param name="forClients">What <see cref="ForClients"/> gave.</param>
     /// <param name="controller">Answers them while this node is the active controller.</param>
     /// <param name="loggers">The loggers of this process.</param>
+    /// <param name="channels">Its certificates.</param>
     /// <param name="users">Those whom the metadata knows.</param>
     /// <param name="hasAuthorizer">Whether ACLs have an effect.</param>
     public static IReadOnlyList<RequestHandler> ForNodes(
@@ -58,15 +59,19 @@ internal static class ControllerHandlers
         IReadOnlyList<RequestHandler> forClients,
         LocalController controller,
         LoggerConfigs loggers,
+        ListenerChannels channels,
         MetadataUsers users,
         bool hasAuthorizer)
     {
         var apiVersions = new ApiVersionsHandler(view);
+        var configs = new BrokerConfigGate(node, channels, controller.AnswerAsync) { PassesOtherBrokers = true };
         List<RequestHandler> handlers =
         [
             apiVersions,
-            .. forClients.Where(handler => handler.ApiKey != ApiKey.IncrementalAlterConfigs),
-            new IncrementalAlterConfigsHandler(loggers, controller.AnswerAsync),
+            .. forClients.Where(
+                handler => handler.ApiKey is not (ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs)),
+            new ForwardingHandler<AlterConfigsRequest, AlterConfigsResponse>(configs.AskAsync),
+            new IncrementalAlterConfigsHandler(loggers, configs.AskAsync),
             new DescribeConfigsHandler(view, node.LiveConfig, loggers),
             new DescribeClusterHandler(view, DescribedNodes.Controllers),
             new DescribeAclsHandler(view, hasAuthorizer),

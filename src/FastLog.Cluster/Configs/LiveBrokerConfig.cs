@@ -48,6 +48,13 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         return last.Config;
     }
 
+    /// <summary>What the broker's configuration would be if these were the values set for it alone.</summary>
+    public BrokerConfig WithOwn(MetadataImage image, IReadOnlyDictionary<string, string> values)
+    {
+        ArgumentNullException.ThrowIfNull(image);
+        return Build(Given, image.FindConfigs(AllBrokers), values);
+    }
+
     /// <summary>
     /// Takes over what another configuration was given for the keys that may change at run time. What was set at run
     /// time stays stronger.

@@ -2,7 +2,6 @@ using System.Globalization;
 using FastLog.Cluster.Configs;
 using FastLog.Configs;
 using FastLog.Protocol;
-using FastLog.Security.Tls;
 
 namespace FastLog.Cluster;
 
@@ -87,25 +86,21 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
                 return refusal;
             }
         }
+        // Only a node knows its own file: another one has judged the values together with it.
+        if (!isForAll && resource != config.ThisBroker)
+        {
+            return null;
+        }
         try
         {
-            // What another broker was given is not known here; this node's is taken for it.
             var forAll = DynamicBrokerRules.Usable(image.FindConfigs(LiveBrokerConfig.AllBrokers));
-            var own = DynamicBrokerRules.Usable(image.FindConfigs(isForAll ? config.ThisBroker : resource));
+            var own = DynamicBrokerRules.Usable(image.FindConfigs(config.ThisBroker));
             var before = config.Given.WithDynamic(forAll, own);
             var after = isForAll ? config.Given.WithDynamic(values, own) : config.Given.WithDynamic(forAll, values);
-            // Other brokers look at their files themselves, and keep the old ones when the new ones are of no use.
-            if (resource == config.ThisBroker && values.Except(Current).Any(pair => pair.Key.Contains("ssl.", StringComparison.Ordinal)))
-            {
-                foreach (var options in after.ListenerTls.Values)
-                {
-                    TlsServerChannels.Check(options);
-                }
-            }
-
-            return DynamicBrokerRules.CheckSteps(before.Values, after.Values);
+            // A node that is only a controller does not have the brokers' counts of threads to step from.
+            return isForAll && !before.IsBroker ? null : DynamicBrokerRules.CheckSteps(before.Values, after.Values);
         }
-        catch (Exception exception) when (exception is ConfigException or FormatException)
+        catch (ConfigException exception)
         {
             return new Refusal(ErrorCode.InvalidConfig, exception.Message);
         }

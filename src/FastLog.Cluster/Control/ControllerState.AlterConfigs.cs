@@ -1,3 +1,4 @@
+using FastLog.Cluster.Configs;
 using FastLog.Cluster.Images;
 using FastLog.Configs;
 using FastLog.Protocol;
@@ -56,10 +57,37 @@ public sealed partial class ControllerState
         return new Decision<IReadOnlyList<ConfigAlterationResult>>(validateOnly ? [] : records, results);
     }
 
+    /// <summary>What a node would say to a change if it were the controller.</summary>
+    /// <param name="config">Its configuration.</param>
+    /// <param name="image">The cluster.</param>
+    /// <param name="alteration">What to change.</param>
+    /// <param name="values">All that the resource has after the change, unless that is refused.</param>
+    public static ConfigAlterationResult Preview(
+        LiveBrokerConfig config, MetadataImage image, ConfigAlteration alteration,
+        out IReadOnlyDictionary<string, string> values)
+    {
+        ArgumentNullException.ThrowIfNull(alteration);
+        var refusal = Resolve(new ConfigResourceRules(config, image, alteration.Resource), alteration, out var after);
+        values = after;
+        return new ConfigAlterationResult(alteration.Resource, refusal?.Error ?? ErrorCode.None, refusal?.Message);
+    }
+
     private Refusal? TryAlter(MetadataImage image, ConfigAlteration alteration, List<ConfigRecord> changes)
     {
         var resource = alteration.Resource;
         var rules = new ConfigResourceRules(_options.Config, image, resource);
+        if (Resolve(rules, alteration, out var after) is { } refusal)
+        {
+            return refusal;
+        }
+        AddChanges(changes, resource, rules.Current, after);
+        return null;
+    }
+
+    private static Refusal? Resolve(
+        ConfigResourceRules rules, ConfigAlteration alteration, out Dictionary<string, string> after)
+    {
+        after = [];
         if (CheckForm(alteration) is { } malformed)
         {
             return malformed;
@@ -68,8 +96,7 @@ public sealed partial class ControllerState
         {
             return unnamed;
         }
-        var before = rules.Current;
-        var after = new Dictionary<string, string>(alteration.ReplacesAll ? [] : before, StringComparer.Ordinal);
+        after = new Dictionary<string, string>(alteration.ReplacesAll ? [] : rules.Current, StringComparer.Ordinal);
         foreach (var operation in alteration.Operations)
         {
             if (Apply(operation, rules.Catalog, after) is { } refusal)
@@ -77,12 +104,7 @@ public sealed partial class ControllerState
                 return refusal;
             }
         }
-        if (rules.CheckValues(after) is { } fault)
-        {
-            return fault;
-        }
-        AddChanges(changes, resource, before, after);
-        return null;
+        return rules.CheckValues(after);
     }
 
     private static Refusal? CheckForm(ConfigAlteration alteration)

@@ -34,7 +34,11 @@ internal static class ListenerKeys
             "FastLog's own: whether the web console and its API are served, and may change anything. Unless it is "
             + "set, they serve only this machine.").Used(),
         ListKey("http.console.hosts", "", Any, Low, ReadOnly,
-            "FastLog's own: more host names under which browsers reach the console, such as a proxy's.").Used(),
+            "FastLog's own: more host names under which browsers reach the console, such as a proxy's; where "
+            + "clients log in, also those under which /metrics and /health are read.").Used(),
+        BooleanKey("http.metrics.anonymous", "false", Medium, ReadOnly,
+            "FastLog's own: whether anybody may read /metrics and the reasons in /health, which name topics and "
+            + "groups, although clients log in or ACLs are on.").Used(),
         TextKey("early.start.listeners", null, Any, High, ReadOnly,
             "Listeners that accept before the authorizer is ready."),
     ];

@@ -16,8 +16,9 @@ public sealed record HealthAnswer(bool IsHealthy, bool IsReady, object Summary, 
 /// <param name="check">Checks the node.</param>
 public sealed class HealthEndpoint(Func<HealthAnswer> check)
 {
+    internal const string ReadyPath = "/ready";
+
     private const string HealthPath = "/health";
-    private const string ReadyPath = "/ready";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {

@@ -29,6 +29,9 @@ internal sealed class ConsoleApplication(MetricsCollector collector, Func<HttpRe
     /// <summary>Answers probes, which have no password.</summary>
     public HealthEndpoint? Probes { get; init; }
 
+    /// <summary>Whether a Host header names this node; null when any will do.</summary>
+    public Func<string, bool>? IsOwnHost { get; init; }
+
     public IFeatureCollection CreateContext(IFeatureCollection contextFeatures) => contextFeatures;
 
     public void DisposeContext(IFeatureCollection context, Exception? exception)
@@ -44,10 +47,19 @@ internal sealed class ConsoleApplication(MetricsCollector collector, Func<HttpRe
         }
 
         var http = new DefaultHttpContext(context);
+        // No browser leaves the header out. Load balancers probe under names of their own, and need only the status.
+        var isForeign = http.Request.Host.HasValue && IsOwnHost?.Invoke(http.Request.Host.Host) == false;
+        if (isForeign && http.Request.Path.Value is not (Health or HealthEndpoint.ReadyPath))
+        {
+            var reason = $"the host name {http.Request.Host.Host} is not known here; add it to http.console.hosts\n";
+            await AnswerAsync(context, StatusCodes.Status403Forbidden, reason).ConfigureAwait(false);
+            return;
+        }
+
         if (Probes is not null && HealthEndpoint.Serves(http.Request))
         {
-            var withDetails = guard is null
-                || await guard(BasicAuthentication.Read(context)).ConfigureAwait(false) == HttpAccess.Allowed;
+            var withDetails = !isForeign && (guard is null
+                || await guard(BasicAuthentication.Read(context)).ConfigureAwait(false) == HttpAccess.Allowed);
             await Probes.AnswerAsync(http, withDetails).ConfigureAwait(false);
             return;
         }
@@ -68,7 +80,9 @@ internal sealed class ConsoleApplication(MetricsCollector collector, Func<HttpRe
         {
             HttpAccess.Allowed => ServeAsync(context),
             HttpAccess.Unknown => AnswerAsync(
-                context, StatusCodes.Status401Unauthorized, "a name and a password are needed\n"),
+                context,
+                StatusCodes.Status401Unauthorized,
+                "a name and a password are needed, unless http.metrics.anonymous is true\n"),
             _ => AnswerAsync(context, StatusCodes.Status403Forbidden, "this user may not describe the cluster\n"),
         }).ConfigureAwait(false);
     }

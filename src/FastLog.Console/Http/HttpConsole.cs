@@ -64,7 +64,12 @@ public sealed class HttpConsole : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(sockets);
         ArgumentNullException.ThrowIfNull(scope);
         var console = new HttpConsole(sockets, scope, logger, node);
-        var application = new ConsoleApplication(console._collector, guard) { Site = console._site, Probes = probes };
+        var application = new ConsoleApplication(console._collector, guard)
+        {
+            Site = console._site,
+            Probes = probes,
+            IsOwnHost = node is { Config.HasLogins: true } ? node.IsCalled : null,
+        };
         await console._kestrel.StartAsync(application, CancellationToken.None).ConfigureAwait(false);
         return console;
     }

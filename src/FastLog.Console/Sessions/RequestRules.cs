@@ -13,7 +13,6 @@ internal sealed class RequestRules(ConsoleNode node)
 {
     public const string TokenHeader = "X-FastLog-Token";
 
-    private readonly HashSet<string> _hostNames = new(node.HostNames, StringComparer.OrdinalIgnoreCase);
     private readonly Lazy<HashSet<string>> _ownAddresses = new(() =>
     [
         .. NetworkInterface.GetAllNetworkInterfaces()
@@ -29,8 +28,7 @@ internal sealed class RequestRules(ConsoleNode node)
             throw Refuse("The console serves only its own machine. Set http.console=on or read-only to serve others.");
         }
 
-        // Another site can point its own name at this address (DNS rebinding), and would then be the same origin.
-        if (!_hostNames.Contains(host.Host) && !IPAddress.TryParse(host.Host, out _))
+        if (!node.IsCalled(host.Host))
         {
             throw Refuse($"The console does not know the host name {host.Host}. Add it to http.console.hosts.");
         }

@@ -153,6 +153,7 @@ public sealed record SaslServerMechanism
                     ?? throw new FormatException(
                         "sasl.oauthbearer.jwks.endpoint.url: OAUTHBEARER needs the keys that tokens are signed with "
                         + "(expected file:///PATH or an HTTP address)"),
+                Tls = IssuerEndpoint.TlsOf(login),
                 RefreshMs = SaslKeys.Number(find, "sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000),
                 RetryMs = SaslKeys.Number(find, "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100),
                 RetryMsMax = SaslKeys.Number(find, "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000),

@@ -1,33 +1,36 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.RegularExpressions;
 using FastLog.Security.Properties;
 
 namespace FastLog.Security.Tls;
 
 /// <summary>Reads key stores and trust stores. A file tells its format itself: PKCS12 or PEM.</summary>
-internal static partial class CertificateStores
+internal static class CertificateStores
 {
     private const string KeyStoreKey = "ssl.keystore.location";
     private const string TrustStoreKey = "ssl.truststore.location";
     private const byte DerSequence = 0x30;
 
     /// <summary>A certificate with its private key, and what leads from it to its authority.</summary>
+    /// <param name="options">Where it is.</param>
+    /// <param name="named">The authorities that a request for the peer's certificate names; null for none.</param>
     /// <exception cref="FormatException">It cannot be read; the message says why, and of which key.</exception>
-    public static SslStreamCertificateContext ReadKeyStore(KeyStoreOptions options)
+    public static SslStreamCertificateContext ReadKeyStore(KeyStoreOptions options, SslCertificateTrust? named = null)
     {
         var certificates = options.Location is { } path
             ? Read(KeyStoreKey, path, bytes => IsPkcs12(bytes)
                 ? FromPkcs12(bytes, options.Password ?? options.KeyPassword)
                 : FromPem(TextOf(bytes), TextOf(bytes), options.KeyPassword))
             : Read("ssl.keystore.key", null, _ => FromPem(
-                PutInLines(options.CertificateChain!), PutInLines(options.Key!.Value), options.KeyPassword));
+                PemText.Normalize(options.CertificateChain!),
+                PemText.Normalize(options.Key!.Value),
+                options.KeyPassword));
         var own = certificates.FirstOrDefault(certificate => certificate.HasPrivateKey)
             ?? throw new FormatException(
                 $"{KeyStoreKey}: {Shown(options.Location)} has no private key (expected a certificate with its key)");
         // Offline: what is missing on the way to the authority is not looked for in the network.
-        return SslStreamCertificateContext.Create(own, certificates, offline: true);
+        return SslStreamCertificateContext.Create(own, certificates, offline: true, named);
     }
 
     /// <summary>The certificates that are trusted.</summary>
@@ -38,7 +41,7 @@ internal static partial class CertificateStores
             ? Read(TrustStoreKey, path, bytes => IsPkcs12(bytes)
                 ? FromPkcs12(bytes, options.Password)
                 : FromPem(TextOf(bytes)))
-            : Read("ssl.truststore.certificates", null, _ => FromPem(PutInLines(options.Certificates!)));
+            : Read("ssl.truststore.certificates", null, _ => FromPem(PemText.Normalize(options.Certificates!)));
         return trusted.Count > 0
             ? trusted
             : throw new FormatException(
@@ -99,18 +102,13 @@ internal static partial class CertificateStores
         return others;
     }
 
-    /// <summary>In a properties file the lines of a PEM text often are one line.</summary>
-    private static string PutInLines(string pem) => PemBoundary().Replace(pem, "\n$0\n");
+    private static string TextOf(byte[] bytes) => PemText.Normalize(PemText.Decode(bytes));
 
-    private static string TextOf(byte[] bytes) => System.Text.Encoding.UTF8.GetString(bytes);
-
-    private static bool IsPkcs12(byte[] bytes) => bytes is [DerSequence, ..];
+    // That byte is also a 0, with which a remark before the first certificate may begin.
+    private static bool IsPkcs12(byte[] bytes) => bytes is [DerSequence, ..] && bytes.AsSpan().IndexOf("-BEGIN"u8) < 0;
 
     private static bool IsJavaStore(byte[] bytes) =>
         bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
 
     private static string Shown(string? path) => path is null ? "the PEM text" : Quoted.Plain(path);
-
-    [GeneratedRegex("-----(BEGIN|END) [A-Z0-9 ]+-----", RegexOptions.CultureInvariant)]
-    private static partial Regex PemBoundary();
 }

@@ -17,6 +17,25 @@ public abstract record TlsOptions
 
     /// <summary>The cipher suites that are offered (ssl.cipher.suites); none for what the system offers.</summary>
     public IReadOnlyList<TlsCipherSuite> CipherSuites { get; init; } = [];
+
+    /// <summary>Whether nodes connect to each other this way, so that the peer trusts what this side trusts.</summary>
+    public bool IsBetweenNodes { get; init; }
+
+    /// <summary>Whether others say the same; cipher suites count by their names.</summary>
+    public virtual bool Equals(TlsOptions? other) =>
+        other is not null && EqualityContract == other.EqualityContract && HasStoresOf(other)
+        && (EnabledProtocols, IsBetweenNodes) == (other.EnabledProtocols, other.IsBetweenNodes)
+        && CipherSuites.SequenceEqual(other.CipherSuites);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(KeyStore, TrustStore, EnabledProtocols);
+
+    /// <summary>Whether others name the same key store and trust store.</summary>
+    public bool HasStoresOf(TlsOptions other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return KeyStore == other.KeyStore && TrustStore == other.TrustStore;
+    }
 }
 
 /// <summary>The connecting side.</summary>

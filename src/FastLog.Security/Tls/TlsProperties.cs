@@ -8,6 +8,11 @@ namespace FastLog.Security.Tls;
 /// <summary>Reads Kafka's ssl. keys, most of which are the same for clients and listeners.</summary>
 public static class TlsProperties
 {
+    private const string SuitesKey = "ssl.cipher.suites";
+
+    // Java lists it among its suites, but it only signals what OpenSSL signals by itself.
+    private const string RenegotiationSignal = "TLS_EMPTY_RENEGOTIATION_INFO_SCSV";
+
     // Java has these switched off, so a Kafka that names them does not speak them either.
     private static readonly string[] VersionsOfThePast = ["TLSv1", "TLSv1.1", "SSLv2Hello", "SSLv3"];
     private static readonly string[] StoreTypes = ["JKS", "PKCS12", "PEM"];
@@ -67,12 +72,13 @@ public static class TlsProperties
             throw Unusable("ssl.engine.factory.class", factory, "none, as FastLog runs no Java classes");
         }
 
+        var suites = ReadSuites(find);
         return options with
         {
             KeyStore = ReadKeyStore(find),
             TrustStore = ReadTrustStore(find),
-            EnabledProtocols = ReadVersions(find),
-            CipherSuites = [.. Words(find, "ssl.cipher.suites").Select(ReadSuite)],
+            EnabledProtocols = VersionsFor(suites, ReadVersions(find)),
+            CipherSuites = suites,
         };
     }
 
@@ -161,10 +167,36 @@ public static class TlsProperties
             : throw Unusable(key, string.Join(',', words), "TLSv1.2 or TLSv1.3, and in accord with ssl.protocol");
     }
 
-    private static TlsCipherSuite ReadSuite(string name) =>
-        Enum.TryParse<TlsCipherSuite>(name, out var suite) && suite.ToString() == name
+    // Java prints a list in brackets.
+    private static TlsCipherSuite[] ReadSuites(Func<string, string?> find)
+    {
+        var names = Words(key => Given(find, key)?.Trim('[', ']'), SuitesKey);
+        TlsCipherSuite[] suites = [.. names.Where(name => name != RenegotiationSignal).Select(ReadSuite)];
+        return suites.Length > 0 || names.Length == 0
+            ? suites
+            : throw Unusable(SuitesKey, names[0], "a cipher suite beside it");
+    }
+
+    // Java's names of suites that are older than TLS begin with SSL.
+    private static TlsCipherSuite ReadSuite(string name)
+    {
+        var standard = name.StartsWith("SSL_", StringComparison.Ordinal) ? $"TLS{name[3..]}" : name;
+        return Enum.TryParse<TlsCipherSuite>(standard, out var suite) && suite.ToString() == standard
             ? suite
-            : throw Unusable("ssl.cipher.suites", name, "names such as TLS_AES_256_GCM_SHA384");
+            : throw Unusable(SuitesKey, name, "names such as TLS_AES_256_GCM_SHA384");
+    }
+
+    // Java leaves out a version for which the list has no suite, where .NET would fail every handshake.
+    private static SslProtocols VersionsFor(TlsCipherSuite[] suites, SslProtocols enabled)
+    {
+        var served = suites.Aggregate(SslProtocols.None, (versions, suite) => versions | (
+            suite is >= TlsCipherSuite.TLS_AES_128_GCM_SHA256 and <= TlsCipherSuite.TLS_AES_128_CCM_8_SHA256
+                ? SslProtocols.Tls13
+                : SslProtocols.Tls12));
+        return suites.Length == 0 ? enabled
+            : (enabled & served) is not SslProtocols.None and var both ? both
+            : throw Unusable(SuitesKey, string.Join(',', suites), "a suite of a version in ssl.enabled.protocols");
+    }
 
     private static bool IsTrue(Func<string, string?> find, string key) =>
         string.Equals(Given(find, key), "true", StringComparison.OrdinalIgnoreCase);

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using FastLog.Network.Transport;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Security.Tls;
 
@@ -16,20 +15,30 @@ public sealed class TlsServerChannels : IChannelBuilder
     /// <param name="listenerName">The listener, for the log.</param>
     /// <param name="options">The options of now; asked with each handshake.</param>
     /// <param name="logger">Hears of new certificates.</param>
+    /// <param name="time">The clock; null for the system's.</param>
     /// <exception cref="FormatException">They cannot be used; the message says why.</exception>
-    public TlsServerChannels(string listenerName, Func<TlsServerOptions> options, ILogger logger)
+    public TlsServerChannels(
+        string listenerName, Func<TlsServerOptions> options, ILogger logger, TimeProvider? time = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         _stores = new TlsStores<TlsServerOptions>(
-            options, CertificateChange.WhyRefused, $"Listener {listenerName}", logger);
+            options, $"Listener {listenerName}", logger, time ?? TimeProvider.System);
     }
 
-    /// <summary>Reads what options name, and keeps nothing of it.</summary>
-    /// <exception cref="FormatException">It cannot be used; the message says why.</exception>
-    public static void Check(TlsServerOptions options)
+    /// <summary>The certificate that the next client sees.</summary>
+    public ShownCertificate Shown => _stores.Current.Certificates.Describe();
+
+    /// <summary>Why other nodes with this node's trust store refuse its certificate; null when they do not, or do not
+    /// connect here.</summary>
+    public string? WhyNodesRefuse() =>
+        _stores.Current is ({ IsBetweenNodes: true }, var certificates) ? certificates.WhyNotTrusted() : null;
+
+    /// <summary>Looks whether the listener would take what other options name, and changes nothing.</summary>
+    /// <exception cref="FormatException">It would not; the message says why.</exception>
+    public void Check(TlsServerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        _ = new TlsServerChannels("", () => options, NullLogger.Instance);
+        _stores.Check(options);
     }
 
     /// <inheritdoc/>
@@ -38,7 +47,7 @@ public sealed class TlsServerChannels : IChannelBuilder
 
     private async Task AuthenticateAsync(SslStream stream, CancellationToken cancellationToken)
     {
-        var (options, own, trusted) = _stores.Current;
+        var (options, (own, trusted)) = _stores.Current;
         var asks = options.ClientCertificates != ClientCertificates.None;
         var check = new PeerCheck(
             "the client", host: null, options.ClientCertificates == ClientCertificates.Required, trusted);

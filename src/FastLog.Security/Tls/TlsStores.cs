@@ -1,5 +1,3 @@
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Security.Tls;
@@ -12,104 +10,103 @@ namespace FastLog.Security.Tls;
 internal sealed class TlsStores<TOptions>
     where TOptions : TlsOptions
 {
+    // What was refused may become usable without a change: a certificate whose first moment has yet to come.
+    private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(10);
+
     private readonly Func<TOptions> _options;
-    private readonly Func<TOptions, X509Certificate2, X509Certificate2, string?> _whyNotInstead;
     private readonly string _owner;
     private readonly ILogger _logger;
+    private readonly TimeProvider _time;
     private readonly Lock _reading = new();
-    private volatile Content _content;
-    private volatile Source _seen;
+    private volatile State _state;
 
     /// <summary>Reads them for the first time.</summary>
     /// <param name="options">The options of now.</param>
-    /// <param name="whyNotInstead">Why a certificate cannot take another one's place; null when it can.</param>
     /// <param name="owner">Whose they are, for the log.</param>
     /// <param name="logger">Hears of new certificates.</param>
+    /// <param name="time">The clock.</param>
     /// <exception cref="FormatException">They cannot be used.</exception>
-    public TlsStores(
-        Func<TOptions> options,
-        Func<TOptions, X509Certificate2, X509Certificate2, string?> whyNotInstead,
-        string owner,
-        ILogger logger)
+    public TlsStores(Func<TOptions> options, string owner, ILogger logger, TimeProvider time)
     {
-        _options = options;
-        _whyNotInstead = whyNotInstead;
-        _owner = owner;
-        _logger = logger;
-        _seen = Source.Of(options());
-        _content = Read(_seen.Options);
+        (_options, _owner, _logger, _time) = (options, owner, logger, time);
+        var source = Source.Of(options());
+        _state = new State(source, Certificates.Read(source.Options), RetryAt: null);
     }
 
-    /// <summary>What counts now.</summary>
-    public Content Current
+    /// <summary>What counts now. What else the options ask for, such as certificates of clients, does not wait for a
+    /// good file.</summary>
+    public (TOptions Options, Certificates Certificates) Current
     {
         get
         {
-            var source = Source.Of(_options());
-            if (!source.IsSameAs(_seen))
+            var state = _state;
+            if (IsOutdated(state, Source.Of(_options())))
             {
                 lock (_reading)
                 {
-                    if (!source.IsSameAs(_seen))
-                    {
-                        Take(source);
-                    }
+                    var source = Source.Of(_options());
+                    _state = state = IsOutdated(_state, source) ? Take(_state, source) : _state;
                 }
             }
 
-            return _content;
+            return (state.Seen.Options, state.Certificates);
         }
     }
 
-    private static Content Read(TOptions options) => new(
-        options,
-        options.KeyStore is { } own ? CertificateStores.ReadKeyStore(own) : null,
-        options.TrustStore is { } trusted ? CertificateStores.ReadTrustStore(trusted) : null);
-
-    private void Take(Source source)
+    /// <summary>Reads what other options name, and keeps nothing of it.</summary>
+    /// <exception cref="FormatException">It would not be taken, or would set nodes apart; the message says why.
+    /// </exception>
+    public void Check(TOptions options)
     {
-        // Seen even when it is of no use, so that it is not read, and told, with each handshake.
-        _seen = source;
+        var before = Current.Certificates;
+        if (CertificateChange.WhyNodesLoseTrust(options, before, ReadInstead(before, options)) is { } reason)
+        {
+            throw new FormatException(reason);
+        }
+    }
+
+    private bool IsOutdated(State state, Source source) =>
+        !source.IsSameAs(state.Seen) || (state.RetryAt is { } retryAt && retryAt <= _time.GetUtcNow());
+
+    private Certificates ReadInstead(Certificates before, TOptions options)
+    {
+        var after = Certificates.Read(options);
+        return CertificateChange.WhyRefused(options, before, after, _time.GetUtcNow()) is { } reason
+            ? throw new FormatException(reason)
+            : after;
+    }
+
+    private State Take(State before, Source source)
+    {
         try
         {
-            var (before, after) = (_content, Read(source.Options));
-            if (before.Own is { } old && after.Own is { } own)
+            var after = ReadInstead(before.Certificates, source.Options);
+            if (after.Own?.TargetCertificate.Equals(before.Certificates.Own?.TargetCertificate) == false)
             {
-                if (own.TargetCertificate.Equals(old.TargetCertificate))
-                {
-                    _content = after;
-                    return;
-                }
-
-                if (_whyNotInstead(source.Options, old.TargetCertificate, own.TargetCertificate) is { } reason)
-                {
-                    throw new FormatException(reason);
-                }
-
+                var (subject, _, end) = after.Describe();
                 _logger.LogInformation(
                     "{Owner} shows a new certificate from now on: {Subject}, valid until {End:u}",
                     _owner,
-                    own.TargetCertificate.Subject,
-                    own.TargetCertificate.NotAfter.ToUniversalTime());
+                    subject,
+                    end);
             }
 
-            _content = after;
+            return new State(source, after, RetryAt: null);
         }
         catch (FormatException e)
         {
-            // What else is asked for, such as certificates of clients, does not wait for a good file.
-            _content = _content with { Options = source.Options };
-            _logger.LogWarning(
-                "{Owner} keeps its certificates, since new ones cannot be used: {Reason}", _owner, e.Message);
+            if (!source.IsSameAs(before.Seen))
+            {
+                _logger.LogWarning(
+                    "{Owner} keeps its certificates, since new ones cannot be used: {Reason}", _owner, e.Message);
+            }
+
+            return new State(source, before.Certificates, _time.GetUtcNow() + RetryTime);
         }
     }
 
-    /// <summary>What was read.</summary>
-    /// <param name="Options">The options that it was read by.</param>
-    /// <param name="Own">The certificate to show; null for none.</param>
-    /// <param name="Trusted">The certificates to trust; null for those of the system.</param>
-    internal sealed record Content(
-        TOptions Options, SslStreamCertificateContext? Own, X509Certificate2Collection? Trusted);
+    /// <summary>What was looked at last, what is in use, and when to look again if those differ.</summary>
+    private sealed record State(Source Seen, Certificates Certificates, DateTimeOffset? RetryAt);
 
     /// <summary>What tells whether there is something new to read.</summary>
     private sealed record Source(TOptions Options, FileStamp? KeyStore, FileStamp? TrustStore)

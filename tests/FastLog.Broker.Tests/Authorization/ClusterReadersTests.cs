@@ -31,11 +31,35 @@ public sealed class ClusterReadersTests(GuardedBroker guarded) : IClassFixture<G
     }
 
     [Fact]
-    public async Task Without_an_authorizer_everybody_may_read()
+    public async Task Without_an_authorizer_and_logins_everybody_may_read()
     {
         await using var open = await TestBroker.StartAsync();
 
         Assert.Null(open.Server.FindReadingRight);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("org.apache.kafka.metadata.authorizer.StandardAuthorizer")]
+    public async Task Where_clients_log_in_readers_do_too_unless_a_setting_frees_them(string authorizer)
+    {
+        string[] properties =
+        [
+            "listeners=SASL_PLAINTEXT://127.0.0.1:0",
+            "sasl.enabled.mechanisms=PLAIN",
+            $"sasl.jaas.config={Authentication.SaslBroker.Module} required user_alice=right;",
+            .. authorizer.Length == 0
+                ? Array.Empty<string>()
+                : [$"authorizer.class.name={authorizer}", "super.users=User:alice;User:ANONYMOUS"],
+        ];
+        await using var broker = await TestBroker.StartAsync(properties);
+        var find = broker.Server.FindReadingRight!;
+
+        Assert.Equal(ReadingRight.Allowed, await find("alice", "right", IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Unknown, await find("alice", "wrong", IPAddress.Loopback));
+        Assert.Equal(ReadingRight.Unknown, await find(null, "", IPAddress.Loopback));
+        await broker.RestartAsync([.. properties, "http.metrics.anonymous=true"]);
+        Assert.Null(broker.Server.FindReadingRight);
     }
 
     private void AddUser(string name, string password)

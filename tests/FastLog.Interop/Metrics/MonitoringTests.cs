@@ -44,7 +44,8 @@ public sealed class MonitoringTests
         var queries = panels.AsArray().SelectMany(panel => panel!["targets"]?.AsArray() ?? [])
             .Select(target => Regex.Replace((string)target!["expr"]!, @"\$(instance|topic)", ".*"))
             .Select(query => query.Replace("$__rate_interval", "5m", StringComparison.Ordinal)).ToList();
-        foreach (var query in queries.Concat(Find(Alerts, @"[ (]((?:fastlog|process)_\w+)")))
+        // Only listeners with TLS have certificates.
+        foreach (var query in queries.Concat(Find(Alerts, @"[ (]((?:fastlog|process)_(?!certificate_)\w+)")))
         {
             await prometheus.WaitForAsync($"count({query})", count => count > 0);
         }

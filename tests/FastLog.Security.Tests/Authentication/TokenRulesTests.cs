@@ -55,6 +55,8 @@ public sealed class TokenRulesTests : IDisposable
         """{"sub":"alice","exp":1700000100,"iss":"https://issuer/","aud":"kafka","scope":"b"}""", "another issuer")]
     [InlineData("""{"sub":"alice","exp":1700000100,"iss":"https://issuer","scope":"b"}""", "meant for others")]
     [InlineData(
+        """{"sub":"alice","exp":1700000100,"iss":"https://issuer","aud":"kafka/","scope":"b"}""", "meant for others")]
+    [InlineData(
         """{"sub":"alice","exp":1700000100,"iss":"https://issuer","aud":[1],"scope":"b"}""", "meant for others")]
     [InlineData(
         """{"sub":"alice","exp":1700000100,"iss":"https://issuer","aud":"kafka","scope":"a"}""", "not the scope")]
@@ -95,7 +97,8 @@ public sealed class TokenRulesTests : IDisposable
         var parts = token.Split('.');
         var claims = Encode(Good.Replace("alice", "admin", StringComparison.Ordinal));
 
-        Assert.NotNull(Rules.Check(token, Keys(other, _curve), NowMs).Refusal);
+        Assert.Null(Rules.Check(token, Keys(), NowMs).Refusal);
+        Assert.Equal("no key that is known signed the token", Rules.Check(token, Keys(other, _curve), NowMs).Refusal);
         Assert.NotNull(Rules.Check($"{parts[0]}.{claims}.{parts[2]}", Keys(), NowMs).Refusal);
         Assert.NotNull(Rules.Check($"{parts[0]}.{parts[1]}.", Keys(), NowMs).Refusal);
         Assert.NotNull(Rules.Check(token, JsonWebKeySet.Empty, NowMs).Refusal);

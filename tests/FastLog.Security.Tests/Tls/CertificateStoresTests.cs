@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using FastLog.Security.Tls;
 
 namespace FastLog.Security.Tests.Tls;
@@ -28,6 +29,24 @@ public sealed class CertificateStoresTests : IDisposable
 
         Assert.Equal(_issued.SerialNumber, read.TargetCertificate.SerialNumber);
         Assert.True(read.TargetCertificate.HasPrivateKey);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "", "\n", "\r\n")]
+    [InlineData("utf-16", "", "\n", "\r\n")]
+    [InlineData("us-ascii", "0 s:CN=broker\n", "\n", " \n\t  ")]
+    [InlineData("us-ascii", "Bag Attributes: none", "-----\nM", "-----\nComment: a-b\n\nM")]
+    [InlineData("us-ascii", "", "-----", "---")]
+    [InlineData("us-ascii", "", " CERTIFICATE", " X509 CERTIFICATE")]
+    [InlineData("us-ascii", "", "=", "")]
+    public void A_PEM_file_may_be_as_editors_and_tools_save_it(string encoding, string start, string part, string saved)
+    {
+        var path = _files.PathOf("saved.pem");
+        var text = start + TestCertificates.PemOf(_issued).Replace(part, saved, StringComparison.Ordinal);
+        File.WriteAllText(path, text, Encoding.GetEncoding(encoding));
+
+        Assert.Equal(_issued, CertificateStores.ReadKeyStore(new() { Location = path }).TargetCertificate);
+        Assert.Equal(_issued, Assert.Single(CertificateStores.ReadTrustStore(new() { Location = path })));
     }
 
     [Fact]

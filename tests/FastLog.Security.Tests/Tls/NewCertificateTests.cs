@@ -107,6 +107,53 @@ public sealed class NewCertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task An_expired_certificate_never_replaces_a_good_one()
+    {
+        var listener = Listener();
+        var before = await ShownAsync(listener);
+
+        WriteValid(DateTimeOffset.UtcNow.AddMinutes(-20), DateTimeOffset.UtcNow.AddMinutes(-10));
+
+        Assert.Equal(before, await ShownAsync(listener));
+        Assert.Contains("expired at", Assert.Single(_log.Of(LogLevel.Warning)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_certificate_that_comes_early_is_taken_when_its_time_has_come()
+    {
+        var clock = new ManualClock();
+        clock.Advance(DateTimeOffset.UtcNow - clock.GetUtcNow());
+        var listener = new TlsServerChannels("SSL", () => _options, _log, clock);
+        var before = listener.Shown;
+
+        WriteValid(clock.GetUtcNow().AddMinutes(10), clock.GetUtcNow().AddHours(2));
+
+        Assert.Equal(before, listener.Shown);
+        clock.Advance(TimeSpan.FromMinutes(5));
+        Assert.Equal(before, listener.Shown);
+        clock.Advance(TimeSpan.FromMinutes(6));
+        Assert.True(listener.Shown.End > before.End);
+        Assert.Contains("not valid before", Assert.Single(_log.Of(LogLevel.Warning)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_of_another_authority_is_taken_only_where_no_nodes_connect(bool isBetweenNodes)
+    {
+        using var others = new TestCertificates();
+        var trust = new TrustStoreOptions { Location = _files.TrustPath };
+        _options = _options with { TrustStore = trust, IsBetweenNodes = isBetweenNodes };
+        var listener = Listener();
+        var before = listener.Shown;
+
+        WriteValid(DateTimeOffset.UtcNow.AddMinutes(-1), DateTimeOffset.UtcNow.AddHours(2), others.Authority);
+
+        Assert.Equal(isBetweenNodes, before == listener.Shown);
+        Assert.Null(listener.WhyNodesRefuse());
+    }
+
+    [Fact]
     public void What_cannot_be_used_at_the_start_is_an_error()
     {
         _files.Write("broker.pem", "nothing");
@@ -114,6 +161,11 @@ public sealed class NewCertificateTests : IDisposable
         Assert.StartsWith(
             "ssl.keystore.location: ", Assert.Throws<FormatException>(Listener).Message, StringComparison.Ordinal);
     }
+
+    private void WriteValid(DateTimeOffset start, DateTimeOffset end, CertificateAuthority? authority = null) =>
+        _files.Write(
+            "broker.pem",
+            TestCertificates.PemOf((authority ?? _files.Authority).Issue("CN=broker", ["localhost"], start, end)));
 
     private TlsServerChannels Listener() => new("SSL", () => _options, _log);
 

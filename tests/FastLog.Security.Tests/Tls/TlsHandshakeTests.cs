@@ -136,6 +136,16 @@ public sealed class TlsHandshakeTests : IDisposable
         Assert.Null(other.ServerFailure);
     }
 
+    [Theory]
+    [InlineData("[TLS_AES_256_GCM_SHA384, SSL_RSA_WITH_3DES_EDE_CBC_SHA, TLS_EMPTY_RENEGOTIATION_INFO_SCSV]")]
+    [InlineData("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384")]
+    public async Task A_list_of_suites_that_serves_in_Java_serves_here(string suites)
+    {
+        using var pair = await TlsPair.HandshakeAsync(Listener(Broker(), $"ssl.cipher.suites={suites}"), Client());
+
+        Assert.Null(pair.ServerFailure ?? pair.ClientFailure);
+    }
+
     [Fact]
     public async Task A_peer_that_speaks_plaintext_is_told_apart()
     {

@@ -13,6 +13,9 @@ internal sealed class TlsPair : IDisposable
     private TlsPair(Socket serverSocket, Socket clientSocket) =>
         (_serverSocket, _clientSocket) = (serverSocket, clientSocket);
 
+    /// <summary>For a test that is the client itself.</summary>
+    public Socket ClientSocket => _clientSocket;
+
     /// <summary>The accepting side; null before the handshake.</summary>
     public TransportLayer? Server { get; private set; }
 

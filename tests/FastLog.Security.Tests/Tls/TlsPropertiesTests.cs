@@ -47,6 +47,7 @@ public sealed class TlsPropertiesTests
     [InlineData("ssl.protocol=SSLv3")]
     [InlineData("ssl.cipher.suites=RC4")]
     [InlineData("ssl.cipher.suites=4865")]
+    [InlineData("ssl.cipher.suites=TLS_EMPTY_RENEGOTIATION_INFO_SCSV")]
     [InlineData("ssl.client.auth=maybe")]
     [InlineData("ssl.engine.factory.class=org.example.Factory")]
     [InlineData("ssl.keystore.key=PEM")]

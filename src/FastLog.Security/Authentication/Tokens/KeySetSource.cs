@@ -1,3 +1,4 @@
+using FastLog.Security.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Security.Authentication.Tokens;
@@ -7,6 +8,10 @@ public sealed record KeySetOptions
 {
     /// <summary>A file or an HTTP address (sasl.oauthbearer.jwks.endpoint.url).</summary>
     public required Uri Url { get; init; }
+
+    /// <summary>Whom to trust there and what to show (the <c>ssl.</c> options in sasl.jaas.config); null for what the
+    /// system trusts.</summary>
+    public TlsClientOptions? Tls { get; init; }
 
     /// <summary>Time between two looks (sasl.oauthbearer.jwks.endpoint.refresh.ms).</summary>
     public long RefreshMs { get; init; } = 3_600_000;
@@ -21,7 +26,6 @@ public sealed record KeySetOptions
 /// <summary>Has the newest keys of an issuer. When they cannot be had, those from before are believed on.</summary>
 public sealed class KeySetSource : IAsyncDisposable
 {
-    private const int BytesMax = 1024 * 1024;
     private static readonly TimeSpan FetchTime = TimeSpan.FromSeconds(10);
 
     private readonly KeySetOptions _options;
@@ -30,7 +34,6 @@ public sealed class KeySetSource : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _wanted = new(0, 1);
     private readonly TaskCompletionSource _firstAttempt = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HttpClient? _http;
     private readonly Task _running;
     private JsonWebKeySet _current = JsonWebKeySet.Empty;
 
@@ -39,9 +42,6 @@ public sealed class KeySetSource : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         (_options, _logger, _time) = (options, logger, time);
-        _http = options.Url.IsFile
-            ? null
-            : new HttpClient { Timeout = FetchTime, MaxResponseContentBufferSize = BytesMax };
         _running = Task.Run(RunAsync);
     }
 
@@ -68,7 +68,6 @@ public sealed class KeySetSource : IAsyncDisposable
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _http?.Dispose();
         _wanted.Dispose();
         _stopping.Dispose();
     }
@@ -108,20 +107,20 @@ public sealed class KeySetSource : IAsyncDisposable
     {
         try
         {
-            var json = _http is null
-                ? await ReadFileAsync().ConfigureAwait(false)
-                : await _http.GetByteArrayAsync(_options.Url, _stopping.Token).ConfigureAwait(false);
+            var json = await (_options.Url.IsFile ? ReadFileAsync() : AskAsync()).ConfigureAwait(false);
             var keys = JsonWebKeySet.Parse(json);
             if (keys.Count == 0)
             {
-                throw new FormatException("there is no key in it that could be used");
+                throw new FormatException(
+                    "there is no key in it that could be used (expected one for signatures: RSA with 2048 bits or "
+                    + "more, or EC)");
             }
 
             Volatile.Write(ref _current, keys);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or HttpRequestException
-            or FormatException || (e is OperationCanceledException && !_stopping.IsCancellationRequested))
+            or FormatException)
         {
             _logger.LogWarning(
                 "sasl.oauthbearer.jwks.endpoint.url: cannot take the keys of {Url}: {Reason}",
@@ -131,11 +130,17 @@ public sealed class KeySetSource : IAsyncDisposable
         }
     }
 
+    private async Task<byte[]> AskAsync()
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, _options.Url);
+        return await IssuerEndpoint.AskAsync(request, _options.Tls, FetchTime, _stopping.Token).ConfigureAwait(false);
+    }
+
     private async Task<byte[]> ReadFileAsync()
     {
         var path = _options.Url.LocalPath;
-        return new FileInfo(path).Length <= BytesMax
+        return new FileInfo(path).Length <= IssuerEndpoint.BytesMax
             ? await File.ReadAllBytesAsync(path, _stopping.Token).ConfigureAwait(false)
-            : throw new FormatException($"it has more than {BytesMax} bytes");
+            : throw new FormatException($"it has more than {IssuerEndpoint.BytesMax} bytes");
     }
 }

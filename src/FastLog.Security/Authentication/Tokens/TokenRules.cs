@@ -30,15 +30,14 @@ public sealed record TokenRules
     /// <param name="nowMs">The time, in ms since 1970.</param>
     public SaslStep Check(string text, JsonWebKeySet? keys, long nowMs)
     {
-        if (JsonWebToken.Parse(text) is not { } token)
+        if (TokenClaims.Read(text) is not { } token)
         {
             return SaslStep.Refuse("the token cannot be read");
         }
 
-        var isSigned = keys is null
-            ? token.Algorithm == "none" && token.Signature.Length == 0
-            : keys.Verifies(token);
-        var refusal = isSigned ? CheckClaims(token, nowMs) : "no key that is known signed the token";
+        var refusal = Audiences.Count > 0 && token.Texts("aud") is null
+            ? "the token is meant for others"
+            : TokenValidation.WhyRefused(text, token, this, keys) ?? CheckClaims(token, keys is not null, nowMs);
         return refusal is not null
             ? SaslStep.Refuse(refusal)
             : SaslStep.Done(new SaslIdentity(KafkaPrincipal.User(Subject(token)!), token.TimeMs("exp")));
@@ -46,11 +45,11 @@ public sealed record TokenRules
 
     /// <summary>Whether newer keys may help a token: it names one that is not here.</summary>
     internal static bool NamesUnknownKey(string text, JsonWebKeySet keys) =>
-        JsonWebToken.Parse(text) is { } token && !keys.Knows(JsonWebToken.Text(token.Header, "kid"));
+        TokenClaims.Read(text) is { } token && !keys.Knows(token.KeyId);
 
-    private string? Subject(JsonWebToken token) => JsonWebToken.Text(token.Claims, SubjectClaim)?.Trim();
+    private string? Subject(TokenClaims token) => token.Text(SubjectClaim)?.Trim();
 
-    private string? CheckClaims(JsonWebToken token, long nowMs)
+    private string? CheckClaims(TokenClaims token, bool isSigned, long nowMs)
     {
         if (token.TimeMs("exp") is not { } expiresAtMs)
         {
@@ -62,23 +61,13 @@ public sealed record TokenRules
             return "the token has expired";
         }
 
-        if (token.Claims.TryGetProperty("nbf", out _) && !(token.TimeMs("nbf") - ClockSkewMs <= nowMs))
+        if (token.Has("nbf") && !(token.TimeMs("nbf") - ClockSkewMs <= nowMs))
         {
             return "the token is not good yet";
         }
 
-        if (Issuer is not null && JsonWebToken.Text(token.Claims, "iss") != Issuer)
-        {
-            return "another issuer made the token";
-        }
-
-        if (Audiences.Count > 0 && token.Texts("aud")?.Intersect(Audiences).Any() != true)
-        {
-            return "the token is meant for others";
-        }
-
         // An issuer signs tokens for many services, and those of another must not open this one (RFC 7519, 4.1.3).
-        if (Audiences.Count == 0 && token.Signature.Length > 0 && token.Claims.TryGetProperty("aud", out _))
+        if (Audiences.Count == 0 && isSigned && token.Has("aud"))
         {
             return "the token names an audience, and sasl.oauthbearer.expected.audience is not set";
         }

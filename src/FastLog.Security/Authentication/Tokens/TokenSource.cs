@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using FastLog.Security.Tls;
 
 namespace FastLog.Security.Authentication.Tokens;
 
@@ -8,19 +9,19 @@ namespace FastLog.Security.Authentication.Tokens;
 internal sealed class TokenSource
 {
     private const string EndpointKey = "sasl.oauthbearer.token.endpoint.url";
-    private const int BytesMax = 1024 * 1024;
 
     /// <summary>A token is used for this share of its life.</summary>
     private const double UsedShare = 0.8;
 
     private readonly SaslClientOptions _options;
     private readonly JaasLogin? _login;
+    private readonly TlsClientOptions? _tls;
     private readonly Lock _gate = new();
     private Task<(string Token, long RenewAtMs)>? _asked;
 
     public TokenSource(SaslClientOptions options, JaasLogin? login)
     {
-        (_options, _login) = (options, login);
+        (_options, _login, _tls) = (options, login, IssuerEndpoint.TlsOf(login));
         if (options.TokenEndpoint is null && UnsecuredName is null)
         {
             throw new FormatException(
@@ -61,8 +62,7 @@ internal sealed class TokenSource
             return (await WhenAsked(endpoint).WaitAsync(cancellation).ConfigureAwait(false)).Token;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or HttpRequestException
-            or JsonException
-            || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
+            or JsonException or FormatException)
         {
             throw new SaslException($"{endpoint.GetLeftPart(UriPartial.Path)} has no token: {e.Message}", e);
         }
@@ -87,11 +87,6 @@ internal sealed class TokenSource
     // The client's own grant (RFC 6749, 4.4).
     private async Task<(string Token, long RenewAtMs)> AskAsync(Uri endpoint)
     {
-        using var http = new HttpClient
-        {
-            Timeout = TimeSpan.FromMilliseconds(_options.TokenTimeoutMs),
-            MaxResponseContentBufferSize = BytesMax,
-        };
         var form = new Dictionary<string, string> { ["grant_type"] = "client_credentials" };
         if (_login!.Find("scope") is { Length: > 0 } scope)
         {
@@ -103,19 +98,18 @@ internal sealed class TokenSource
         var secret = $"{_login.Find("clientId")}:{_login.Find("clientSecret")}";
         request.Headers.Authorization = new AuthenticationHeaderValue(
             "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)));
-        using var response = await http.SendAsync(request).ConfigureAwait(false);
-        response.EnsureSuccessStatusCode();
+        var timeout = TimeSpan.FromMilliseconds(_options.TokenTimeoutMs);
         using var answer = JsonDocument.Parse(
-            await response.Content.ReadAsByteArrayAsync().ConfigureAwait(false));
+            await IssuerEndpoint.AskAsync(request, _tls, timeout, CancellationToken.None).ConfigureAwait(false));
         var root = answer.RootElement;
-        var token = (root.ValueKind == JsonValueKind.Object ? JsonWebToken.Text(root, "access_token") : null)
+        var token = (root.ValueKind == JsonValueKind.Object ? TokenClaims.TextOf(root, "access_token") : null)
             ?? throw new JsonException("there is no access_token in its answer");
         var nowMs = NowMs;
         // Not every token can be read by its holder.
         var lifetimeMs = root.TryGetProperty("expires_in", out var seconds) && seconds.TryGetInt64(out var given)
             ? given * 1000
             : 0;
-        var endsAtMs = JsonWebToken.Parse(token)?.TimeMs("exp") ?? nowMs + lifetimeMs;
+        var endsAtMs = TokenClaims.Read(token)?.TimeMs("exp") ?? nowMs + lifetimeMs;
         return (token, nowMs + (long)((endsAtMs - nowMs) * UsedShare));
     }
 }

@@ -25,7 +25,8 @@ internal static class DoctorCommand
         };
         var json = ClientCommand.Json();
         var command = new Command(
-            "doctor", "Check kernel settings, limits, clock, disks and listeners, and say what to change.")
+            "doctor",
+            "Check kernel settings, limits, clock, disks, listeners and certificates, and say what to change.")
         {
             file, overrides, json,
         };
@@ -58,6 +59,7 @@ internal static class DoctorCommand
                 .Select(listener => MachineChecks.Listener(listener, config, Machine.IsPortInUse(listener.Port))),
             .. config.HttpListeners
                 .Select(endPoint => MachineChecks.HttpListener(endPoint, config, Machine.IsPortInUse(endPoint.Port))),
+            .. CertificateChecks.Of(config, TimeProvider.System.GetUtcNow()),
         ]);
     }
 

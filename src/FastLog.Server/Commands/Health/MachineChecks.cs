@@ -106,11 +106,12 @@ internal static class MachineChecks
     }
 
     public static HealthCheck HttpListener(HttpEndPoint endPoint, BrokerConfig config, bool isPortInUse) => WarnIf(
-        !IsLoopback(endPoint.Host) && !config.Authorization.IsEnabled,
+        !IsLoopback(endPoint.Host) && config.AreMetricsOpen,
         "listener",
         $"{endPoint} is open to {(IsLoopback(endPoint.Host) ? "this machine only" : "the network")}; "
         + PortState(isPortInUse),
-        "Turn ACLs on, or use a firewall: anyone who reaches the port sees the names of topics and groups.");
+        $"{(config.AreMetricsAnonymous ? "Remove http.metrics.anonymous" : "Turn ACLs on")}, or use a firewall: anyone "
+        + "who reaches the port sees the names of topics and groups.");
 
     private static string PortState(bool isInUse) => isInUse ? "the port is in use" : "the port is free";
 

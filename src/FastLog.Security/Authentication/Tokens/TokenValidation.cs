@@ -1,0 +1,43 @@
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+
+namespace FastLog.Security.Authentication.Tokens;
+
+/// <summary>Has Microsoft.IdentityModel check a token's signature, issuer and audience. Only this class and
+/// <see cref="JsonWebKeySet"/> name its types, so a process that checks no token never loads it.</summary>
+internal static class TokenValidation
+{
+    // sasl.server.max.receive.size bounds tokens.
+    private static readonly JsonWebTokenHandler Handler = new() { MaximumTokenSizeInBytes = int.MaxValue };
+
+    /// <summary>What is wrong with a token; null for nothing.</summary>
+    /// <param name="text">The token.</param>
+    /// <param name="token">What it says.</param>
+    /// <param name="rules">Whose tokens are believed.</param>
+    /// <param name="keys">The keys of the issuer; null where tokens have no signature.</param>
+    public static string? WhyRefused(string text, TokenClaims token, TokenRules rules, JsonWebKeySet? keys)
+    {
+        var parameters = new TokenValidationParameters
+        {
+            RequireSignedTokens = keys is not null || token.Algorithm != "none",
+            IssuerSigningKeyResolver = (_, _, _, _) => keys?.For(token) ?? [],
+            TryAllIssuerSigningKeys = false,
+            ValidateIssuer = rules.Issuer is not null,
+            ValidIssuer = rules.Issuer,
+            ValidateAudience = rules.Audiences.Count > 0,
+            ValidAudiences = rules.Audiences,
+            IgnoreTrailingSlashWhenValidatingAudience = false,
+            // The library has the system's clock and whole seconds; the rules have the broker's, and milliseconds.
+            ValidateLifetime = false,
+        };
+        // It waits only for keys that it fetches itself, and it fetches none.
+        var result = Handler.ValidateTokenAsync(text, parameters).GetAwaiter().GetResult();
+        return result.IsValid ? null : result.Exception switch
+        {
+            SecurityTokenInvalidIssuerException => "another issuer made the token",
+            SecurityTokenInvalidAudienceException => "the token is meant for others",
+            SecurityTokenInvalidSignatureException => "no key that is known signed the token",
+            _ => "the token cannot be read",
+        };
+    }
+}
