@@ -31,7 +31,7 @@ public sealed partial class MetadataQuorum
     void ILogListener.OnFailed(PartitionLog log, Exception failure) =>
         Fail(new RaftException($"{_log.DirectoryPath}: the metadata log has failed: {failure.Message}", failure));
 
-    private void Start(IFileSystem files, MetadataQuorumOptions options, IRaftTransport? transport)
+    private void Start(StoredLog stored, IFileSystem files, MetadataQuorumOptions options, IRaftTransport? transport)
     {
         var self = options.Node.Self;
         _appends.LeaderChanged += leader =>
@@ -42,10 +42,10 @@ public sealed partial class MetadataQuorum
         };
         _log.Listener = this;
         var replica = QuorumReplica.Open(
-            _log, files, options.Node, _appends, _peers, _time, _logger, NowMs, _threads.PostApplying);
+            stored, files, options.Node, _appends, _peers, _time, _logger, NowMs, _threads.PostApplying);
         replica.Retention = options.Retention;
         var voters = replica.Node.Voters;
-        var isAlone = voters.Count == 1 && voters.Contains(self);
+        var isAlone = voters.Count == 1 && voters.Contains(self) && replica.Node.Standing == Standing.Whole;
         if (!isAlone && transport is null)
         {
             replica.Dispose();

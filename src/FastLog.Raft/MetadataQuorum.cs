@@ -64,7 +64,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
 
     /// <summary>Takes part in the quorum. The only voter leads and has applied everything when this returns; others
     /// hear of a leader through the follower.</summary>
-    /// <param name="log">The open log of <see cref="MetadataLog.Partition"/>.</param>
+    /// <param name="directory">The log directory for <see cref="MetadataLog.Partition"/>, which is not open yet.</param>
     /// <param name="files">The disk the log lies on.</param>
     /// <param name="options">Who this node is.</param>
     /// <param name="follower">Keeps the state that the records make.</param>
@@ -74,7 +74,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
     /// <exception cref="RaftException">The log, a snapshot or the quorum state cannot be used, or the log is of a
     /// quorum with others and there is no way to them.</exception>
     public static async Task<MetadataQuorum> OpenAsync(
-        PartitionLog log,
+        LogDirectory directory,
         IFileSystem files,
         MetadataQuorumOptions options,
         ILogFollower follower,
@@ -82,13 +82,14 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
         TimeProvider time,
         ILogger<MetadataQuorum> logger)
     {
-        ArgumentNullException.ThrowIfNull(log);
+        ArgumentNullException.ThrowIfNull(directory);
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(time);
-        var quorum = new MetadataQuorum(log, options, follower, transport, time, logger);
+        var stored = new LogOpening(directory, files, options.Log, options.Node, logger).Open();
+        var quorum = new MetadataQuorum(stored.Log, options, follower, transport, time, logger);
         try
         {
-            quorum.Start(files, options, transport);
+            quorum.Start(stored, files, options, transport);
             return quorum;
         }
         catch

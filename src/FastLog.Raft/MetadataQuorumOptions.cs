@@ -1,5 +1,6 @@
 using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
+using FastLog.Storage;
 
 namespace FastLog.Raft;
 
@@ -11,6 +12,9 @@ public sealed record MetadataQuorumOptions
 
     /// <summary><c>controller.quorum.request.timeout.ms</c>: after it a request counts as lost.</summary>
     public int RequestTimeoutMs { get; init; } = 2000;
+
+    /// <summary>How the log is kept.</summary>
+    public LogConfig Log { get; init; } = MetadataLog.Config;
 
     /// <summary>How much of the past is kept.</summary>
     public SnapshotRetention Retention { get; init; } = SnapshotRetention.Default;

@@ -119,7 +119,10 @@ public sealed class MetadataQuorumTests
 
         var error = await Assert.ThrowsAsync<RaftException>(() => TestNode.OpenAsync(_files));
 
-        Assert.Equal("/data/__cluster_metadata-0: offset 1 cannot be read (Corrupt)", error.Message);
+        Assert.StartsWith(
+            "/data/__cluster_metadata-0: offset 1 cannot be read (Corrupt). No other controller",
+            error.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]

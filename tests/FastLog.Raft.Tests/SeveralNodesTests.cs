@@ -16,6 +16,7 @@ public sealed class SeveralNodesTests : IAsyncLifetime
     private readonly ScratchDirectory _root = new(isInMemory: true);
     private readonly LocalTransport _transport = new();
     private readonly Dictionary<int, TestNode> _nodes = [];
+    private int _votersCount = 3;
 
     private IEnumerable<TestNode> Leaders =>
         _nodes.Where(node => node.Value.Quorum.Leader.LeaderId == node.Key).Select(node => node.Value);
@@ -92,6 +93,45 @@ public sealed class SeveralNodesTests : IAsyncLifetime
         Assert.All(_nodes.Values, node => Assert.Equal(Records(leader), Records(node)));
     }
 
+    [Theory]
+    [InlineData(0, "has a log that parts from this node's")]
+    [InlineData(5, "has other records at offset")]
+    public async Task A_broker_refuses_a_controller_from_an_older_copy_until_its_folder_is_removed(
+        int appendsCount, string finding)
+    {
+        _votersCount = 1;
+        await StartAsync(1);
+        await _nodes[1].AppendAsync("early");
+        await StopAsync(1);
+        var copy = Directory.GetFiles(PathOf(1), "*", SearchOption.AllDirectories)
+            .ToDictionary(path => path, File.ReadAllBytes);
+        await StartAsync(1, 2);
+        await _nodes[1].AppendAsync("late");
+        await Wait.UntilAsync(() => Records(_nodes[2]).SequenceEqual(["early", "late"]));
+        var endOffset = _nodes[2].Log.LogEndOffset;
+        await StopAsync(2);
+        await StopAsync(1);
+
+        // The controller uses its second epoch once more.
+        Directory.GetFiles(PathOf(1), "*", SearchOption.AllDirectories).ToList().ForEach(File.Delete);
+        copy.ToList().ForEach(file => File.WriteAllBytes(file.Key, file.Value));
+        await StartAsync(1);
+        for (var i = 0; i < appendsCount; i++)
+        {
+            await _nodes[1].AppendAsync("other");
+        }
+
+        await StartAsync(2);
+        await Wait.UntilAsync(() => _nodes[2].Quorum.Failed.IsCompleted);
+        Assert.Contains(finding, (await _nodes[2].Quorum.Failed).Message, StringComparison.Ordinal);
+        Assert.Equal(endOffset, _nodes[2].Log.LogEndOffset);
+
+        await StopAsync(2);
+        Directory.Delete(Path.Combine(PathOf(2), MetadataLog.Partition.ToString()), recursive: true);
+        await StartAsync(2);
+        await Wait.UntilAsync(() => Records(_nodes[2]).SequenceEqual(Records(_nodes[1])));
+    }
+
     // Without offsets and epochs; a snapshot is the records that it stands for.
     private static List<string> Records(TestNode node) =>
         [.. node.Recorder.Events.Where(text => text != "caught up").SelectMany(RecordsOf)];
@@ -103,6 +143,8 @@ public sealed class SeveralNodesTests : IAsyncLifetime
 
     private static QuorumEndPoint EndPointOf(int id) => new("CONTROLLER", "localhost", FirstPort + id);
 
+    private string PathOf(int id) => Path.Combine(_root.Path, $"node-{id}");
+
     private async Task<TestNode> LeaderAsync()
     {
         await Wait.UntilAsync(() => Leaders.Any());
@@ -113,7 +155,7 @@ public sealed class SeveralNodesTests : IAsyncLifetime
     {
         foreach (var id in ids)
         {
-            var path = Path.Combine(_root.Path, $"node-{id}");
+            var path = PathOf(id);
             var meta = Path.Combine(path, "meta.properties");
             var clusterId = File.Exists(meta)
                 ? File.ReadLines(meta).First(line => line.StartsWith("cluster.id=", StringComparison.Ordinal))[11..]
@@ -125,7 +167,8 @@ public sealed class SeveralNodesTests : IAsyncLifetime
                     Self = new ReplicaKey(id, Guid.Empty),
                     ClusterId = clusterId,
                     EndPoints = [EndPointOf(id)],
-                    StaticVoters = new VoterSet(Enumerable.Range(1, 3)
+                    CanVote = id <= _votersCount,
+                    StaticVoters = new VoterSet(Enumerable.Range(1, _votersCount)
                         .Select(voter => new Voter(new ReplicaKey(voter, Guid.Empty), [EndPointOf(voter)]))),
                     Random = Random.Shared.Next,
                 },

@@ -45,10 +45,9 @@ internal sealed class TestNode(LogDirectory directory, PartitionLog log, Metadat
             NullLogger.Instance);
         try
         {
-            var log = directory.CreateOrOpen(MetadataLog.Partition, MetadataLog.TopicId, MetadataLog.Config);
             var quorum = await MetadataQuorum.OpenAsync(
-                log, files, options, recorder, transport, time, NullLogger<MetadataQuorum>.Instance);
-            return new TestNode(directory, log, quorum, recorder);
+                directory, files, options, recorder, transport, time, NullLogger<MetadataQuorum>.Instance);
+            return new TestNode(directory, directory.Find(MetadataLog.Partition)!, quorum, recorder);
         }
         catch
         {

@@ -45,6 +45,26 @@ public sealed class MistakeTests(ITestOutputHelper output)
     [Fact]
     public void Voters_that_followers_ignore_are_noticed() => AssertNoticed<IgnoredVoters>("than others");
 
+    [Fact]
+    public void A_voter_that_votes_without_its_damaged_log_is_noticed() =>
+        AssertNoticed<LackingTakenForWhole>("was committed");
+
+    [Fact]
+    public void A_voter_that_votes_with_an_emptied_directory_is_noticed() =>
+        AssertNoticed<BlankTakenForWhole>("was committed");
+
+    [Fact]
+    public void Damage_taken_for_a_torn_write_is_noticed() =>
+        AssertNoticed<UnnoticedShortLog>("was committed");
+
+    [Fact]
+    public void A_high_watermark_that_a_restart_forgets_is_noticed() =>
+        AssertNoticed<ForgottenHighWatermark>("goes on under a leader that lacks it");
+
+    [Fact]
+    public void An_epoch_that_is_used_again_unseen_is_noticed() =>
+        AssertNoticed<SkippedComparison>("goes on under a leader that lacks it");
+
     /// <param name="finding">What the check says whose task it is: another one may stumble over the same.</param>
     private void AssertNoticed<TMistake>(string finding)
         where TMistake : Mistake, new()

@@ -25,14 +25,9 @@ internal static class MetadataQuorums
         ILoggerFactory loggers,
         TimeProvider time)
     {
-        var metadata = options.Config.Given.MetadataLog;
-        var log = directories.Metadata.CreateOrOpen(
-            MetadataLog.Partition,
-            MetadataLog.TopicId,
-            MetadataLog.Config with { SegmentBytes = metadata.SegmentBytes, SegmentMs = metadata.SegmentMs });
         var transport = new AttentiveTransport(network.Quorum);
         var quorum = await MetadataQuorum.OpenAsync(
-            log,
+            directories.Metadata,
             files,
             ToQuorumOptions(options, directories),
             follower,
@@ -65,6 +60,11 @@ internal static class MetadataQuorums
         return new MetadataQuorumOptions
         {
             RequestTimeoutMs = config.Quorum.RequestTimeoutMs,
+            Log = MetadataLog.Config with
+            {
+                SegmentBytes = config.MetadataLog.SegmentBytes,
+                SegmentMs = config.MetadataLog.SegmentMs,
+            },
             Retention = new SnapshotRetention(config.MetadataLog.RetentionBytes, config.MetadataLog.RetentionMs),
             Node = new RaftNodeOptions
             {

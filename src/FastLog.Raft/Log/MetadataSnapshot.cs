@@ -93,7 +93,7 @@ public sealed class MetadataSnapshot
         {
             if (!batches.IsCrcValid)
             {
-                throw new RaftException($"{Path}: the batch at position {batches.Position} has a wrong CRC");
+                throw LogCheck.Damage($"{Path}: the batch at position {batches.Position} has a wrong CRC");
             }
 
             var batch = new RecordBatchView(batches.Batch.Span);
@@ -101,7 +101,7 @@ public sealed class MetadataSnapshot
             {
                 if (last == ControlRecordType.SnapshotFooter)
                 {
-                    throw new RaftException($"{Path}: something follows the snapshot's footer");
+                    throw LogCheck.Damage($"{Path}: something follows the snapshot's footer");
                 }
 
                 if (batch.Header.IsControl)
@@ -118,7 +118,7 @@ public sealed class MetadataSnapshot
         // A snapshot that was not written to its end has no footer.
         if (batches.Problem is not null || last != ControlRecordType.SnapshotFooter)
         {
-            throw new RaftException($"{Path} is no whole snapshot: {batches.Problem ?? "it has no footer"}");
+            throw LogCheck.Damage($"{Path} is no whole snapshot: {batches.Problem ?? "it has no footer"}");
         }
     }
 

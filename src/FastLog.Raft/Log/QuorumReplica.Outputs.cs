@@ -17,7 +17,7 @@ public sealed partial class QuorumReplica
         switch (output)
         {
             case RaftOutput.StoreState store:
-                _log.WriteBeside(() => _stateFile.Write(store.State));
+                StoreState(store.State);
                 break;
             case RaftOutput.AppendFetched fetched:
                 AppendFetched(fetched.Records);
@@ -28,6 +28,8 @@ public sealed partial class QuorumReplica
             case RaftOutput.TruncateLog truncate:
                 Truncate(truncate.EndOffset);
                 break;
+            case RaftOutput.RefuseLeader refusal:
+                throw ToException(refusal);
             case RaftOutput.StoreSnapshot part:
                 StorePart(part);
                 break;
@@ -105,10 +107,9 @@ public sealed partial class QuorumReplica
         _logger.LogInformation(
             "The metadata log parts from the leader's: cut from offset {End} to {NewEnd}",
             _log.LogEndOffset, endOffset);
-        _log.TruncateTo(endOffset);
+        Cut(() => _log.TruncateTo(endOffset));
         _replay.OnTruncated();
         _voters.TruncateTo(_log.LogEndOffset);
-        _isLogChanged = true;
     }
 
     private RaftResponse Complete(RaftOutput.Answer answer)
@@ -122,7 +123,7 @@ public sealed partial class QuorumReplica
         {
             return answer.Response switch
             {
-                RaftResponse.Fetch fetch => fetch with { Records = ReadRecords(from, answer.ReadBytesMax) },
+                RaftResponse.Fetch fetch => WithRecords(fetch, from, answer.ReadBytesMax),
                 RaftResponse.FetchSnapshot fetch => WithPart(fetch, from, answer.ReadBytesMax),
                 _ => answer.Response,
             };
@@ -134,9 +135,22 @@ public sealed partial class QuorumReplica
         }
     }
 
-    private ReadOnlyMemory<byte> ReadRecords(long from, int bytesMax)
+    private RaftResponse.Fetch WithRecords(RaftResponse.Fetch response, long from, int bytesMax)
     {
         var found = _log.Read(from, bytesMax, long.MaxValue, atLeastOneBatch: true);
+        if (found.Status == ReadStatus.Corrupt && _snapshots.Latest is { } snapshot && snapshot.Offset > from)
+        {
+            return response with { Snapshot = snapshot };
+        }
+
+        if (found.Status == ReadStatus.Corrupt && Node.Voters.Count > 1)
+        {
+            // While it leads, whoever needs these records gets no further.
+            throw new RaftException(
+                $"{_log.DirectoryPath} is damaged at offset {from}. "
+                + "Start this node again: it then fetches the log from the other controllers");
+        }
+
         if (found.Status != ReadStatus.Ok)
         {
             throw new DiskException("pread", _log.DirectoryPath, DiskException.InputOutputError);
@@ -144,7 +158,7 @@ public sealed partial class QuorumReplica
 
         var records = new byte[found.SizeInBytes];
         found.ReadInto(records);
-        return records;
+        return response with { Records = records };
     }
 
     private RaftResponse.FetchSnapshot WithPart(RaftResponse.FetchSnapshot response, long position, int bytesMax) =>

@@ -111,9 +111,18 @@ public sealed partial class QuorumReplica
         _logger.LogInformation(
             "The leader's metadata log does not reach back to offset {End}: going on from its snapshot at {Offset}",
             _log.LogEndOffset, end.Offset);
-        _snapshots.Complete(end);
-        _replay.Leave(end.Offset);
-        _log.TruncateFullyAndStartAt(end.Offset);
+        Cut(() =>
+        {
+            if (_log.LogEndOffset >= end.Offset && _view.EndAt(end.Offset) != end)
+            {
+                // After a crash on the way, records that part from the snapshot must not be taken to follow it.
+                _log.TruncateTo(end.Offset - 1);
+            }
+
+            _snapshots.Complete(end);
+            _replay.Leave(end.Offset);
+            _log.TruncateFullyAndStartAt(end.Offset);
+        });
         _log.AssignEpoch(end.Epoch, end.Offset);
         _voters.StartFrom(whole);
         _apply(() => _replay.Restart(whole));

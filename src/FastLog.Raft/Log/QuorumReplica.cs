@@ -23,6 +23,8 @@ public sealed partial class QuorumReplica : IDisposable
     private readonly Action<Action> _apply;
     private readonly SnapshotFiles _snapshots;
     private readonly VoterHistory _voters;
+    private readonly QuorumLogView _view;
+    private readonly PromisesFile _promises;
     private readonly LogReplay _replay;
     private readonly QuorumStateFile _stateFile;
     private readonly BatchWriter _writer = new();
@@ -31,9 +33,6 @@ public sealed partial class QuorumReplica : IDisposable
     private bool _isRunning;
     private bool _isLogChanged;
     private bool _isCaughtUp;
-
-    // What was committed when the leader was first heard.
-    private long _toCatchUp = -1;
 
     /// <summary>The rules and what they know.</summary>
     public RaftNode Node { get; }
@@ -72,11 +71,6 @@ public sealed partial class QuorumReplica : IDisposable
     public void OnResponse(long requestId, RaftResponse response, long nowMs)
     {
         Node.OnResponse(requestId, response, nowMs);
-        if (_toCatchUp < 0 && response is RaftResponse.Fetch { Error: Protocol.ErrorCode.None } fetch)
-        {
-            _toCatchUp = fetch.HighWatermark;
-        }
-
         Run(nowMs);
     }
 
@@ -134,6 +128,7 @@ public sealed partial class QuorumReplica : IDisposable
     {
         _writer.Dispose();
         _scratch.Dispose();
+        _promises.Dispose();
     }
 
     // What the rules want done may change the log, which is news to them.
@@ -148,6 +143,7 @@ public sealed partial class QuorumReplica : IDisposable
 
         _isRunning = true;
         HasFailed = true;
+        NotePromises();
         for (var outputs = Node.TakeOutputs(); outputs.Count > 0 || _isLogChanged; outputs = Node.TakeOutputs())
         {
             foreach (var output in outputs)
@@ -159,10 +155,11 @@ public sealed partial class QuorumReplica : IDisposable
             {
                 _isLogChanged = false;
                 Node.OnLogChanged(nowMs);
+                NotePromises();
             }
         }
 
-        if (_toCatchUp >= 0 && Node.HighWatermark >= _toCatchUp)
+        if (Node.IsCaughtUp)
         {
             CatchUp();
         }

@@ -1,3 +1,4 @@
+using FastLog.Raft.Quorum;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -16,11 +17,13 @@ internal static class SnapshotChoice
     public static MetadataSnapshot? Find(PartitionLog log, SnapshotFiles snapshots, ILogger logger)
     {
         RaftException? failure = null;
+        List<OffsetAndEpoch> damaged = [];
         for (var i = snapshots.All.Count - 1; i >= 0 && snapshots.All[i].Offset >= log.LogStartOffset; i--)
         {
             try
             {
                 var found = snapshots.Read(snapshots.All[i]);
+                damaged.ForEach(snapshots.SetAside);
                 Restart(log, found, logger);
                 return found;
             }
@@ -29,15 +32,24 @@ internal static class SnapshotChoice
                 // An older one and the log tell the same.
                 logger.LogError(exception, "A metadata snapshot cannot be read");
                 failure = exception;
+                if (exception.IsDamage)
+                {
+                    damaged.Add(snapshots.All[i]);
+                }
             }
         }
 
-        return log.LogStartOffset == 0
-            ? null
-            : throw new RaftException(
+        if (log.LogStartOffset > 0)
+        {
+            throw new RaftException(
                 $"{log.DirectoryPath} starts at offset {log.LogStartOffset}, "
                 + "and there is no snapshot of the records before it",
-                failure);
+                failure)
+            { IsDamage = failure?.IsDamage ?? true };
+        }
+
+        damaged.ForEach(snapshots.SetAside);
+        return null;
     }
 
     // A crash came between a fetched snapshot and the new start of the log, or somebody put the snapshot there.

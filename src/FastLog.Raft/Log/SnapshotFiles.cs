@@ -11,6 +11,7 @@ namespace FastLog.Raft.Log;
 internal sealed class SnapshotFiles
 {
     private const string PartSuffix = ".part";
+    private const string DamagedSuffix = ".damaged";
 
     private readonly IFileSystem _files;
     private readonly string _directory;
@@ -82,6 +83,13 @@ internal sealed class SnapshotFiles
 
     /// <summary>Removes what was written of a new snapshot.</summary>
     public void Abandon(OffsetAndEpoch end) => _files.DeleteFile(PartOf(end));
+
+    /// <summary>Gives a damaged snapshot a name under which it is kept, and never read or sent.</summary>
+    public void SetAside(OffsetAndEpoch end)
+    {
+        _files.Rename(PathOf(end), PathOf(end) + DamagedSuffix);
+        _all.Remove(end);
+    }
 
     /// <summary>Removes the oldest snapshot.</summary>
     public void RemoveOldest()

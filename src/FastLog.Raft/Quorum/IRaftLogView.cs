@@ -1,3 +1,5 @@
+using FastLog.Records;
+
 namespace FastLog.Raft.Quorum;
 
 /// <summary>What the rules of the quorum ask of the log; they never change it themselves.</summary>
@@ -12,6 +14,9 @@ public interface IRaftLogView
 
     /// <summary>Everything below it survives a crash.</summary>
     long DurableEndOffset { get; }
+
+    /// <summary>The header of the last batch; null when there is none to read.</summary>
+    RecordBatchHeader? LastBatch { get; }
 
     /// <summary>The newest snapshot, or null.</summary>
     OffsetAndEpoch? LatestSnapshot { get; }

@@ -83,11 +83,14 @@ internal static class QuorumStateFormat
 
         return version is >= 0 and <= NewestVersion
             ? state
-            : throw new RaftException($"quorum-state has data_version {version}, known are 0 to {NewestVersion}");
+            : throw new RaftException($"quorum-state has data_version {version}, known are 0 to {NewestVersion}")
+            {
+                IsDamage = version < 0,
+            };
     }
 
     private static Guid ReadUuid(string? text) =>
         text is not null && UuidText.TryParse(text, out var uuid)
             ? uuid
-            : throw new RaftException($"quorum-state has a votedDirectoryId that is no id: {text}");
+            : throw new RaftException($"quorum-state has a votedDirectoryId that is no id: {text}") { IsDamage = true };
 }

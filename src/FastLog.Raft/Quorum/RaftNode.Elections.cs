@@ -35,7 +35,7 @@ public sealed partial class RaftNode
     private long Stand()
     {
         Invariant.Check(_ballot is not null, "who stands has a ballot");
-        if (_ballot.IsWon)
+        if (_ballot.IsWon && MayElect(_log.End, Epoch + 1))
         {
             if (Role == RaftRole.Prospective)
             {
@@ -85,6 +85,7 @@ public sealed partial class RaftNode
 
     private void OnVote(long callerId, RaftRequest.Vote vote)
     {
+        NoteAsker(vote.Candidate.Id, vote.Epoch, vote.LogEnd);
         if (vote.Epoch < Epoch)
         {
             Reply(callerId, vote, ErrorCode.FencedLeaderEpoch);
@@ -115,6 +116,11 @@ public sealed partial class RaftNode
         var isGranted = IsGranted(vote);
         if (isGranted && !vote.IsPreVote)
         {
+            if (IsFounding(vote.LogEnd))
+            {
+                Standing = Standing.Whole;
+            }
+
             // Whoever votes gives the candidate time to lead.
             var voted = _state with { VotedId = vote.Candidate.Id, VotedDirectoryId = vote.Candidate.DirectoryId };
             Enter(RaftRole.Unattached, voted, RandomElectionMs());
@@ -125,9 +131,15 @@ public sealed partial class RaftNode
 
     private bool IsGranted(RaftRequest.Vote vote)
     {
-        // Voters in the log may be older than the candidate's; static voters are the same everywhere.
-        var isStranger = _log.Voters is null && !Voters.Contains(vote.Candidate);
-        if (!_options.CanVote || isStranger || vote.LogEnd < _log.End)
+        // Voters in the log may be older than the candidate's; static voters are the same everywhere. Who has
+        // lost the log that named the voters goes by those that it knew.
+        var isStranger = _log.Voters is null
+            && !Voters.Contains(vote.Candidate)
+            && !(Voters.Count == 0 && _promised.Voters.Contains(vote.Candidate.Id));
+        if (!_options.CanVote
+            || isStranger
+            || vote.LogEnd < _log.End
+            || !MayElect(vote.LogEnd, vote.IsPreVote ? vote.Epoch + 1 : vote.Epoch))
         {
             return false;
         }

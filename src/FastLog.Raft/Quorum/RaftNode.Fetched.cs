@@ -7,9 +7,10 @@ public sealed partial class RaftNode
 {
     // Told by leaders; this log may not reach it yet.
     private long _fetchedHighWatermark;
+    private long _firstHighWatermark = -1;
     private SnapshotFetch? _snapshot;
 
-    private void OnFetchAnswered(RaftResponse response)
+    private void OnFetchAnswered(RaftRequest request, RaftResponse response)
     {
         // Only the leader of this epoch answers without an error.
         if (response.Error is ErrorCode.SnapshotNotFound or ErrorCode.PositionOutOfRange)
@@ -20,9 +21,19 @@ public sealed partial class RaftNode
         {
             LoseContact();
         }
+        else if (request is RaftRequest.Fetch { Replica.Id: < 0 } && response is RaftResponse.Fetch look)
+        {
+            Compare(look.Records.Span);
+        }
+        else if (response is RaftResponse.Fetch && BatchToCompare is not null)
+        {
+            // It may be another process than before, so nothing is taken from it yet.
+            (_contact, _found) = (LeaderContact.Untried, _asked);
+        }
         else
         {
             _contact = LeaderContact.Heard;
+            _oldLeader = null;
             _lostElections = 0;
             _nextFetchMs = _nowMs;
             _deadlineMs = _nowMs + _options.FetchTimeoutMs;
@@ -40,14 +51,15 @@ public sealed partial class RaftNode
             case RaftResponse.Fetch { Diverging: { } parting }:
                 TruncateTo(parting);
                 break;
-            case RaftResponse.Fetch { Snapshot: { } snapshot } when snapshot.Offset < HighWatermark:
-                // It would take back what was committed.
-                LoseContact();
+            case RaftResponse.Fetch { Snapshot: { } snapshot } when TakesBackCommitted(snapshot):
+                Refuse(LeaderId, $"offers a snapshot up to offset {snapshot.Offset} of epoch {snapshot.Epoch}");
                 break;
             case RaftResponse.Fetch { Snapshot: { } snapshot }:
                 _snapshot = new SnapshotFetch(snapshot, 0);
                 break;
             case RaftResponse.Fetch fetch:
+                _isCompared = true;
+                _firstHighWatermark = _firstHighWatermark < 0 ? fetch.HighWatermark : _firstHighWatermark;
                 _fetchedHighWatermark = Math.Max(_fetchedHighWatermark, fetch.HighWatermark);
                 if (!fetch.Records.IsEmpty)
                 {
@@ -64,14 +76,19 @@ public sealed partial class RaftNode
         // This log may have less of that epoch than the leader, and more of an older one.
         var own = _log.EndOfEpoch(parting.Epoch);
         var end = own.Epoch == parting.Epoch ? Math.Min(own.Offset, parting.Offset) : own.Offset;
-        if (end < HighWatermark || end >= _log.End.Offset)
+        if (end < CommittedOffset || IsCommittedAfter(parting.Epoch))
         {
-            // A leader that lacks what was committed has lost its disk; it must not make this node lose it too.
-            LoseContact();
-            return;
+            Refuse(LeaderId, $"has a log that parts from this node's at offset {end}");
         }
-
-        ChangeLog(new RaftOutput.TruncateLog(end));
+        else if (end >= _log.End.Offset)
+        {
+            LoseContact();
+        }
+        else
+        {
+            _isCompared = false;
+            ChangeLog(new RaftOutput.TruncateLog(end));
+        }
     }
 
     private void TakePart(RaftResponse.FetchSnapshot part)

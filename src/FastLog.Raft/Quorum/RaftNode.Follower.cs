@@ -7,6 +7,10 @@ public sealed partial class RaftNode
 {
     private LeaderContact _contact;
     private long _fetchId;
+    private Server _asked;
+
+    // Who answered as the leader while it was looked for.
+    private Server? _found;
     private long _nextFetchMs;
     private long _nextUpdateMs;
     private long _appendedAtOffset = -1;
@@ -43,6 +47,7 @@ public sealed partial class RaftNode
         if (!_isLogChanging)
         {
             Commit(Math.Min(_fetchedHighWatermark, _log.End.Offset));
+            RecoverIfCaughtUp();
         }
     }
 
@@ -66,18 +71,35 @@ public sealed partial class RaftNode
             return _nextFetchMs;
         }
 
-        if (NextServer() is not { } server)
+        if ((NextToSurvey() ?? NextServer()) is { } server)
         {
-            return Never;
+            _asked = server;
+            _fetchId = Send(server.Id, server.EndPoints, NextFetch());
+        }
+
+        return Never;
+    }
+
+    private RaftRequest NextFetch()
+    {
+        if (_snapshot is { } part)
+        {
+            return new RaftRequest.FetchSnapshot(Self, Epoch, part.Snapshot, part.Position, _options.FetchBytesMax);
+        }
+
+        if (MustSurvey)
+        {
+            return LookAt(_log.End);
+        }
+
+        if (Role == RaftRole.Follower && _contact != LeaderContact.Lost && BatchToCompare is { } last)
+        {
+            return LookAt(new OffsetAndEpoch(last.BaseOffset, last.PartitionLeaderEpoch));
         }
 
         // The first fetch does not wait, as the high watermark is news.
         var waitMs = Role == RaftRole.Follower && _contact == LeaderContact.Heard ? _options.FetchWaitMs : 0;
-        RaftRequest request = _snapshot is { } part
-            ? new RaftRequest.FetchSnapshot(Self, Epoch, part.Snapshot, part.Position, _options.FetchBytesMax)
-            : new RaftRequest.Fetch(Self, Epoch, _log.End, waitMs, _options.FetchBytesMax);
-        _fetchId = Send(server.Id, server.EndPoints, request);
-        return Never;
+        return new RaftRequest.Fetch(Self, Epoch, _log.End, waitMs, _options.FetchBytesMax);
     }
 
     private Server? NextServer()
@@ -85,7 +107,7 @@ public sealed partial class RaftNode
         var leader = new Server(_state.LeaderId, _leaderEndPoints);
         if (Role == RaftRole.Follower && _contact != LeaderContact.Lost)
         {
-            return leader;
+            return _found ?? leader;
         }
 
         List<Server> servers = [.. Voters.Voters
@@ -127,6 +149,7 @@ public sealed partial class RaftNode
         }
 
         _contact = LeaderContact.Lost;
+        (_found, _isCompared) = (null, false);
         _nextFetchMs = _nowMs + _options.RetryBackoffMs;
     }
 

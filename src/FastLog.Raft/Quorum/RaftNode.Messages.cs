@@ -41,6 +41,7 @@ public sealed partial class RaftNode
     {
         var isFetch = TakeFetch(requestId);
         var changes = _roleChanges;
+        NoteAnswer(sent.To, response);
         Learn(response.LeaderId, response.Epoch, response.LeaderEndPoints);
         if (changes != _roleChanges)
         {
@@ -53,7 +54,8 @@ public sealed partial class RaftNode
         }
         else if (isFetch)
         {
-            OnFetchAnswered(response);
+            WatchOldLeader(sent.To, response);
+            OnFetchAnswered(sent.Request, response);
         }
         else if (sent.Request is RaftRequest.ApiVersions)
         {
@@ -80,6 +82,7 @@ public sealed partial class RaftNode
     // Whoever is behind catches up by what others say of the leader, also when they refuse.
     private void Learn(int leaderId, int epoch, ImmutableArray<QuorumEndPoint> endPoints, bool isByLeader = false)
     {
+        _hasHeardOfHistory |= leaderId >= 0;
         if (epoch < Epoch)
         {
             return;

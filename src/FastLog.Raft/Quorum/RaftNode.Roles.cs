@@ -19,7 +19,7 @@ public sealed partial class RaftNode
     private void Start()
     {
         var leaderEndPoints = Voters.Find(_state.LeaderId)?.EndPoints ?? [];
-        if (IsVoter && Voters.Count == 1)
+        if (IsVoter && Voters.Count == 1 && Standing == Standing.Whole)
         {
             BecomeCandidate();
         }
@@ -47,6 +47,7 @@ public sealed partial class RaftNode
     {
         _leaderEndPoints = endPoints;
         _contact = LeaderContact.Untried;
+        (_found, _isCompared) = (null, false);
         Enter(RaftRole.Follower, InEpoch(epoch) with { LeaderId = leaderId }, _options.FetchTimeoutMs);
     }
 
@@ -64,6 +65,9 @@ public sealed partial class RaftNode
             VotedId = Self.Id,
             VotedDirectoryId = Self.DirectoryId,
         };
+
+        // Who was not whole stands only with a log that lacks nothing.
+        Standing = Standing.Whole;
         Enter(RaftRole.Candidate, state, RandomElectionMs());
         AskForVotes();
     }

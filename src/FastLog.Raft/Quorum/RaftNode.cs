@@ -47,7 +47,9 @@ public sealed partial class RaftNode
     /// <param name="stored">What <c>quorum-state</c> held.</param>
     /// <param name="log">The log as it is.</param>
     /// <param name="nowMs">The time on a clock that never goes back.</param>
-    public RaftNode(RaftNodeOptions options, QuorumState stored, IRaftLogView log, long nowMs)
+    /// <param name="promised">What others count on; null when it is no more than the log and the state show.</param>
+    public RaftNode(
+        RaftNodeOptions options, QuorumState stored, IRaftLogView log, long nowMs, Promises? promised = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(stored);
@@ -55,6 +57,10 @@ public sealed partial class RaftNode
         _options = options;
         _log = log;
         _nowMs = nowMs;
+        _promised = promised ?? Promises.None;
+        Standing = _promised.Standing;
+        _committedAtStart = Standing == Standing.Whole ? Math.Min(_promised.Committed.Offset, log.End.Offset) : 0;
+        _hasHeardOfHistory = stored.LeaderId != QuorumState.NoNode;
 
         // The log may be ahead of the file when the file was lost; an epoch must never be used a second time.
         _state = log.End.Epoch > stored.LeaderEpoch ? new QuorumState { LeaderEpoch = log.End.Epoch } : stored;
@@ -80,6 +86,9 @@ public sealed partial class RaftNode
 
     /// <summary>Records below it are committed; -1 while that is not known.</summary>
     public long HighWatermark { get; private set; } = -1;
+
+    /// <summary>Whether this node has all that was committed when it first fetched from a leader.</summary>
+    public bool IsCaughtUp => _firstHighWatermark >= 0 && HighWatermark >= _firstHighWatermark;
 
     /// <summary>When <see cref="OnTime"/> has to be called at the latest.</summary>
     public long NextTimeMs { get; private set; }

@@ -29,6 +29,11 @@ public abstract record RaftOutput
     /// <param name="EndOffset">Where the log ends from here on; never below the high watermark.</param>
     public sealed record TruncateLog(long EndOffset) : RaftOutput;
 
+    /// <summary>The leader lacks records that were committed. This node keeps them, and takes part no more.</summary>
+    /// <param name="LeaderId">The leader.</param>
+    /// <param name="Finding">What it does or has, for people.</param>
+    public sealed record RefuseLeader(int LeaderId, string Finding) : RaftOutput;
+
     /// <summary>Keep a part of a snapshot that is being fetched; they come in order, the first at position 0.</summary>
     /// <param name="Snapshot">Which snapshot.</param>
     /// <param name="Position">The first byte.</param>

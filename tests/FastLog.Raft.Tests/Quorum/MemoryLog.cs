@@ -35,6 +35,9 @@ internal sealed class MemoryLog(List<MemoryEntry> shared) : IRaftLogView
 
     public long DurableEndOffset { get; private set; }
 
+    // Entries have no checksums to compare.
+    public Records.RecordBatchHeader? LastBatch => null;
+
     public OffsetAndEpoch? LatestSnapshot { get; private set; }
 
     public VoterSet? Voters { get; private set; }

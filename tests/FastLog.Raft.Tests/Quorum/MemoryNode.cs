@@ -12,13 +12,18 @@ internal sealed class MemoryNode
     private readonly RaftNodeOptions _options;
 
     /// <summary>Starts a node that has never run, or runs again from what it stored.</summary>
-    public MemoryNode(RaftNodeOptions options, MemoryLog? log = null, QuorumState? stored = null, long nowMs = 0)
+    public MemoryNode(
+        RaftNodeOptions options,
+        MemoryLog? log = null,
+        QuorumState? stored = null,
+        long nowMs = 0,
+        Promises? promised = null)
     {
         _options = options;
         Log = log ?? new MemoryLog();
         Stored = stored ?? QuorumState.Initial;
         NowMs = nowMs;
-        Node = new RaftNode(options, Stored, Log, nowMs);
+        Node = new RaftNode(options, Stored, Log, nowMs, promised);
         Run();
     }
 

@@ -92,6 +92,7 @@ public sealed class RaftFollowerTests
 
         Assert.Equal(2, node.Log.End.Offset);
         Assert.DoesNotContain(node.Requests, request => request is RaftRequest.FetchSnapshot);
+        Assert.Equal(2, node.Done.Count(name => name == nameof(RaftOutput.RefuseLeader)));
     }
 
     [Fact]

@@ -8,4 +8,7 @@ internal sealed class QuorumChecks
     public CommittedRecordsCheck Records { get; } = new();
 
     public StateCheck States { get; } = new();
+
+    /// <summary>Whether the voters were put back to older copies: none of these checks holds after that.</summary>
+    public bool HasGoneBack { get; set; }
 }

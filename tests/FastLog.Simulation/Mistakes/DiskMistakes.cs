@@ -1,4 +1,3 @@
-using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
 using FastLog.Simulation.Quorum;
 using FastLog.Storage;
@@ -8,15 +7,8 @@ namespace FastLog.Simulation.Mistakes;
 /// <summary>A restart forgets whom the node has voted for.</summary>
 internal sealed class ForgottenVote : Mistake
 {
-    public override void BeforeStart(QuorumNode node)
-    {
-        var directory = $"{QuorumNode.Root}/{MetadataLog.Partition}";
-        if (node.Disk.DirectoryExists(directory))
-        {
-            var file = new QuorumStateFile(node.Disk, directory);
-            file.Write(file.Read() with { VotedId = QuorumState.NoNode, VotedDirectoryId = Guid.Empty });
-        }
-    }
+    public override Promises Recall(Promises promises) =>
+        promises with { State = promises.State with { VotedId = QuorumState.NoNode, VotedDirectoryId = Guid.Empty } };
 }
 
 /// <summary>The disk says that it has synced, and has not.</summary>

@@ -15,6 +15,9 @@ internal class Mistake
     /// <summary>Whether a client hears of success as soon as its batch is written.</summary>
     public virtual bool AcknowledgesTooEarly => false;
 
+    /// <summary>The cluster in which this mistake shows soonest, made of the one that was drawn.</summary>
+    public virtual ClusterPlan Suit(ClusterPlan plan) => this == None ? plan : plan with { HasLyingDisk = false };
+
     /// <summary>The id of an emptied disk; null for a new one.</summary>
     public virtual Guid? DirectoryIdOfEmptied(Guid before) => null;
 
@@ -22,6 +25,9 @@ internal class Mistake
     public virtual void BeforeStart(QuorumNode node)
     {
     }
+
+    /// <summary>What the process takes for its promises.</summary>
+    public virtual Promises Recall(Promises promises) => promises;
 
     /// <summary>How the log is kept.</summary>
     public virtual LogConfig Keep(LogConfig config) => config;

@@ -50,6 +50,9 @@ internal sealed record ClusterPlan
     /// all.</summary>
     public required int ApplyMsMax { get; init; }
 
+    /// <summary>Whether one node has a <see cref="LyingDisk"/>.</summary>
+    public required bool HasLyingDisk { get; init; }
+
     public static ClusterPlan Draw(SimulatedWorld world)
     {
         var random = world.Random;
@@ -72,6 +75,7 @@ internal sealed record ClusterPlan
             CommitJournalBytes = world.Pick([0, 0, 64 * 1024]),
             SyncMsMax = world.Pick([1, 5, 100]),
             ApplyMsMax = world.Pick([0, 5, 300]),
+            HasLyingDisk = nodesCount > 1 && world.Happens(0.4),
         };
     }
 }

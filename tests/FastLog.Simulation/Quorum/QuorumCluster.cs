@@ -21,6 +21,7 @@ internal sealed class QuorumCluster
     private readonly SimulatedNetwork _network;
     private readonly List<QuorumNode> _nodes;
     private readonly VoterOperator _operator;
+    private readonly LyingDisk? _lyingDisk;
     private ulong _lastValue;
     private int _appendMsMax;
 
@@ -32,10 +33,18 @@ internal sealed class QuorumCluster
         Mistake = mistake;
         _world = new SimulatedWorld(seed, tell);
         _network = new SimulatedNetwork(_world);
-        Plan = ClusterPlan.Draw(_world);
+        Plan = mistake.Suit(ClusterPlan.Draw(_world));
         _world.History.Note($"seed {seed}: {Plan}");
         _nodes = [.. Enumerable.Range(1, Plan.NodesCount).Select(id => new QuorumNode(_world, this, id))];
-        _operator = new VoterOperator(_world, _nodes);
+        _operator = new VoterOperator(_world, _nodes) { IsCareful = Plan.HasLyingDisk };
+        if (Plan.HasLyingDisk)
+        {
+            // The only voter has nobody to fetch from.
+            var victim = _world.Pick(Plan.VotersCount == 1 ? _nodes[1..] : _nodes);
+            victim.MayBeDamaged = true;
+            _lyingDisk = new LyingDisk(_world, _nodes, victim, isStatic: !Plan.HasDynamicVoters);
+        }
+
         FirstVoters = new VoterSet(_nodes.Take(Plan.VotersCount).Select(node => VoterOf(node, Plan.HasDynamicVoters)));
         if (Plan.HasDynamicVoters)
         {
@@ -93,13 +102,50 @@ internal sealed class QuorumCluster
             [
                 TroubleLeader, TroubleLeader, TroubleLeader,
                 .. Plan.HasDynamicVoters ? _operator.Deeds : [],
+                .. Enumerable.Repeat(() => _lyingDisk?.Strike(), Plan.HasLyingDisk ? 5 : 0),
             ],
         };
         misfortune.Begin();
         _world.RunUntil(_world.NowMs + Plan.NoiseMs, static () => false);
+        _lyingDisk?.End();
         misfortune.End();
+        var copies = Plan is { HasDynamicVoters: false, HasLyingDisk: false } && Plan.VotersCount < Plan.NodesCount
+            ? new OlderCopies(_world, _network, _nodes[..Plan.VotersCount])
+            : null;
+
         // Slowly, so that whoever fetches in small parts catches up.
         _appendMsMax = QuietAppendMsMax;
+        WorkWithoutBadDisk();
+        Settle();
+        Checks.Records.CheckAcknowledged();
+        var logs = new LogBytesCheck();
+        _nodes.ForEach(node => logs.Add(node.Id, node.Log!, node.Rules!.HighWatermark));
+        if (copies?.AreOlderThan(_nodes[^1]) == true)
+        {
+            Checks.HasGoneBack = true;
+            _appendMsMax = Plan.AppendMsMax;
+            _nodes[Plan.VotersCount..^1].ForEach(node => node.Kill());
+            _nodes[^1].MayBeDamaged = true;
+            copies.PutBack(_nodes[^1]);
+        }
+    }
+
+    // The healthy voters need no help from it, if they have been part of the quorum.
+    private void WorkWithoutBadDisk()
+    {
+        if (_lyingDisk is { Victim: var victim }
+            && Plan is { HasDynamicVoters: false, VotersCount: >= 3 }
+            && _nodes.TrueForAll(node => node == victim || node.Rules!.Standing == Standing.Whole)
+            && _world.Happens(0.5))
+        {
+            victim.Kill();
+            Settle();
+            victim.Start();
+        }
+    }
+
+    private void Settle()
+    {
         var acknowledgedCount = Checks.Records.AcknowledgedCount;
         string? lack = null;
         _world.RunUntil(_world.NowMs + QuietMsMax, () => (lack = FindLack(acknowledgedCount)) is null);
@@ -107,10 +153,6 @@ internal sealed class QuorumCluster
         {
             throw new SimulationFailure($"after {QuietMsMax} ms in which nothing went wrong: {lack}");
         }
-
-        Checks.Records.CheckAcknowledged();
-        var logs = new LogBytesCheck();
-        _nodes.ForEach(node => logs.Add(node.Id, node.Log!, node.Rules!.HighWatermark));
     }
 
     // Whoever leads has what others have not: it is worth more trouble than the rest.
@@ -148,11 +190,16 @@ internal sealed class QuorumCluster
             return "nothing was committed";
         }
 
-        foreach (var node in _nodes)
+        foreach (var node in _nodes.Where(node => node.IsUp))
         {
             if (node.Follower!.BatchesCount < Checks.Records.BatchesCount)
             {
                 return $"node {node.Id} has {node.Follower.BatchesCount} of {Checks.Records.BatchesCount} batches";
+            }
+
+            if (node.Rules!.Standing != Standing.Whole)
+            {
+                return $"node {node.Id} is still {node.Rules.Standing}";
             }
         }
 

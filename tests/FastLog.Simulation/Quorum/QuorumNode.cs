@@ -3,6 +3,8 @@ using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
 using FastLog.Simulation.Machines;
 using FastLog.Storage;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Simulation.Quorum;
 
@@ -13,6 +15,8 @@ namespace FastLog.Simulation.Quorum;
 internal sealed class QuorumNode : SimulatedMachine, ILogListener
 {
     public const string Root = "/data";
+
+    public static readonly string Folder = $"{Root}/{MetadataLog.Partition}";
 
     private readonly QuorumCluster _cluster;
     private readonly Queue<Action> _toApply = new();
@@ -50,14 +54,22 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
 
     public RaftNode? Rules => _replica?.Node;
 
+    /// <summary>Whether it has ever held a record that it knew to be committed.</summary>
+    public bool HasCommitted { get; private set; }
+
+    /// <summary>The lowest durable end of the log since this was set.</summary>
+    public long DurableEndLow { get; set; }
+
+    /// <summary>Whether its files may be damaged, so that an error in its log is no bug.</summary>
+    public bool MayBeDamaged { get; set; }
+
     public static string HostOf(int id) => $"node-{id}";
 
     /// <summary>Puts the snapshot on the empty disk with which a cluster begins whose log names its voters.</summary>
     public void Format(VoterSet voters)
     {
-        var directory = $"{Root}/{MetadataLog.Partition}";
-        Disk.CreateDirectory(directory);
-        using (var file = Disk.Open($"{directory}/{MetadataSnapshot.NameOf(default)}", FileOpenMode.CreateOrTruncate))
+        Disk.CreateDirectory(Folder);
+        using (var file = Disk.Open($"{Folder}/{MetadataSnapshot.NameOf(default)}", FileOpenMode.CreateOrTruncate))
         {
             SnapshotWriter.Write(file, default, voters, kraftVersion: 1, [], ManualClock.StartMs);
         }
@@ -160,17 +172,21 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
             CommitJournalBytes = _cluster.Plan.CommitJournalBytes,
             SpaceReserveBytes = 0,
         };
-        _directory = LogDirectory.OpenWith(Root, options, Disk, Clock, World, startsFlusher: false);
+        ILogger logger = MayBeDamaged ? NullLogger.Instance : World;
+        _directory = LogDirectory.OpenWith(Root, options, Disk, Clock, logger, startsFlusher: false);
         var config = MetadataLog.Config with { SegmentBytes = _cluster.Plan.SegmentBytes, FileDeleteDelayMs = 1_000 };
-        Log = _directory.CreateOrOpen(MetadataLog.Partition, MetadataLog.TopicId, _cluster.Mistake.Keep(config));
+        var rules = _cluster.OptionsOf(this);
+        var stored = new LogOpening(_directory, Disk, _cluster.Mistake.Keep(config), rules, logger).Open();
+        stored = stored with { Promises = _cluster.Mistake.Recall(stored.Promises) };
+        World.History.Note($"{Id} finds its log {stored.Promises.Standing}, up to {stored.Log.LogEndOffset}");
+        Log = stored.Log;
         Log.Listener = this;
         Follower = new RegisterFollower(Self, _cluster.Checks);
         _wire = _cluster.Connect(this);
         _alarmMs = long.MaxValue;
         _alarm = Clock.CreateTimer(
             _ => OnAlarm(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _replica = QuorumReplica.Open(
-            Log, Disk, _cluster.OptionsOf(this), Follower, _wire, Clock, World, Clock.NowMs, Apply);
+        _replica = QuorumReplica.Open(stored, Disk, rules, Follower, _wire, Clock, logger, Clock.NowMs, Apply);
         _replica.Retention = _cluster.Plan.Retention;
         Feed(_ => { });
     }
@@ -257,10 +273,26 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
         }
 
         var batchesCount = Follower!.BatchesCount;
-        input(replica);
+        try
+        {
+            input(replica);
+        }
+        catch (RaftException refusal) when (replica.HasFailed)
+        {
+            if (!_cluster.Checks.HasGoneBack)
+            {
+                throw new SimulationFailure($"node {Id} ends to keep what was committed: {refusal.Message}");
+            }
+
+            Kill();
+            return;
+        }
+
         var rules = replica.Node;
+        HasCommitted |= Math.Min(rules.HighWatermark, Log!.DurableEndOffset) > 0;
+        DurableEndLow = Math.Min(DurableEndLow, Log.DurableEndOffset);
         NoteVoters(rules.Voters);
-        if (rules.Role == RaftRole.Leader)
+        if (rules.Role == RaftRole.Leader && !_cluster.Checks.HasGoneBack)
         {
             _cluster.Checks.Elections.OnLeader(Self, rules.Epoch);
         }

@@ -37,7 +37,7 @@ internal sealed class QuorumWire(
         var request = mistake.Ask(node, send.Request);
         var to = send.EndPoints.IsDefaultOrEmpty ? null : FindHost(send.EndPoints[0].Host);
         world.History.Note($"{node.Id} asks {to?.Id ?? send.To}: {Wording.Of(request)}");
-        if (request is RaftRequest.Vote { IsPreVote: false } vote)
+        if (request is RaftRequest.Vote { IsPreVote: false } vote && !checks.HasGoneBack)
         {
             checks.Elections.OnVote(node.Self, vote.Epoch, vote.Candidate);
         }
@@ -71,7 +71,8 @@ internal sealed class QuorumWire(
         var answer = mistake.Answer(node, caller.Request, response);
         world.History.Note($"{node.Id} answers {Wording.Of(caller.Request)}: {Wording.Of(answer)}");
         if (caller.Request is RaftRequest.Vote { IsPreVote: false } vote
-            && response is RaftResponse.Vote { IsGranted: true })
+            && response is RaftResponse.Vote { IsGranted: true }
+            && !checks.HasGoneBack)
         {
             checks.Elections.OnVote(node.Self, vote.Epoch, vote.Candidate);
         }

@@ -42,6 +42,11 @@ internal sealed class RegisterFollower(ReplicaKey self, QuorumChecks checks) : I
 
     public void OnSnapshot(MetadataSnapshot snapshot)
     {
+        if (checks.HasGoneBack)
+        {
+            return;
+        }
+
         _registers.Load(snapshot.Values);
         BatchesCount = checks.Records.CountBelow(self.Id, snapshot.EndOffset);
         Applied = new OffsetAndEpoch(snapshot.EndOffset, snapshot.Epoch);
@@ -50,6 +55,11 @@ internal sealed class RegisterFollower(ReplicaKey self, QuorumChecks checks) : I
 
     public void OnCommitted(CommittedBatch batch)
     {
+        if (checks.HasGoneBack)
+        {
+            return;
+        }
+
         checks.Records.OnCommitted(self.Id, BatchesCount, batch);
         _registers.Apply(batch.Values);
         BatchesCount++;

@@ -18,6 +18,9 @@ internal sealed class VoterOperator(SimulatedWorld world, IReadOnlyList<QuorumNo
     /// <summary>What it does, as often as it is to be done.</summary>
     public IReadOnlyList<Action> Deeds => [AddVoter, AddVoter, AddVoter, RemoveVoter, RemoveVoter, LoseDisk];
 
+    /// <summary>Whether a disk is bad already: then no second one is lost, and no voter is left alone.</summary>
+    public bool IsCareful { get; init; }
+
     private bool IsWaiting => _asked is { } asked && asked.Node.IsUp && asked.Node.BootsCount == asked.Boot;
 
     private void AddVoter()
@@ -44,7 +47,7 @@ internal sealed class VoterOperator(SimulatedWorld world, IReadOnlyList<QuorumNo
         // Whoever lost its disk goes first: it counts, and never votes again.
         var voters = leader.Voters.Voters;
         var gone = voters.FirstOrDefault(voter => !HasKeptDisk(voter)) ?? world.Pick(voters);
-        if (voters.Length > 1 && KeepsMajority(leader.Voters.Without(gone.Id)))
+        if (voters.Length > (IsCareful ? 2 : 1) && KeepsMajority(leader.Voters.Without(gone.Id)))
         {
             Ask(leader, new RaftRequest.RemoveVoter(gone.Key));
         }
@@ -53,7 +56,7 @@ internal sealed class VoterOperator(SimulatedWorld world, IReadOnlyList<QuorumNo
     private void LoseDisk()
     {
         var node = world.Pick(nodes);
-        if (!IsWaiting && nodes.All(other =>
+        if (!IsCareful && !IsWaiting && nodes.All(other =>
             KeepsMajority(other.Voters, without: node.Id) && KeepsMajority(other.VotersBefore, without: node.Id)))
         {
             node.LoseDisk();

@@ -11,6 +11,7 @@ internal static class Wording
             $"{(vote.IsPreVote ? "PreVote" : "Vote")} epoch {vote.Epoch} end {Of(vote.LogEnd)} for {vote.Candidate.Id}",
         RaftRequest.BeginQuorumEpoch begin => $"BeginQuorumEpoch {begin.Epoch} of {begin.LeaderId}",
         RaftRequest.EndQuorumEpoch end => $"EndQuorumEpoch {end.Epoch} of {end.LeaderId}",
+        RaftRequest.Fetch { Replica.Id: < 0 } look => $"Look epoch {look.Epoch} at {Of(look.LogEnd)}",
         RaftRequest.Fetch fetch => $"Fetch epoch {fetch.Epoch} end {Of(fetch.LogEnd)}",
         RaftRequest.FetchSnapshot fetch => $"FetchSnapshot {Of(fetch.Snapshot)} at {fetch.Position}",
         RaftRequest.AddVoter add => $"AddVoter {add.Voter.Id} {add.Voter.Key.DirectoryId:N}",

@@ -1,0 +1,238 @@
+using FastLog.Raft.Quorum;
+using FastLog.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Raft.Log;
+
+/// <summary>
+/// Opens a node's replica of the metadata log and holds it against what the node has promised. A damaged one is set
+/// aside where other nodes can give the records back; where none can, the start stops and nothing is changed.
+/// </summary>
+internal sealed class LogOpening(
+    LogDirectory directory, IFileSystem files, LogConfig config, RaftNodeOptions options, ILogger logger)
+{
+    private readonly string _root = directory.DirectoryPath;
+    private readonly string _folder = Path.Combine(directory.DirectoryPath, MetadataLog.Partition.ToString());
+    private readonly VoterHistory _voters = new();
+    private Promises? _promised;
+
+    private bool HasPromisesFile => files.FileExists(PromisesFile.PathIn(_root));
+
+    private VoterSet KnownVoters => _voters.Voters ?? options.StaticVoters;
+
+    private bool IsConfiguredAlone => IsAlone(options.StaticVoters);
+
+    private bool CanFetchAnew => !options.CanVote || (!IsConfiguredAlone && _promised switch
+    {
+        { Voters: [var only] } => only != options.Self.Id,
+        { } => true,
+        null => KnownVoters.Voters.Any(voter => voter.Id != options.Self.Id),
+    });
+
+    private QuorumStateFile StateFile => new(files, _folder);
+
+    /// <exception cref="RaftException">The log, a snapshot or the quorum state cannot be used.</exception>
+    public StoredLog Open()
+    {
+        _promised = PromisesFile.Read(files, _root);
+        try
+        {
+            return Load();
+        }
+        catch (IOException damage) when (IsDamage(damage))
+        {
+            if (!CanFetchAnew)
+            {
+                throw new RaftException(
+                    $"{damage.Message}. No other controller is known to have the metadata log: restore {_root} from a "
+                    + "backup"
+                    + (HasPromisesFile ? $", or remove {PromisesFile.PathIn(_root)} to accept the loss" : ""),
+                    damage);
+            }
+
+            SetAside(damage.Message);
+            return Load();
+        }
+    }
+
+    private static bool IsDamage(IOException exception) =>
+        exception is RaftException { IsDamage: true } or LogCorruptException or LogDirectoryException;
+
+    private bool IsAlone(VoterSet voters) => voters.Count == 1 && voters.Find(options.Self.Id) is not null;
+
+    private StoredLog Load()
+    {
+        var (state, stateDamage) = ReadState();
+        var promisedEnd = FindPromisedEnd(state);
+        var log = OpenLog(promisedEnd.Offset);
+        var snapshots = new SnapshotFiles(files, _folder);
+        var snapshot = SnapshotChoice.Find(log, snapshots, logger);
+        var snapshotOffset = snapshot?.EndOffset ?? 0;
+        _voters.StartFrom(snapshot);
+
+        // Others may ask a voter for what its snapshot stands for.
+        var fromOffset = options.CanVote && CanFetchAnew ? log.LogStartOffset : snapshotOffset;
+        LogCheck.Scan(log, fromOffset, snapshotOffset, _voters, doubtsEpochs: CanFetchAnew);
+        LogCheck.CheckEnd(log, snapshotOffset, promisedEnd);
+        CheckStaticVoters();
+        if (stateDamage is not null)
+        {
+            GoOnWithoutState(stateDamage);
+        }
+
+        var promises = (_promised ?? Promises.None) with { Standing = FindStanding(log, state), State = Merge(state) };
+        if (_promised is null && promises.Standing == Standing.Lacking)
+        {
+            promises = promises with { Voters = [.. KnownVoters.Voters.Select(voter => voter.Id)] };
+        }
+
+        if (!PromisesFile.Holds(files, _root, promises))
+        {
+            log.WriteBeside(() => PromisesFile.Create(files, _root, promises));
+        }
+
+        if (promises.State != state)
+        {
+            log.WriteBeside(() => StateFile.Write(promises.State));
+        }
+
+        return new StoredLog(log, snapshots, snapshot, _voters, promises);
+    }
+
+    // A later epoch than the copy has was begun by a release that keeps no promises, and may have cut the log.
+    private OffsetAndEpoch FindPromisedEnd(QuorumState state) =>
+        _promised is not { Standing: Standing.Whole } promised ? default
+        : state.LeaderEpoch > promised.State.LeaderEpoch ? promised.CommittedLogEnd
+        : promised.LogEnd;
+
+    private PartitionLog OpenLog(long promisedOffset)
+    {
+        if (!files.DirectoryExists(_folder) && _promised is { Standing: Standing.Whole, State.LeaderEpoch: > 0 })
+        {
+            throw LogCheck.Damage($"{_folder} is gone");
+        }
+
+        if (promisedOffset > 0 && !directory.WasCleanShutdown)
+        {
+            LogCheck.CheckSegments(files, _folder, promisedOffset);
+        }
+
+        return directory.CreateOrOpen(MetadataLog.Partition, MetadataLog.TopicId, config);
+    }
+
+    private Standing FindStanding(PartitionLog log, QuorumState state)
+    {
+        var standing = _promised?.Standing
+            ?? (log.LogEndOffset == 0 && state == QuorumState.Initial ? Standing.Blank : Standing.Whole);
+        if (_promised is null && HasPromisesFile)
+        {
+            logger.LogWarning("{Path} is damaged and is written anew", PromisesFile.PathIn(_root));
+            standing = CanFetchAnew ? Standing.Lacking : standing;
+        }
+
+        var isFirstOfOne = standing == Standing.Blank && log.LogEndOffset == 0 && IsAlone(KnownVoters);
+        if (!options.CanVote || isFirstOfOne)
+        {
+            return Standing.Whole;
+        }
+
+        return standing != Standing.Whole && IsConfiguredAlone
+            ? throw LogCheck.Damage($"{_folder} has not been fetched to its end from the other controllers")
+            : standing;
+    }
+
+    private (QuorumState State, RaftException? Damage) ReadState()
+    {
+        try
+        {
+            return (StateFile.Read(), null);
+        }
+        catch (RaftException damage) when (damage.IsDamage)
+        {
+            return (QuorumState.Initial, damage);
+        }
+    }
+
+    // The copy is written first and has a checksum. The file knows more only when another release has run since.
+    private QuorumState Merge(QuorumState state)
+    {
+        if (_promised?.State is not { } copy || state.LeaderEpoch > copy.LeaderEpoch)
+        {
+            return state;
+        }
+
+        return state.LeaderEpoch == copy.LeaderEpoch && copy.VotedId == QuorumState.NoNode
+            ? copy with { VotedId = state.VotedId, VotedDirectoryId = state.VotedDirectoryId }
+            : copy;
+    }
+
+    // A vote that is forgotten could be given twice. The only voter gives it to none but itself, and the log tells
+    // which epochs were used; but that it is the only one, the log has to say.
+    private void GoOnWithoutState(RaftException damage)
+    {
+        var named = _voters.Voters?.Voters.Select(voter => voter.Id).ToList() ?? _voters.LeaderVoters;
+        if (_promised is not null || (named is [var only] && only == options.Self.Id))
+        {
+            logger.LogWarning(
+                "{Directory}: {Problem}. {Remedy}",
+                _folder,
+                damage.Message,
+                _promised is null
+                    ? "The log names this node as the only voter, so it continues from the log's epoch"
+                    : "It is written anew from its copy");
+            return;
+        }
+
+        throw new RaftException(
+            $"{_folder}: {damage.Message}, and the log "
+            + (named is { Count: > 0 } ? $"names the voters {string.Join(", ", named)}" : "names no voters")
+            + (CanFetchAnew
+                ? ""
+                : $". Put a copy of {QuorumStateFile.FileName} back; "
+                    + "remove it only if this node was always the only controller"),
+            damage)
+        { IsDamage = CanFetchAnew };
+    }
+
+    // To lead alone what others have voted on would make a second cluster of it.
+    private void CheckStaticVoters()
+    {
+        var self = options.Self.Id;
+        if (_voters.Voters is null
+            && IsConfiguredAlone
+            && _voters.LeaderVoters is { } named
+            && named.Any(voter => voter != self))
+        {
+            throw new RaftException(
+                $"{_folder} is of a quorum with the voters {string.Join(", ", named)}; "
+                + $"node {self} can only lead a quorum of itself");
+        }
+    }
+
+    // That the node lacks something is stored first: a crash on the way must not leave an empty log that looks whole.
+    private void SetAside(string finding)
+    {
+        _promised = !options.CanVote ? Promises.None : (_promised ?? Promises.None) with
+        {
+            Standing = _promised?.Standing == Standing.Blank ? Standing.Blank : Standing.Lacking,
+            State = Merge(ReadState().State),
+        };
+        PromisesFile.Create(files, _root, _promised);
+        if (files.DirectoryExists(_folder))
+        {
+            var aside = Enumerable.Range(1, int.MaxValue)
+                .Select(number => $"{_folder}.{number:x32}-stray")
+                .First(path => !files.DirectoryExists(path));
+            files.Rename(_folder, aside);
+            files.SyncDirectory(_root);
+            finding += $". The files are kept in {aside}";
+        }
+
+        // The folder is gone, so this only closes the log and forgets its offsets.
+        directory.DeleteAll([MetadataLog.Partition]);
+        logger.LogError(
+            "{Finding}. This node fetches the metadata log anew{Meanwhile}",
+            finding,
+            options.CanVote ? ", and until then the other voters must elect a leader without it" : "");
+    }
+}

@@ -1,0 +1,179 @@
+using FastLog.Raft.Log;
+using FastLog.Raft.Quorum;
+using FastLog.Raft.Tests.Quorum;
+using FastLog.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FastLog.Raft.Tests.Log;
+
+/// <summary>A log with three batches is damaged after a kill, and opened by nodes of different quorums.</summary>
+public sealed class LogOpeningTests : IAsyncLifetime
+{
+    private const string Folder = "/data/__cluster_metadata-0";
+    private const string Segment = Folder + "/00000000000000000000.log";
+    private const string PromisesPath = "/data/" + PromisesFile.FileName;
+
+    private readonly SimulatedFileSystem _files = new(seed: 1);
+    private int _secondPosition;
+
+    public static TheoryData<string> Damages => ["flipped", "short", "epoch", "folder"];
+
+    public async Task InitializeAsync()
+    {
+        var running = new SimulatedFileSystem(seed: 2);
+        await using var node = await TestNode.OpenAsync(running);
+        _secondPosition = (int)node.Log.SizeInBytes;
+        await node.AppendAsync("a");
+        await node.AppendAsync("b");
+
+        // As a kill leaves it, without the journal that would mend the log.
+        _files.CreateDirectory(Folder);
+        foreach (var path in running.ListFiles(Folder).Select(name => $"{Folder}/{name}").Append(PromisesPath))
+        {
+            _files.WriteAll(path, running.ReadAll(path));
+        }
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [Theory]
+    [MemberData(nameof(Damages))]
+    public async Task The_only_voter_stops_and_cuts_nothing_until_the_operator_accepts_the_loss(string damage)
+    {
+        // An epoch that went up and down again passes for a lost table, as long as the last one is right.
+        var damaged = Damage(damage == "epoch" ? "last epoch" : damage);
+
+        var refusal = await Assert.ThrowsAsync<RaftException>(() => TestNode.OpenAsync(_files));
+
+        Assert.EndsWith(
+            $"restore /data from a backup, or remove {PromisesPath} to accept the loss",
+            refusal.Message,
+            StringComparison.Ordinal);
+        Assert.Equal(damaged, _files.FileExists(Segment) ? _files.ReadAll(Segment) : null);
+        if (damage is "short" or "folder")
+        {
+            _files.DeleteFile(PromisesPath);
+            await using var node = await TestNode.OpenAsync(_files);
+            await node.AppendAsync("c");
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Damages))]
+    public async Task One_of_three_voters_sets_its_log_aside_and_remembers_that_it_lacks_something(string damage)
+    {
+        JoinTwoOthers();
+        var damaged = Damage(damage);
+
+        for (var start = 0; start < 2; start++)
+        {
+            var (promises, endOffset) = await OpenAsync(canVote: true);
+            Assert.Equal((Standing.Lacking, 1, 0), (promises.Standing, promises.State.LeaderEpoch, endOffset));
+        }
+
+        var aside = _files.ListDirectories("/data").Where(name => name.EndsWith("-stray", StringComparison.Ordinal));
+        Assert.Equal(
+            damaged, aside.Select(name => _files.ReadAll(Segment.Replace(Folder, $"/data/{name}"))).SingleOrDefault());
+    }
+
+    [Theory]
+    [MemberData(nameof(Damages))]
+    public async Task An_observer_begins_anew(string damage)
+    {
+        Damage(damage);
+
+        Assert.Equal((Promises.None, 0), await OpenAsync(canVote: false));
+    }
+
+    [Theory]
+    [InlineData("""{"leaderId":1,"leader""")]
+    [InlineData("""{"leaderId":1,"leaderEpoch":0,"votedId":1,"data_version":1}""")]
+    [InlineData("""{"leaderId":1,"leaderEpoch":1,"votedId":3,"data_version":1}""")]
+    public async Task A_damaged_quorum_state_is_written_anew_from_its_copy(string text)
+    {
+        JoinTwoOthers();
+        var state = new QuorumStateFile(_files, Folder).Read();
+        _files.WriteAll($"{Folder}/quorum-state", System.Text.Encoding.UTF8.GetBytes(text));
+
+        var (promises, _) = await OpenAsync(canVote: true);
+
+        Assert.Equal((Standing.Whole, state), (promises.Standing, new QuorumStateFile(_files, Folder).Read()));
+    }
+
+    [Theory]
+    [InlineData("missing", Standing.Whole)]
+    [InlineData("flipped", Standing.Whole)]
+    [InlineData("empty", Standing.Lacking)]
+    public async Task The_log_stays_when_only_the_promises_are_hit(string how, Standing standing)
+    {
+        JoinTwoOthers();
+        _files.FlipBit(PromisesPath, 9, 0);
+        if (how == "missing")
+        {
+            _files.DeleteFile(PromisesPath);
+        }
+        else if (how == "empty")
+        {
+            _files.WriteAll(PromisesPath, []);
+        }
+
+        var (promises, endOffset) = await OpenAsync(canVote: true);
+
+        Assert.Equal((standing, 3), (promises.Standing, endOffset));
+    }
+
+    [Fact]
+    public async Task An_append_syncs_no_promises()
+    {
+        await using var node = await TestNode.OpenAsync(_files);
+        var syncsCount = 0;
+        _files.Fault = (call, path) =>
+        {
+            syncsCount += call == "fdatasync" && path == PromisesPath ? 1 : 0;
+            return 0;
+        };
+
+        await node.AppendAsync("c");
+
+        Assert.Equal((0, node.Quorum.EndOffset), (syncsCount, PromisesFile.Read(_files, "/data")!.Committed.Offset));
+    }
+
+    private void JoinTwoOthers() =>
+        PromisesFile.Create(_files, "/data", PromisesFile.Read(_files, "/data")! with { Voters = [1, 2, 3] });
+
+    // What is left of the segment.
+    private byte[]? Damage(string how)
+    {
+        const int EpochLowByte = 15;
+        var bytes = _files.ReadAll(Segment);
+        switch (how)
+        {
+            case "flipped":
+                _files.FlipBit(Segment, _secondPosition + 30, 0);
+                break;
+            case "epoch":
+                _files.FlipBit(Segment, _secondPosition + EpochLowByte, 1);
+                break;
+            case "last epoch":
+                _files.FlipBit(Segment, ((_secondPosition + bytes.Length) / 2) + EpochLowByte, 1);
+                break;
+            case "short":
+                _files.WriteAll(Segment, bytes.AsSpan(0, _secondPosition));
+                break;
+            default:
+                _files.DeleteDirectory(Folder);
+                return null;
+        }
+
+        return _files.ReadAll(Segment);
+    }
+
+    private async Task<(Promises Promises, long EndOffset)> OpenAsync(bool canVote)
+    {
+        var identity = new LogDirectoryOptions { ClusterId = TestNode.ClusterId, NodeId = 1 };
+        await using var directory = LogDirectory.Open("/data", identity, _files, new ManualClock(), NullLogger.Instance);
+        var options = Peers.Options(1, canVote ? Peers.Voters(1, 2, 3) : Peers.Voters(2)) with { CanVote = canVote };
+        var stored = new LogOpening(directory, _files, MetadataLog.Config, options, NullLogger.Instance).Open();
+        return (stored.Promises, stored.Log.LogEndOffset);
+    }
+}

@@ -1,0 +1,120 @@
+using FastLog.Protocol;
+using FastLog.Raft.Quorum;
+
+namespace FastLog.Raft.Tests.Quorum;
+
+public sealed class RaftRecoveryTests
+{
+    private static readonly Promises Blank = new() { Standing = Standing.Blank };
+
+    private static readonly Promises Lacking = new()
+    {
+        Standing = Standing.Lacking,
+        Committed = new OffsetAndEpoch(5, 4),
+        Voters = [1, 2, 3],
+    };
+
+    [Theory]
+    [InlineData(Standing.Blank)]
+    [InlineData(Standing.Lacking)]
+    public void A_voter_that_is_not_whole_votes_for_no_log_that_another_voter_may_be_ahead_of(Standing standing)
+    {
+        var node = Start(standing == Standing.Blank ? Blank : Lacking);
+
+        Assert.False(Grants(node, candidate: 2, epoch: 5, new OffsetAndEpoch(7, 4)));
+        Assert.False(Grants(node, candidate: 3, epoch: 6, new OffsetAndEpoch(9, 4)), "it may have voted in epoch 6");
+        Assert.False(Grants(node, candidate: 2, epoch: 7, new OffsetAndEpoch(7, 4)));
+        Assert.True(Grants(node, candidate: 3, epoch: 8, new OffsetAndEpoch(9, 4)));
+    }
+
+    [Fact]
+    public void Not_even_the_longest_log_gets_its_vote_without_what_it_knew_to_be_committed()
+    {
+        var node = Start(Lacking);
+        node.Ask(Peers.Fetch(2, epoch: 4, offset: 3, lastEpoch: 4));
+        node.Ask(Peers.Fetch(3, epoch: 4, offset: 4, lastEpoch: 4));
+
+        Assert.False(Grants(node, candidate: 3, epoch: 5, new OffsetAndEpoch(4, 4)));
+    }
+
+    [Theory]
+    [InlineData(Standing.Blank, RaftRole.Candidate)]
+    [InlineData(Standing.Lacking, RaftRole.Prospective)]
+    public void Only_a_blank_voter_founds_a_cluster_with_another_empty_log(Standing standing, RaftRole role)
+    {
+        var promised = standing == Standing.Blank ? Blank : Lacking;
+        var node = Start(promised);
+        node.PassTime(1_000);
+
+        node.Respond(node.Last<RaftRequest.Vote>(to: 2).RequestId, Peers.Grant(0));
+
+        Assert.Equal(role, node.Node.Role);
+        Assert.Equal(standing == Standing.Blank, Grants(Start(promised), candidate: 2, epoch: 1, default));
+    }
+
+    [Fact]
+    public void A_blank_voter_that_has_heard_of_a_log_founds_no_second_cluster()
+    {
+        var node = Start(Blank);
+        Grants(node, candidate: 2, epoch: 5, new OffsetAndEpoch(7, 4));
+
+        Assert.False(Grants(node, candidate: 3, epoch: 6, default));
+    }
+
+    [Fact]
+    public void A_blank_voter_helps_no_leader_to_commit_before_it_has_heard_the_epochs_of_the_others()
+    {
+        var node = Start(Blank);
+        var deposed = new RaftResponse.Fetch(ErrorCode.FencedLeaderEpoch, LeaderId: 2, Epoch: 4);
+        node.Respond(node.Last<RaftRequest.Fetch>(to: 2).RequestId, deposed);
+        Assert.All(node.Requests.OfType<RaftRequest.Fetch>(), fetch => Assert.Equal(-1, fetch.Replica.Id));
+
+        node.Respond(node.Last<RaftRequest.Fetch>(to: 3).RequestId, deposed with { LeaderId = 3, Epoch = 5 });
+
+        Assert.Equal((3, Peers.Key(1)), (node.Sent[^1].To, ((RaftRequest.Fetch)node.Sent[^1].Request).Replica));
+    }
+
+    [Fact]
+    public void A_voter_is_whole_again_when_the_leaders_high_watermark_is_on_its_disk()
+    {
+        List<MemoryEntry> shared = [];
+        var source = new MemoryLog(shared);
+        source.Append(new MemoryEntry(4, "a"));
+        var node = Start(Lacking, new MemoryLog(shared), new QuorumState { LeaderId = 3, LeaderEpoch = 4 });
+        node.IsSyncing = false;
+
+        node.Respond(
+            node.Sent[^1].RequestId,
+            new RaftResponse.Fetch(ErrorCode.None, 3, 4) { HighWatermark = 1, Records = source.Read(0, 1) });
+        Assert.Equal(Standing.Lacking, node.Node.Standing);
+        node.Sync();
+
+        Assert.Equal(Standing.Whole, node.Node.Standing);
+    }
+
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(12, true)]
+    public void A_leader_is_refused_when_it_stays_in_an_epoch_before_committed_records(int seconds, bool isRefused)
+    {
+        var log = new MemoryLog();
+        log.Append(new MemoryEntry(4, "a"));
+        log.Sync();
+        var options = Peers.Options(9, Peers.Voters(1)) with { CanVote = false };
+        var node = new MemoryNode(options, log, promised: new Promises { Committed = log.End });
+
+        for (var i = 0; i < seconds; i++)
+        {
+            node.Respond(node.Sent[^1].RequestId, new RaftResponse.Fetch(ErrorCode.UnknownLeaderEpoch, 1, Epoch: 2));
+            node.PassTime(1_000);
+        }
+
+        Assert.Equal(isRefused, node.Done.Contains(nameof(RaftOutput.RefuseLeader)));
+    }
+
+    private static MemoryNode Start(Promises promised, MemoryLog? log = null, QuorumState? stored = null) =>
+        new(Peers.Options(1, Peers.Voters(1, 2, 3)), log, stored, promised: promised);
+
+    private static bool Grants(MemoryNode node, int candidate, int epoch, OffsetAndEpoch logEnd) =>
+        Assert.IsType<RaftResponse.Vote>(node.Ask(Peers.Vote(candidate, epoch, logEnd))).IsGranted;
+}
