@@ -3,7 +3,7 @@ groups:
   - name: fastlog
     rules:
       # A group's coordinator knows its offsets, and each partition's leader the high watermark. Where there are too
-      # many partitions for series of their own, the coordinator's sum over the partitions it leads stands in.
+      # many partitions for series of their own, the coordinator's own sum stands in.
       - record: group:fastlog_lag:sum
         expr: |
           sum by (job, group) (clamp_min(
