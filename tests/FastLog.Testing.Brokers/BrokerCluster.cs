@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using FastLog.Broker;
 using FastLog.Configs;
 using Microsoft.Extensions.Logging;
@@ -40,6 +41,25 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
     {
         var offset = Running.Max(server => server.Image.LastOffset);
         return Wait.UntilAsync(() => Running.All(server => server.Image.LastOffset >= offset));
+    }
+
+    /// <summary>The sum of the series of an observable instrument of a node; null when it has none.</summary>
+    public long? Measure(int id, string instrumentName)
+    {
+        long? sum = null;
+        var scope = this[id].AttachMetrics();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Scope == scope && instrument.Name == instrumentName)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) => sum = (sum ?? 0) + value);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return sum;
     }
 
     /// <summary>Starts all, which need each other to start.</summary>

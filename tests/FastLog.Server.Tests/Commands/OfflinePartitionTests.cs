@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Text;
 using FastLog.Client;
 using FastLog.Operations;
@@ -129,23 +128,7 @@ public sealed class OfflinePartitionTests(OfflinePartitionTests.Brokers brokers)
         public string GroupOf(int coordinatorId) =>
             Groups[_shards.Single(item => item.LeaderId == coordinatorId).Index];
 
-        public long? LagMetric(int nodeId)
-        {
-            long? lag = null;
-            var scope = _nodes[nodeId].AttachMetrics();
-            using var listener = new MeterListener();
-            listener.InstrumentPublished = (instrument, _) =>
-            {
-                if (instrument.Meter.Scope == scope && instrument.Name == "fastlog.group.lag.total")
-                {
-                    listener.EnableMeasurementEvents(instrument);
-                }
-            };
-            listener.SetMeasurementEventCallback<long>((_, value, _, _) => lag = value);
-            listener.Start();
-            listener.RecordObservableInstruments();
-            return lag;
-        }
+        public long? LagMetric(int nodeId) => _nodes.Measure(nodeId, "fastlog.group.lag.total");
 
         public async Task InitializeAsync()
         {

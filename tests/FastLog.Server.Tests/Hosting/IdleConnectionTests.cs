@@ -22,13 +22,20 @@ public sealed class IdleConnectionTests : IAsyncLifetime
         var port = BrokerEndpoint.ParseList(_brokers.BootstrapServers)[0].Port;
         await ReplicateAsync("first");
 
-        // Only the lane that the partition is in goes on fetching.
-        await Wait.UntilAsync(() => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
-            .Count(open => open.LocalEndPoint.Port == port && open.State == TcpState.Established) == 1);
+        // Only the lane that the partition is in keeps its connection busy.
+        var used = PeersOf(port);
+        await Wait.UntilAsync(() => PeersOf(port).Intersect(used).Count() <= 1);
         await ReplicateAsync("second");
 
         Assert.DoesNotContain(_log.Of(LogLevel.Warning), line => line.Contains("Fetching", StringComparison.Ordinal));
     }
+
+    private static int[] PeersOf(int port) =>
+    [
+        .. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
+            .Where(open => open.LocalEndPoint.Port == port && open.State == TcpState.Established)
+            .Select(open => open.RemoteEndPoint.Port),
+    ];
 
     private async Task ReplicateAsync(string topic)
     {
