@@ -29,11 +29,17 @@ public sealed partial class GroupShard
     /// <inheritdoc/>
     public void OnRecord(in CoordinatorRecord record, long producerId)
     {
-        if (record.Key is OffsetCommitKey)
+        if (record.Key is OffsetCommitKey key)
         {
             if (producerId >= 0)
             {
                 _undecided.Add(producerId, record);
+                if (record.Value is OffsetCommitValue value)
+                {
+                    // Not only with the marker, which comes some time after the producer has heard of its commit.
+                    _classic.FindOrCreate(key.Group, value.CommitTimestamp);
+                }
+
                 return;
             }
 

@@ -123,6 +123,7 @@ public sealed class TransactionTests(BrokerFixture fixture) : HandlerTests(fixtu
         Client.Send(new FindCoordinatorRequest { Key = group }, 3);
 
         Assert.Equal(ErrorCode.None, Commit(7));
+        Assert.Equal("Empty", Client.Send(new DescribeGroupsRequest { Groups = { group } }, 5).Groups[0].GroupState);
         producer.End(isCommit: false, NewEnd);
         Wait.Until(() => Fetch().ErrorCode == ErrorCode.None);
         Assert.Equal(-1, Fetch().CommittedOffset);
