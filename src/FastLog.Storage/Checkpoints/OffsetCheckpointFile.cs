@@ -8,6 +8,7 @@ internal sealed class OffsetCheckpointFile(IFileSystem files, string path)
     public const string RecoveryPoint = "recovery-point-offset-checkpoint";
     public const string LogStart = "log-start-offset-checkpoint";
     public const string Cleaner = "cleaner-offset-checkpoint";
+    public const string Tombstone = "tombstone-offset-checkpoint";
     public const string HighWatermark = "replication-offset-checkpoint";
 
     public string Path => path;
@@ -27,7 +28,8 @@ internal sealed class OffsetCheckpointFile(IFileSystem files, string path)
             long offset = CheckpointLines.ParseNumber(path, fields[2]);
             if (partition is < 0 or > int.MaxValue || offset < 0)
                 throw new CheckpointFormatException(path, $"{fields[0]} {partition} {offset} is out of range");
-            offsets[new TopicPartition(fields[0], (int)partition)] = offset;
+            if (!offsets.TryAdd(new TopicPartition(fields[0], (int)partition), offset))
+                throw new CheckpointFormatException(path, $"{fields[0]} {partition} stands in it twice");
         }
         return offsets;
     }

@@ -18,12 +18,14 @@ internal readonly record struct LastOfProducer(long LastDataOffset, short Produc
 /// <param name="Producers">The active producers' last batches, by producer id.</param>
 /// <param name="NowMs">When the cleaning began.</param>
 /// <param name="DeleteRetentionMs">delete.retention.ms.</param>
+/// <param name="TombstonesKeptFrom">From this offset on another replica may still need tombstones and markers.</param>
 /// <param name="LastSegment">The segment with the last batch that is cleaned; null when there is none.</param>
 internal sealed record CleaningContext(
     KeyOffsetMap Keys,
     IReadOnlyDictionary<long, LastOfProducer> Producers,
     long NowMs,
     long DeleteRetentionMs,
+    long TombstonesKeptFrom,
     LogSegment? LastSegment)
 {
     /// <summary>Whether a data record stays. Tombstones stay until the horizon that their first cleaning set.</summary>
@@ -36,7 +38,8 @@ internal sealed record CleaningContext(
         return !record.ValueIsNull || !IsPastHorizon(header);
     }
 
-    public bool IsPastHorizon(in RecordBatchHeader header) => header.HasDeleteHorizon && header.BaseTimestamp <= NowMs;
+    public bool IsPastHorizon(in RecordBatchHeader header) =>
+        header.HasDeleteHorizon && header.BaseTimestamp <= NowMs && header.LastOffset < TombstonesKeptFrom;
 
     public bool IsLastOfProducer(in RecordBatchHeader header) =>
         header.HasProducerId && Producers.TryGetValue(header.ProducerId, out LastOfProducer last) && last.Matches(header);

@@ -75,6 +75,11 @@ internal sealed class LogCleaning : IDisposable
         {
             return Run(log, segments, range, reader, run, (started, cutsCount));
         }
+        catch (LogCorruptException damage) when (SegmentNames.TryParse(Path.GetFileName(damage.Path), SegmentNames.Log, out long offset))
+        {
+            log.NoteDamage(offset);
+            throw;
+        }
         catch (RecordFormatException failure)
         {
             throw new LogCorruptException(reader.Path, reader.Position, failure.Message);
@@ -98,10 +103,13 @@ internal sealed class LogCleaning : IDisposable
             log.LastOfProducers(),
             log.Home.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             log.Config.DeleteRetentionMs,
+            log.TombstonesKeptFrom,
             cleanable.LastOrDefault(segment => segment.SizeInBytes > 0));
         run = run with { Outcome = CleanerOutcome.Cleaned, EndOffset = endOffset, KeysCount = _keys.Count };
         // Holes in the offsets are compaction's work if it is known to have been here, also to have begun.
         if (log.Home.CleanedOffset(log.Partition) == 0 && !log.TryPersistCleanedOffset(0, at.CutsCount))
+            return run with { Outcome = CleanerOutcome.LogChanged };
+        if (!log.TryPersistTombstoneOffset(at.CutsCount))
             return run with { Outcome = CleanerOutcome.LogChanged };
         CleanedTransactions transactions = new();
         foreach (Range group in SegmentGroups.Of(

@@ -11,9 +11,9 @@ internal static class DeletedDirectoryName
 
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
 
-    public static string Of(TopicPartition partition, Guid unique)
+    public static string Of(TopicPartition partition, Guid unique, string suffix = Suffix)
     {
-        string tail = "." + unique.ToString("N") + Suffix;
+        string tail = "." + unique.ToString("N") + suffix;
         string name = partition.ToString();
         return name[..Math.Min(name.Length, NameCharsMax - tail.Length)] + tail;
     }

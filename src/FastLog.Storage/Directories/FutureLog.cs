@@ -339,6 +339,10 @@ public sealed class FutureLog
         {
         }
 
+        public void NoteLogStart(TopicPartition partition, long logStartOffset)
+        {
+        }
+
         public void LowerRecoveryPoint(TopicPartition partition, long recoveryPoint)
         {
         }
@@ -350,6 +354,12 @@ public sealed class FutureLog
         public long CleanedOffset(TopicPartition partition) => 0;
 
         public void PersistCleanedOffset(TopicPartition partition, long offset)
+        {
+        }
+
+        public long TombstoneOffset(TopicPartition partition) => 0;
+
+        public void PersistTombstoneOffset(TopicPartition partition, long offset)
         {
         }
 

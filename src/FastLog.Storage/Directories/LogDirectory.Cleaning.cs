@@ -30,4 +30,9 @@ public sealed partial class LogDirectory
     long ILogHome.CleanedOffset(TopicPartition partition) => _cleanedOffsets[partition];
 
     void ILogHome.PersistCleanedOffset(TopicPartition partition, long offset) => _cleanedOffsets.Set(partition, offset);
+
+    long ILogHome.TombstoneOffset(TopicPartition partition) => _tombstoneOffsets[partition];
+
+    void ILogHome.PersistTombstoneOffset(TopicPartition partition, long offset) =>
+        _tombstoneOffsets.RaiseAll([KeyValuePair.Create(partition, offset)]);
 }

@@ -140,6 +140,8 @@ public sealed partial class LogDirectory
         {
             _cleanedOffsets.Set(partition, cleaned);
         }
+
+        _tombstoneOffsets.RaiseAll([KeyValuePair.Create(partition, log.TombstonesGoneBelow)]);
     }
 
     internal void RenameDurably(string from, string to)

@@ -119,7 +119,11 @@ public sealed partial class LogDirectory
                 _rootIsDirty = true;
         }
         Guid id = ClaimTopicId(path, knownId, topicId);
-        LoadRequest request = new(_recoveryPoints[partition], _logStarts[partition], WasCleanShutdown && _unopened.ContainsKey(partition));
+        bool isClean = WasCleanShutdown && _unopened.ContainsKey(partition);
+        // A clean stop noted the very end. A log that is not synced with each write may lose committed records in a crash.
+        long highWatermark = isClean || config.FlushMessages > 1 ? 0 : _highWatermarks[partition];
+        long? notedStart = _logStarts.FindLowest(partition);
+        LoadRequest request = new(_recoveryPoints[partition], _logStarts[partition], isClean, HighWatermark: highWatermark);
         SegmentStore store = new(this, path);
         LoadedLog? loaded = null;
         // Only the first attempt finds it synced: one that met a full disk may have changed it.
@@ -130,6 +134,8 @@ public sealed partial class LogDirectory
         else
             load();
         PartitionLog log = new(this, partition, id, store, config, loaded!);
+        if (log.LogStartOffset > notedStart)
+            log.NoteLostStart(notedStart.Value);
         _unopened.TryRemove(partition, out _);
         _logs[partition] = log;
         return log;
@@ -192,6 +198,7 @@ public sealed partial class LogDirectory
         foreach ((TopicPartition partition, PartitionLog? log, long delayMs) in folders)
         {
             _unopened.TryRemove(partition, out _);
+            _storedLogs.Forget(partition);
             _foundSynced.TryRemove(partition, out _);
             string path = PathOf(partition);
             if (IsOffline || !_files.DirectoryExists(path))

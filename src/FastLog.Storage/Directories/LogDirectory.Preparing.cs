@@ -32,7 +32,11 @@ public sealed partial class LogDirectory
                 }
             }
 
-            _files.SyncAll(DirectoryPath);
+            if (!TrySyncAll())
+            {
+                made.ForEach(Unmake);
+                return;
+            }
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {

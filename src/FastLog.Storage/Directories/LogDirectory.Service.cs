@@ -13,10 +13,13 @@ public sealed partial class LogDirectory
     /// </summary>
     public void CheckpointRecoveryPoints() => Guarded(WriteRecoveryPoints);
 
-    /// <summary>Writes replication-offset-checkpoint (replica.high.watermark.checkpoint.interval.ms).</summary>
+    /// <summary>
+    /// Writes replication-offset-checkpoint (replica.high.watermark.checkpoint.interval.ms), and what else of these logs a
+    /// start needs to notice that one has less than it had.
+    /// </summary>
     /// <param name="highWatermarks">High watermarks of logs in this directory; entries not given are kept.</param>
     public void CheckpointHighWatermarks(IEnumerable<KeyValuePair<TopicPartition, long>> highWatermarks) =>
-        Guarded(() => _highWatermarks.SetAll(highWatermarks));
+        Guarded(() => WriteHighWatermarks([.. highWatermarks]));
 
     /// <summary>The high watermark that was last checkpointed for a partition, 0 for none.</summary>
     public long CheckpointedHighWatermark(TopicPartition partition) => _highWatermarks[partition];
@@ -82,17 +85,25 @@ public sealed partial class LogDirectory
 
     void ILogHome.PersistLogStart(TopicPartition partition, long logStartOffset) => _logStarts.Set(partition, logStartOffset);
 
-    void ILogHome.LowerRecoveryPoint(TopicPartition partition, long recoveryPoint)
-    {
-        _recoveryPoints.Lower(partition, recoveryPoint);
-        _cleanedOffsets.Lower(partition, recoveryPoint);
-    }
+    void ILogHome.NoteLogStart(TopicPartition partition, long logStartOffset) =>
+        _logStarts.AddMissing([KeyValuePair.Create(partition, logStartOffset)]);
+
+    void ILogHome.LowerRecoveryPoint(TopicPartition partition, long recoveryPoint) => LowerOffsets(partition, recoveryPoint);
 
     void ILogHome.SyncNames() => SyncRootIfDirty();
 
     void ILogHome.ForgetJournaled(PartitionLog log) => _journal?.Forget(log);
 
     void ILogHome.RemoveLater(string path, long delayMs) => _removal.Add(path, delayMs);
+
+    private void LowerOffsets(TopicPartition partition, long offset)
+    {
+        foreach (OffsetCheckpoints checkpoints in Checkpoints)
+        {
+            if (checkpoints != _logStarts)
+                checkpoints.Lower(partition, offset);
+        }
+    }
 
     private void Fail(Exception failure)
     {
@@ -152,7 +163,7 @@ public sealed partial class LogDirectory
     private void SyncFiles(PartitionLog[] logs)
     {
         if (logs.Length >= SyncAllLogsMin)
-            _files.SyncAll(DirectoryPath);
+            TrySyncAll();
         foreach (PartitionLog log in logs)
         {
             // One that moved away was synced before.
@@ -171,6 +182,31 @@ public sealed partial class LogDirectory
 
     // No half of the journal has number 0: nothing is freed by it. Which logs need it is seen when it is done.
     private void CatchUpSoon() => _catchUp.Enqueue(0, [.. _logs.Values]);
+
+    private void WriteHighWatermarks(List<KeyValuePair<TopicPartition, long>> highWatermarks)
+    {
+        List<(PartitionLog Log, long HighWatermark)> logs = [];
+        foreach ((TopicPartition partition, long highWatermark) in highWatermarks)
+        {
+            if (Find(partition) is { } log)
+                logs.Add((log, highWatermark));
+        }
+        // As with recovery points, the logs are looked at under the checkpoints' locks: one may be deleted or cut meanwhile.
+        lock (_changeLock)
+        {
+            logs.RemoveAll(entry => Find(entry.Log.Partition) != entry.Log);
+            _highWatermarks.SetAll(logs.Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.HighWatermark, entry.Log.UncutEnd))));
+            _tombstoneOffsets.RaiseAll(logs.Select(entry => KeyValuePair.Create(entry.Log.Partition, entry.Log.TombstonesGoneBelow)));
+            List<PartitionLog> written = [.. logs.Select(entry => entry.Log).Where(log => log.DurableEndOffset > 0)];
+            _logStarts.AddMissing(written.Select(log => KeyValuePair.Create(log.Partition, log.LogStartOffset)));
+            _storedLogs.Add(written);
+        }
+        foreach ((PartitionLog log, _) in logs)
+        {
+            if (_logStarts.FindLowest(log.Partition) < log.LogStartOffset)
+                Try(() => (bool?)log.TryPersistLogStart());
+        }
+    }
 
     private void WriteRecoveryPoints()
     {

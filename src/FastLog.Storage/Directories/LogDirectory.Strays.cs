@@ -13,7 +13,7 @@ public sealed partial class LogDirectory
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
     public string SetAside(TopicPartition partition)
     {
-        string stray = $"{partition}.{Guid.NewGuid():N}-stray";
+        string stray = StrayFolder.NewName(partition);
         try
         {
             lock (LockOf(partition))

@@ -14,23 +14,27 @@ public sealed partial class LogDirectory
 
     private void SyncFoundLogs()
     {
-        if (_unopened.Count < SyncAllLogsMin)
+        if (_unopened.Count >= SyncAllLogsMin && TrySyncAll())
         {
-            return;
-        }
-
-        try
-        {
-            _files.SyncAll(DirectoryPath);
             foreach (var (partition, _) in _unopened)
             {
                 _foundSynced[partition] = true;
             }
         }
+    }
+
+    // A failure may be about another program's file, so it says nothing of this directory. Each file's own sync will.
+    private bool TrySyncAll()
+    {
+        try
+        {
+            _files.SyncAll(DirectoryPath);
+            return true;
+        }
         catch (DiskException failure)
         {
-            // It may be about another program's file.
             _logger.LogWarning("{Problem}. The logs are synced one by one", failure.Message);
+            return false;
         }
     }
 
@@ -46,10 +50,16 @@ public sealed partial class LogDirectory
             }
 
             var tables = logs.Select(log => UnlessRefused(() => log.StageEpochs(this))).OfType<StagedEpochs>().ToList();
-            _files.SyncAll(DirectoryPath);
+            if (!TrySyncAll())
+            {
+                return;
+            }
+
             tables.RemoveAll(table => !UnlessRefused(() => table.Log.TryPlaceEpochs(table)));
-            _files.SyncAll(DirectoryPath);
-            tables.ForEach(table => table.Log.CountEpochsStored(table));
+            if (TrySyncAll())
+            {
+                tables.ForEach(table => table.Log.CountEpochsStored(table));
+            }
         }
 
         // Such a log writes its table by itself afterwards, with the reserve, and tells what is wrong.

@@ -32,6 +32,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly OffsetCheckpoints _logStarts;
     private readonly OffsetCheckpoints _highWatermarks;
     private readonly OffsetCheckpoints _cleanedOffsets;
+    private readonly OffsetCheckpoints _tombstoneOffsets;
+    private readonly StoredLogs _storedLogs;
     private readonly CleanShutdownFile _cleanShutdown;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, Guid?> _unopened = new();
@@ -73,6 +75,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _logStarts = new OffsetCheckpoints(files, path, OffsetCheckpointFile.LogStart, UseReserve, logger);
         _highWatermarks = new OffsetCheckpoints(files, path, OffsetCheckpointFile.HighWatermark, UseReserve, logger);
         _cleanedOffsets = new OffsetCheckpoints(files, path, OffsetCheckpointFile.Cleaner, UseReserve, logger);
+        _tombstoneOffsets = new OffsetCheckpoints(files, path, OffsetCheckpointFile.Tombstone, UseReserve, logger);
+        _storedLogs = new StoredLogs(files, path, logger);
         _cleanShutdown = new CleanShutdownFile(files, path);
     }
 
@@ -88,7 +92,10 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Whether the last stop left the clean-shutdown marker: then opening logs reads no records.</summary>
     public bool WasCleanShutdown { get; private set; }
 
-    /// <summary>The broker epoch that the last clean stop noted, -1 when it did not.</summary>
+    /// <summary>
+    /// The broker epoch that the last clean stop noted; -1 when it did not, or when the logs cannot be held against what
+    /// that stop noted of their ends.
+    /// </summary>
     public long PreviousBrokerEpoch { get; private set; } = -1;
 
     /// <summary>The broker epoch to note at a clean stop.</summary>
@@ -127,7 +134,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Open files of segments; see <see cref="LogDirectoryOptions.OpenFilesMax"/>.</summary>
     public int OpenFilesCount => _openFiles.Count;
 
-    private OffsetCheckpoints[] Checkpoints => [_recoveryPoints, _logStarts, _highWatermarks, _cleanedOffsets];
+    private OffsetCheckpoints[] Checkpoints => [_recoveryPoints, _logStarts, _highWatermarks, _cleanedOffsets, _tombstoneOffsets];
 
     IFileSystem ILogHome.Files => _files;
 
@@ -214,10 +221,12 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _logStarts.Load(_unopened.ContainsKey, isNew: _recoveryPoints.IsEmpty);
         _highWatermarks.Load(_unopened.ContainsKey);
         _cleanedOffsets.Load(_unopened.ContainsKey);
+        _tombstoneOffsets.Load(_unopened.ContainsKey);
+        _storedLogs.Load();
         WasCleanShutdown = _cleanShutdown.Exists;
         if (WasCleanShutdown)
         {
-            PreviousBrokerEpoch = _cleanShutdown.ReadBrokerEpoch();
+            PreviousBrokerEpoch = _recoveryPoints.WasWhole ? _cleanShutdown.ReadBrokerEpoch() : -1;
             // Gone before anything is changed: from here on only an orderly stop is a clean one.
             _cleanShutdown.Delete();
         }

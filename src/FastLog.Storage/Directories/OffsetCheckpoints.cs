@@ -19,7 +19,14 @@ internal sealed class OffsetCheckpoints(
         name == OffsetCheckpointFile.LogStart ? new(files, Path.Combine(directory, name + CopySuffix)) : null;
 
     private readonly HashSet<TopicPartition> _dropped = [];
+
+    // What the copy says where the start found it lower than the file. Either may be the damaged one, so it stays there
+    // until the offset is set anew.
+    private readonly Dictionary<TopicPartition, long> _disputed = [];
     private Dictionary<TopicPartition, long> _offsets = [];
+
+    /// <summary>Whether the start found the file, could read it, and found every log that it tells of.</summary>
+    public bool WasWhole { get; private set; }
 
     /// <summary>Whether anything is told of any log.</summary>
     public bool IsEmpty
@@ -41,6 +48,7 @@ internal sealed class OffsetCheckpoints(
         {
             _offsets = ReadOrReplace(isNew);
             Drop([.. _offsets.Keys.Where(partition => !isKept(partition))]);
+            WasWhole &= _dropped.Count == 0;
         }
     }
 
@@ -54,6 +62,42 @@ internal sealed class OffsetCheckpoints(
         }
     }
 
+    /// <summary>The lower of what the file and its copy say; null when nothing is known.</summary>
+    public long? FindLowest(TopicPartition partition)
+    {
+        lock (_lock)
+            return _disputed.TryGetValue(partition, out long offset) || _offsets.TryGetValue(partition, out offset) ? offset : null;
+    }
+
+    /// <summary>Sets the offsets of logs that have none, unless the disk is full: it can wait.</summary>
+    public void AddMissing(IEnumerable<KeyValuePair<TopicPartition, long>> offsets)
+    {
+        lock (_lock)
+        {
+            List<KeyValuePair<TopicPartition, long>> missing = [.. offsets.Where(entry => !_offsets.ContainsKey(entry.Key))];
+            if (missing.Count == 0)
+                return;
+            Dictionary<TopicPartition, long> changed = new(_offsets.Concat(missing));
+            if (!TryWrite(_file, changed))
+                return;
+            _dropped.Clear();
+            _offsets = changed;
+            if (_copy is not null)
+                TryWrite(_copy, CopyOf(changed));
+        }
+    }
+
+    /// <summary>Sets the offsets that are higher than before, and writes if there is one.</summary>
+    public void RaiseAll(IEnumerable<KeyValuePair<TopicPartition, long>> offsets)
+    {
+        lock (_lock)
+        {
+            List<KeyValuePair<TopicPartition, long>> raised = [.. offsets.Where(entry => entry.Value > _offsets.GetValueOrDefault(entry.Key))];
+            if (raised.Count > 0)
+                SetAll(raised);
+        }
+    }
+
     public Dictionary<TopicPartition, long> ToDictionary()
     {
         lock (_lock)
@@ -61,7 +105,7 @@ internal sealed class OffsetCheckpoints(
     }
 
     /// <summary>Sets one offset and writes; a failed write changes nothing.</summary>
-    public void Set(TopicPartition partition, long offset) => Change(offsets => offsets[partition] = offset);
+    public void Set(TopicPartition partition, long offset) => SetAll([KeyValuePair.Create(partition, offset)]);
 
     /// <summary>Sets one offset and writes unless it is already as low.</summary>
     public void Lower(TopicPartition partition, long offset)
@@ -98,6 +142,7 @@ internal sealed class OffsetCheckpoints(
     {
         lock (_lock)
         {
+            _disputed.Remove(partition);
             if (_offsets.ContainsKey(partition) || _dropped.Contains(partition))
                 Change(offsets => offsets.Remove(partition));
         }
@@ -107,7 +152,10 @@ internal sealed class OffsetCheckpoints(
     public void SetAll(IEnumerable<KeyValuePair<TopicPartition, long>> changes) => Change(offsets =>
     {
         foreach ((TopicPartition partition, long offset) in changes)
+        {
             offsets[partition] = offset;
+            _disputed.Remove(partition);
+        }
     });
 
     private void Change(Action<Dictionary<TopicPartition, long>> change)
@@ -116,10 +164,11 @@ internal sealed class OffsetCheckpoints(
         {
             Dictionary<TopicPartition, long> changed = new(_offsets);
             change(changed);
+            // The copy first: offsets rise, and a crash between the two must not look like a damaged file.
+            WriteCopy(changed);
             useReserve(() => _file.Write(changed));
             _dropped.Clear();
             _offsets = changed;
-            TryWrite(_copy, changed);
         }
     }
 
@@ -128,9 +177,16 @@ internal sealed class OffsetCheckpoints(
         try
         {
             Dictionary<TopicPartition, long> offsets = _file.Read();
+            WasWhole = _file.Exists;
+            Dictionary<TopicPartition, long>? copied = _copy is null ? null : TryRead(_copy);
+            if (copied is not null && HaveSameLogs(offsets, copied))
+            {
+                foreach ((TopicPartition partition, long offset) in copied.Where(entry => entry.Value < offsets[entry.Key]))
+                    _disputed[partition] = offset;
+            }
             // Whoever wrote the file last may know of no copy. That there is nothing to tell is worth one too.
-            if (_copy is not null && (TryRead(_copy) is not { } copied || !IsSame(offsets, copied)))
-                TryWrite(_copy, offsets);
+            if (_copy is not null && (copied is null || !IsSame(offsets, copied)))
+                WriteCopy(offsets);
             return offsets;
         }
         catch (Exception damage) when (IsDamage(damage))
@@ -152,6 +208,21 @@ internal sealed class OffsetCheckpoints(
         }
     }
 
+    private void WriteCopy(Dictionary<TopicPartition, long> offsets)
+    {
+        if (_copy is null)
+            return;
+        // An old one would bring deleted records back.
+        if (!TryWrite(_copy, CopyOf(offsets)))
+            files.DeleteFile(_copy.Path);
+    }
+
+    private Dictionary<TopicPartition, long> CopyOf(Dictionary<TopicPartition, long> offsets) =>
+        offsets.ToDictionary(entry => entry.Key, entry => _disputed.GetValueOrDefault(entry.Key, entry.Value));
+
+    private static bool HaveSameLogs(Dictionary<TopicPartition, long> offsets, Dictionary<TopicPartition, long> copy) =>
+        offsets.Count == copy.Count && offsets.Keys.All(copy.ContainsKey);
+
     private static bool IsDamage(Exception exception) =>
         exception is CheckpointFormatException or DiskException { IsRefused: true };
 
@@ -169,14 +240,16 @@ internal sealed class OffsetCheckpoints(
     }
 
     // What it says is known all the same, and a full disk must not stop what makes room on it.
-    private static void TryWrite(OffsetCheckpointFile? file, Dictionary<TopicPartition, long> offsets)
+    private static bool TryWrite(OffsetCheckpointFile file, Dictionary<TopicPartition, long> offsets)
     {
         try
         {
-            file?.Write(offsets);
+            file.Write(offsets);
+            return true;
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
+            return false;
         }
     }
 

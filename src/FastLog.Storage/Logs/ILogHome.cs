@@ -52,7 +52,10 @@ internal interface ILogHome
     /// <summary>Returns once a crash cannot bring back a log start below the offset.</summary>
     void PersistLogStart(TopicPartition partition, long logStartOffset);
 
-    /// <summary>Returns once a crash cannot bring back a recovery point or a cleaned offset of this log beyond the offset.</summary>
+    /// <summary>The same, for a log of whose start nothing is noted yet.</summary>
+    void NoteLogStart(TopicPartition partition, long logStartOffset);
+
+    /// <summary>Returns once a crash cannot bring back a recovery point or another checkpoint of this log beyond the offset.</summary>
     void LowerRecoveryPoint(TopicPartition partition, long recoveryPoint);
 
     /// <summary>
@@ -66,6 +69,12 @@ internal interface ILogHome
 
     /// <summary>Remembers where a cleaning ended.</summary>
     void PersistCleanedOffset(TopicPartition partition, long offset);
+
+    /// <summary>What was last remembered of <see cref="PartitionLog.TombstonesGoneBelow"/>; 0 for nothing.</summary>
+    long TombstoneOffset(TopicPartition partition);
+
+    /// <summary>Remembers it, unless it is no higher than before.</summary>
+    void PersistTombstoneOffset(TopicPartition partition, long offset);
 
     /// <summary>Deletes a file or a directory that was renamed out of the way, after a while.</summary>
     void RemoveLater(string path, long delayMs);

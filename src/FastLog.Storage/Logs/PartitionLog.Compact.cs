@@ -140,6 +140,7 @@ public sealed partial class PartitionLog
             if (!IsUsable || cutsCount != _cutsCount)
                 return false;
             _home.PersistCleanedOffset(Partition, offset);
+            Volatile.Write(ref _cleanedOffset, offset);
             return true;
         }
     }

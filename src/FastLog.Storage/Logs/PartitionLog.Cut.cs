@@ -5,11 +5,17 @@ namespace FastLog.Storage;
 /// <content>Taking records away: from the end (truncation), from the start (DeleteRecords).</content>
 public sealed partial class PartitionLog
 {
+    private long _cutOffset = long.MaxValue;
+
+    /// <summary>The durable end, or where a cut that is under way will leave it: no checkpoint may vouch for more.</summary>
+    internal long UncutEnd => Math.Min(Volatile.Read(ref _cutOffset), Math.Max(DurableEndOffset, LogStartOffset));
+
     /// <summary>
     /// Removes everything at or beyond an offset; a batch that contains it goes as a whole, so the log may end below the
     /// offset. When it returns, no crash brings anything of it back.
     /// </summary>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    /// <exception cref="LogCorruptException">The segment to cut is damaged; nothing was changed.</exception>
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
     public void TruncateTo(long offset)
     {
@@ -149,6 +155,8 @@ public sealed partial class PartitionLog
     {
         // Lower the in-memory value first: a concurrent checkpoint reads it.
         _offsets.LowerRecoveryPoint(offset);
+        LowerCompactionOffsets(offset);
+        Volatile.Write(ref _cutOffset, offset);
         _home.LowerRecoveryPoint(Partition, offset);
         _cutsCount++;
         _home.ForgetJournaled(this);
@@ -180,7 +188,7 @@ public sealed partial class PartitionLog
     /// The offset behind the last batch that stays, and the position of the first one that goes. If the asked offset
     /// lies in a gap, the log ends below it, as it would when opened anew.
     /// </summary>
-    private static (long End, long Position) FindCut(LogSegment segment, long offset)
+    private (long End, long Position) FindCut(LogSegment segment, long offset)
     {
         long end = segment.BaseOffset;
         BatchScanner scanner = BatchScanner.From(
@@ -192,7 +200,10 @@ public sealed partial class PartitionLog
             end = scanner.Header.NextOffset;
         }
         if (scanner.IsBroken)
-            throw new DiskException("pread", segment.Log.File.Path, DiskException.InputOutputError);
+        {
+            ReportDamage(segment, (int)scanner.NextPosition, end);
+            throw new LogCorruptException(segment.Log.File.Path, scanner.NextPosition, "what lies here is no whole batch");
+        }
         return (end, segment.SizeInBytes);
     }
 
@@ -204,7 +215,8 @@ public sealed partial class PartitionLog
         segment.Log.File.Truncate(position);
         LogSegment cut = segment.WithTail(end, position);
         SegmentScanResult found = SegmentScan.Run(cut, position, Config.IndexIntervalBytes, crcFromOffset: long.MaxValue, epochs: null);
-        Invariant.Check(found.Problem is null && found.SizeInBytes == position, "a cut segment ends with a whole batch");
+        if (found.Problem is not null)
+            ReportDamage(cut, (int)found.SizeInBytes, found.NextOffset);
         cut.FlushIndexes();
         return cut;
     }
@@ -219,6 +231,7 @@ public sealed partial class PartitionLog
         _store.SyncDirectory();
         _home.SyncNames();
         CommitAll();
+        Volatile.Write(ref _cutOffset, long.MaxValue);
         Future?.NoteCut(LogStartOffset == LogEndOffset ? 0 : LogEndOffset);
     }
 }

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace FastLog.Storage;
 
 /// <content>
@@ -47,7 +45,11 @@ public sealed partial class PartitionLog
         {
             LogSegment segment = segments[i];
             if (segment.SizeInBytes == 0)
+            {
+                if (i + 1 < segments.Length && IsRefusedAtEndOf(segment, offset))
+                    return ReadStatus.Corrupt;
                 continue;
+            }
             if (!segment.Log.TryAcquire())
                 return ReadStatus.StorageError;
             try
@@ -61,6 +63,8 @@ public sealed partial class PartitionLog
                     segment.Log.Dispose();
                     if (status != ReadStatus.Ok || !region.IsPastEnd)
                         return status;
+                    if (i + 1 < segments.Length && IsRefusedAtEndOf(segment, offset))
+                        return ReadStatus.Corrupt;
                     continue;
                 }
                 segment.Log.EnsureOpen();
@@ -84,20 +88,13 @@ public sealed partial class PartitionLog
         return ReadStatus.Ok;
     }
 
-    private void ReportDamage(LogSegment segment, int position, long offset)
-    {
-        if (segment.IsNewDamage(position))
-        {
-            _home.Logger.LogError(
-                "Damage in {Log} at position {Position}: reads from offset {Offset} on are answered with CORRUPT_MESSAGE",
-                segment.Log.File.Path, position, offset);
-        }
-    }
-
     private void MakeReady(LogSegment segment)
     {
-        if (!segment.IsReady)
-            SegmentReadying.MakeReady(segment, Config.IndexIntervalBytes, _home.Logger);
+        if (segment.IsReady)
+            return;
+        SegmentReadying.MakeReady(segment, Config.IndexIntervalBytes, _home.Logger);
+        if (segment.IsDamaged)
+            NoteDamage(segment.BaseOffset);
     }
 
     /// <summary>The last segment whose base is at or below the offset; the first one for offsets below all.</summary>

@@ -40,7 +40,11 @@ public sealed partial class PartitionLog
         _producers = loaded.Producers;
         _offsets = new LogOffsets(loaded.LogStartOffset, loaded.LogEndOffset);
         CommitAll();
-        _wasCompacted = home.CleanedOffset(partition) > 0;
+        _cleanedOffset = home.CleanedOffset(partition);
+        _wasCompacted = _cleanedOffset > 0;
+        _tombstonesGoneBelow = home.TombstoneOffset(partition);
+        _damagedOffset = Array.Find(_segments, segment => segment.IsDamaged)?.BaseOffset ?? long.MaxValue;
+        _uncheckedBelow = _segments[^1].BaseOffset;
         _wasStored = loaded.IsStored;
         RecoveryScannedBytes = loaded.ScannedBytes;
         RecoveryCutBytes = loaded.CutBytes;

@@ -5,8 +5,13 @@ namespace FastLog.Storage;
 /// <param name="LogStartOffset">The checkpointed log start; 0 when there is none.</param>
 /// <param name="IsClean">The directory was shut down cleanly.</param>
 /// <param name="IsSynced">It was not, but the file system was synced since: what is found will be found again.</param>
+/// <param name="HighWatermark">All below was on this disk when it was committed; 0 when nothing is known of that.</param>
 internal readonly record struct LoadRequest(
-    long RecoveryPoint, long LogStartOffset, bool IsClean, bool IsSynced = false);
+    long RecoveryPoint, long LogStartOffset, bool IsClean, bool IsSynced = false, long HighWatermark = 0)
+{
+    /// <summary>No crash can have taken what lies below.</summary>
+    public long PromisedEnd => Math.Max(RecoveryPoint, HighWatermark);
+}
 
 /// <summary>A log as it was found and put right; everything in it is synced.</summary>
 internal sealed class LoadedLog

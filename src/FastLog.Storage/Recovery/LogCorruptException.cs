@@ -4,15 +4,22 @@ namespace FastLog.Storage;
 /// Data that was durable is damaged or gone. The log is not opened: cutting it would lose what was acknowledged and is
 /// still there behind the damage.
 /// </summary>
-public sealed class LogCorruptException(string path, long position, string problem)
-    : IOException($"{path} at position {position}: {problem}")
+public sealed class LogCorruptException : IOException
 {
-    /// <summary>The damaged file.</summary>
-    public string Path { get; } = path;
+    /// <summary>A file is damaged at a position.</summary>
+    public LogCorruptException(string path, long position, string problem)
+        : base($"{path} at position {position}: {problem}") => (Path, Position, Problem) = (path, position, problem);
+
+    /// <summary>A log's folder lacks something.</summary>
+    public LogCorruptException(string path, string problem)
+        : base($"{path}: {problem}") => (Path, Problem) = (path, problem);
+
+    /// <summary>The damaged file or folder.</summary>
+    public string Path { get; }
 
     /// <summary>Where in the file, in bytes.</summary>
-    public long Position { get; } = position;
+    public long Position { get; }
 
     /// <summary>What is wrong there.</summary>
-    public string Problem { get; } = problem;
+    public string Problem { get; }
 }

@@ -16,6 +16,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     private long _scannedBytes;
     private long _cutBytes;
     private bool _isChanged;
+    private bool _isEpochFileSound;
+    private SegmentScanResult _lastScan;
 
     public LoadedLog Load()
     {
@@ -79,9 +81,15 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         }
         catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
         {
-            home.Logger.LogWarning("{Problem}. The log goes on as without the file", damage.Message);
+            home.Logger.LogWarning("{Problem}. It is made anew from the log", damage.Message);
             _epochs.MarkDirty();
             _isChanged = true;
+            return;
+        }
+        _isEpochFileSound = entries.Zip(entries.Skip(1)).All(pair => pair.First.Epoch < pair.Second.Epoch && pair.First.StartOffset <= pair.Second.StartOffset);
+        if (!_isEpochFileSound)
+        {
+            home.Logger.LogWarning("The leader epochs of {Partition} are out of order. They are made anew from the log", partition);
             return;
         }
         foreach (EpochEntry entry in entries)
@@ -190,6 +198,11 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         }
         if (!isWhole)
             Cut(segment, found, size);
+        // No CRC covers a batch's epoch and base offset. A wrong one would make this log look longer than a whole one.
+        if (found.HasEpochGoneBack || (found.EndsAfterGap && (isLast || !isWhole)))
+            segment.IsNewDamage(0);
+        if (found.SizeInBytes > 0)
+            _lastScan = found;
         segment.Publish(isWhole && !isLast ? EndOf(segment, limit) : found.NextOffset, found.SizeInBytes);
         segment.SoundFrom = (int)found.CheckedFrom;
         segment.IsReady = true;
@@ -208,7 +221,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         return isWhole;
     }
 
-    private bool IsDurableAt(long offset) => request.IsClean || offset < request.RecoveryPoint;
+    private bool IsDurableAt(long offset) => request.IsClean || offset < request.PromisedEnd;
 
     private static string ProblemOf(in SegmentScanResult found) => found.Problem ?? "the segment reaches into the next one";
 
@@ -277,11 +290,15 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         long end = _segments.Count > 0 ? _segments[^1].NextOffset : request.LogStartOffset;
         if (_segments.Count > 0 && end < request.RecoveryPoint)
             throw new LogCorruptException(_segments[^1].Log.File.Path, _segments[^1].SizeInBytes, "the file ends below its recovery point");
+        if (Math.Max(end, request.LogStartOffset) < request.PromisedEnd)
+            throw new LogCorruptException(store.Directory, $"the log ends at offset {end}, and had reached {request.PromisedEnd}");
         if (_segments.Count == 0 || end < request.LogStartOffset)
             StartEmptyAt(request.LogStartOffset);
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
         _epochs.TruncateFromEnd(end);
+        if (end > start && !AreEpochsSound(start, end))
+            RebuildEpochs(start);
         _epochs.TruncateFromStart(start);
         LogSegment[] segments = [.. _segments];
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
@@ -313,6 +330,37 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             ScannedBytes = _scannedBytes,
             CutBytes = _cutBytes,
         };
+    }
+
+    // Replicas find out by epochs where their logs part, so a table that is lost or wrong would cut or mix them.
+    private bool AreEpochsSound(long start, long end) =>
+        _lastScan.NextOffset == end && _lastScan.SizeInBytes > 0
+            ? _lastScan.LastEpoch < 0 || (_epochs.EpochOf(end - 1) == _lastScan.LastEpoch && (_epochs.EpochOf(start) >= 0 || _isEpochFileSound))
+            : _isEpochFileSound;
+
+    private void RebuildEpochs(long start)
+    {
+        EpochEntry[] before = _epochs.ToArray();
+        _epochs.TruncateFromEnd(0);
+        Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
+        foreach (LogSegment segment in _segments)
+        {
+            using SegmentFile held = segment.Log.Acquire();
+            BatchScanner scanner = new(segment.Log.File, window, 0, segment.SizeInBytes);
+            while (scanner.MoveNext())
+            {
+                // Where the first epoch began is not known any more; it covers what compaction took from before.
+                long from = _epochs.LatestEpoch < 0 ? Math.Min(start, scanner.Header.BaseOffset) : scanner.Header.BaseOffset;
+                _epochs.Assign(scanner.Header.PartitionLeaderEpoch, from);
+            }
+        }
+        new LeaderEpochFile(store.Files, store.Directory).Write(_epochs.TakeForWriting());
+        if (_isEpochFileSound && !before.SequenceEqual(_epochs.ToArray()))
+        {
+            // No checksum covers either, so nobody knows which of the two is right.
+            home.Logger.LogWarning("The leader epochs of {Partition} do not fit its last batch. They are made anew from the log", partition);
+            _segments.FindLast(segment => segment.SizeInBytes > 0)?.IsNewDamage(0);
+        }
     }
 
     private void MakeReady(LogSegment segment) => SegmentReadying.MakeReady(segment, config.IndexIntervalBytes, home.Logger);

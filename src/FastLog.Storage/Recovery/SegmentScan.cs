@@ -8,7 +8,18 @@ namespace FastLog.Storage;
 /// <param name="ScannedBytes">Bytes walked over.</param>
 /// <param name="CheckedFrom">From here on every batch's CRC was checked.</param>
 /// <param name="Problem">Why the walk ended before the end of the file; null when it did not.</param>
-internal readonly record struct SegmentScanResult(long NextOffset, long SizeInBytes, long ScannedBytes, long CheckedFrom, string? Problem);
+/// <param name="LastEpoch">The leader epoch of the last sound batch; -1 for none.</param>
+/// <param name="HasEpochGoneBack">A batch whose CRC was checked has a lower leader epoch than the one before it.</param>
+/// <param name="EndsAfterGap">Offsets are left out before the last sound batch.</param>
+internal readonly record struct SegmentScanResult(
+    long NextOffset,
+    long SizeInBytes,
+    long ScannedBytes,
+    long CheckedFrom,
+    string? Problem,
+    int LastEpoch,
+    bool HasEpochGoneBack,
+    bool EndsAfterGap);
 
 /// <summary>
 /// Walks the batches of one segment and fills what its indexes miss: the way to the end of an active segment, the repair
@@ -50,6 +61,9 @@ internal static class SegmentScan
         long nextOffset = segment.BaseOffset;
         string? problem = null;
         long checkedFrom = -1;
+        int lastEpoch = -1;
+        bool hasEpochGoneBack = false;
+        bool endsAfterGap = false;
         while (scanner.MoveNext())
         {
             RecordBatchHeader header = scanner.Header;
@@ -57,7 +71,10 @@ internal static class SegmentScan
             problem = FindProblem(header, segment.BaseOffset, nextOffset)
                 ?? (isFresh && !crc.IsValid(header, scanner.Position) ? "the CRC is wrong" : null);
             if (problem is not null)
-                return new SegmentScanResult(nextOffset, scanner.Position, scanner.Position - start, CheckedFrom(scanner.Position), problem);
+                return EndAt(scanner.Position);
+            hasEpochGoneBack |= isFresh && header.PartitionLeaderEpoch < lastEpoch;
+            lastEpoch = header.PartitionLeaderEpoch;
+            endsAfterGap = header.BaseOffset > (scanner.Position > start || start == 0 ? nextOffset : lastIndexed);
             if (isFresh && checkedFrom < 0)
                 checkedFrom = scanner.Position;
             if (isFresh)
@@ -67,9 +84,10 @@ internal static class SegmentScan
         }
         if (scanner.IsBroken)
             problem = "what lies here is no whole batch";
-        return new SegmentScanResult(nextOffset, scanner.NextPosition, scanner.NextPosition - start, CheckedFrom(scanner.NextPosition), problem);
+        return EndAt(scanner.NextPosition);
 
-        long CheckedFrom(long scanEnd) => checkedFrom < 0 ? scanEnd : checkedFrom;
+        SegmentScanResult EndAt(long position) =>
+            new(nextOffset, position, position - start, checkedFrom < 0 ? position : checkedFrom, problem, lastEpoch, hasEpochGoneBack, endsAfterGap);
     }
 
     private static string? FindProblem(in RecordBatchHeader header, long baseOffset, long offsetMin)

@@ -101,6 +101,9 @@ internal sealed class LogSegment
     /// <summary>The batches of the range were checked.</summary>
     public void NoteVerified(int start, int end) => Verified.Add(start, end);
 
+    /// <summary>Whether a damaged place was met.</summary>
+    public bool IsDamaged => Volatile.Read(ref _damages) is not null;
+
     /// <summary>True once for each damaged place, for a few of them: it is to be reported.</summary>
     public bool IsNewDamage(int position)
     {

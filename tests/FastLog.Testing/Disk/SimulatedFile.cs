@@ -57,6 +57,8 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
             {
                 throw failure;
             }
+
+            files.OnWritten?.Invoke(path, bytes);
         }
     }
 

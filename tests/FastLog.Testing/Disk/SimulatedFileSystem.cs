@@ -40,6 +40,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Told the position and length of what the page cache may let go of.</summary>
     public Action<long, long>? OnUncache { get; set; }
 
+    /// <summary>Told the file's name and the bytes of each write that went through.</summary>
+    public Action<string, byte[]>? OnWritten { get; set; }
+
     /// <summary>Whether the disk says that it synced and did not: no disk does, and no test must miss it.</summary>
     public bool SkipsSync { get; set; }
 
@@ -141,9 +144,8 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     {
         lock (Gate)
         {
-            var parent = Path.GetDirectoryName(source)!;
-            Assert.Equal(parent, Path.GetDirectoryName(destination));
-            var folder = Folder(parent, "rename");
+            var folder = Folder(Path.GetDirectoryName(source)!, "rename");
+            var target = Folder(Path.GetDirectoryName(destination)!, "rename");
             var from = Path.GetFileName(source);
             var to = Path.GetFileName(destination);
             if (!folder.Entries.TryGetValue(from, out var node))
@@ -152,6 +154,14 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
             }
 
             Step("rename", source);
+            if (target != folder)
+            {
+                // Each of the two directories needs its own sync.
+                target.Change(entries => entries[to] = node);
+                folder.Change(entries => entries.Remove(from));
+                return;
+            }
+
             folder.Change(entries =>
             {
                 entries.Remove(from);
@@ -254,6 +264,20 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         lock (Gate)
         {
             return UsedBytes(_root);
+        }
+    }
+
+    internal object? Find(string path)
+    {
+        lock (Gate)
+        {
+            object? node = _root;
+            foreach (var name in Names(path))
+            {
+                node = node is SimulatedFolder folder && folder.Entries.TryGetValue(name, out var next) ? next : null;
+            }
+
+            return node;
         }
     }
 
@@ -363,20 +387,6 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
 
     private SimulatedFolder Folder(string path, string call) =>
         Find(path) as SimulatedFolder ?? throw new DiskException(call, path, 2);
-
-    private object? Find(string path)
-    {
-        lock (Gate)
-        {
-            object? node = _root;
-            foreach (var name in Names(path))
-            {
-                node = node is SimulatedFolder folder && folder.Entries.TryGetValue(name, out var next) ? next : null;
-            }
-
-            return node;
-        }
-    }
 
     private static string[] Names(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries);
 

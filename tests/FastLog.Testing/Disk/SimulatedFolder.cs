@@ -24,6 +24,21 @@ internal sealed class SimulatedFolder
         _unsynced.Clear();
     }
 
+    /// <summary>Another folder with all that programs see below this one, or with all that is synced.</summary>
+    public SimulatedFolder Copy(bool isSyncedOnly)
+    {
+        var copy = new SimulatedFolder();
+        foreach (var (name, node) in isSyncedOnly ? _synced : Entries)
+        {
+            copy.Entries[name] = node is SimulatedFolder folder
+                ? folder.Copy(isSyncedOnly)
+                : ((SimulatedInode)node).Copy(isSyncedOnly);
+        }
+
+        copy.Sync();
+        return copy;
+    }
+
     /// <summary>All below: names and bytes.</summary>
     public void SyncAll()
     {

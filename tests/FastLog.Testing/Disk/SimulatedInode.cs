@@ -88,6 +88,19 @@ internal sealed class SimulatedInode
         ReservedBytes = 0;
     }
 
+    /// <summary>Another file with the bytes that programs see here, or with those that are synced.</summary>
+    public SimulatedInode Copy(bool isSyncedOnly)
+    {
+        var bytes = isSyncedOnly ? _synced[.._syncedLength] : _bytes[..Length];
+        return new SimulatedInode
+        {
+            _bytes = bytes,
+            _synced = [.. bytes],
+            _syncedLength = bytes.Length,
+            Length = bytes.Length,
+        };
+    }
+
     public void FlipBit(int position, int bit)
     {
         _bytes[position] ^= (byte)(1 << bit);

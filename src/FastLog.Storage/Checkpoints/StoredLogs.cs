@@ -1,0 +1,100 @@
+using System.Globalization;
+using FastLog.Records;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Storage;
+
+/// <summary>
+/// <c>stored-logs-checkpoint</c>: the logs of a directory that have had records, with their topics' ids. It tells a
+/// folder that is gone from one that was never made. Kafka's checkpoints cannot: they go by name, and may still tell of
+/// a deleted topic. Thread-safe.
+/// </summary>
+internal sealed class StoredLogs(IFileSystem files, string directory, ILogger logger)
+{
+    public const string Name = "stored-logs-checkpoint";
+
+    private readonly Lock _lock = new();
+    private readonly string _path = Path.Combine(directory, Name);
+    private readonly Dictionary<TopicPartition, Guid> _topicIds = [];
+    private bool _isChanged;
+
+    /// <summary>The logs, whether they are there or not.</summary>
+    public List<ExistingPartition> All
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _topicIds.Select(log => new ExistingPartition(log.Key, log.Value))];
+            }
+        }
+    }
+
+    /// <summary>Reads the file; a damaged one is done without.</summary>
+    public void Load()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                Read();
+            }
+            catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
+            {
+                logger.LogWarning("{Problem}. The broker goes on as without the file", damage.Message);
+                _topicIds.Clear();
+                _isChanged = true;
+            }
+        }
+    }
+
+    /// <summary>Notes logs, and writes if the file says otherwise.</summary>
+    public void Add(IEnumerable<PartitionLog> logs)
+    {
+        lock (_lock)
+        {
+            foreach (var log in logs)
+            {
+                _isChanged |= _topicIds.GetValueOrDefault(log.Partition) != log.TopicId;
+                _topicIds[log.Partition] = log.TopicId;
+            }
+
+            if (_isChanged)
+            {
+                AtomicFile.WriteText(files, _path, CheckpointLines.Format([.. _topicIds.Select(LineOf)]));
+                _isChanged = false;
+            }
+        }
+    }
+
+    /// <summary>A log is gone on purpose. The file says so after the next <see cref="Add"/>.</summary>
+    public void Forget(TopicPartition partition)
+    {
+        lock (_lock)
+        {
+            _isChanged |= _topicIds.Remove(partition);
+        }
+    }
+
+    private static string LineOf(KeyValuePair<TopicPartition, Guid> log) => string.Create(
+        CultureInfo.InvariantCulture, $"{log.Key.Topic} {log.Key.Partition} {UuidText.Format(log.Value)}");
+
+    private void Read()
+    {
+        if (AtomicFile.ReadText(files, _path) is not { } text)
+        {
+            return;
+        }
+
+        foreach (var fields in CheckpointLines.Parse(_path, text, fieldsPerEntry: 3))
+        {
+            if (!TopicPartition.TryParse($"{fields[0]}-{fields[1]}", out var partition)
+                || !UuidText.TryParse(fields[2], out var topicId))
+            {
+                throw new CheckpointFormatException(_path, $"\"{string.Join(' ', fields)}\" names no log");
+            }
+
+            _topicIds[partition] = topicId;
+        }
+    }
+}

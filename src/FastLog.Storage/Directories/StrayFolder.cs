@@ -1,0 +1,58 @@
+namespace FastLog.Storage;
+
+/// <summary>
+/// <c>topic-partition.uuidhex-stray</c>: a folder beside the logs with segments that are served no more. Only an
+/// operator deletes it. Kafka knows the name, and passes it over too.
+/// </summary>
+internal sealed class StrayFolder
+{
+    private const int CopyBytes = 1024 * 1024;
+
+    private readonly IFileSystem _files;
+
+    /// <summary>Makes an empty one beside a log's folder.</summary>
+    public StrayFolder(IFileSystem files, string logFolder, TopicPartition partition)
+    {
+        _files = files;
+        var root = Path.GetDirectoryName(logFolder)!;
+        FolderPath = Path.Combine(root, NewName(partition));
+        files.CreateDirectory(FolderPath);
+        files.SyncDirectory(root);
+    }
+
+    /// <summary>Where it lies.</summary>
+    public string FolderPath { get; }
+
+    public static string NewName(TopicPartition partition) =>
+        DeletedDirectoryName.Of(partition, Guid.NewGuid(), "-stray");
+
+    /// <summary>Takes a segment's file away from its log.</summary>
+    public void Move(string path)
+    {
+        _files.Rename(path, Path.Combine(FolderPath, Path.GetFileName(path)));
+        _files.SyncDirectory(FolderPath);
+    }
+
+    /// <summary>Copies a segment's file from a position on. Where that fails, the folder is removed.</summary>
+    public void Copy(string path, long position)
+    {
+        try
+        {
+            using var from = _files.Open(path, FileOpenMode.Read);
+            using var to = _files.Open(Path.Combine(FolderPath, Path.GetFileName(path)), FileOpenMode.CreateOrTruncate);
+            var buffer = new byte[Math.Clamp(from.Length - position, 1, CopyBytes)];
+            for (var done = 0L; from.Read(position + done, buffer) is > 0 and var read; done += read)
+            {
+                to.Write(done, buffer.AsSpan(0, read));
+            }
+
+            to.FlushData();
+            _files.SyncDirectory(FolderPath);
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            _files.DeleteDirectory(FolderPath);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,242 @@
+using System.Text;
+
+namespace FastLog.Storage.Tests;
+
+/// <summary>A log of three segments with two records each notices what it lacks, and is opened without it.</summary>
+public sealed class RepairTests
+{
+    private readonly LogStand _stand = new(options: LogStand.OptionsOf(hasJournal: false));
+
+    public RepairTests()
+    {
+        for (var offset = 0; offset < 6; offset++)
+        {
+            if (offset is 2 or 4)
+            {
+                _stand.Log.Roll();
+            }
+
+            _stand.MustAppend(TestBatches.Make(1, "v" + offset), leaderEpoch: offset / 2);
+        }
+
+        _stand.Flush();
+        _stand.Directory.BrokerEpoch = 7;
+        _stand.Directory.CheckpointHighWatermarks([new(LogStand.Partition, 6)]);
+    }
+
+    private SimulatedFileSystem Disk => _stand.Simulation!;
+
+    private int BatchBytes => (int)Disk.FileLength(Segment(0)) / 2;
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public void A_log_that_ends_below_its_high_watermark_is_not_opened_nor_cut(int tornBytes)
+    {
+        Disk.Kill();
+        Disk.Shorten(Segment(4), BatchBytes + tornBytes);
+
+        Assert.Throws<LogCorruptException>(_stand.Start);
+        Assert.Equal(BatchBytes + tornBytes, Disk.FileLength(Segment(4)));
+    }
+
+    [Fact]
+    public void A_log_that_is_not_synced_with_each_write_may_end_below_it()
+    {
+        Disk.Kill();
+        Disk.Shorten(Segment(4), BatchBytes);
+        _stand.Config = new LogConfig { FlushMessages = long.MaxValue };
+
+        _stand.Start();
+
+        Assert.Equal(5, _stand.Log.LogEndOffset);
+    }
+
+    [Fact]
+    public void A_cut_takes_back_what_the_high_watermark_promised()
+    {
+        _stand.Log.TruncateTo(3);
+
+        _stand.Kill();
+
+        Assert.Equal((3, null), (_stand.Log.LogEndOffset, _stand.Log.DamagedOffset));
+    }
+
+    [Fact]
+    public async Task A_follower_goes_on_behind_its_last_sound_segment_and_keeps_the_rest_aside()
+    {
+        await TearTheEndAsync();
+
+        var log = _stand.Directory.OpenSoundPart(LogStand.Partition, LogStand.TopicId, _stand.Config);
+
+        Assert.Equal((4, 1), (log.LogEndOffset, log.LatestEpoch));
+        Assert.Equal([BatchBytes + 10], StrayLengths());
+        _stand.Kill();
+        Assert.Equal(4, _stand.ReadAll().Count);
+    }
+
+    [Fact]
+    public async Task A_leader_goes_on_behind_its_last_sound_batch_and_keeps_the_rest_aside()
+    {
+        await TearTheEndAsync();
+
+        var log = _stand.Directory.OpenWhatIsLeft(LogStand.Partition, LogStand.TopicId, _stand.Config);
+
+        Assert.Equal(5, log.LogEndOffset);
+        Assert.Equal([BatchBytes + 10], StrayLengths());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_segment_that_is_gone_from_between_others_is_noticed_without_a_reader(bool hasOtherCopies)
+    {
+        await _stand.Directory.DisposeAsync();
+        Disk.Lose(Segment(2));
+        _stand.Start();
+        _stand.Log.HasOtherCopies = hasOtherCopies;
+
+        Assert.True(_stand.Log.CheckNextSegmentEnd());
+
+        Assert.Equal(0, _stand.Log.DamagedOffset);
+        var read = _stand.Log.Read(2, int.MaxValue, long.MaxValue, atLeastOneBatch: true);
+        LogStand.Take(read);
+        Assert.Equal(hasOtherCopies ? ReadStatus.Corrupt : ReadStatus.Ok, read.Status);
+    }
+
+    [Fact]
+    public async Task Whole_segments_pass_the_same_look()
+    {
+        await _stand.RestartCleanly();
+
+        Assert.Equal([true, true, false], Enumerable.Range(0, 3).Select(_ => _stand.Log.CheckNextSegmentEnd()));
+        Assert.Null(_stand.Log.DamagedOffset);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_log_that_lost_its_start_knows_that_at_every_start_until_it_is_repaired(bool isFileGone)
+    {
+        await _stand.Directory.DisposeAsync();
+        if (isFileGone)
+        {
+            Disk.Lose(Segment(0));
+        }
+        else
+        {
+            Disk.WriteAll($"/data/{OffsetCheckpointFile.LogStart}", "0\n1\norders 0 4\n"u8.ToArray());
+        }
+
+        _stand.Start();
+        await _stand.RestartCleanly();
+        Assert.True(_stand.Log.HasLostStart);
+
+        _stand.Directory.OpenSoundPart(LogStand.Partition, LogStand.TopicId, _stand.Config);
+        await _stand.RestartCleanly();
+        Assert.Equal((0, 0, false), (_stand.Log.LogStartOffset, _stand.Log.LogEndOffset, _stand.Log.HasLostStart));
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("0\n3\n0 0\n", false)]
+    [InlineData("0\n3\n0 0\n5 2\n2 4\n", false)]
+    [InlineData("0\n3\n0 0\n1 2\n3 4\n", true)]
+    public async Task Leader_epochs_that_are_gone_or_wrong_are_made_anew_from_the_log(string? text, bool isDoubted)
+    {
+        await _stand.Directory.DisposeAsync();
+        Disk.Lose(_stand.PathOf(LeaderEpochFile.Name));
+        if (text is not null)
+        {
+            Disk.WriteAll(_stand.PathOf(LeaderEpochFile.Name), Encoding.UTF8.GetBytes(text));
+        }
+
+        _stand.Start();
+
+        Assert.Equal([new(0, 0), new(1, 2), new(2, 4)], _stand.Log.EpochEntries());
+        Assert.Equal(isDoubted, _stand.Log.DamagedOffset is not null);
+    }
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(14)]
+    public void A_wrong_base_offset_or_epoch_in_the_last_batch_is_damage_though_no_CRC_covers_it(int position)
+    {
+        Disk.Kill();
+        Disk.FlipBit(Segment(4), BatchBytes + position, 0);
+
+        _stand.Start();
+        _stand.Log.CheckEpochs(leaderEpoch: 2);
+
+        Assert.InRange(_stand.Log.DamagedOffset!.Value, 4, 5);
+    }
+
+    [Theory]
+    [InlineData("orders-0", -1)]
+    [InlineData(OffsetCheckpointFile.RecoveryPoint, -1)]
+    [InlineData(OffsetCheckpointFile.Cleaner, 7)]
+    public async Task A_clean_stop_vouches_only_for_logs_that_can_be_held_against_it(string lost, long brokerEpoch)
+    {
+        await _stand.Directory.DisposeAsync();
+        Disk.Lose($"/data/{lost}");
+
+        _stand.Start();
+
+        Assert.Equal(brokerEpoch, _stand.Directory.PreviousBrokerEpoch);
+        Assert.Equal([new(LogStand.Partition, LogStand.TopicId)], _stand.Directory.StoredPartitions());
+    }
+
+    [Fact]
+    public async Task A_tombstone_stays_until_it_is_released_and_that_is_remembered()
+    {
+        var stand = new LogStand(config: new LogConfig { IsCompacted = true, DeleteRetentionMs = 0 });
+        stand.Log.ReleaseTombstonesBelow(0);
+        stand.MustAppend(CompactionRecords.Batch("k", null));
+        Assert.Equal([true, true], [HasTombstoneAfterCleaning(), HasTombstoneAfterCleaning()]);
+
+        stand.Log.ReleaseTombstonesBelow(1);
+        Assert.False(HasTombstoneAfterCleaning());
+
+        await stand.RestartCleanly();
+        Assert.Equal(1, stand.Log.TombstonesGoneBelow);
+
+        bool HasTombstoneAfterCleaning()
+        {
+            stand.MustAppend(CompactionRecords.Batch("other", "v"));
+            stand.Log.Roll();
+            stand.Flush();
+            stand.Directory.Clean(stand.Log, long.MaxValue);
+            return CompactionRecords.Of(stand.ReadAll()).Exists(record => record.Key == "k");
+        }
+    }
+
+    [Fact]
+    public void A_failure_of_syncfs_may_be_another_programs_and_takes_no_directory_offline()
+    {
+        var stand = new LogStand(logs: 20);
+        stand.Simulation!.Fault = (call, _) => call == "syncfs" ? DiskException.InputOutputError : 0;
+        Array.ForEach(stand.Logs, log => log.Append(TestBatches.Sequence(TestBatches.Make()), AppendOrigin.Client, 1));
+        stand.Flush();
+
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Directory.Prepare(
+            [.. Enumerable.Range(0, 20).Select(index => new NewLog(new("new", index), Guid.NewGuid(), stand.Config))]);
+
+        Assert.False(stand.Directory.IsOffline);
+        stand.CutPower(survival: 0);
+        Assert.All(stand.Logs, log => Assert.Equal((1, 1), (log.LogEndOffset, log.LatestEpoch)));
+    }
+
+    private string Segment(long baseOffset) => _stand.LogPath(baseOffset, SegmentNames.Log);
+
+    private async Task TearTheEndAsync()
+    {
+        await _stand.Directory.DisposeAsync();
+        Disk.Shorten(Segment(4), BatchBytes + 10);
+        Assert.Throws<LogCorruptException>(_stand.Start);
+    }
+
+    private IEnumerable<long> StrayLengths() => Disk.ListDirectories("/data")
+        .Where(name => name.EndsWith("-stray", StringComparison.Ordinal))
+        .SelectMany(name => Disk.ListFiles($"/data/{name}").Select(file => Disk.FileLength($"/data/{name}/{file}")));
+}
