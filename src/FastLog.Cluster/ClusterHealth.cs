@@ -53,6 +53,9 @@ internal sealed class ClusterHealth
             && partition.HasReplica(broker.Id) && !broker.HasOnlineDirectory(partition.DirectoryOf(broker.Id)))
         : 0;
 
+    /// <summary>How often a replica of this broker was found damaged or gone.</summary>
+    public long DamagedReplicasCount => _node.Replicas.DamagedCount;
+
     /// <summary>How often a partition of the cluster got another leader.</summary>
     public long ElectionsCount => Volatile.Read(ref _electionsCount);
 
@@ -89,7 +92,7 @@ internal sealed class ClusterHealth
                 {
                     Interlocked.Increment(ref _electionsCount);
                     Interlocked.Add(
-                        ref _uncleanElectionsCount, partition.LeaderRecoveryState == PartitionImage.Recovering ? 1 : 0);
+                        ref _uncleanElectionsCount, partition.UncleanEpoch == partition.LeaderEpoch ? 1 : 0);
                 }
             }
         }

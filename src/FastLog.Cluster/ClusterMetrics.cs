@@ -103,7 +103,10 @@ public static class ClusterMetrics
             "Partitions led here that are on their way to other brokers.");
         meter.CreateObservableGauge(
             "fastlog.replicas.offline", () => health.OfflineReplicasCount, null,
-            "Replicas of this broker that lie in a log directory that is not online.");
+            "Replicas of this broker that are damaged, or lie in a log directory that is not online.");
+        meter.CreateObservableCounter(
+            "fastlog.replicas.damaged", () => health.DamagedReplicasCount, null,
+            "Replicas of this broker that were found damaged or gone.");
         meter.CreateObservableGauge(
             "fastlog.partitions.offline", () => health.OfflineCount, null,
             "Partitions of the cluster that nobody leads, or whose log failed here.");
@@ -134,6 +137,12 @@ public static class ClusterMetrics
 
     private static void AttachReplication(Meter meter, BrokerReplication replication)
     {
+        meter.CreateObservableGauge(
+            "fastlog.replicas.refusing", () => replication.RefusingCount, null,
+            "Replicas of this broker that do not follow their leader, because it lacks committed records.");
+        meter.CreateObservableCounter(
+            "fastlog.truncations.unclean", () => replication.Replicator.Context.UncleanTruncationsCount, null,
+            "Replicas of this broker that gave up committed records after an unclean election.");
         meter.CreateObservableCounter(
             "fastlog.isr.shrinks", () => replication.IsrShrinksCount, null,
             "Changes by which followers left the in-sync replicas of partitions led here.");

@@ -63,6 +63,7 @@ internal sealed partial class BrokerConfigReader
     private ReplicationConfig Replication(BrokerListeners listeners) => new()
     {
         LagMsMax = Long("replica.lag.time.max.ms"),
+        CleanerWaitMsMax = Long("log.cleaner.replica.wait.max.ms"),
         FetchPartitionBytesMax = Int("replica.fetch.max.bytes"),
         FetchBytesMax = Int("replica.fetch.response.max.bytes"),
         FetchBytesMin = Int("replica.fetch.min.bytes"),

@@ -114,7 +114,11 @@ internal sealed class FetchReads
                 && target.FetchOffset <= partition.Log.LogEndOffset)
             {
                 read.Refusal = partition.OnFollowerFetch(new FollowerFetch(
-                    limits.FollowerId, limits.FollowerEpoch, target.FetchOffset, target.LogStartOffset));
+                    limits.FollowerId,
+                    limits.FollowerEpoch,
+                    target.FetchOffset,
+                    target.LogStartOffset,
+                    target.CleanedOffset));
             }
         }
     }

@@ -143,6 +143,9 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         partition.LogStartOffset = read.Error == ErrorCode.None ? read.LogStartOffset : -1;
         partition.LastStableOffset = read.Error == ErrorCode.None ? read.LastStableOffset : -1;
         partition.PreferredReadReplica = read.PreferredReplica;
+        partition.TombstonesGoneBelow = read is { Error: ErrorCode.None, Target.CleanedOffset: >= 0, Partition: { } led }
+            ? Math.Min(led.Log.TombstonesGoneBelow, read.HighWatermark)
+            : -1;
         partition.AbortedTransactions = AbortedOf(read);
         if (read.DivergingEpoch is { } diverging)
         {

@@ -44,7 +44,8 @@ internal readonly record struct FetchContext(FetchSession? Session, bool Increme
             partition.PartitionMaxBytes,
             partition.CurrentLeaderEpoch,
             partition.LastFetchedEpoch,
-            partition.LogStartOffset);
+            partition.LogStartOffset,
+            partition.CleanedOffset);
 
     private static FetchContext OpenSession(
         FetchRequest request, bool usesTopicIds, FetchSessionCache sessions, bool follower)

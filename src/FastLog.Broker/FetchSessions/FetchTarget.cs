@@ -9,6 +9,7 @@ namespace FastLog.Broker.FetchSessions;
 /// <param name="CurrentLeaderEpoch">Leader epoch the client knows, -1 if none.</param>
 /// <param name="LastFetchedEpoch">Epoch of the last record the fetcher has, -1 if none.</param>
 /// <param name="LogStartOffset">Start of a follower's log, -1 if none.</param>
+/// <param name="CleanedOffset">How far a follower has compacted its log, -1 if it does not say.</param>
 internal readonly record struct FetchTarget(
     string? Topic,
     Guid TopicId,
@@ -17,4 +18,5 @@ internal readonly record struct FetchTarget(
     int PartitionMaxBytes,
     int CurrentLeaderEpoch,
     int LastFetchedEpoch,
-    long LogStartOffset = -1);
+    long LogStartOffset = -1,
+    long CleanedOffset = -1);

@@ -63,8 +63,7 @@ internal sealed partial class ApiVersionsHandler(IBrokerView broker) : RequestHa
     private void AddFeatures(ApiVersionsResponse response, short version)
     {
         var image = broker.Image;
-        // A node that is only a controller is no broker of the cluster.
-        foreach (var feature in image.FindBroker(broker.NodeId)?.Features ?? FeatureLevels.Supported)
+        foreach (var feature in FeatureLevels.Supported)
         {
             // Version 3 clients cannot read a minimum of 0; Kafka hides such features from them.
             if (version >= 4 || feature.MinLevel > 0)

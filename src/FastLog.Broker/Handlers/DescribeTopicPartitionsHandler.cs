@@ -124,8 +124,11 @@ internal sealed class DescribeTopicPartitionsHandler(IBrokerView broker, int par
             partition.ReplicaNodes.AddRange(image.Replicas);
             partition.IsrNodes.AddRange(image.Isr);
             OfflineReplicas.AddTo(partition.OfflineReplicas, image, cluster);
-            partition.EligibleLeaderReplicas = [.. image.EligibleLeaderReplicas];
-            partition.LastKnownElr = [.. image.LastKnownElr];
+            // As KIP-966 has it: who may lead at once, and who could before it crashed.
+            var (former, doubted, _) = image.Succession;
+            partition.EligibleLeaderReplicas =
+                [.. image.EligibleLeaderReplicas.Union(former).Except(doubted).Except(image.Isr)];
+            partition.LastKnownElr = [.. former.Length > 0 ? doubted : image.LastKnownElr];
         }
     }
 

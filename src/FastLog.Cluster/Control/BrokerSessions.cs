@@ -1,8 +1,11 @@
+using FastLog.Cluster.Images;
+using FastLog.Protocol.Messages;
+
 namespace FastLog.Cluster.Control;
 
 /// <summary>
-/// Which brokers the active controller has heard of lately, and how far they have read the metadata. A new controller
-/// begins with new sessions. The time comes in with each call.
+/// Which brokers the active controller has heard of lately, how far they have read the metadata, and what they say of
+/// their logs. A new controller begins with new sessions. The time comes in with each call.
 /// </summary>
 /// <param name="timeoutMs">broker.session.timeout.ms: a broker that is silent for longer is taken for gone.</param>
 internal sealed class BrokerSessions(long timeoutMs)
@@ -16,7 +19,7 @@ internal sealed class BrokerSessions(long timeoutMs)
         {
             if (!broker.IsFenced)
             {
-                Begin(broker.Id, broker.Epoch, nowMs);
+                _sessions[broker.Id] = new Session(broker.Epoch) { HeardMs = nowMs, IsAssumed = true };
             }
         }
     }
@@ -34,8 +37,35 @@ internal sealed class BrokerSessions(long timeoutMs)
         }
 
         session.HeardMs = nowMs;
+        session.IsAssumed = false;
         session.MetadataOffset = metadataOffset;
     }
+
+    /// <summary>A heartbeat's reports take the place of those before.</summary>
+    public void TakeReports(BrokerImage broker, IEnumerable<BrokerHeartbeatRequest.ReplicaLog> reports)
+    {
+        var session = Find(broker.Id, broker.Epoch)!;
+        session.Reports = null;
+        foreach (var report in reports)
+        {
+            (session.Reports ??= [])[(report.TopicId, report.PartitionIndex)] = new ReplicaReport(
+                report.LeaderEpoch, new LogEnd(report.LastEpoch, report.EndOffset), report.HighWatermark);
+        }
+    }
+
+    /// <summary>What this run of a broker said of a replica in a leader epoch; null for nothing.</summary>
+    public ReplicaReport? FindReport(BrokerImage broker, Guid topicId, int index, int leaderEpoch) =>
+        Find(broker.Id, broker.Epoch)?.Reports is { } reports
+        && reports.TryGetValue((topicId, index), out var report)
+        && report.LeaderEpoch == leaderEpoch ? report : null;
+
+    /// <summary>A follower refuses a leader. False if it has before: one that refuses all must not move them for
+    /// ever.</summary>
+    public bool IsFirstRefusal(BrokerImage follower, Guid topicId, int index, int leaderId) =>
+        Find(follower.Id, follower.Epoch)?.Refusals.Add((topicId, index, leaderId)) == true;
+
+    /// <summary>Whether this controller has heard this run of the broker itself.</summary>
+    public bool WasHeard(BrokerImage broker) => Find(broker.Id, broker.Epoch) is { IsAssumed: false };
 
     /// <summary>A run of a broker has gone, or may go.</summary>
     public void End(int brokerId, long brokerEpoch)
@@ -100,6 +130,12 @@ internal sealed class BrokerSessions(long timeoutMs)
         public long BrokerEpoch { get; } = brokerEpoch;
 
         public long HeardMs { get; set; }
+
+        public bool IsAssumed { get; set; }
+
+        public Dictionary<(Guid TopicId, int Index), ReplicaReport>? Reports { get; set; }
+
+        public HashSet<(Guid TopicId, int Index, int LeaderId)> Refusals { get; } = [];
 
         public long MetadataOffset { get; set; } = -1;
 

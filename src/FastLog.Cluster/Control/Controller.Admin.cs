@@ -19,7 +19,9 @@ public sealed partial class Controller
     {
         ArgumentNullException.ThrowIfNull(updates);
         var (error, message, result) = await RunAsync(
-            image => _state.UpdateFeatures(image, nodeId, updates, validateOnly), cancellation).ConfigureAwait(false);
+            image => _state.UpdateFeatures(
+                image, nodeId, updates, validateOnly, [.. _quorum.Voters.Voters.Select(voter => voter.Id)]),
+            cancellation).ConfigureAwait(false);
         if (result is { Error: ErrorCode.None } && !validateOnly)
         {
             _logger.LogInformation(
@@ -41,7 +43,7 @@ public sealed partial class Controller
     {
         // Elections do not hang together, and all partitions may be too many for one batch.
         var (error, message, outcomes) = await RunAsync(
-            image => _state.ElectLeaders(image, type, partitions), cancellation, isAtomic: false)
+            image => _state.ElectLeaders(image, type, partitions, Sessions), cancellation, isAtomic: false)
             .ConfigureAwait(false);
         return (
             error,

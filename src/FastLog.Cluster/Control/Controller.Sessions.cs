@@ -67,6 +67,17 @@ public sealed partial class Controller
         }
     }
 
+    /// <summary>Does what follows from a heartbeat's reports on replicas.</summary>
+    internal async Task FollowReportsAsync(BrokerHeartbeatRequest request)
+    {
+        var outcome = await DecideAsync((image, _) => _state.FollowReports(image, Sessions, request), isAtomic: false)
+            .ConfigureAwait(false);
+        foreach (var warning in outcome.Result ?? [])
+        {
+            _logger.LogWarning("{Warning}", warning);
+        }
+    }
+
     private async Task FenceSilentAsync()
     {
         var nowMs = NowMs;

@@ -18,6 +18,7 @@ public sealed partial class Controller : IDisposable
 
     private readonly ControllerState _state;
     private readonly MetadataPublisher _metadata;
+    private readonly IMetadataQuorum _quorum;
     private readonly DecisionQueue _queue;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -58,6 +59,7 @@ public sealed partial class Controller : IDisposable
         ArgumentNullException.ThrowIfNull(logger);
         _state = state;
         _metadata = metadata;
+        _quorum = quorum;
         _logger = logger;
         _time = time ?? TimeProvider.System;
         _queue = new DecisionQueue(metadata, quorum, Begin, logger, background);

@@ -19,9 +19,10 @@ public sealed class ControllerApis(Controller controller)
     public async ValueTask<BrokerRegistrationResponse> RegisterBrokerAsync(BrokerRegistrationRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var outcome = await Controller.DecideAsync((image, nextOffset) =>
-            State.RegisterBroker(image, Controller.Sessions, request, nextOffset, Controller.NowMs))
-            .ConfigureAwait(false);
+        var outcome = await Controller.DecideAsync(
+            (image, nextOffset) =>
+                State.RegisterBroker(image, Controller.Sessions, request, nextOffset, Controller.NowMs),
+            isAtomic: false).ConfigureAwait(false);
         var response = outcome.Result ?? new BrokerRegistrationResponse { ErrorCode = outcome.Error };
         Controller.TellRegistration(request, response);
         return response;
@@ -44,6 +45,11 @@ public sealed class ControllerApis(Controller controller)
             (image, nextOffset) =>
                 State.Heartbeat(image, Controller.Sessions, request, nextOffset, Controller.NowMs),
             isAtomic: false).ConfigureAwait(false);
+        if (request.Replicas.Count > 0)
+        {
+            await Controller.FollowReportsAsync(request).ConfigureAwait(false);
+        }
+
         return outcome.Result ?? new BrokerHeartbeatResponse { ErrorCode = outcome.Error };
     }
 

@@ -80,25 +80,3 @@ public sealed record CreatePartitionsResult(string Name, ErrorCode Error, string
 /// <param name="FirstId">The first id of the block.</param>
 /// <param name="Count">How many ids the block has; 0 on an error.</param>
 public readonly record struct ProducerIdBlock(ErrorCode Error, long FirstId, int Count);
-
-/// <summary>What a broker says of itself when it starts.</summary>
-public sealed record BrokerRegistration
-{
-    /// <summary>The broker's node.id.</summary>
-    public required int BrokerId { get; init; }
-
-    /// <summary>Id of this run of its process.</summary>
-    public required Guid IncarnationId { get; init; }
-
-    /// <summary>Where clients reach it.</summary>
-    public required IReadOnlyList<BrokerEndPoint> EndPoints { get; init; }
-
-    /// <summary>Features it can work with.</summary>
-    public IReadOnlyList<SupportedFeature> Features { get; init; } = FeatureLevels.Supported;
-
-    /// <summary>broker.rack, or null.</summary>
-    public string? Rack { get; init; }
-
-    /// <summary>Ids of its log directories.</summary>
-    public required IReadOnlyList<Guid> LogDirectoryIds { get; init; }
-}

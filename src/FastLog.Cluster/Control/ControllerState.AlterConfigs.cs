@@ -1,4 +1,5 @@
 using FastLog.Cluster.Configs;
+using FastLog.Cluster.Control;
 using FastLog.Cluster.Images;
 using FastLog.Configs;
 using FastLog.Protocol;
@@ -76,7 +77,7 @@ public sealed partial class ControllerState
     {
         var resource = alteration.Resource;
         var rules = new ConfigResourceRules(_options.Config, image, resource);
-        if (Resolve(rules, alteration, out var after) is { } refusal)
+        if ((Resolve(rules, alteration, out var after) ?? CheckMinIsr(image, resource, after)) is { } refusal)
         {
             return refusal;
         }
@@ -106,6 +107,18 @@ public sealed partial class ControllerState
         }
         return rules.CheckValues(after);
     }
+
+    // Leaders that know nothing of the succession must count with the same minimum as the controller does.
+    private static Refusal? CheckMinIsr(
+        MetadataImage image, ConfigResource resource, Dictionary<string, string> values) =>
+        resource is { Type: ConfigResourceType.Broker, Name.Length: > 0 }
+        && values.ContainsKey(PartitionRules.MinIsrName)
+        && image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0
+            ? new Refusal(
+                ErrorCode.InvalidConfig,
+                "min.insync.replicas cannot be set for one broker while eligible leader replicas are enabled. "
+                + "Set it for all brokers, or for a topic.")
+            : null;
 
     private static Refusal? CheckForm(ConfigAlteration alteration)
     {
@@ -181,7 +194,7 @@ public sealed partial class ControllerState
         List<MetadataRecord> records, MetadataImage image, ConfigResource resource, List<ConfigRecord> changes)
     {
         if (image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0
-            && changes.Any(change => change.Name == "min.insync.replicas"))
+            && changes.Any(change => change.Name == PartitionRules.MinIsrName))
         {
             var topic = resource.Type == ConfigResourceType.Topic ? resource.Name : "";
             records.Add(RecordVersions.Versioned(new ClearElrRecord { TopicName = topic }));

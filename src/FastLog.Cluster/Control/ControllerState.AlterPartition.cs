@@ -69,7 +69,8 @@ public sealed partial class ControllerState
         }
 
         var change = rules.Change(asked.PartitionIndex);
-        change.Election = rules.IsUncleanAllowed ? PartitionElection.Unclean : PartitionElection.Online;
+        change.Election = rules.Election;
+        change.GoesOnAt = asked.GoesOnAtOffset < 0 ? null : new LogEnd(asked.GoesOnAtEpoch, asked.GoesOnAtOffset);
         change.Isr = [.. newIsr.Select(state => state.BrokerId)];
         change.RecoveryState = asked.LeaderRecoveryState;
         if (change.ToRecord() is { } record)

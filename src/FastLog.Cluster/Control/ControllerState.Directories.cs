@@ -26,7 +26,7 @@ public sealed partial class ControllerState
         AddPartitionChanges(
             records,
             image,
-            new BrokerMove { Leaving = brokerId },
+            BrokerMove.Leaving(broker),
             partition => partition.HasReplica(brokerId) && !left.HasOnlineDirectory(partition.DirectoryOf(brokerId)));
         records.Add(RecordVersions.Versioned(BrokerRecords.ToDirectoriesRecord(broker, online)));
         return records;
@@ -103,11 +103,12 @@ public sealed partial class ControllerState
 
         // One that lies in a failed directory is neither in sync nor led there.
         var rules = new PartitionRules(_options, image, topic);
-        // One whose directory is lost begins anew in another: it has no more what made it eligible.
-        var isLost = !broker.HasOnlineDirectory(partition.DirectoryOf(broker.Id));
         var change = broker.HasOnlineDirectory(directory)
-            ? rules.Change(index, uncleanlyStopped: isLost ? broker.Id : null)
-            : Change(image, rules, index, partition, new BrokerMove { Leaving = broker.Id });
+            ? rules.Change(index)
+            : Change(image, rules, index, partition, BrokerMove.Leaving(broker));
+        // One that is damaged, or begins anew in another directory, has no more what made it eligible.
+        var isLost = directory == DirectoryIds.Lost || !broker.HasOnlineDirectory(partition.DirectoryOf(broker.Id));
+        change.Doubted = isLost ? broker.Id : null;
         change.DirectoryOf = id => id == broker.Id ? directory : partition.DirectoryOf(id);
         Add(records, change);
         return ErrorCode.None;

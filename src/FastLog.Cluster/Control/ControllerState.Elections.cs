@@ -18,8 +18,12 @@ public sealed partial class ControllerState
     /// <param name="type">The preferred leader, or any.</param>
     /// <param name="partitions">The partitions; null means all, and then those that need no election are not
     /// answered.</param>
-    public Decision<IReadOnlyList<PartitionOutcome>> ElectLeaders(
-        MetadataImage image, ElectionType type, IReadOnlyList<TopicPartition>? partitions)
+    /// <param name="sessions">What the brokers say of their logs: an unclean election takes the longest.</param>
+    internal Decision<IReadOnlyList<PartitionOutcome>> ElectLeaders(
+        MetadataImage image,
+        ElectionType type,
+        IReadOnlyList<TopicPartition>? partitions,
+        BrokerSessions? sessions = null)
     {
         ArgumentNullException.ThrowIfNull(image);
         Invariant.Check(
@@ -28,7 +32,7 @@ public sealed partial class ControllerState
         var outcomes = new List<PartitionOutcome>();
         foreach (var (topic, index) in partitions?.Distinct() ?? AllPartitions(image))
         {
-            var outcome = Elect(image, type, topic, index, records);
+            var outcome = Elect(image, sessions, type, new TopicPartition(topic, index), records);
             if (partitions is not null || outcome.Error != ErrorCode.ElectionNotNeeded)
             {
                 outcomes.Add(outcome);
@@ -64,8 +68,13 @@ public sealed partial class ControllerState
             topic => Enumerable.Range(0, topic.PartitionsCount).Select(index => new TopicPartition(topic.Name, index)));
 
     private PartitionOutcome Elect(
-        MetadataImage image, ElectionType type, string topic, int index, List<MetadataRecord> records)
+        MetadataImage image,
+        BrokerSessions? sessions,
+        ElectionType type,
+        TopicPartition asked,
+        List<MetadataRecord> records)
     {
+        var (topic, index) = asked;
         if (image.FindTopic(topic) is not { } found)
         {
             return new(topic, index, ErrorCode.UnknownTopicOrPartition, $"No such topic as {topic}");
@@ -83,8 +92,9 @@ public sealed partial class ControllerState
         }
 
         var change = new PartitionRules(_options, image, found).Change(index);
-        change.Election = isPreferred ? PartitionElection.Preferred : PartitionElection.Unclean;
-        if (change.ToRecord() is not { } record)
+        change.Election = isPreferred ? PartitionElection.Preferred : PartitionElection.Salvage;
+        change.Sessions = sessions;
+        if (change.ToRecord() is not { Leader: >= 0 } record)
         {
             var error = isPreferred ? ErrorCode.PreferredLeaderNotAvailable : ErrorCode.EligibleLeadersNotAvailable;
             return new(topic, index, error, error.Message());

@@ -13,8 +13,13 @@ public sealed partial class ControllerState
     /// <param name="controllerId">The node that decides, for the messages.</param>
     /// <param name="updates">The features; of one that is named twice the last is meant.</param>
     /// <param name="validateOnly">Check and answer, but change nothing.</param>
+    /// <param name="voters">The controllers of the quorum: any of them may be the next to lead.</param>
     public Decision<UpdateFeaturesResult> UpdateFeatures(
-        MetadataImage image, int controllerId, IReadOnlyList<FeatureUpdate> updates, bool validateOnly)
+        MetadataImage image,
+        int controllerId,
+        IReadOnlyList<FeatureUpdate> updates,
+        bool validateOnly,
+        IReadOnlyList<int>? voters = null)
     {
         ArgumentNullException.ThrowIfNull(image);
         ArgumentNullException.ThrowIfNull(updates);
@@ -22,7 +27,10 @@ public sealed partial class ControllerState
         var meant = updates.GroupBy(update => update.Name).Select(group => group.Last()).ToList();
         foreach (var update in meant)
         {
-            if ((FindFault(image, controllerId, update) ?? FindUnmetNeed(image, update, meant)) is { } fault)
+            var fault = FindFault(image, controllerId, update)
+                ?? FindUnsupportedByVoter(image, (voters ?? []).Where(id => id != controllerId), update)
+                ?? FindUnmetNeed(image, update, meant);
+            if (fault is not null)
             {
                 var message = "The update failed for all features since the following feature had an error: "
                     + $"Invalid update version {update.Level} for feature {update.Name}. {fault}";
@@ -65,7 +73,7 @@ public sealed partial class ControllerState
     // Who is eligible hangs on min.insync.replicas: all brokers must see the same one.
     private IEnumerable<ConfigRecord> ShareMinIsr(MetadataImage image)
     {
-        const string Name = "min.insync.replicas";
+        const string Name = Control.PartitionRules.MinIsrName;
         if (!image.FindConfigs(LiveBrokerConfig.AllBrokers).ContainsKey(Name))
         {
             yield return Record(LiveBrokerConfig.AllBrokers, Name, _options.Config.Given.Values.Resolve(Name).Value);
@@ -113,6 +121,14 @@ public sealed partial class ControllerState
         }
         return null;
     }
+
+    private static string? FindUnsupportedByVoter(MetadataImage image, IEnumerable<int> voters, FeatureUpdate update) =>
+        LevelOf(image, FeatureLevels.MetadataVersion) < FeatureLevels.OldestMetadataVersionWithControllers
+            ? null
+            : voters.Select(id => image.Controllers.FirstOrDefault(controller => controller.Id == id) is { } voter
+                    ? FindUnsupported($"Controller {id}", voter.Features, update)
+                    : $"Controller {id} has not registered, and may not support this feature.")
+                .FirstOrDefault(fault => fault is not null);
 
     private static string? FindUnsupported(string who, IReadOnlyList<SupportedFeature> supported, FeatureUpdate update)
     {

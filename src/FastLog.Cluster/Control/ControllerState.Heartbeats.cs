@@ -24,6 +24,7 @@ public sealed partial class ControllerState
 
         var records = new List<MetadataRecord>();
         sessions.Touch(broker.Id, broker.Epoch, request.CurrentMetadataOffset, nowMs);
+        sessions.TakeReports(broker, request.Replicas);
         var phase = NextPhase(image, sessions, broker, request);
         switch (phase)
         {
@@ -31,7 +32,7 @@ public sealed partial class ControllerState
                 records.AddRange(Fence(image, broker));
                 break;
             case BrokerPhase.Active when broker.IsFenced:
-                records.AddRange(Unfence(image, broker));
+                records.AddRange(Unfence(image, sessions, broker));
                 break;
             case BrokerPhase.ShuttingDown:
                 records.AddRange(BeginShutdown(image, broker));
@@ -97,8 +98,10 @@ public sealed partial class ControllerState
             return request.WantShutDown ? BrokerPhase.MayStop : BrokerPhase.Fenced;
         }
 
+        // Leaders need a controller's word to go on without a follower, and this one may take the quorum with it.
+        var isController = image.Controllers.Any(controller => controller.Id == broker.Id);
         return !request.WantShutDown ? BrokerPhase.Active
-            : HasLeaderships(image, broker.Id) ? BrokerPhase.ShuttingDown
+            : isController || HasLeaderships(image, broker.Id) ? BrokerPhase.ShuttingDown
             : BrokerPhase.MayStop;
     }
 
@@ -109,19 +112,19 @@ public sealed partial class ControllerState
     private List<MetadataRecord> Fence(MetadataImage image, BrokerImage broker)
     {
         var records = new List<MetadataRecord>();
-        AddPartitionChanges(records, image, new BrokerMove { Leaving = broker.Id }, InSyncWith(broker.Id));
+        AddPartitionChanges(records, image, BrokerMove.Leaving(broker), InSyncWith(broker.Id));
         records.Add(RecordVersions.Versioned(BrokerRecords.ToFenceRecord(broker)));
         return records;
     }
 
-    private List<MetadataRecord> Unfence(MetadataImage image, BrokerImage broker)
+    private List<MetadataRecord> Unfence(MetadataImage image, BrokerSessions sessions, BrokerImage broker)
     {
         var unfenced = BrokerRecords.ToUnfenceRecord(broker.Id, broker.Epoch);
         var records = new List<MetadataRecord> { RecordVersions.Versioned(unfenced) };
         AddPartitionChanges(
             records,
             image,
-            new BrokerMove { Coming = broker.Id },
+            new BrokerMove(broker.Id, broker with { IsFenced = false }) { Sessions = sessions },
             partition => partition.Leader == PartitionImage.NoLeader);
         return records;
     }
@@ -134,7 +137,7 @@ public sealed partial class ControllerState
             records.Add(RecordVersions.Versioned(BrokerRecords.ToShutdownRecord(broker)));
         }
 
-        AddPartitionChanges(records, image, new BrokerMove { Leaving = broker.Id }, InSyncWith(broker.Id));
+        AddPartitionChanges(records, image, BrokerMove.Leaving(broker), InSyncWith(broker.Id));
         return records;
     }
 

@@ -28,14 +28,17 @@ public sealed partial class ControllerState
     private static PartitionChange Change(
         MetadataImage image, PartitionRules rules, int index, PartitionImage partition, BrokerMove move)
     {
-        var change = rules.Change(index, IsActive, move.UncleanlyStopped);
-        change.Election = rules.IsUncleanAllowed ? PartitionElection.Unclean : PartitionElection.Online;
-        change.Isr = Array.FindAll(partition.Isr, id => !IsLeaving(id));
+        var change = rules.Change(index);
+        change.BrokerOf = id => id == move.Id ? move.After : image.FindBroker(id);
+        change.Election = rules.Election;
+        change.Sessions = move.Sessions;
+        change.Doubted = move.IsDoubted ? move.Id : null;
+        if (move.After is not { IsActive: true })
+        {
+            change.Isr = Array.FindAll(partition.Isr, id => id != move.Id);
+        }
+
         return change;
-
-        bool IsLeaving(int id) => id == move.Leaving || id == move.UncleanlyStopped;
-
-        bool IsActive(int id) => !IsLeaving(id) && (id == move.Coming || image.FindBroker(id) is { IsActive: true });
     }
 
     private static void Add(List<MetadataRecord> records, PartitionChange change)
@@ -49,9 +52,8 @@ public sealed partial class ControllerState
     private static Func<PartitionImage, bool> InSyncWith(int brokerId) =>
         partition => Array.IndexOf(partition.Isr, brokerId) >= 0 || partition.Leader == brokerId;
 
-    private static Func<PartitionImage, bool> EligibleWith(int brokerId) =>
-        partition => Array.IndexOf(partition.Isr, brokerId) >= 0
-            || Array.IndexOf(partition.EligibleLeaderReplicas, brokerId) >= 0;
+    private static Func<PartitionImage, bool> HeldBy(int brokerId) =>
+        partition => partition.HasReplica(brokerId) && partition.Holders.Contains(brokerId);
 
     private static bool HasLeaderships(MetadataImage image, int brokerId)
     {
@@ -70,15 +72,18 @@ public sealed partial class ControllerState
     }
 
     /// <summary>A broker that the image has otherwise than it will be once the records being decided count.</summary>
-    private readonly record struct BrokerMove
+    /// <param name="Id">The broker.</param>
+    /// <param name="After">As it will be; null for unregistered. Unless it is active it leaves the in-sync
+    /// replicas.</param>
+    private readonly record struct BrokerMove(int Id, BrokerImage? After)
     {
+        /// <summary>It may have lost what it had.</summary>
+        public bool IsDoubted { get; init; }
+
+        /// <summary>What the brokers say of their logs, where that may decide an election.</summary>
+        public BrokerSessions? Sessions { get; init; }
+
         /// <summary>It leads nothing any more and leaves the in-sync replicas.</summary>
-        public int? Leaving { get; init; }
-
-        /// <summary>It may lead from here on.</summary>
-        public int? Coming { get; init; }
-
-        /// <summary>It may have lost what it had: it leaves, and is not eligible later either.</summary>
-        public int? UncleanlyStopped { get; init; }
+        public static BrokerMove Leaving(BrokerImage broker) => new(broker.Id, broker with { IsFenced = true });
     }
 }

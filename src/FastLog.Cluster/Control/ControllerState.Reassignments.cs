@@ -92,22 +92,20 @@ public sealed partial class ControllerState
         change.Replicas = [.. partition.Replicas.Except(partition.AddingReplicas)];
         change.Isr = [.. partition.Isr.Except(partition.AddingReplicas)];
         (change.Adding, change.Removing) = ([], []);
-        change.Election = rules.IsUncleanAllowed ? PartitionElection.Unclean : PartitionElection.Online;
+        change.Election = rules.Election;
         if (change.Replicas.Length == 0)
         {
             return ManualAssignment.Refuse("Invalid replica assignment: addingReplicas contains all replicas.");
         }
 
-        if (change.Isr.Length == 0)
-        {
-            change.Isr = change.Replicas[..1];
-            return rules.IsUncleanAllowed
-                ? null
-                : ManualAssignment.Refuse(
-                    $"Unable to revert partition assignment for {wanted.Topic}:{wanted.Partition} because it would "
-                    + "require an unclean leader election.");
-        }
-
-        return null;
+        // Without eligible leader replicas the in-sync ones must not be empty, nor name who is no replica.
+        change.Isr = change.Isr.Length > 0 || partition.Holders.Any(change.Replicas.Contains)
+            ? change.Isr
+            : change.Replicas[..1];
+        return rules.IsUncleanAllowed || partition.Holders.Any(change.Replicas.Contains)
+            ? null
+            : ManualAssignment.Refuse(
+                $"Unable to revert partition assignment for {wanted.Topic}:{wanted.Partition} because it would "
+                + "require an unclean leader election.");
     }
 }

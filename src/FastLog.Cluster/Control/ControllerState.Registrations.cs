@@ -25,12 +25,16 @@ public sealed partial class ControllerState
         var records = new List<MetadataRecord>();
         var existing = image.FindBroker(request.BrokerId);
         var isSameRun = existing?.IncarnationId == request.IncarnationId;
-        if (existing is not null && !isSameRun)
+        var broker = ToImage(request);
+        if (!isSameRun)
         {
-            AddEndOfRun(records, image, existing, request.PreviousBrokerEpoch);
+            // Who knows the epoch of its last run wrote it down when that run stopped cleanly. After any other end a
+            // broker may lack records that it had.
+            var move = new BrokerMove(broker.Id, broker) { IsDoubted = existing?.Epoch != request.PreviousBrokerEpoch };
+            AddPartitionChanges(records, image, move, HeldBy(broker.Id));
         }
 
-        var broker = ToImage(request) with
+        broker = broker with
         {
             Epoch = isSameRun ? existing!.Epoch : nextOffset + records.Count,
             IsFenced = !isSameRun || existing!.IsFenced,
@@ -78,7 +82,7 @@ public sealed partial class ControllerState
             [RecordVersions.Versioned(ControllerRecords.ToRecord(controller))], new ControllerRegistrationResponse());
     }
 
-    private static ErrorCode? CheckRegistration(
+    private ErrorCode? CheckRegistration(
         MetadataImage image, BrokerSessions sessions, BrokerRegistrationRequest request, long nowMs)
     {
         if (request.ClusterId != image.ClusterId)
@@ -86,11 +90,10 @@ public sealed partial class ControllerState
             return ErrorCode.InconsistentClusterId;
         }
 
-        // Who names the epoch of the run before has read it from the marker of that run's clean stop.
         if (image.FindBroker(request.BrokerId) is { } existing
             && existing.IncarnationId != request.IncarnationId
-            && existing.Epoch != request.PreviousBrokerEpoch
-            && sessions.IsAlive(existing.Id, existing.Epoch, nowMs))
+            && sessions.IsAlive(existing.Id, existing.Epoch, nowMs)
+            && !HasEnded(existing, sessions, request))
         {
             return ErrorCode.DuplicateBrokerRegistration;
         }
@@ -112,6 +115,13 @@ public sealed partial class ControllerState
             ? null
             : ErrorCode.UnsupportedVersion;
     }
+
+    // Who names the epoch of the run before has read it from the marker of that run's clean stop. After an outage of
+    // all, nobody has heard that run, and who holds the lock of its directory, or its place in this process, follows it.
+    private bool HasEnded(BrokerImage before, BrokerSessions sessions, BrokerRegistrationRequest request) =>
+        before.Epoch == request.PreviousBrokerEpoch
+        || (!sessions.WasHeard(before)
+            && (before.Id == _options.Config.Given.NodeId || request.LogDirs.Any(before.LogDirectoryIds.Contains)));
 
     private static bool HasDirectoryOfAnother(MetadataImage image, BrokerRegistrationRequest request)
     {
@@ -164,21 +174,4 @@ public sealed partial class ControllerState
         IsFenced = true,
         LogDirectoryIds = [.. request.LogDirs],
     };
-
-    // Who knows the epoch of its last run wrote it down when that run stopped cleanly. After any other end a broker may
-    // lack records that it had, and with eligible leader replicas that counts.
-    private void AddEndOfRun(List<MetadataRecord> records, MetadataImage image, BrokerImage broker, long previousEpoch)
-    {
-        var isUnclean = previousEpoch != broker.Epoch
-            && image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0;
-        if (isUnclean)
-        {
-            AddPartitionChanges(
-                records, image, new BrokerMove { UncleanlyStopped = broker.Id }, EligibleWith(broker.Id));
-        }
-        else if (!broker.IsFenced)
-        {
-            AddPartitionChanges(records, image, new BrokerMove { Leaving = broker.Id }, InSyncWith(broker.Id));
-        }
-    }
 }

@@ -27,7 +27,7 @@ public sealed partial class ControllerState
         }
 
         var records = new List<MetadataRecord>();
-        AddPartitionChanges(records, image, new BrokerMove { UncleanlyStopped = brokerId }, EligibleWith(brokerId));
+        AddPartitionChanges(records, image, new BrokerMove(brokerId, null) { IsDoubted = true }, HeldBy(brokerId));
         records.Add(RecordVersions.Versioned(
             new UnregisterBrokerRecord { BrokerId = brokerId, BrokerEpoch = broker.Epoch }));
         return new(records, ErrorCode.None);

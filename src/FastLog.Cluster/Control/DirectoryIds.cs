@@ -10,6 +10,9 @@ public static class DirectoryIds
     /// <summary>The broker has not said yet in which directory the replica is.</summary>
     public static Guid Unassigned { get; } = new("00000000-0000-0000-0000-000000000001");
 
+    /// <summary>The replica is in no directory that can serve it: its log is gone or damaged.</summary>
+    public static Guid Lost { get; } = new("00000000-0000-0000-0000-000000000002");
+
     /// <summary>The replica was placed before brokers told their directories.</summary>
     public static Guid Migrating { get; } = Guid.Empty;
 

@@ -63,6 +63,7 @@ public static class FeatureLevels
         new(MetadataVersion, NewestMetadataVersion),
         new(GroupVersion, 1),
         new(TransactionVersion, 2),
+        new(EligibleLeaderReplicasVersion, 1),
     ];
 
     /// <summary>What this broker can work with.</summary>
@@ -75,6 +76,12 @@ public static class FeatureLevels
         new(ShareVersion, 0, 1),
         new(MetadataVersion, OldestMetadataVersion, NewestMetadataVersion),
     ];
+
+    /// <summary>
+    /// What a broker announces beside them: it tells where its logs end and how far they are compacted, and as a leader
+    /// it waits for the <see cref="Images.Succession"/>. No cluster has a level of it; each broker counts for itself.
+    /// </summary>
+    public static SupportedFeature ReplicaReports { get; } = new("fastlog.replica.reports", 0, 1);
 
     /// <summary>Whether the metadata has a place for the directories of replicas; older controllers refuse
     /// them.</summary>

@@ -11,4 +11,8 @@ internal enum PartitionElection
 
     /// <summary>As <see cref="Online"/>, and any live replica where none that is in sync is left.</summary>
     Unclean,
+
+    /// <summary>As <see cref="Unclean"/>, and at last a damaged replica with what it has left. Only an operator asks
+    /// for it.</summary>
+    Salvage,
 }

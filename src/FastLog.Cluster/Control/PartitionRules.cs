@@ -1,10 +1,13 @@
 using System.Globalization;
+using FastLog.Cluster.Configs;
 
 namespace FastLog.Cluster.Control;
 
 /// <summary>What the configuration and the features say about the elections of one topic.</summary>
 internal sealed class PartitionRules
 {
+    public const string MinIsrName = "min.insync.replicas";
+
     private readonly MetadataImage _image;
     private readonly TopicImage _topic;
     private readonly int? _minIsrOfEligibleLeaders;
@@ -19,9 +22,10 @@ internal sealed class PartitionRules
             : settings.IsUncleanElectionEnabled;
         if (image.Features.GetValueOrDefault(FeatureLevels.EligibleLeaderReplicasVersion) > 0)
         {
-            var min = topic.Overrides.TryGetValue("min.insync.replicas", out var own)
-                ? int.Parse(own, CultureInfo.InvariantCulture)
-                : settings.InsyncReplicasMin;
+            // Only a value in the metadata is the leader's too: its own file may say less than this node's.
+            var shared = topic.Overrides.GetValueOrDefault(MinIsrName)
+                ?? image.FindConfigs(LiveBrokerConfig.AllBrokers).GetValueOrDefault(MinIsrName);
+            var min = shared is null ? 1 : int.Parse(shared, CultureInfo.InvariantCulture);
             _minIsrOfEligibleLeaders = Math.Min(min, topic.Partitions[0].Replicas.Length);
         }
     }
@@ -29,20 +33,14 @@ internal sealed class PartitionRules
     /// <summary>Whether records may be lost rather than a partition have no leader.</summary>
     public bool IsUncleanAllowed { get; }
 
+    /// <summary>The election that follows when a partition loses its leader.</summary>
+    public PartitionElection Election => IsUncleanAllowed ? PartitionElection.Unclean : PartitionElection.Online;
+
     /// <summary>A change of a partition, with nothing changed yet.</summary>
     /// <param name="index">The partition.</param>
-    /// <param name="isActive">Whether a broker may lead; null to go by the image.</param>
-    /// <param name="uncleanlyStopped">A broker that may have lost records.</param>
-    public PartitionChange Change(int index, Func<int, bool>? isActive = null, int? uncleanlyStopped = null)
+    public PartitionChange Change(int index) => new(_topic.Id, index, _topic.Partitions[index])
     {
-        var partition = _topic.Partitions[index];
-        return new PartitionChange(_topic.Id, index, partition)
-        {
-            IsAvailable = id => _image.FindBroker(id) is { } broker
-                && (isActive?.Invoke(id) ?? broker.IsActive)
-                && broker.HasOnlineDirectory(partition.DirectoryOf(id)),
-            MinIsrOfEligibleLeaders = _minIsrOfEligibleLeaders,
-            UncleanlyStopped = uncleanlyStopped,
-        };
-    }
+        BrokerOf = _image.FindBroker,
+        MinIsrOfEligibleLeaders = _minIsrOfEligibleLeaders,
+    };
 }

@@ -43,6 +43,23 @@ public sealed record BrokerImage
     /// <summary>Whether it may lead and be in sync: neither fenced nor on its way down.</summary>
     public bool IsActive => !IsFenced && !IsInControlledShutdown;
 
+    /// <summary>Whether it announces <see cref="FeatureLevels.ReplicaReports"/>.</summary>
+    public bool ReportsReplicas
+    {
+        get
+        {
+            for (var i = 0; i < Features.Count; i++)
+            {
+                if (Features[i].Name == FeatureLevels.ReplicaReports.Name)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>Ids of its log directories that are online.</summary>
     public IReadOnlyList<Guid> LogDirectoryIds { get; init; } = [];
 

@@ -31,19 +31,6 @@ internal static class BrokerRecords
         }
     }
 
-    /// <summary>A broker of a new run, which starts fenced.</summary>
-    public static BrokerImage ToImage(BrokerRegistration registration, long epoch) => new()
-    {
-        Id = registration.BrokerId,
-        Epoch = epoch,
-        IncarnationId = registration.IncarnationId,
-        EndPoints = registration.EndPoints,
-        Features = registration.Features,
-        Rack = registration.Rack,
-        IsFenced = true,
-        LogDirectoryIds = registration.LogDirectoryIds,
-    };
-
     public static RegisterBrokerRecord ToRecord(BrokerImage broker)
     {
         var record = new RegisterBrokerRecord

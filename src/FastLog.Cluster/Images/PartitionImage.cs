@@ -1,3 +1,5 @@
+using FastLog.Cluster.Images;
+
 namespace FastLog.Cluster;
 
 /// <summary>One partition as the metadata log describes it. Immutable; the arrays must not be written to.</summary>
@@ -43,10 +45,17 @@ public sealed record PartitionImage
     /// <summary>0 recovered, 1 recovering from an unclean election.</summary>
     public sbyte LeaderRecoveryState { get; init; }
 
-    /// <summary>Who may lead without an operator's word: those in sync; without any the eligible ones, and without
-    /// these the last leader.</summary>
-    internal int[] PossibleLeaders =>
-        Isr.Length > 0 ? Isr : EligibleLeaderReplicas.Length > 0 ? EligibleLeaderReplicas : LastKnownElr;
+    /// <summary>Who may lead when no in-sync replica can.</summary>
+    public Succession Succession { get; init; } = Succession.None;
+
+    /// <summary>The leader epoch that the last unclean election began; -1 when there was none.</summary>
+    public int UncleanEpoch { get; init; } = -1;
+
+    /// <summary>The replicas that were given every committed record.</summary>
+    internal IEnumerable<int> Holders => Isr.Union(EligibleLeaderReplicas).Union(Succession.FormerIsr);
+
+    /// <summary>Who may lead without an operator's word: the holders, and without any the last leader.</summary>
+    internal IEnumerable<int> PossibleLeaders => Holders.Any() ? Holders : LastKnownElr;
 
     /// <summary>Whether the broker holds a replica.</summary>
     /// <param name="brokerId">The broker.</param>

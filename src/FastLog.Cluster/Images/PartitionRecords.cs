@@ -1,3 +1,4 @@
+using FastLog.Cluster.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -28,6 +29,8 @@ internal static class PartitionRecords
         LeaderEpoch = record.LeaderEpoch,
         PartitionEpoch = record.PartitionEpoch,
         LeaderRecoveryState = record.LeaderRecoveryState,
+        Succession = ToSuccession(record.FormerIsr, record.Doubted, new(record.FloorEpoch, record.FloorOffset)),
+        UncleanEpoch = record.UncleanEpoch,
     };
 
     public static PartitionImage Change(PartitionImage before, PartitionChangeRecord record)
@@ -48,6 +51,8 @@ internal static class PartitionRecords
             LeaderRecoveryState = record.LeaderRecoveryState == NoRecoveryStateChange
                 ? before.LeaderRecoveryState
                 : record.LeaderRecoveryState,
+            Succession = ToSuccession(record.FormerIsr, record.Doubted, new(record.FloorEpoch, record.FloorOffset)),
+            UncleanEpoch = IsUncleanElection(before, record) ? before.LeaderEpoch + 1 : before.UncleanEpoch,
         };
     }
 
@@ -61,17 +66,42 @@ internal static class PartitionRecords
             LeaderEpoch = image.LeaderEpoch,
             PartitionEpoch = image.PartitionEpoch,
             LeaderRecoveryState = image.LeaderRecoveryState,
+            FormerIsr = ToTag(image.Succession.FormerIsr),
+            Doubted = ToTag(image.Succession.Doubted),
+            FloorEpoch = image.Succession.Floor.Epoch,
+            FloorOffset = image.Succession.Floor.Offset,
+            UncleanEpoch = image.UncleanEpoch,
         };
         AddAll(record.Replicas, image.Replicas);
         AddAll(record.Isr, image.Isr);
         AddAll(record.RemovingReplicas, image.RemovingReplicas);
         AddAll(record.AddingReplicas, image.AddingReplicas);
         AddAll(record.Directories, image.Directories);
-        // Both are tags, which take room only where they say something.
-        record.EligibleLeaderReplicas = image.EligibleLeaderReplicas is { Length: > 0 } eligible ? [.. eligible] : null;
-        record.LastKnownElr = image.LastKnownElr is { Length: > 0 } lastKnown ? [.. lastKnown] : null;
+        record.EligibleLeaderReplicas = ToTag(image.EligibleLeaderReplicas);
+        record.LastKnownElr = ToTag(image.LastKnownElr);
         return record;
     }
+
+    public static void SetSuccession(PartitionChangeRecord record, Succession succession)
+    {
+        record.FormerIsr = ToTag(succession.FormerIsr);
+        record.Doubted = ToTag(succession.Doubted);
+        (record.FloorEpoch, record.FloorOffset) = succession.Floor;
+    }
+
+    // Kafka's controllers leave the state out of the record when an earlier unclean election has set it already.
+    private static bool IsUncleanElection(PartitionImage before, PartitionChangeRecord record) =>
+        record.Leader >= 0
+        && (record.LeaderRecoveryState == PartitionImage.Recovering
+            || (record.LeaderRecoveryState == NoRecoveryStateChange
+                && before.LeaderRecoveryState == PartitionImage.Recovering
+                && !before.Holders.Contains(record.Leader)));
+
+    private static Succession ToSuccession(MessageList<int>? formerIsr, MessageList<int>? doubted, LogEnd floor) =>
+        formerIsr is null && floor == LogEnd.None ? Succession.None : new(ToArray(formerIsr), ToArray(doubted), floor);
+
+    // A tag takes room only where it says something.
+    private static MessageList<int>? ToTag(int[] brokers) => brokers.Length > 0 ? [.. brokers] : null;
 
     private static int[] ToArray(MessageList<int>? list, int[]? whenNull = null)
     {

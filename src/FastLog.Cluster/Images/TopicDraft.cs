@@ -73,8 +73,10 @@ internal sealed class TopicDraft
         {
             if (_partitions[i].EligibleLeaderReplicas.Length + _partitions[i].LastKnownElr.Length > 0)
             {
-                _partitions[i] = PartitionRecords.Change(
-                    _partitions[i], new PartitionChangeRecord { EligibleLeaderReplicas = [], LastKnownElr = [] });
+                // The succession does not hang on min.insync.replicas, and stays.
+                var cleared = new PartitionChangeRecord { EligibleLeaderReplicas = [], LastKnownElr = [] };
+                PartitionRecords.SetSuccession(cleared, _partitions[i].Succession);
+                _partitions[i] = PartitionRecords.Change(_partitions[i], cleared);
             }
         }
     }

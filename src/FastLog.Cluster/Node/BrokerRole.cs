@@ -1,5 +1,6 @@
 using FastLog.Cluster.Images;
 using FastLog.Cluster.Node.Lifecycle;
+using FastLog.Cluster.Replication;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -27,6 +28,7 @@ internal sealed class BrokerRole : IAsyncDisposable
     private readonly Guid _incarnationId;
     private IReadOnlyList<BrokerEndPoint> _endPoints;
     private DirectoryReporter? _reporter;
+    private volatile Replicator? _replicator;
 
     public BrokerRole(
         ClusterNodeOptions options,
@@ -52,6 +54,7 @@ internal sealed class BrokerRole : IAsyncDisposable
             SessionTimeoutMs = config.BrokerSessionTimeoutMs,
             RegistrationTimeoutMs = config.InitialBrokerRegistrationTimeoutMs,
             PreviousEpoch = PreviousEpoch(),
+            IsAlone = IsOnlyController,
         };
         _membership = new BrokerMembership(
             times, parts.Channel, ToRequest, Look, time, loggers.CreateLogger<BrokerMembership>());
@@ -69,28 +72,8 @@ internal sealed class BrokerRole : IAsyncDisposable
     /// <exception cref="IOException">The controller refuses, or none is found in time.</exception>
     public async Task JoinAsync(CancellationToken cancellation)
     {
-        if (IsOnlyController)
-        {
-            await StartAloneAsync(cancellation).ConfigureAwait(false);
-        }
-        else
-        {
-            _membership.Start();
-            await _membership.WaitForAsync(rules => rules.IsCaughtUp, cancellation).ConfigureAwait(false);
-            if (StoredReplicas.FindUnlessKnown(Image, _options.NodeId, _parts.Directories.Opened) is { } find)
-            {
-                if (_parts.Directories.AreAllOpen && !_directories.Offline.Any())
-                {
-                    find = StoredReplicas.WithLost(find, _options.NodeId, [.. _directories.Online]);
-                }
-
-                await DirectoryAssignment
-                    .TellAsync(_parts.Channel, Image, _options.NodeId, Epoch, find, _logger, cancellation)
-                    .ConfigureAwait(false);
-            }
-        }
-
-        StoredReplicas.TellOffline(Image, _options.NodeId, _logger);
+        _membership.Start();
+        await _membership.WaitForAsync(rules => rules.IsCaughtUp, cancellation).ConfigureAwait(false);
         foreach (var directory in _parts.Directories.Opened)
         {
             directory.BrokerEpoch = Epoch;
@@ -98,8 +81,21 @@ internal sealed class BrokerRole : IAsyncDisposable
 
         _parts.Replicas.Open(() => Image);
         _parts.Moves.Resume();
+        StoredReplicas.TellOffline(Image, _options.NodeId, _parts.Replicas, _logger);
         _reporter = new DirectoryReporter(
-            _parts.Channel, _parts.Metadata, _options.NodeId, () => Epoch, _parts.Replicas.DirectoryOf, _logger);
+            _parts.Channel,
+            _parts.Metadata,
+            _options.NodeId,
+            () => Epoch,
+            _parts.Replicas.DirectoryOf,
+            _logger,
+            BackgroundWork.OnPool);
+        _parts.Replicas.LostOrRepaired += _reporter.Look;
+        await _reporter.StartAsync(cancellation).ConfigureAwait(false);
+        _replicator = _parts.Replication!.Replicator;
+        _replicator.Context.ReportsChanged += HurryUp;
+        // A new controller knows nothing of the reports, nor that this broker lives.
+        _parts.Metadata.LeaderChanged += _ => HurryUp();
         _parts.Moves.Start(_reporter.Look);
     }
 
@@ -121,8 +117,8 @@ internal sealed class BrokerRole : IAsyncDisposable
         await _membership.WaitForAsync(rules => rules.IsRegistered).ConfigureAwait(false);
     }
 
-    /// <summary>A directory has failed: the controller is told soon.</summary>
-    public void TellDirectories() => _membership.Want((rules, nowMs) => rules.HurryUp(nowMs));
+    /// <summary>The next heartbeat has news, and is sent at once.</summary>
+    public void HurryUp() => _membership.Want((rules, nowMs) => rules.HurryUp(nowMs));
 
     /// <summary>Waits until other brokers lead what this one led, as long as there are any.</summary>
     public async Task LeaveAsync()
@@ -184,28 +180,6 @@ internal sealed class BrokerRole : IAsyncDisposable
         return true;
     }
 
-    // The only controller is in this process: nobody has to be asked whether the broker may lead.
-    private async Task StartAloneAsync(CancellationToken cancellation)
-    {
-        var found = StoredReplicas.FindUnlessKnown(Image, _options.NodeId, _parts.Directories.Opened);
-        var registration = new BrokerRegistration
-        {
-            BrokerId = _options.NodeId,
-            IncarnationId = _incarnationId,
-            EndPoints = _endPoints,
-            Rack = _options.Rack,
-            LogDirectoryIds = [.. _directories.Online],
-        };
-        var epoch = await _parts.Controller
-            .StartBrokerAsync(registration, found, _parts.Controller.State.Options.Bootstrap, cancellation)
-            .ConfigureAwait(false);
-        _membership.StartServing(epoch);
-        if (_directories.Offline.Any())
-        {
-            TellDirectories();
-        }
-    }
-
     // Only if all directories were closed cleanly, in the same run, do the logs have all that they had.
     private long PreviousEpoch()
     {
@@ -221,6 +195,7 @@ internal sealed class BrokerRole : IAsyncDisposable
             CurrentMetadataOffset = Image.LastOffset,
         };
         request.OfflineLogDirs.AddRange(_directories.Offline);
+        _replicator?.AddReports(request);
         return request;
     }
 
@@ -243,7 +218,7 @@ internal sealed class BrokerRole : IAsyncDisposable
             listener.SecurityProtocol = endPoint.SecurityProtocol;
         }
 
-        foreach (var supported in FeatureLevels.Supported)
+        foreach (var supported in FeatureLevels.Supported.Append(FeatureLevels.ReplicaReports))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

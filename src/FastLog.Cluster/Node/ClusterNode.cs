@@ -39,7 +39,7 @@ public sealed class ClusterNode : IAsyncDisposable
         _logger = loggers.CreateLogger<ClusterNode>();
         LogDirectoryPaths = [.. options.LogDirectories.Select(FastLog.Cluster.LogDirectories.FullPath)];
         var incarnationId = RandomIds.New();
-        _watch = new DirectoryWatch(parts.Directories, () => _broker?.TellDirectories(), _logger);
+        _watch = new DirectoryWatch(parts.Directories, () => _broker?.HurryUp(), _logger);
         Failed = WatchAsync(parts, _watch.Failed);
         _controller = options.IsController ? new ControllerRole(options, parts, incarnationId, loggers, time) : null;
         _broker = options.IsBroker
@@ -196,7 +196,7 @@ public sealed class ClusterNode : IAsyncDisposable
         _controller?.Start();
         if (_broker is not null)
         {
-            await _broker.JoinAsync(cancellation).ConfigureAwait(false);
+            await UnlessFailedAsync(_broker.JoinAsync, cancellation).ConfigureAwait(false);
             _parts.Maintenance.Start(_options, () => Config, _time);
             _parts.Cleaner.Start(Config.Cleaner);
         }
@@ -212,7 +212,7 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>Clients can connect: they are sent here from now on.</summary>
     /// <param name="cancellation">Gives up waiting for it.</param>
     public Task ServeAsync(CancellationToken cancellation = default) =>
-        _broker?.ServeAsync(cancellation) ?? Task.CompletedTask;
+        _broker is null ? Task.CompletedTask : UnlessFailedAsync(_broker.ServeAsync, cancellation);
 
     /// <summary>
     /// Tells clients other end points than those of the start: a listener on port 0 knows its port only once it is
@@ -310,6 +310,21 @@ public sealed class ClusterNode : IAsyncDisposable
         return directories.IsCompleted || parts.Directories.Metadata.IsOffline
             ? await directories.ConfigureAwait(false)
             : "the metadata quorum has failed: " + (await parts.Quorum.Failed.ConfigureAwait(false)).Message;
+    }
+
+    // A node that has failed would wait for the controller's word for ever.
+    private async Task UnlessFailedAsync(Func<CancellationToken, Task> stepAsync, CancellationToken cancellation)
+    {
+        using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var step = stepAsync(giveUp.Token);
+        if (await Task.WhenAny(step, Failed).ConfigureAwait(false) != step)
+        {
+            await giveUp.CancelAsync().ConfigureAwait(false);
+            await step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new IOException(await Failed.ConfigureAwait(false));
+        }
+
+        await step.ConfigureAwait(false);
     }
 
     // Nobody was served, so there is nothing to hand over or to wait for.

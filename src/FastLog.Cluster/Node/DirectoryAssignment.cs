@@ -20,7 +20,8 @@ internal static class DirectoryAssignment
     /// <param name="find">The directory that holds a partition; null for none.</param>
     /// <param name="logger">Where refusals are told.</param>
     /// <param name="cancellation">Gives up.</param>
-    public static async Task TellAsync(
+    /// <returns>False when the controller refused, as it does a broker that has to register anew.</returns>
+    public static async Task<bool> TellAsync(
         IControllerChannel channel,
         MetadataImage image,
         int brokerId,
@@ -54,8 +55,11 @@ internal static class DirectoryAssignment
                     "The controller did not take down where {Count} replica(s) lie: {Reason}",
                     chunk.Length,
                     answer.ErrorCode.Message());
+                return false;
             }
         }
+
+        return true;
     }
 
     private static IEnumerable<(Guid TopicId, int Index, Guid Directory)> Moved(

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using FastLog.Cluster.Control;
 using FastLog.Cluster.Images;
 using FastLog.Storage;
@@ -7,65 +6,50 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Cluster.Node;
 
 /// <summary>
-/// Tells the controller where replicas lie, or are about to, when the metadata has them elsewhere or nowhere. Kafka's
-/// controllers leave new ones to brokers with several directories, and must know it to find other leaders when one of
-/// them fails (KIP-858).
+/// Tells the controller where replicas lie, or are about to, when the metadata has them elsewhere or nowhere, and which
+/// are lost. Kafka's controllers leave new ones to brokers with several directories, and must know it to find other
+/// leaders when one of them fails (KIP-858).
 /// </summary>
-internal sealed class DirectoryReporter : IAsyncDisposable
+/// <param name="channel">The way to the controller.</param>
+/// <param name="metadata">The metadata.</param>
+/// <param name="brokerId">The broker.</param>
+/// <param name="epoch">Its epoch.</param>
+/// <param name="directoryOf">The directory that a replica lies in; null for none.</param>
+/// <param name="logger">Where refusals are told.</param>
+/// <param name="background">Where requests are made.</param>
+internal sealed class DirectoryReporter(
+    IControllerChannel channel,
+    MetadataPublisher metadata,
+    int brokerId,
+    Func<long> epoch,
+    Func<TopicPartition, Guid?> directoryOf,
+    ILogger logger,
+    BackgroundWork background)
+    : IAsyncDisposable
 {
-    private readonly Channel<bool> _news = Channel.CreateBounded<bool>(
-        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
+    private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
-    private readonly MetadataPublisher _metadata;
-    private readonly Task _reporting;
+    private TaskCompletionSource _news = background.NewSignal();
+    private Task _reporting = Task.CompletedTask;
+    private volatile bool _wasRefused;
 
-    /// <summary>Starts with what the newest image says, and goes on with every change.</summary>
-    /// <param name="channel">The way to the controller.</param>
-    /// <param name="metadata">The metadata.</param>
-    /// <param name="brokerId">The broker.</param>
-    /// <param name="epoch">Its epoch.</param>
-    /// <param name="directoryOf">The directory that a replica lies in; null for none.</param>
-    /// <param name="logger">Where refusals are told.</param>
-    public DirectoryReporter(
-        IControllerChannel channel,
-        MetadataPublisher metadata,
-        int brokerId,
-        Func<long> epoch,
-        Func<TopicPartition, Guid?> directoryOf,
-        ILogger logger)
+    /// <summary>
+    /// Tells what the start has found, and goes on with every change. The broker must not be unfenced before this has
+    /// returned, or a lost replica would be elected.
+    /// </summary>
+    public async Task StartAsync(CancellationToken cancellation)
     {
-        _metadata = metadata;
-        _reporting = Task.Run(() => ReportAsync(
-            image => DirectoryAssignment.TellAsync(
-                channel,
-                image,
-                brokerId,
-                epoch(),
-                (topic, index) => directoryOf(new TopicPartition(topic.Name, index)),
-                logger,
-                _stopping.Token)));
         metadata.Published += OnPublished;
-        Look();
-
-        void OnPublished(MetadataDelta delta)
-        {
-            var isAnyNew = delta.TouchedTopicIds.Any(
-                id => IsAnyNew(delta.Before.FindTopic(id), delta.After.FindTopic(id), brokerId));
-            if (FeatureLevels.HasDirectories(delta.After)
-                && (isAnyNew || !FeatureLevels.HasDirectories(delta.Before)))
-            {
-                _news.Writer.TryWrite(true);
-            }
-        }
+        await TellAsync(cancellation).ConfigureAwait(false);
+        _reporting = background.Run(ReportAsync);
     }
 
     /// <summary>A replica lies elsewhere, or is about to.</summary>
     public void Look()
     {
-        if (FeatureLevels.HasDirectories(_metadata.Current))
+        lock (_lock)
         {
-            _news.Writer.TryWrite(true);
+            background.Give(_news);
         }
     }
 
@@ -101,27 +85,58 @@ internal sealed class DirectoryReporter : IAsyncDisposable
         return false;
     }
 
-    private async Task ReportAsync(Func<MetadataImage, Task> tellAsync)
+    private void OnPublished(MetadataDelta delta)
+    {
+        if (_wasRefused
+            || !FeatureLevels.HasDirectories(delta.Before)
+            || delta.TouchedTopicIds.Any(
+                id => IsAnyNew(delta.Before.FindTopic(id), delta.After.FindTopic(id), brokerId)))
+        {
+            Look();
+        }
+    }
+
+    private async Task ReportAsync()
     {
         try
         {
-            while (await _news.Reader.WaitToReadAsync(_stopping.Token).ConfigureAwait(false))
+            while (true)
             {
-                _news.Reader.TryRead(out _);
-                try
+                await _news.Task.WaitAsync(_stopping.Token).ConfigureAwait(false);
+                lock (_lock)
                 {
-                    await tellAsync(_metadata.Current).ConfigureAwait(false);
+                    _news = background.NewSignal();
                 }
-                catch (TimeoutException)
-                {
-                    // The cluster has no controller now. The one to come must hear of it.
-                    _news.Writer.TryWrite(true);
-                }
+
+                await TellAsync(_stopping.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
             // The broker stops.
+        }
+    }
+
+    private async Task TellAsync(CancellationToken cancellation)
+    {
+        while (FeatureLevels.HasDirectories(metadata.Current))
+        {
+            try
+            {
+                _wasRefused = !await DirectoryAssignment.TellAsync(
+                    channel,
+                    metadata.Current,
+                    brokerId,
+                    epoch(),
+                    (topic, index) => directoryOf(new TopicPartition(topic.Name, index)),
+                    logger,
+                    cancellation).ConfigureAwait(false);
+                return;
+            }
+            catch (TimeoutException)
+            {
+                // The cluster has no controller now. The one to come must hear of it.
+            }
         }
     }
 }

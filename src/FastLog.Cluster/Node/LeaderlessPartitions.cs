@@ -30,7 +30,8 @@ internal static class LeaderlessPartitions
                 }
 
                 var awaited = Awaited(delta.After, now);
-                if (old.Leader != PartitionImage.NoLeader || awaited != Awaited(delta.Before, old))
+                if (!IsAwaitedStarting(delta, now)
+                    && (old.Leader != PartitionImage.NoLeader || awaited != Awaited(delta.Before, old)))
                 {
                     waiting.TryAdd(awaited, []);
                     waiting[awaited].Add(new TopicPartition(after.Name, index));
@@ -59,6 +60,12 @@ internal static class LeaderlessPartitions
             }
         }
     }
+
+    // A broker that registers anew leads nothing for a moment, which is no news.
+    private static bool IsAwaitedStarting(MetadataDelta delta, PartitionImage partition) =>
+        partition.PossibleLeaders.Any(id => delta.After.FindBroker(id) is { } broker
+            && broker.Epoch != delta.Before.FindBroker(id)?.Epoch
+            && broker.HasOnlineDirectory(partition.DirectoryOf(id)));
 
     // A broker that came back without the replica's directory is waited for in vain.
     private static string Awaited(MetadataImage image, PartitionImage partition) => string.Join(

@@ -21,6 +21,7 @@ internal sealed class NodeMaintenance(
     {
         Every(ShortPeriod, time, FlushOverdue);
         Every(ShortPeriod, time, replicas.RetryIncomplete);
+        Every(ShortPeriod, time, replicas.GiveUpDamaged);
         Every(ShortPeriod, time, KeepReserves);
         Every(options.RecoveryPointCheckpointInterval, time, CheckpointRecoveryPoints);
         Every(options.HighWatermarkCheckpointInterval, time, CheckpointHighWatermarks);

@@ -45,5 +45,7 @@ public static class ReleaseVersion
             [FeatureLevels.MetadataVersion] = metadataVersion,
             [FeatureLevels.GroupVersion] = metadataVersion >= OldestWithConsumerGroups ? (short)1 : (short)0,
             [FeatureLevels.TransactionVersion] = metadataVersion >= OldestWithTransactionVersions ? (short)2 : (short)0,
+            [FeatureLevels.EligibleLeaderReplicasVersion] =
+                metadataVersion >= FeatureLevels.OldestEqualMetadataVersion ? (short)1 : (short)0,
         };
 }

@@ -49,6 +49,7 @@ public sealed class Partition : ILogListener
         else
         {
             Log.Listener = this;
+            Log.ReleaseTombstonesBelow(null);
             AdvanceDurableEnd(Log.DurableEndOffset);
         }
     }

@@ -43,6 +43,7 @@ public sealed partial class ReplicaRegistry
             Prepare(pending.Where(replica => _store.HomeOf(replica.Partition) is null));
             _store.OpenAll([.. pending.Select(replica => replica.Partition)], index => TryHost(pending[index]));
             CatchUp();
+            GiveUpDamaged();
         }
     }
 
@@ -193,10 +194,12 @@ public sealed partial class ReplicaRegistry
         var topic = topicId is { } id ? image.FindTopic(id) : image.FindTopic(partition.Topic);
         if (topic is not null)
         {
-            return topic.Name == partition.Topic
-                && topic.FindPartition(partition.Partition)?.HasReplica(_nodeId) == true
-                ? StoredReplicaFate.Keep
-                : StoredReplicaFate.Stray;
+            // A replica that was reassigned while this broker was down goes as it would have then.
+            return topic.Name != partition.Topic || topic.FindPartition(partition.Partition) is not { } found
+                    ? StoredReplicaFate.Stray
+                : found.HasReplica(_nodeId) ? StoredReplicaFate.Keep
+                : topicId is null ? StoredReplicaFate.Stray
+                : StoredReplicaFate.Delete;
         }
 
         return topicId is { } known && _removedBeforeOpen.Contains(known)
@@ -214,6 +217,7 @@ public sealed partial class ReplicaRegistry
         _incomplete.TryRemove(topic.Id, out _);
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
+            _lost.TryRemove(new TopicPartition(topic.Name, index), out _);
             if (replicas?.Find(index) is { } replica)
             {
                 Release(replica, ErrorCode.UnknownTopicOrPartition);
@@ -247,9 +251,14 @@ public sealed partial class ReplicaRegistry
                 replicas.Set(index, null);
                 if (existing is not null)
                 {
-                    // Reassigned: the others have all of it.
                     Release(existing, ErrorCode.NotLeaderOrFollower);
+                }
+
+                if (before?.FindPartition(index)?.HasReplica(_nodeId) == true)
+                {
+                    // Reassigned: the others have all of it.
                     reassigned.Add(new TopicPartition(topic.Name, index));
+                    _lost.TryRemove(reassigned[^1], out _);
                 }
             }
             else if (existing is null)

@@ -31,24 +31,16 @@ public sealed partial class ReplicaRegistry
         {
             var (topic, index) = (replica.Topic, replica.Index);
             var image = replica.Image;
-            var hasOthers = image.Leader >= 0 && image.Leader != _nodeId && Array.IndexOf(image.Isr, _nodeId) < 0;
-            var log = _store.Open(replica.Partition, topic.Id, replica.Config, image.DirectoryOf(_nodeId), hasOthers);
+            if ((OpenUnlessLost(replica) ?? TryRepair(replica)) is not { } log)
+            {
+                return null;
+            }
+
             var highWatermark = _store.HighWatermarkOf(replica.Partition);
             var hosted = new Replica(topic.Name, topic.Id, index, log, image, replica.Settings, highWatermark);
             LeadOrFollow(hosted);
             replica.Replicas.Set(index, hosted);
             return log;
-        }
-        catch (LogCorruptException damage)
-        {
-            // Not the directory's failure: the others are served, and this one is left as it is for people to look at.
-            _logger.LogError(
-                "{Partition} stays offline because the end of its log is unknown: {Path} at position {Position}: "
-                + "{Problem}",
-                replica.Partition,
-                damage.Path,
-                damage.Position,
-                damage.Problem);
         }
         catch (Exception exception) when (exception is IOException or LogUnavailableException)
         {

@@ -138,14 +138,19 @@ public sealed partial class ReplicaRegistry
     /// <summary>Where the replicas lie.</summary>
     internal IReadOnlyList<LogDirectory> Directories => _store.Directories;
 
-    /// <summary>Id of the directory that a replica lies in; null when there is none.</summary>
-    internal Guid? DirectoryOf(TopicPartition partition) => _store.DirectoryOf(partition);
+    /// <summary>Id of the directory that a replica lies in; <see cref="DirectoryIds.Lost"/> for one that is damaged or
+    /// gone, null when there is none.</summary>
+    internal Guid? DirectoryOf(TopicPartition partition) =>
+        _lost.ContainsKey(partition) ? DirectoryIds.Lost : _store.DirectoryOf(partition);
 
     /// <summary>What the newest metadata says of a broker that follows.</summary>
     internal BrokerStanding StandingOf(int brokerId) =>
         Volatile.Read(ref _image)?.FindBroker(brokerId) is { } broker
-            ? new BrokerStanding(
-                broker.Epoch, broker is { IsFenced: false, IsInControlledShutdown: false }, broker.Rack)
+            ? new BrokerStanding(broker.Epoch, broker.IsActive, broker.Rack)
+            {
+                IsStopping = broker.IsInControlledShutdown,
+                ReportsReplicas = broker.ReportsReplicas,
+            }
             : BrokerStanding.Unknown;
 
     /// <summary>Where a broker listens; null when it is not known.</summary>

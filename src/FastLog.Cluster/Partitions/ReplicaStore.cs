@@ -10,7 +10,7 @@ internal enum StoredReplicaFate
     /// <summary>Its topic is there: it will be opened.</summary>
     Keep,
 
-    /// <summary>Its topic was removed by this cluster: so is the directory.</summary>
+    /// <summary>Its topic was removed by this cluster, or it was reassigned: the directory is removed.</summary>
     Delete,
 
     /// <summary>Nobody knows its topic: it is renamed out of the way and kept for people to look at.</summary>
@@ -33,7 +33,7 @@ internal sealed class ReplicaStore(
     private readonly Lock _lock = new();
     private readonly Dictionary<TopicPartition, LogDirectory> _homes = [];
     private readonly Dictionary<TopicPartition, LogDirectory> _announced = [];
-    private readonly HashSet<ExistingPartition> _arriving = [];
+    private readonly Dictionary<TopicPartition, (Guid? TopicId, LogDirectory Directory)> _missing = [];
     private readonly Dictionary<LogDirectory, int> _replicasCounts = directories.ToDictionary(home => home, _ => 0);
 
     /// <summary>The directories that could be opened.</summary>
@@ -59,7 +59,9 @@ internal sealed class ReplicaStore(
             if (fate == StoredReplicaFate.Delete)
             {
                 logger.LogInformation(
-                    "Deleting {Partition} in {Directory}: its topic was deleted", partition, directory.DirectoryPath);
+                    "Deleting {Partition} in {Directory}: its topic was deleted, or it has moved to other brokers",
+                    partition,
+                    directory.DirectoryPath);
                 deleted.Add((directory, partition));
             }
             else
@@ -69,7 +71,22 @@ internal sealed class ReplicaStore(
         }
 
         DeleteByHome(deleted);
-        _arriving.UnionWith(directories.SelectMany(directory => directory.ArrivingPartitions()));
+        foreach (var directory in directories)
+        {
+            // One that was on its way here has its log in a directory that is not.
+            foreach (var (partition, topicId) in directory.StoredPartitions().Concat(directory.ArrivingPartitions()))
+            {
+                var home = _homes.GetValueOrDefault(partition);
+                if (home is null && fateOf(partition, topicId) == StoredReplicaFate.Keep)
+                {
+                    _missing[partition] = (topicId, directory);
+                }
+                else if (home != directory)
+                {
+                    directory.ForgetStored(partition);
+                }
+            }
+        }
     }
 
     /// <summary>
@@ -107,14 +124,34 @@ internal sealed class ReplicaStore(
     /// <param name="config">The topic's settings.</param>
     /// <param name="directoryId">The directory that the metadata has it in; when that says none, the one with the fewest
     /// replicas is taken.</param>
-    /// <param name="hasOthers">Whether other brokers have all that is committed, so that it can be fetched from
-    /// them.</param>
+    /// <exception cref="LogCorruptException">The log has less than it had, or its folder is gone.</exception>
     /// <exception cref="IOException">The log could not be made or opened.</exception>
     /// <exception cref="LogUnavailableException">Its directory is offline, or may be: an empty log in its place would
     /// hide what it holds.</exception>
-    public PartitionLog Open(
-        TopicPartition partition, Guid topicId, LogConfig config, Guid directoryId, bool hasOthers = false) =>
-        Place(partition, topicId, directoryId, hasOthers).CreateOrOpen(partition, topicId, config);
+    public PartitionLog Open(TopicPartition partition, Guid topicId, LogConfig config, Guid directoryId) =>
+        Place(partition, topicId, directoryId).CreateOrOpen(partition, topicId, config);
+
+    /// <summary>Whether a replica lay in a directory that is none of this broker's, and lies in none of them.</summary>
+    /// <param name="partition">Topic and number.</param>
+    /// <param name="directoryId">The directory that the metadata has it in.</param>
+    public bool IsGoneWithItsDirectory(TopicPartition partition, Guid directoryId) =>
+        areAllOpen && !IsOpenChoice(directoryId) && Find(directoryId) is null && HomeOf(partition) is null;
+
+    /// <summary>The directory in which a lost replica goes on: where the rest of it lies, else the emptiest.</summary>
+    /// <exception cref="LogUnavailableException">No directory is online.</exception>
+    public LogDirectory PlaceAnew(TopicPartition partition)
+    {
+        lock (_lock)
+        {
+            ForgetMissing(partition);
+            if (!_homes.TryGetValue(partition, out var home))
+            {
+                Add(partition, home = Choose(partition));
+            }
+
+            return home;
+        }
+    }
 
     /// <summary>Makes the logs of many new replicas with few syncs; <see cref="Open"/> finds them ready.</summary>
     /// <param name="replicas">What to make, each with the directory that the metadata has it in.</param>
@@ -125,7 +162,7 @@ internal sealed class ReplicaStore(
         {
             try
             {
-                var home = Place(log.Partition, log.TopicId, directoryId, hasOthers: false);
+                var home = Place(log.Partition, log.TopicId, directoryId);
                 if (!byHome.TryGetValue(home, out var logs))
                 {
                     byHome[home] = logs = [];
@@ -133,9 +170,9 @@ internal sealed class ReplicaStore(
 
                 logs.Add(log);
             }
-            catch (LogUnavailableException)
+            catch (Exception lack) when (lack is LogUnavailableException or LogCorruptException)
             {
-                // Opening it says so, or knows better.
+                // Opening it says so.
             }
         }
 
@@ -206,6 +243,7 @@ internal sealed class ReplicaStore(
         {
             foreach (var partition in partitions)
             {
+                ForgetMissing(partition);
                 if (_homes.Remove(partition, out var home))
                 {
                     _replicasCounts[home]--;
@@ -216,6 +254,9 @@ internal sealed class ReplicaStore(
 
         DeleteByHome(found);
     }
+
+    private static bool IsOpenChoice(Guid directoryId) =>
+        directoryId == DirectoryIds.Unassigned || directoryId == DirectoryIds.Migrating;
 
     private void DeleteByHome(List<(LogDirectory Home, TopicPartition Partition)> replicas)
     {
@@ -264,23 +305,31 @@ internal sealed class ReplicaStore(
         return home;
     }
 
-    private LogDirectory Place(TopicPartition partition, Guid topicId, Guid directoryId, bool hasOthers)
+    private LogDirectory Place(TopicPartition partition, Guid topicId, Guid directoryId)
     {
         lock (_lock)
         {
             if (!_homes.TryGetValue(partition, out var home))
             {
-                if (_arriving.Contains(new ExistingPartition(partition, topicId)) && !hasOthers)
+                if (_missing.TryGetValue(partition, out var missing) && missing.TopicId == topicId)
                 {
-                    // It was on its way from a directory that is not here: that has the log.
-                    throw new LogUnavailableException(partition);
+                    throw new LogCorruptException(
+                        Path.Combine(missing.Directory.DirectoryPath, partition.ToString()), "the folder is gone");
                 }
 
-                home = directoryId == DirectoryIds.Unassigned ? Choose(partition) : Find(partition, directoryId);
-                Add(partition, home);
+                home = IsOpenChoice(directoryId) && areAllOpen ? Choose(partition) : Find(directoryId);
+                Add(partition, home ?? throw new LogUnavailableException(partition));
             }
 
             return home;
+        }
+    }
+
+    private void ForgetMissing(TopicPartition partition)
+    {
+        if (_missing.Remove(partition, out var missing))
+        {
+            missing.Directory.ForgetStored(partition);
         }
     }
 
@@ -307,16 +356,11 @@ internal sealed class ReplicaStore(
         _replicasCounts[home]++;
     }
 
-    private LogDirectory Find(TopicPartition partition, Guid directoryId) =>
-        directories.FirstOrDefault(directory => directory.DirectoryId == directoryId)
-        ?? throw new LogUnavailableException(partition);
+    private LogDirectory? Find(Guid directoryId) =>
+        directories.FirstOrDefault(directory => directory.DirectoryId == directoryId);
 
     private LogDirectory Choose(TopicPartition partition)
     {
-        if (!areAllOpen)
-        {
-            throw new LogUnavailableException(partition);
-        }
         LogDirectory? best = null;
         foreach (var directory in directories)
         {

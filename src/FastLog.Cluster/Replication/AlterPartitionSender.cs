@@ -186,6 +186,11 @@ internal sealed class AlterPartitionSender(
         ref var counter = ref _failuresCount;
         if (error == ErrorCode.None)
         {
+            if (change.KeepsMembers)
+            {
+                return;
+            }
+
             counter = ref change.IsExpansion ? ref _expandsCount : ref _shrinksCount;
         }
 
@@ -205,6 +210,11 @@ internal sealed class AlterPartitionSender(
                 entry.PartitionIndex = item.Replica.Index;
                 entry.LeaderEpoch = item.Change.LeaderEpoch;
                 entry.PartitionEpoch = item.Change.PartitionEpoch;
+                if (item.Change.GoesOnAt is { } end)
+                {
+                    (entry.GoesOnAtOffset, entry.GoesOnAtEpoch) = (end, item.Replica.Log.EpochOf(end - 1));
+                }
+
                 foreach (var member in item.Change.Isr)
                 {
                     var state = entry.NewIsrWithEpochs.Add();

@@ -42,6 +42,12 @@ internal sealed class BrokerReplication : IAsyncDisposable
         long BrokerEpoch() => replicas.StandingOf(nodeId).Epoch;
     }
 
+    /// <summary>What follows the metadata, and reports to the controller.</summary>
+    public Replicator Replicator => _replicator;
+
+    /// <summary>Replicas that do not follow their leader because it lacks committed records.</summary>
+    public int RefusingCount => _replicas.Replicas.Count(replica => replica.Following?.RefusesLeader == true);
+
     /// <summary>How often replicas left the in-sync ones of partitions led here.</summary>
     public long IsrShrinksCount => _isrChanges.ShrinksCount;
 

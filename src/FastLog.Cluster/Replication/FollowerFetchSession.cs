@@ -67,6 +67,7 @@ internal sealed class FollowerFetchSession
         partition.FetchOffset = ask.Offset;
         partition.LastFetchedEpoch = ask.LastEpoch;
         partition.LogStartOffset = ask.LogStartOffset;
+        partition.CleanedOffset = ask.CleanedOffset;
         partition.PartitionMaxBytes = bytesMax;
     }
 

@@ -22,6 +22,16 @@ internal sealed class FollowerProgress
     /// <summary>When the follower last had all that the leader had.</summary>
     public long CaughtUpMs { get; private set; } = Never;
 
+    /// <summary>When it last fetched.</summary>
+    public long LastFetchMs => _lastFetchMs;
+
+    /// <summary>How far it has compacted; for a broker that does not say, how far it has the log. 0 before its first
+    /// fetch.</summary>
+    public long CleanedOffset { get; private set; }
+
+    /// <summary>It left the in-sync replicas: that it kept up before counts no more.</summary>
+    public void FallBehind() => (CaughtUpMs, _leaderEndAtLastFetch) = (Never, long.MaxValue);
+
     /// <summary>A leader begins, or the follower joined: it has its time to show that it keeps up.</summary>
     public void GiveTime(long nowMs) => CaughtUpMs = Math.Max(CaughtUpMs, nowMs);
 
@@ -41,6 +51,7 @@ internal sealed class FollowerProgress
         DurableEnd = fetch.DurableEnd;
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.BrokerEpoch;
+        CleanedOffset = fetch.CleanedOffset < 0 ? fetch.DurableEnd : fetch.CleanedOffset;
         _leaderEndAtLastFetch = leaderEndOffset;
         _lastFetchMs = nowMs;
     }

@@ -43,6 +43,7 @@ internal sealed class FollowerReplica : ILogListener
         Log.Fence(_state.LeaderEpoch);
         // Where consumers read from followers, their pages are of use here.
         Log.CachedTailBytes = context.Options.SelectsByRack ? int.MaxValue : CachedTailBytes;
+        Log.ReleaseTombstonesBelow(replica.Image.Replicas.Length > 1 ? Log.TombstonesGoneBelow : null);
         Log.Listener = this;
         _partition.AdvanceDurableWaiters(Log.DurableEndOffset);
     }
@@ -64,6 +65,9 @@ internal sealed class FollowerReplica : ILogListener
 
     /// <summary>By how many committed records it is behind the leader.</summary>
     public long Lag => Math.Max(0, Volatile.Read(ref _leaderHighWatermark) - Log.LogEndOffset);
+
+    /// <summary>Whether the leader lacks records that are committed here, and is not followed for that.</summary>
+    public bool RefusesLeader => _state.RefusesLeader;
 
     private PartitionLog Log => Replica.Log;
 
@@ -91,7 +95,7 @@ internal sealed class FollowerReplica : ILogListener
     {
         lock (_gate)
         {
-            if (_isStopped || Volatile.Read(ref _hasFailed))
+            if (_isStopped || Volatile.Read(ref _hasFailed) || _state.RefusesLeader)
             {
                 return null;
             }
@@ -118,7 +122,14 @@ internal sealed class FollowerReplica : ILogListener
                 start = Log.LogStartOffset;
             }
 
-            return new FetchAsk(_state.LeaderEpoch, end, end > start ? Log.EpochOf(end - 1) : -1, start);
+            var isCleanedOffsetWanted = Replica.Settings.IsCompacted
+                && _context.StandingOf(Replica.Image.Leader).ReportsReplicas;
+            return new FetchAsk(
+                _state.LeaderEpoch,
+                end,
+                end > start ? Log.EpochOf(end - 1) : -1,
+                start,
+                isCleanedOffsetWanted ? Log.CleanedOffset : -1);
         }
     }
 
@@ -137,7 +148,11 @@ internal sealed class FollowerReplica : ILogListener
 
             var records = data.Records.Bytes;
             var diverging = new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
-            var answer = new FetchAnswer(data.ErrorCode, !records.IsEmpty, diverging);
+            var answer = new FetchAnswer(data.ErrorCode, !records.IsEmpty, diverging)
+            {
+                LogStartOffset = data.LogStartOffset,
+                TombstonesGoneBelow = data.TombstonesGoneBelow,
+            };
             var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, Log.EndOffsetForEpoch, _context.NowMs);
             // Where the logs part, the leader's offsets are those of other records.
             var agrees = data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0;
@@ -147,9 +162,19 @@ internal sealed class FollowerReplica : ILogListener
                 _leaderLogStart = data.LogStartOffset;
             }
 
-            Do(step, records);
+            if (step.Kind == FollowerStepKind.Truncate)
+            {
+                // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
+                Truncate(step.Offset, Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset);
+            }
+            else
+            {
+                Do(step, records);
+            }
+
             if (agrees)
             {
+                Log.ReleaseTombstonesBelow(Math.Max(data.TombstonesGoneBelow, Log.TombstonesGoneBelow));
                 _state.OnApplied(Log.LogEndOffset, data.HighWatermark);
                 // Of what came, more may be read once it is on the disk.
                 AdvanceHighWatermark();
@@ -239,7 +264,7 @@ internal sealed class FollowerReplica : ILogListener
                 Append(records);
                 break;
             case FollowerStepKind.Truncate:
-                Cut(step.Offset, static (log, offset) => log.TruncateTo(offset));
+                Truncate(step.Offset, step.Offset);
                 break;
             case FollowerStepKind.Restart:
                 Cut(step.Offset, static (log, offset) => log.TruncateFullyAndStartAt(offset));
@@ -284,9 +309,15 @@ internal sealed class FollowerReplica : ILogListener
             return;
         }
 
+        if (RecordBatchHeader.TryRead(records, out var first) && first.BaseOffset > Log.LogEndOffset
+            && !Replica.Settings.IsCompacted)
+        {
+            Guarded(Log.NoteLeaderCompacted);
+        }
+
         var result = Log.Append(records, AppendOrigin.Replication, leaderEpoch: -1);
         if (result.Error == AppendError.UnexpectedOffset && Log.LogStartOffset == Log.LogEndOffset
-            && RecordBatchHeader.TryRead(records, out var first) && first.NextOffset > Log.LogEndOffset)
+            && first.NextOffset > Log.LogEndOffset)
         {
             // The leader's log starts inside of a batch, and batches are whole.
             Cut(first.BaseOffset, static (log, offset) => log.TruncateFullyAndStartAt(offset));
@@ -304,6 +335,56 @@ internal sealed class FollowerReplica : ILogListener
         }
     }
 
+    /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
+    /// <param name="offset">Where to cut.</param>
+    /// <param name="leaderLacksFrom">From where on the leader has other records, or none.</param>
+    private void Truncate(long offset, long leaderLacksFrom)
+    {
+        var highWatermark = Partition.HighWatermark;
+        if (Math.Max(leaderLacksFrom, Log.LogStartOffset) < highWatermark)
+        {
+            var image = Replica.Image;
+            if (Log.EpochOf(highWatermark - 1) >= image.UncleanEpoch && !Replica.Settings.IsUncleanElectionEnabled)
+            {
+                Refuse(offset, highWatermark);
+                return;
+            }
+
+            string? folder = null;
+            Guarded(() => folder = Log.KeepAside(offset));
+            if (folder is null)
+            {
+                return;
+            }
+
+            _context.CountUncleanTruncation();
+            _logger.LogError(
+                "{Partition}: an unclean election loses the committed offsets from {Offset} to {HighWatermark}. "
+                + "This replica's copy of them is kept in {Folder}",
+                this,
+                offset,
+                highWatermark,
+                folder);
+        }
+
+        Cut(offset, static (log, offset) => log.TruncateTo(offset));
+    }
+
+    private void Refuse(long offset, long highWatermark)
+    {
+        _state.RefuseLeader();
+        _logger.LogError(
+            "{Partition}: broker {Leader} leads without the committed offsets from {Offset} to {HighWatermark}. This "
+            + "replica keeps them and does not follow it; the controller is asked for another leader. If none is "
+            + "found and these records are to be given up, stop this broker and move {Folder} out of its log directory",
+            this,
+            Replica.Image.Leader,
+            offset,
+            highWatermark,
+            Log.DirectoryPath);
+        _context.ReportSoon();
+    }
+
     private void Cut(long offset, Action<PartitionLog, long> cut)
     {
         _logger.LogInformation(
@@ -316,7 +397,7 @@ internal sealed class FollowerReplica : ILogListener
         Guarded(() => cut(Log, offset));
         if (Log.LogEndOffset < highWatermark)
         {
-            // Only after an unclean election. Offsets of a partition never go back, so that one ends here.
+            // Offsets of a partition never go back, so that one ends here.
             var before = Partition;
             Volatile.Write(ref _partition, Partition.OfFollower(Replica, _logger, Log.LogEndOffset));
             before.Fail(ErrorCode.NotLeaderOrFollower);

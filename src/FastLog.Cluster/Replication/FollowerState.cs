@@ -18,6 +18,7 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
     private const int IdleAfterMs = 5_000;
 
     private int _backoffMs;
+    private bool _copiesFromStart;
     private long _lastRecordsMs = long.MinValue / 2;
 
     /// <summary>The epoch it follows in.</summary>
@@ -29,12 +30,18 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
     /// <summary>Whether the log's end was at the leader's high watermark, and nothing went wrong since.</summary>
     public bool IsCaughtUp { get; private set; }
 
+    /// <summary>Whether the leader lacks committed records: nothing is fetched from it any more.</summary>
+    public bool RefusesLeader { get; private set; }
+
     /// <summary>With which others it is to be fetched now.</summary>
     public FetchLane LaneAt(long nowMs) =>
         !IsCaughtUp ? FetchLane.CatchUp : nowMs - _lastRecordsMs < IdleAfterMs ? FetchLane.Tail : FetchLane.Idle;
 
     /// <summary>The follower left the in-sync replicas: it is to catch up beside those that keep up.</summary>
     public void FallBehind() => IsCaughtUp = false;
+
+    /// <summary>The leader's log parts from this one below what is committed.</summary>
+    public void RefuseLeader() => (RefusesLeader, IsCaughtUp) = (true, false);
 
     /// <summary>Judges an answer.</summary>
     /// <param name="asked">What was asked for.</param>
@@ -73,6 +80,13 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
             return new FollowerStep(FollowerStepKind.Truncate, CommonEnd(answer.Diverging, own, logEndOffset));
         }
 
+        // A log that ends among the removed tombstones keeps what they deleted, unless it is all this leader's copy.
+        _copiesFromStart |= asked.Offset == asked.LogStartOffset;
+        if (logEndOffset < answer.TombstonesGoneBelow && !_copiesFromStart)
+        {
+            return new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset);
+        }
+
         if (!answer.HasRecords)
         {
             return FollowerStep.None;
@@ -95,7 +109,7 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
     {
         if (leaderEnd < logEndOffset)
         {
-            // An unclean election: the records beyond are lost for everybody.
+            // The leader never had the records beyond, or has lost them.
             return new FollowerStep(FollowerStepKind.Truncate, leaderEnd);
         }
 

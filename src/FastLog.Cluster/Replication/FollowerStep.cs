@@ -8,13 +8,22 @@ namespace FastLog.Cluster.Replication;
 /// <param name="Offset">The end of its log, which is on its disk.</param>
 /// <param name="LastEpoch">Epoch of the last record it has; -1 for none.</param>
 /// <param name="LogStartOffset">The start of its log.</param>
-internal readonly record struct FetchAsk(int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset);
+/// <param name="CleanedOffset">How far it has compacted; -1 where the leader is not to be told.</param>
+internal readonly record struct FetchAsk(
+    int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1);
 
 /// <summary>What the leader answered for one partition, but for the records themselves.</summary>
 /// <param name="Error">NONE, or why there are no records.</param>
 /// <param name="HasRecords">Whether records came.</param>
 /// <param name="Diverging">Where the logs may still agree; undefined when they do.</param>
-internal readonly record struct FetchAnswer(ErrorCode Error, bool HasRecords, EpochEndOffset Diverging);
+internal readonly record struct FetchAnswer(ErrorCode Error, bool HasRecords, EpochEndOffset Diverging)
+{
+    /// <summary>Start of the leader's log.</summary>
+    public long LogStartOffset { get; init; }
+
+    /// <summary>Tombstones and transaction markers may be gone below this offset.</summary>
+    public long TombstonesGoneBelow { get; init; }
+}
 
 /// <summary>The kinds of <see cref="FollowerStep"/>.</summary>
 internal enum FollowerStepKind

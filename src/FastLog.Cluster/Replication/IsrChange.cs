@@ -11,9 +11,17 @@ internal readonly record struct IsrMember(int BrokerId, long BrokerEpoch);
 /// <param name="LeaderEpoch">The epoch that it leads in.</param>
 /// <param name="PartitionEpoch">The partition's epoch that the change starts from.</param>
 /// <param name="Isr">Who is to be in sync, the leader too.</param>
-/// <param name="IsExpansion">Whether replicas join; else some leave.</param>
+/// <param name="IsExpansion">Whether replicas join; else some leave, or all stay.</param>
 internal sealed record IsrChange(
-    int LeaderEpoch, int PartitionEpoch, IReadOnlyList<IsrMember> Isr, bool IsExpansion);
+    int LeaderEpoch, int PartitionEpoch, IReadOnlyList<IsrMember> Isr, bool IsExpansion)
+{
+    /// <summary>The leader is to commit without all others, from this durable end on; null while it waits for
+    /// them.</summary>
+    public long? GoesOnAt { get; init; }
+
+    /// <summary>Whether nobody joins or leaves.</summary>
+    public bool KeepsMembers { get; init; }
+}
 
 /// <summary>What the controller says to a change.</summary>
 /// <param name="Error">NONE: the rest is the partition as it is now.</param>

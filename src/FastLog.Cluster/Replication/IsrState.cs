@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Replication;
 /// The in-sync replicas of a partition as its leader has them: those that the controller has written down, and at most
 /// one change on its way there. A state machine.
 /// </summary>
-internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr)
+internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr, int[]? former = null)
 {
     /// <summary>The epoch in which this broker leads.</summary>
     public int LeaderEpoch { get; private set; } = leaderEpoch;
@@ -17,6 +17,12 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr)
 
     /// <summary>The in-sync replicas as the controller has them.</summary>
     public int[] Committed { get; private set; } = isr;
+
+    /// <summary>
+    /// Those who left them, and whom the controller may elect as having all that is committed: see
+    /// <see cref="Images.Succession"/>. While there are any, nothing more may be committed.
+    /// </summary>
+    public int[] Former { get; private set; } = former ?? [];
 
     /// <summary>The change that the controller was asked for and has not settled yet.</summary>
     public IsrChange? Pending { get; private set; }
@@ -47,8 +53,14 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr)
     }
 
     /// <summary>The partition was changed, as the metadata or an answer tells; what is older is left out.</summary>
-    public void Follow(int leaderEpoch, int partitionEpoch, int[] isr)
+    public void Follow(int leaderEpoch, int partitionEpoch, int[] isr, int[]? former = null)
     {
+        if (partitionEpoch >= PartitionEpoch)
+        {
+            // An answer does not tell them, so what was made of it gives way.
+            Former = former ?? [];
+        }
+
         if (partitionEpoch > PartitionEpoch)
         {
             (LeaderEpoch, PartitionEpoch, Committed, Pending) = (leaderEpoch, partitionEpoch, isr, null);
@@ -56,10 +68,14 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr)
     }
 
     /// <summary>Asks for other in-sync replicas.</summary>
-    public IsrChange Propose(IReadOnlyList<IsrMember> isr, bool isExpansion)
+    public IsrChange Propose(IReadOnlyList<IsrMember> isr, bool isExpansion, long? goesOnAt = null)
     {
         Invariant.Check(Pending is null, "one change of a partition is under way at a time");
-        return Pending = new IsrChange(LeaderEpoch, PartitionEpoch, isr, isExpansion);
+        return Pending = new IsrChange(LeaderEpoch, PartitionEpoch, isr, isExpansion)
+        {
+            GoesOnAt = goesOnAt,
+            KeepsMembers = isr.Count == Committed.Length,
+        };
     }
 
     /// <summary>The controller answered, or cannot be reached.</summary>
@@ -77,6 +93,7 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr)
             case ErrorCode.None:
                 if (answer.LeaderEpoch == LeaderEpoch && answer.PartitionEpoch >= PartitionEpoch)
                 {
+                    Former = change.GoesOnAt is null ? [.. Former.Union(Committed).Except(answer.Isr)] : [];
                     (PartitionEpoch, Committed, Pending) = (answer.PartitionEpoch, answer.Isr, null);
                 }
 

@@ -68,6 +68,7 @@ internal sealed class LeaderReplication : ILogListener
     public void Start(bool wasAlone)
     {
         _partition.Log.Listener = this;
+        ReleaseTombstones();
         if (wasAlone)
         {
             lock (_lock)
@@ -123,7 +124,12 @@ internal sealed class LeaderReplication : ILogListener
             error = _state.OnFetch(fetch, _partition.Log.LogEndOffset, _context.NowMs);
             if (error == ErrorCode.None)
             {
-                change = _state.TryExpand(fetch.ReplicaId);
+                change = _state.TryExpand(fetch.ReplicaId) ?? TryGoOn();
+            }
+
+            if (_partition.Settings.IsCompacted)
+            {
+                ReleaseTombstones();
             }
 
             highWatermark = _state.HighWatermark;
@@ -140,7 +146,9 @@ internal sealed class LeaderReplication : ILogListener
         IsrChange? change;
         lock (_lock)
         {
-            change = _state.TryShrink(_partition.Log.LogEndOffset, _context.NowMs);
+            Refresh();
+            change = _state.TryShrink(_partition.Log.LogEndOffset, _context.NowMs) ?? TryGoOn();
+            ReleaseTombstones();
         }
 
         CarryOut(highWatermark: 0, change);
@@ -149,16 +157,18 @@ internal sealed class LeaderReplication : ILogListener
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
     public void Follow(PartitionImage image)
     {
+        IsrChange? change;
         long highWatermark;
         lock (_lock)
         {
             Refresh();
             _state.Follow(image, _partition.Log.LogEndOffset, _context.NowMs);
+            change = TryGoOn();
             highWatermark = _state.HighWatermark;
             _partition.InSyncReplicasCount = _state.Isr.Committed.Length;
         }
 
-        CarryOut(highWatermark, change: null);
+        CarryOut(highWatermark, change);
 
         // A follower that has gone is not waited for.
         Volatile.Read(ref _startWaiters)?.Advance(LowWatermark);
@@ -169,16 +179,19 @@ internal sealed class LeaderReplication : ILogListener
     public bool OnAnswer(IsrChange change, in IsrAnswer answer)
     {
         bool asksAgain;
+        IsrChange? next;
         long highWatermark;
         lock (_lock)
         {
             Refresh();
-            asksAgain = _state.OnAnswer(change, answer, _partition.Log.LogEndOffset, _context.NowMs);
+            asksAgain = _state.OnAnswer(change, answer, _context.NowMs);
+            // After a refusal the metadata has news, and is waited for.
+            next = answer.Error == ErrorCode.None ? TryGoOn() : null;
             highWatermark = _state.HighWatermark;
             _partition.InSyncReplicasCount = _state.Isr.Committed.Length;
         }
 
-        CarryOut(highWatermark, change: null);
+        CarryOut(highWatermark, next);
         return asksAgain && _partition.Failure == ErrorCode.None;
     }
 
@@ -227,21 +240,30 @@ internal sealed class LeaderReplication : ILogListener
     public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
     {
         _partition.AdvanceDurableWaiters(durableEndOffset);
+        IsrChange? change;
         long highWatermark;
         lock (_lock)
         {
             Refresh();
-            _state.OnDurable(durableEndOffset, log.LogEndOffset, _context.NowMs);
+            _state.OnDurable(durableEndOffset, _context.NowMs);
+            change = TryGoOn();
             highWatermark = _state.HighWatermark;
         }
 
-        CarryOut(highWatermark, change: null);
+        CarryOut(highWatermark, change);
     }
 
     public void OnFailed(PartitionLog log, Exception failure) => ((ILogListener)_partition).OnFailed(log, failure);
 
     // The topic's settings change at run time.
     private void Refresh() => _state.InsyncReplicasMin = _partition.Settings.InsyncReplicasMin;
+
+    private IsrChange? TryGoOn() => _state.Isr.Former.Length == 0 || _partition.Failure != ErrorCode.None
+        ? null
+        : _state.TryGoOn(_partition.Log.LogEndOffset, _context.NowMs);
+
+    private void ReleaseTombstones() => _partition.Log.ReleaseTombstonesBelow(_state.CleanedEverywhere(
+        _partition.Log.CleanedOffset, _context.Options.CleanerWaitMsMax, _context.NowMs));
 
     private void CarryOut(long highWatermark, IsrChange? change)
     {

@@ -8,12 +8,17 @@ namespace FastLog.Cluster.Replication;
 /// </summary>
 internal sealed class LeaderState
 {
+    // A follower that joins is waited for only while it shows that it keeps up: it may have gone again.
+    private const int JoiningLagMsMax = 1_000;
+
     private readonly int _nodeId;
     private readonly long _lagMsMax;
     private readonly Func<int, BrokerStanding> _standingOf;
     private readonly IsrState _isr;
     private readonly Dictionary<int, FollowerProgress> _followers = [];
+    private readonly long _startedMs;
     private long _durableEnd;
+    private long _formerSinceMs;
     private long _aloneEnd;
 
     /// <summary>This broker begins to lead.</summary>
@@ -36,7 +41,8 @@ internal sealed class LeaderState
         _nodeId = nodeId;
         _lagMsMax = lagMsMax;
         _standingOf = standingOf;
-        _isr = new IsrState(image.LeaderEpoch, image.PartitionEpoch, image.Isr);
+        _isr = new IsrState(image.LeaderEpoch, image.PartitionEpoch, image.Isr, image.Succession.FormerIsr);
+        _startedMs = _formerSinceMs = nowMs;
         EpochStartOffset = logEndOffset;
         HighWatermark = highWatermark;
         FollowReplicas(image.Replicas);
@@ -59,7 +65,7 @@ internal sealed class LeaderState
     public IReadOnlyDictionary<int, FollowerProgress> Followers => _followers;
 
     /// <summary>Whether acks=all may be answered: never more is asked for than there are replicas.</summary>
-    public bool HasEnoughInSync => _isr.Committed.Length >= Math.Min(InsyncReplicasMin, _followers.Count + 1);
+    public bool HasEnoughInSync => IsEnough(_isr.Committed.Length);
 
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
     public void Follow(PartitionImage image, long logEndOffset, long nowMs)
@@ -71,7 +77,9 @@ internal sealed class LeaderState
         }
 
         var isNewEpoch = image.LeaderEpoch > _isr.LeaderEpoch;
-        _isr.Follow(image.LeaderEpoch, image.PartitionEpoch, image.Isr);
+        var before = (_isr.Committed, _isr.Former);
+        _isr.Follow(image.LeaderEpoch, image.PartitionEpoch, image.Isr, image.Succession.FormerIsr);
+        NoteWhoLeft(before, nowMs);
         FollowReplicas(image.Replicas);
         if (isNewEpoch)
         {
@@ -79,7 +87,7 @@ internal sealed class LeaderState
             GiveTime(nowMs);
         }
 
-        AdvanceHighWatermark(logEndOffset, nowMs);
+        AdvanceHighWatermark(nowMs);
     }
 
     /// <summary>
@@ -89,10 +97,10 @@ internal sealed class LeaderState
     public void WasAloneUntil(long logEndOffset) => EpochStartOffset = _aloneEnd = logEndOffset;
 
     /// <summary>Records of this broker became durable.</summary>
-    public void OnDurable(long durableEnd, long logEndOffset, long nowMs)
+    public void OnDurable(long durableEnd, long nowMs)
     {
         _durableEnd = Math.Max(_durableEnd, durableEnd);
-        AdvanceHighWatermark(logEndOffset, nowMs);
+        AdvanceHighWatermark(nowMs);
     }
 
     /// <summary>A follower fetched.</summary>
@@ -112,7 +120,7 @@ internal sealed class LeaderState
         }
 
         follower.OnFetch(fetch, logEndOffset, nowMs);
-        AdvanceHighWatermark(logEndOffset, nowMs);
+        AdvanceHighWatermark(nowMs);
         return ErrorCode.None;
     }
 
@@ -131,6 +139,16 @@ internal sealed class LeaderState
         return _isr.Propose([.. _isr.Committed.Select(Member), Member(replicaId)], isExpansion: true);
     }
 
+    /// <summary>
+    /// Asks to commit without those who left the in-sync replicas; null when there is no need to. Until there is
+    /// something to commit they are left their claim, which helps if all go down next. But a controller may not be
+    /// there later, least of all when one of them stops, and then records would wait for it.
+    /// </summary>
+    public IsrChange? TryGoOn(long logEndOffset, long nowMs) =>
+        _isr is { Pending: null, Former.Length: > 0 } && HasEnoughInSync && IsTimeToGoOn(logEndOffset, nowMs)
+            ? _isr.Propose([.. _isr.Committed.Select(Member)], isExpansion: false, _durableEnd)
+            : null;
+
     /// <summary>Followers that have not kept up leave the in-sync replicas; null when all have.</summary>
     public IsrChange? TryShrink(long logEndOffset, long nowMs)
     {
@@ -142,14 +160,18 @@ internal sealed class LeaderState
         var kept = _isr.Committed.Where(id => id == _nodeId
             || (_followers.TryGetValue(id, out var follower) && follower.IsCaughtUp(logEndOffset, nowMs, _lagMsMax)));
         var isr = kept.Select(Member).ToArray();
-        return isr.Length < _isr.Committed.Length ? _isr.Propose(isr, isExpansion: false) : null;
+        return isr.Length < _isr.Committed.Length
+            ? _isr.Propose(isr, isExpansion: false, IsEnough(isr.Length) ? _durableEnd : null)
+            : null;
     }
 
     /// <summary>The controller answered; see <see cref="IsrState.OnAnswer"/>.</summary>
-    public bool OnAnswer(IsrChange change, in IsrAnswer answer, long logEndOffset, long nowMs)
+    public bool OnAnswer(IsrChange change, in IsrAnswer answer, long nowMs)
     {
+        var before = (_isr.Committed, _isr.Former);
         var asksAgain = _isr.OnAnswer(change, answer);
-        AdvanceHighWatermark(logEndOffset, nowMs);
+        NoteWhoLeft(before, nowMs);
+        AdvanceHighWatermark(nowMs);
         return asksAgain;
     }
 
@@ -188,12 +210,50 @@ internal sealed class LeaderState
         return logStartOffset;
     }
 
-    private void AdvanceHighWatermark(long logEndOffset, long nowMs)
+    /// <summary>How far all replicas have compacted, but for those that have been away for too long.</summary>
+    /// <param name="cleanedOffset">How far this broker has.</param>
+    /// <param name="absentMsMax">log.cleaner.replica.wait.max.ms.</param>
+    /// <param name="nowMs">The time.</param>
+    public long CleanedEverywhere(long cleanedOffset, long absentMsMax, long nowMs)
+    {
+        foreach (var (id, follower) in _followers)
+        {
+            if (nowMs - Math.Max(follower.LastFetchMs, _startedMs) <= absentMsMax || _isr.IsInMaximal(id))
+            {
+                cleanedOffset = Math.Min(cleanedOffset, follower.CleanedOffset);
+            }
+        }
+
+        return Math.Min(cleanedOffset, HighWatermark);
+    }
+
+    private bool IsEnough(int inSyncCount) => inSyncCount >= Math.Min(InsyncReplicasMin, _followers.Count + 1);
+
+    private bool IsTimeToGoOn(long logEndOffset, long nowMs) =>
+        logEndOffset > HighWatermark
+        || nowMs - _formerSinceMs >= _lagMsMax
+        || _isr.Former.Any(id => _standingOf(id).IsStopping);
+
+    private void NoteWhoLeft((int[] Isr, int[] Former) before, long nowMs)
+    {
+        if (before.Former.Length == 0)
+        {
+            _formerSinceMs = nowMs;
+        }
+
+        foreach (var id in before.Isr.Except(_isr.Committed))
+        {
+            _followers.GetValueOrDefault(id)?.FallBehind();
+        }
+    }
+
+    private void AdvanceHighWatermark(long nowMs)
     {
         HighWatermark = Math.Max(HighWatermark, Math.Min(_durableEnd, _aloneEnd));
-        if (!HasEnoughInSync)
+        if (!HasEnoughInSync || _isr.Former.Length > 0)
         {
-            // What is committed must be on as many disks as min.insync.replicas says (KIP-966).
+            // What is committed must be on as many disks as min.insync.replicas says (KIP-966), and on the disk of
+            // everybody who may be elected.
             return;
         }
 
@@ -202,7 +262,7 @@ internal sealed class LeaderState
         {
             // One that has caught up is about to join, and never could if the high watermark ran ahead of it.
             if (_isr.IsInMaximal(id)
-                || (follower.IsCaughtUp(logEndOffset, nowMs, _lagMsMax) && IsEligible(id, follower)))
+                || (nowMs - follower.CaughtUpMs <= Math.Min(_lagMsMax, JoiningLagMsMax) && IsEligible(id, follower)))
             {
                 lowest = Math.Min(lowest, follower.DurableEnd);
             }

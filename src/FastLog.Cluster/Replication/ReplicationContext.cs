@@ -20,6 +20,10 @@ internal sealed class ReplicationContext(
     BackgroundWork? background = null)
 {
     private readonly long _startTimestamp = time.GetTimestamp();
+    private long _uncleanTruncationsCount;
+
+    /// <summary>The controller should hear soon what <see cref="Replicator.AddReports"/> says.</summary>
+    public event Action? ReportsChanged;
 
     public int NodeId { get; } = nodeId;
 
@@ -45,4 +49,11 @@ internal sealed class ReplicationContext(
 
     /// <summary>Time since the context was made, which no clock that is put right can move, ms.</summary>
     public long NowMs => (long)Time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
+
+    /// <summary>How often a replica gave up committed records after an unclean election.</summary>
+    public long UncleanTruncationsCount => Volatile.Read(ref _uncleanTruncationsCount);
+
+    public void CountUncleanTruncation() => Interlocked.Increment(ref _uncleanTruncationsCount);
+
+    public void ReportSoon() => ReportsChanged?.Invoke();
 }

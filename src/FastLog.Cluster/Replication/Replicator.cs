@@ -1,5 +1,6 @@
 using FastLog.Cluster.Partitions;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster.Replication;
@@ -54,6 +55,34 @@ internal sealed class Replicator : IAsyncDisposable
         {
             _fetchers.Add(image.Leader, follower);
         }
+
+        if (IsNeededForElection(image))
+        {
+            Context.ReportSoon();
+        }
+    }
+
+    /// <summary>Tells the controller where the logs end that an election may need, and which leaders are
+    /// refused.</summary>
+    public void AddReports(BrokerHeartbeatRequest heartbeat)
+    {
+        foreach (var replica in _replicas.Replicas)
+        {
+            if (replica.Following is not { } follower
+                || !(follower.RefusesLeader || IsNeededForElection(replica.Image))
+                || follower.Partition.Failure != ErrorCode.None)
+            {
+                continue;
+            }
+
+            var (log, report) = (replica.Log, heartbeat.Replicas.Add());
+            (report.TopicId, report.PartitionIndex) = (replica.TopicId, replica.Index);
+            report.LeaderEpoch = follower.LeaderEpoch;
+            report.EndOffset = log.LogEndOffset;
+            report.LastEpoch = report.EndOffset > log.LogStartOffset ? log.EpochOf(report.EndOffset - 1) : -1;
+            report.HighWatermark = replica.HighWatermark;
+            report.RefusesLeader = follower.RefusesLeader;
+        }
     }
 
     /// <summary>Ends all fetching; the registry is to be closed after.</summary>
@@ -71,4 +100,8 @@ internal sealed class Replicator : IAsyncDisposable
             partition.Followers?.CheckLag();
         }
     }
+
+    // A leader may be named and not have come back from an outage.
+    private bool IsNeededForElection(PartitionImage image) =>
+        image.Leader == PartitionImage.NoLeader || Array.IndexOf(image.Succession.FormerIsr, Context.NodeId) >= 0;
 }

@@ -16,6 +16,9 @@ internal static class CleanerKeys
             "Threads that compact logs.").Used(),
         LongKey("log.cleaner.backoff.ms", "15000", AtLeast(0), Medium, ClusterWide,
             "Sleep of the cleaner when nothing is dirty.").Used(),
+        LongKey("log.cleaner.replica.wait.max.ms", "604800000", AtLeast(0), Medium, ClusterWide,
+            "FastLog's own: how long compaction keeps tombstones and transaction markers for a replica that is " +
+            "away. A replica that is away for longer is copied anew.").Used(),
         LongKey("log.cleaner.dedupe.buffer.size", "134217728", Any, Medium, ClusterWide,
             "Memory of the cleaner's key maps, over all threads.").Used(),
         LongKey("log.cleaner.delete.retention.ms", "86400000", AtLeast(0), Medium, ClusterWide,

@@ -24,7 +24,8 @@ public sealed class ConfigDefinitionTests
         string[] own =
         [
             "cluster.id", "http.console", "http.console.hosts", "http.listeners", "http.metrics.anonymous",
-            "log.cache.tail.bytes", "log.flush.backoff.ms", "log.flush.journal.bytes",
+            "log.cache.tail.bytes", "log.cleaner.replica.wait.max.ms", "log.flush.backoff.ms",
+            "log.flush.journal.bytes",
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
         // Those of Kafka 4.0, and group.share.max.share.sessions of 4.1.

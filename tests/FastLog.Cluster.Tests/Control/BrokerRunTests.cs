@@ -7,9 +7,11 @@ namespace FastLog.Cluster.Tests.Control;
 /// <summary>What tests share that have brokers come and go.</summary>
 public abstract class BrokerRunTests
 {
-    protected BrokerRunTests() => Cluster.Apply(ControllerState.Bootstrap(Cluster.Image));
+    /// <summary>The cluster begins as one of the first release did, without eligible leader replicas.</summary>
+    protected BrokerRunTests() => Cluster.Apply([.. ControllerState.Bootstrap(Cluster.Image).Where(record =>
+        record.Record is not FeatureLevelRecord { Name: FeatureLevels.EligibleLeaderReplicasVersion })]);
 
-    private protected BrokerSessions Sessions { get; } = new(9000);
+    private protected BrokerSessions Sessions { get; set; } = new(9000);
 
     private protected TestCluster Cluster { get; } = new(brokers: 0);
 
@@ -45,9 +47,27 @@ public abstract class BrokerRunTests
         var request = BrokerRequests.Registration(id, Cluster.Image.ClusterId, incarnation);
         request.LogDirs[0] = directory ?? request.LogDirs[0];
         request.PreviousBrokerEpoch = previousEpoch;
+        return Register(request);
+    }
+
+    private protected BrokerRegistrationResponse Register(BrokerRegistrationRequest request)
+    {
         var decision = Cluster.State.RegisterBroker(Cluster.Image, Sessions, request, End, nowMs: 0);
         Cluster.Apply(decision.Records);
         return decision.Result;
+    }
+
+    /// <summary>A broker tells where its replica of "t" lies.</summary>
+    private protected void Assign(int id, Guid directory, int index = 0)
+    {
+        var request = new AssignReplicasToDirsRequest { BrokerId = id };
+        request.BrokerEpoch = Cluster.Image.FindBroker(id)!.Epoch;
+        var assigned = request.Directories.Add();
+        assigned.Id = directory;
+        var topic = assigned.Topics.Add();
+        topic.TopicId = Cluster.Image.FindTopic("t")!.Id;
+        topic.Partitions.Add().PartitionIndex = index;
+        Cluster.Apply(Cluster.State.AssignReplicasToDirs(Cluster.Image, request).Records);
     }
 
     private protected BrokerHeartbeatResponse Beat(

@@ -54,12 +54,12 @@ public sealed class ControllerTests : IDisposable
     {
         _quorum.Lead(_nodeId, 1);
         await RegisterAsync(1);
-        Assert.Equal([5, 1], _quorum.Batches);
+        Assert.Equal([6, 1], _quorum.Batches);
         Assert.Equal(25, _metadata.Current.Features[FeatureLevels.MetadataVersion]);
 
         _quorum.Lead(_nodeId, 2);
         await RegisterAsync(2);
-        Assert.Equal([5, 1, 1], _quorum.Batches);
+        Assert.Equal([6, 1, 1], _quorum.Batches);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class ControllerTests : IDisposable
 
         Assert.All(await Task.WhenAll([first, .. others]), answer => Assert.Equal(ErrorCode.None, answer.ErrorCode));
         Assert.Equal(ErrorCode.DuplicateBrokerRegistration, (await again).ErrorCode);
-        Assert.Equal([5, 1, 1, 1000], _quorum.Batches);
+        Assert.Equal([6, 1, 1, 1000], _quorum.Batches);
         Assert.All(others, answer => Assert.Contains(
             _metadata.Current.Brokers.ToArray(), broker => broker.Epoch == answer.Result.BrokerEpoch));
     }
@@ -151,20 +151,23 @@ public sealed class ControllerTests : IDisposable
     public async Task A_new_controller_gives_every_broker_a_new_session()
     {
         _quorum.Lead(_nodeId, 1);
-        await RegisterAsync(1);
-        await HeartbeatAsync(1);
+        await RegisterAsync(7);
+        await HeartbeatAsync(7);
         _quorum.Lead(_nodeId + 1, 2);
         _clock.Advance(60_000);
 
         _quorum.Lead(_nodeId, 3);
         await PassAsync(0);
         await PassAsync(8000);
-        Assert.Equal([1], Unfenced());
-        Assert.Equal(ErrorCode.DuplicateBrokerRegistration, (await RegisterAsync(1, incarnation: 2)).ErrorCode);
+        Assert.Equal([7], Unfenced());
+        // Another machine with the same id: a new run on the broker's own directory need not wait.
+        var twin = BrokerRequests.Registration(7, ClusterId, incarnation: 2);
+        twin.LogDirs[0] = Guid.NewGuid();
+        Assert.Equal(ErrorCode.DuplicateBrokerRegistration, (await _apis.RegisterBrokerAsync(twin)).ErrorCode);
 
         await PassAsync(2000);
         Assert.Equal([], Unfenced());
-        Assert.Equal(ErrorCode.None, (await RegisterAsync(1, incarnation: 2)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await RegisterAsync(7, incarnation: 2)).ErrorCode);
     }
 
     [Fact]

@@ -100,17 +100,7 @@ public sealed class EligibleLeaderTests : BrokerRunTests
         var directory = Guid.NewGuid();
         Register(3, incarnation: 2, epoch, directory);
         Assert.Equal([3], Cluster.Image.FindPartition("t", 0)!.EligibleLeaderReplicas);
-        var request = new AssignReplicasToDirsRequest
-        {
-            BrokerId = 3,
-            BrokerEpoch = Cluster.Image.FindBroker(3)!.Epoch,
-        };
-        var assigned = request.Directories.Add();
-        assigned.Id = directory;
-        var topic = assigned.Topics.Add();
-        topic.TopicId = Cluster.Image.FindTopic("t")!.Id;
-        topic.Partitions.Add().PartitionIndex = 0;
-        Cluster.Apply(Cluster.State.AssignReplicasToDirs(Cluster.Image, request).Records);
+        Assign(3, directory);
 
         Beat(3);
         Gone(1);
@@ -143,6 +133,20 @@ public sealed class EligibleLeaderTests : BrokerRunTests
         Register(1, incarnation: 2);
         Beat(1);
         Assert.Equal((1, "1"), Partition("t"));
+    }
+
+    [Fact]
+    public void The_minimum_of_in_sync_replicas_cannot_be_set_for_one_broker()
+    {
+        StartWithEligibleLeaders();
+
+        Assert.Equal(ErrorCode.InvalidConfig, Set("2").Error);
+        Assert.Equal(ErrorCode.None, Set("").Error);
+
+        ConfigAlterationResult Set(string broker) => Cluster.Alter(new ConfigAlteration(
+            new ConfigResource(ConfigResourceType.Broker, broker),
+            [new("min.insync.replicas", ConfigOperationKind.Set, "2")],
+            ReplacesAll: false));
     }
 
     /// <summary>Three brokers with a replica of "t", two of which have to be in sync.</summary>

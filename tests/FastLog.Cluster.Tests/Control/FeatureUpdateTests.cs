@@ -19,7 +19,8 @@ public sealed class FeatureUpdateTests
         Assert.Equal(25, _cluster.Image.Features["metadata.version"]);
         Assert.Equal(1, _cluster.Image.Features["group.version"]);
         Assert.Equal(2, _cluster.Image.Features["transaction.version"]);
-        Assert.Equal(3, _cluster.Image.Features.Count);
+        Assert.Equal(1, _cluster.Image.Features["eligible.leader.replicas.version"]);
+        Assert.Equal(4, _cluster.Image.Features.Count);
     }
 
     [Fact]
@@ -128,8 +129,7 @@ public sealed class FeatureUpdateTests
     public void A_broker_that_does_not_know_the_feature_holds_it_back()
     {
         Update(("group.version", 0, Safe));
-        _cluster.Apply(ControllerState.RegisterBroker(
-            TestCluster.Registration(7) with { Features = [] }, _cluster.Image.LastOffset + 1).Records);
+        _cluster.Register(TestCluster.Registration(7) with { Features = [] });
 
         Assert.Contains(
             "Broker 7 does not support this feature.", Update(("group.version", 1, Up)).Message, StringComparison.Ordinal);
@@ -140,11 +140,30 @@ public sealed class FeatureUpdateTests
     {
         Update(("transaction.version", 1, Safe));
         var broker = TestCluster.Registration(7) with { Features = [new("transaction.version", 0, 1)] };
-        _cluster.Apply(ControllerState.RegisterBroker(broker, _cluster.Image.LastOffset + 1).Records);
+        _cluster.Register(broker);
 
         Assert.Equal(ErrorCode.InvalidUpdateVersion, Update(("transaction.version", 2, Up)).Error);
         Assert.Equal(ErrorCode.InvalidUpdateVersion, Update(("transaction.version", 3, Up)).Error);
         Assert.Equal(1, _cluster.Image.Features["transaction.version"]);
+    }
+
+    [Fact]
+    public void A_voter_that_does_not_know_a_level_holds_it_back()
+    {
+        Update(("group.version", 0, Safe));
+        Assert.Contains("Controller 8 has not registered", Raise().Message, StringComparison.Ordinal);
+
+        RegisterController([]);
+        Assert.Contains("Controller 8 does not support this feature", Raise().Message, StringComparison.Ordinal);
+
+        RegisterController(FeatureLevels.Supported);
+        Assert.Equal(ErrorCode.None, Raise().Error);
+
+        UpdateFeaturesResult Raise() => _cluster.State
+            .UpdateFeatures(_cluster.Image, 1, [new("group.version", 1, Up)], validateOnly: false, voters: [1, 8]).Result;
+
+        void RegisterController(IReadOnlyList<SupportedFeature> features) => _cluster.Apply([RecordVersions.Versioned(
+            Cluster.Images.ControllerRecords.ToRecord(new(8, Guid.NewGuid(), [], features)))]);
     }
 
     private UpdateFeaturesResult Update(params (string Name, short Level, FeatureUpgradeType Type)[] updates)

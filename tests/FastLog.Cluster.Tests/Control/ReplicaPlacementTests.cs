@@ -53,8 +53,7 @@ public sealed class ReplicaPlacementTests
     {
         for (var id = 1; id <= count; id++)
         {
-            var registration = TestCluster.Registration(id) with { Rack = rackOf(id) };
-            _cluster.Apply(ControllerState.RegisterBroker(registration, _cluster.Image.LastOffset + 1).Records);
+            _cluster.Register(TestCluster.Registration(id) with { Rack = rackOf(id) });
         }
     }
 

@@ -22,11 +22,13 @@ internal sealed class TestCluster
 
     public MetadataDelta? LastDelta { get; private set; }
 
-    public void StartBroker(int id) =>
-        Apply(ControllerState.RegisterBroker(Registration(id), Image.LastOffset + 1).Records);
+    public void StartBroker(int id) => Register(Registration(id));
 
-    public void RegisterFenced(int id) =>
-        Apply([.. ControllerState.RegisterBroker(Registration(id), Image.LastOffset + 1).Records.Take(1)]);
+    public void RegisterFenced(int id) => Register(Registration(id) with { IsFenced = true });
+
+    /// <summary>Has a broker be in the metadata, and changes no partition for it.</summary>
+    public void Register(BrokerImage broker) =>
+        Apply([RecordVersions.Versioned(BrokerRecords.ToRecord(broker with { Epoch = Image.LastOffset + 1 }))]);
 
     public void Apply(IReadOnlyList<MetadataRecord> records)
     {
@@ -73,9 +75,12 @@ internal sealed class TestCluster
         return decision.Result;
     }
 
-    public static BrokerRegistration Registration(int id) => new()
+    public static BrokerImage Registration(int id) => new()
     {
-        BrokerId = id,
+        Id = id,
+        Epoch = -1,
+        IsFenced = false,
+        Features = FeatureLevels.Supported,
         IncarnationId = new Guid(id, 7, 7, [1, 2, 3, 4, 5, 6, 7, 8]),
         EndPoints = [new BrokerEndPoint("PLAINTEXT", "localhost", 9092 + id, 0)],
         LogDirectoryIds = [new Guid(id, 1, 1, [9, 9, 9, 9, 9, 9, 9, 9])],

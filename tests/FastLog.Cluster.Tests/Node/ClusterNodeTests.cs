@@ -72,10 +72,11 @@ public sealed class ClusterNodeTests
         Assert.True(test.Node.BrokerEpoch > epoch);
         Assert.Equal(2, test.Node.Quorum.Leader.Epoch);
         var partition = test.Node.Replicas.Find("t", 0)!;
-        Assert.Equal((1, 1L, 1L), (partition.LeaderEpoch, partition.HighWatermark, partition.Log.LogEndOffset));
+        // One epoch without a leader lies between the two runs.
+        Assert.Equal((2, 1L, 1L), (partition.LeaderEpoch, partition.HighWatermark, partition.Log.LogEndOffset));
         Assert.Equal(1234, partition.Log.Config.RetentionMs);
         Assert.True(await test.Produce("t"));
-        Assert.Equal((1, 0), (partition.Log.EpochOf(1), partition.Log.EpochOf(0)));
+        Assert.Equal((2, 0), (partition.Log.EpochOf(1), partition.Log.EpochOf(0)));
         await test.Stop();
     }
 

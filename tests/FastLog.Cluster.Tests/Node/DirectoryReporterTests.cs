@@ -30,7 +30,8 @@ public sealed class DirectoryReporterTests
         Commit("told", Directory);
         _metadata.OnCaughtUp();
         await using var reporter = new DirectoryReporter(
-            _channel, _metadata, BrokerId, () => 9, _ => Directory, NullLogger.Instance);
+            _channel, _metadata, BrokerId, () => 9, _ => Directory, NullLogger.Instance, BackgroundWork.OnPool);
+        await reporter.StartAsync(CancellationToken.None);
         await Wait.UntilAsync(() => _channel.Told.Contains(before));
 
         Commit("told-too", Directory);
@@ -50,7 +51,8 @@ public sealed class DirectoryReporterTests
         var topic = Commit("early", DirectoryIds.Unassigned);
         _metadata.OnCaughtUp();
         await using var reporter = new DirectoryReporter(
-            _channel, _metadata, BrokerId, () => 9, _ => Directory, NullLogger.Instance);
+            _channel, _metadata, BrokerId, () => 9, _ => Directory, NullLogger.Instance, BackgroundWork.OnPool);
+        await reporter.StartAsync(CancellationToken.None);
         Commit("early-too", DirectoryIds.Unassigned);
         Assert.Empty(_channel.Told);
 

@@ -46,6 +46,8 @@ public sealed class StorageFormatterTests
         {
             Voters = InitialVoters.Listed,
             Controllers = InitialController.ParseList(Voter),
+            // Kafka 4.0 begins without them, and later releases with them.
+            Features = new Dictionary<string, short> { [FeatureLevels.EligibleLeaderReplicasVersion] = 0 },
         });
 
         Assert.Equal(WithoutTimes(Convert.FromBase64String(KafkasBootstrap)), Read("/a/bootstrap.checkpoint"));
@@ -127,7 +129,7 @@ public sealed class StorageFormatterTests
             {
                 var snapshot = MetadataSnapshot.Read(files, $"/a/__cluster_metadata-0/{Checkpoint}");
                 Assert.Equal(found.DirectoryId, snapshot.Voters!.Voters[0].Key.DirectoryId);
-                Assert.Equal(3, MetadataSnapshot.Read(files, "/a/bootstrap.checkpoint").Values.Count);
+                Assert.Equal(4, MetadataSnapshot.Read(files, "/a/bootstrap.checkpoint").Values.Count);
             }
 
             StorageFormatter.Format(

@@ -14,6 +14,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
 {
     private const int Epoch = 5;
 
+    private readonly SimulatedFileSystem _files = new(seed: 1);
     private readonly LogDirectory _directory;
     private readonly PartitionLog _log;
 
@@ -22,7 +23,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         _directory = LogDirectory.Open(
             "/data",
             new LogDirectoryOptions { ClusterId = "cluster", NodeId = 2, CommitJournalBytes = 0 },
-            new SimulatedFileSystem(seed: 1),
+            _files,
             new ManualClock(),
             NullLogger.Instance);
         _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
@@ -75,8 +76,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     [Fact]
     public async Task A_flush_that_is_told_of_after_a_cut_commits_nothing_that_was_cut()
     {
-        _log.Append(TestBatches.Sequence(Batches([3, 3, 3])), AppendOrigin.Replication, leaderEpoch: -1);
-        await Wait.UntilAsync(() => _log.DurableEndOffset == 30);
+        await HaveThreeBatchesAsync();
         var follower = Follow();
         var diverging = new FetchResponse.PartitionData { HighWatermark = 200 };
         (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
@@ -90,13 +90,69 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         Assert.Equal(10, follower.Partition.HighWatermark);
     }
 
+    [Theory]
+    [InlineData(-1, 30)]
+    [InlineData(3, 30)]
+    [InlineData(4, 10)]
+    public async Task Committed_records_are_cut_only_after_an_unclean_election_and_are_kept_aside(
+        int uncleanEpoch, long endOffset)
+    {
+        await HaveThreeBatchesAsync();
+        var follower = Follow(highWatermark: 20, uncleanEpoch);
+        var diverging = new FetchResponse.PartitionData();
+        (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
+
+        Answer(follower, diverging);
+
+        Assert.Equal((endOffset, endOffset == 30), (_log.LogEndOffset, follower.RefusesLeader));
+        var strays = _files.ListDirectories("/data").Where(name => name.EndsWith("-stray", StringComparison.Ordinal));
+        Assert.Equal(
+            endOffset == 30 ? [] : [Batches([3, 3, 3]).Length],
+            strays.Select(name => _files.FileLength($"/data/{name}/00000000000000000000.log")));
+    }
+
+    [Fact]
+    public async Task A_leader_whose_log_ends_below_what_is_committed_is_not_fetched_from()
+    {
+        await HaveThreeBatchesAsync();
+        var follower = Follow(highWatermark: 30);
+
+        follower.OnLeaderOffsets(leaderStart: 0, leaderEnd: 0);
+
+        var retryAtMs = long.MaxValue;
+        Assert.Equal((30, null), (_log.LogEndOffset, follower.Next(nowMs: 100_000, ref retryAtMs)));
+    }
+
+    [Fact]
+    public async Task A_log_that_ends_among_removed_tombstones_is_copied_anew_once()
+    {
+        await HaveThreeBatchesAsync();
+        var follower = Follow(highWatermark: 30);
+
+        Answer(follower, new() { TombstonesGoneBelow = 30, LogStartOffset = 0 });
+        Assert.Equal(30, _log.LogEndOffset);
+
+        Answer(follower, new() { TombstonesGoneBelow = 31, LogStartOffset = 0 });
+        Assert.Equal(0, _log.LogEndOffset);
+
+        Answer(follower, new() { TombstonesGoneBelow = 31, Records = new RecordsField(Batches([3])) });
+        Answer(follower, new() { TombstonesGoneBelow = 31 });
+        Assert.Equal((10, 31), (_log.LogEndOffset, _log.TombstonesGoneBelow));
+    }
+
     private static byte[] Batches(int[] epochs) =>
         [.. epochs.SelectMany((epoch, index) => TestBatches.Stored(TestBatches.Make(10), index * 10, epoch))];
 
     private void Answer(FollowerReplica follower, FetchResponse.PartitionData data) =>
         follower.OnAnswer(new FetchAsk(Epoch, _log.LogEndOffset, _log.LatestEpoch, _log.LogStartOffset), data);
 
-    private FollowerReplica Follow()
+    private Task HaveThreeBatchesAsync()
+    {
+        _log.Append(TestBatches.Sequence(Batches([3, 3, 3])), AppendOrigin.Replication, leaderEpoch: -1);
+        return Wait.UntilAsync(() => _log.DurableEndOffset == 30);
+    }
+
+    private FollowerReplica Follow(long highWatermark = 0, int uncleanEpoch = -1)
     {
         var image = new PartitionImage
         {
@@ -105,6 +161,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
             Leader = 1,
             LeaderEpoch = Epoch,
             PartitionEpoch = 0,
+            UncleanEpoch = uncleanEpoch,
         };
         var settings = LiveBrokerConfig.Defaults.In(MetadataImage.Empty("cluster")).TopicDefaults;
 
@@ -112,6 +169,6 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         var context = new ReplicationContext(
             nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, new ManualClock());
         return new FollowerReplica(
-            new Replica("t", _log.TopicId, 0, _log, image, settings), context, NullLogger.Instance);
+            new Replica("t", _log.TopicId, 0, _log, image, settings, highWatermark), context, NullLogger.Instance);
     }
 }

@@ -23,7 +23,7 @@ public sealed class LeaderStateTests
     {
         var leader = Lead([1, 2, 3]);
         _end = 20;
-        leader.OnDurable(20, _end, nowMs: 0);
+        leader.OnDurable(20, nowMs: 0);
         Assert.Equal(5, leader.HighWatermark);
         Fetch(leader, 2, 18);
         Assert.Equal(5, leader.HighWatermark);
@@ -37,14 +37,14 @@ public sealed class LeaderStateTests
     public void Nothing_is_committed_below_min_insync_replicas()
     {
         var leader = Lead([1], [1, 2, 3], insyncMin: 2);
-        leader.OnDurable(10, _end, nowMs: 0);
+        leader.OnDurable(10, nowMs: 0);
         Assert.False(leader.HasEnoughInSync);
         Assert.Equal(5, leader.HighWatermark);
         Fetch(leader, 2, 10);
         var change = leader.TryExpand(2);
         Assert.NotNull(change);
         Assert.Equal(5, leader.HighWatermark);
-        leader.OnAnswer(change, new IsrAnswer(ErrorCode.None, 0, 1, [1, 2]), _end, nowMs: 0);
+        leader.OnAnswer(change, new IsrAnswer(ErrorCode.None, 0, 1, [1, 2]), nowMs: 0);
         Assert.Equal(10, leader.HighWatermark);
     }
 
@@ -52,7 +52,7 @@ public sealed class LeaderStateTests
     public void A_follower_joins_when_it_has_all_that_is_committed_and_the_epochs_start()
     {
         var leader = Lead([1], [1, 2]);
-        leader.OnDurable(10, _end, nowMs: 0);
+        leader.OnDurable(10, nowMs: 0);
         Fetch(leader, 2, 9);
         Assert.Null(leader.TryExpand(2));
         Fetch(leader, 2, 10);
@@ -82,13 +82,13 @@ public sealed class LeaderStateTests
         Fetch(leader, 3, 10);
         var joins = leader.TryExpand(2);
         _end = 20;
-        leader.OnDurable(20, _end, nowMs: 0);
+        leader.OnDurable(20, nowMs: 0);
         Fetch(leader, 3, 20, nowMs: 5_000);
         Assert.Equal(10, leader.HighWatermark);
         // It is not known whether the controller did it.
-        Assert.True(leader.OnAnswer(joins!, IsrAnswer.Failed(ErrorCode.RequestTimedOut), _end, nowMs: 5_000));
+        Assert.True(leader.OnAnswer(joins!, IsrAnswer.Failed(ErrorCode.RequestTimedOut), nowMs: 5_000));
         Assert.Equal(10, leader.HighWatermark);
-        Assert.False(leader.OnAnswer(joins!, IsrAnswer.Failed(ErrorCode.InvalidUpdateVersion), _end, nowMs: 5_000));
+        Assert.False(leader.OnAnswer(joins!, IsrAnswer.Failed(ErrorCode.InvalidUpdateVersion), nowMs: 5_000));
         Assert.Equal(10, leader.HighWatermark);
         leader.Follow(Image([1, 3], [1, 2, 3], partitionEpoch: 1), _end, nowMs: 5_000);
         Assert.Equal(20, leader.HighWatermark);
@@ -101,8 +101,8 @@ public sealed class LeaderStateTests
         Fetch(leader, 2, 10);
         var joins = leader.TryExpand(2);
         _end = 20;
-        leader.OnDurable(20, _end, nowMs: 5_000);
-        Assert.False(leader.OnAnswer(joins!, IsrAnswer.Failed(ErrorCode.IneligibleReplica), _end, nowMs: 5_000));
+        leader.OnDurable(20, nowMs: 5_000);
+        Assert.False(leader.OnAnswer(joins!, IsrAnswer.Failed(ErrorCode.IneligibleReplica), nowMs: 5_000));
         Assert.Equal(20, leader.HighWatermark);
     }
 
@@ -133,9 +133,9 @@ public sealed class LeaderStateTests
         var leader = Lead([1], [1, 2]);
         Fetch(leader, 2, 10, nowMs: 100);
         _end = 20;
-        leader.OnDurable(20, _end, nowMs: 200);
+        leader.OnDurable(20, nowMs: 200);
         Assert.Equal(10, leader.HighWatermark);
-        leader.OnDurable(20, _end, nowMs: 100 + LagMsMax + 1);
+        leader.OnDurable(20, nowMs: 100 + LagMsMax + 1);
         Assert.Equal(20, leader.HighWatermark);
     }
 
@@ -158,9 +158,85 @@ public sealed class LeaderStateTests
         Fetch(leader, 2, 15);
         Assert.Null(leader.TryExpand(2));
 
-        leader.OnDurable(30, _end = 30, nowMs: 0);
+        leader.OnDurable(_end = 30, nowMs: 0);
 
         Assert.Equal(20, leader.HighWatermark);
+    }
+
+    [Fact]
+    public void A_fenced_follower_is_not_waited_for_when_its_heartbeats_are_back_before_its_fetches()
+    {
+        var leader = Lead([1, 2]);
+        Fetch(leader, 2, 10, nowMs: 100);
+        leader.Follow(Image([1], [1, 2], partitionEpoch: 1), _end, nowMs: 200);
+
+        leader.OnDurable(_end = 20, nowMs: 300);
+
+        Assert.Equal(20, leader.HighWatermark);
+    }
+
+    [Fact]
+    public void Nothing_is_committed_without_a_former_replica_until_the_controller_has_agreed()
+    {
+        var leader = LeadWithout(3);
+        Assert.Null(leader.TryGoOn(_end, nowMs: 0));
+
+        leader.OnDurable(_end = 20, nowMs: 0);
+        Fetch(leader, 2, 20);
+        var change = leader.TryGoOn(_end, nowMs: 0)!;
+        Assert.Equal((10, 20, true), (leader.HighWatermark, change.GoesOnAt, change.KeepsMembers));
+
+        leader.OnAnswer(change, new IsrAnswer(ErrorCode.None, 0, 2, [1, 2]), nowMs: 0);
+        Assert.Equal(20, leader.HighWatermark);
+    }
+
+    [Fact]
+    public void An_idle_leader_goes_on_without_a_former_replica_after_a_while_or_when_that_stops_in_order()
+    {
+        Assert.NotNull(LeadWithout(3).TryGoOn(_end, nowMs: LagMsMax));
+
+        _brokers[3] = _brokers[3] with { IsStopping = true };
+        Assert.NotNull(LeadWithout(3).TryGoOn(_end, nowMs: 0));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Only_a_leader_with_enough_replicas_goes_on_without_one_that_lags(int insyncMin, bool goesOn)
+    {
+        var leader = Lead([1, 2], insyncMin: insyncMin);
+        leader.OnDurable(_end = 20, nowMs: 0);
+
+        var change = leader.TryShrink(_end, nowMs: LagMsMax + 1)!;
+        leader.OnAnswer(change, new IsrAnswer(ErrorCode.None, 0, 1, [1]), nowMs: LagMsMax + 1);
+
+        Assert.Equal(goesOn, change.GoesOnAt is not null);
+        Assert.Equal(goesOn ? [] : [2], leader.Isr.Former);
+        Assert.Null(leader.TryGoOn(_end, nowMs: 100_000));
+    }
+
+    [Fact]
+    public void Tombstones_wait_for_every_replica_that_has_not_been_away_for_too_long()
+    {
+        var leader = Lead([1], [1, 2, 3]);
+        leader.OnDurable(10, nowMs: 0);
+        leader.OnFetch(new FollowerFetch(2, 200, DurableEnd: 10, 0, CleanedOffset: 7), _end, nowMs: 4_000);
+
+        Assert.Equal(0, leader.CleanedEverywhere(9, absentMsMax: 5_000, nowMs: 5_000));
+        Assert.Equal(7, leader.CleanedEverywhere(9, absentMsMax: 5_000, nowMs: 5_001));
+        Assert.Equal(9, leader.CleanedEverywhere(9, absentMsMax: 5_000, nowMs: 9_001));
+    }
+
+    // All is committed, and then the controller takes one of three out of the in-sync replicas.
+    private LeaderState LeadWithout(int former)
+    {
+        var leader = Lead([1, 2, 3]);
+        leader.OnDurable(10, nowMs: 0);
+        Fetch(leader, 2, 10);
+        Fetch(leader, 3, 10);
+        var image = Image([1, 2], [1, 2, 3], partitionEpoch: 1);
+        leader.Follow(image with { Succession = image.Succession with { FormerIsr = [former] } }, _end, nowMs: 0);
+        return leader;
     }
 
     private LeaderState Lead(int[] isr, int[]? replicas = null, int insyncMin = 1) =>

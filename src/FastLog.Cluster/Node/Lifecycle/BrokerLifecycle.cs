@@ -21,6 +21,7 @@ internal sealed class BrokerLifecycle
     private int _waits;
     private int _changes;
     private int _changesSent;
+    private bool _hasNews;
     private bool _isReady;
     private bool _isLeaving;
 
@@ -70,6 +71,7 @@ internal sealed class BrokerLifecycle
 
         if (IsRegistered)
         {
+            _hasNews = false;
             return new LifecycleStep.Heartbeat(Epoch, WantsFence: !_isReady && !_isLeaving, _isLeaving);
         }
 
@@ -80,15 +82,6 @@ internal sealed class BrokerLifecycle
     /// <summary>How long an answer may take; who wants to stop by a time does not wait for longer.</summary>
     public TimeSpan Patience(long nowMs) =>
         TimeSpan.FromMilliseconds(Math.Clamp(_leaveByMs - nowMs, 1, _options.HeartbeatIntervalMs));
-
-    /// <summary>The broker was registered, unfenced and elected without its doing: it sends heartbeats from now
-    /// on.</summary>
-    public void Serve(long epoch, long nowMs)
-    {
-        OnRegistered(ErrorCode.None, epoch, nowMs);
-        IsCaughtUp = IsServing = _isReady = true;
-        _nextMs = nowMs + _options.HeartbeatIntervalMs;
-    }
 
     /// <summary>The broker can serve clients: it wants to be unfenced.</summary>
     public void BeReady(long nowMs)
@@ -104,7 +97,7 @@ internal sealed class BrokerLifecycle
     }
 
     /// <summary>Something has changed that the controller should know soon.</summary>
-    public void HurryUp(long nowMs) => _nextMs = Math.Min(_nextMs, nowMs);
+    public void HurryUp(long nowMs) => (_nextMs, _hasNews) = (Math.Min(_nextMs, nowMs), true);
 
     /// <summary>What the broker says of itself has changed: it registers anew, in the same epoch as long as the
     /// controller knows this run of it.</summary>
@@ -184,7 +177,9 @@ internal sealed class BrokerLifecycle
         IsServing = !response.IsFenced;
         HasEnded |= _isLeaving && response.ShouldShutDown;
         _waits = _isLeaving || !IsCaughtUp || (_isReady && !IsServing) ? _waits + 1 : 0;
-        _nextMs = nowMs + (_waits > 0 ? Doubled(_options.ShortIntervalMs, _waits - 1) : _options.HeartbeatIntervalMs);
+        // News that came while the heartbeat was under way is not in it.
+        _nextMs = _hasNews ? nowMs
+            : nowMs + (_waits > 0 ? Doubled(_options.ShortIntervalMs, _waits - 1) : _options.HeartbeatIntervalMs);
     }
 
     /// <summary>Nobody answered.</summary>

@@ -60,18 +60,6 @@ internal sealed class BrokerMembership : IAsyncDisposable
     /// <summary>Registers, and sends heartbeats from then on.</summary>
     public void Start() => _loop = _background.Run(RunAsync);
 
-    /// <summary>Sends heartbeats from now on for a broker that was registered otherwise.</summary>
-    /// <param name="epoch">Its epoch.</param>
-    public void StartServing(long epoch)
-    {
-        lock (_lock)
-        {
-            _rules.Serve(epoch, NowMs);
-        }
-
-        Start();
-    }
-
     /// <summary>Changes what the broker wants, and has it told to the controller at once.</summary>
     public void Want(Action<BrokerLifecycle, long> change)
     {
