@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Disks;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Quorum;
@@ -18,6 +19,7 @@ internal static class Program
     {
         ["quorum"] = static (seed, tell) => Histories.FindFailure(seed, Mistake.None, tell),
         ["brokers"] = static (seed, tell) => BrokerHistories.FindFailure(seed, BrokerMistake.None, tell),
+        ["disks"] = static (seed, tell) => DiskHistory.FindFailure(seed, BrokerMistake.None, tell),
         ["transactions"] = static (seed, tell) =>
             TransactionHistories.FindFailure(seed, PlantedMistake.None, tell),
     };

@@ -4,6 +4,7 @@ using FastLog.Protocol;
 using FastLog.Simulation.Checks;
 using FastLog.Simulation.Clients;
 using FastLog.Simulation.Controllers;
+using FastLog.Simulation.Disks;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 
@@ -18,7 +19,6 @@ internal sealed class BrokerCluster
     public const string ClusterId = "simulated-cluster";
     public const string Topic = "t";
 
-    private const int ControllersCount = 2;
     private const int FirstControllerId = 101;
     private const int FirstClientId = 201;
     private const int SetUpMsMax = 60_000;
@@ -35,16 +35,33 @@ internal sealed class BrokerCluster
     /// <param name="mistake">What is planted; <see cref="BrokerMistake.None"/> for nothing.</param>
     /// <param name="tell">Gets the events as lines; null when nobody reads them.</param>
     public BrokerCluster(int seed, BrokerMistake mistake, Action<string>? tell = null)
+        : this(seed, new SimulatedWorld(seed, tell), BrokerPlan.Draw, mistake)
+    {
+    }
+
+    /// <param name="seed">What the world was made with.</param>
+    /// <param name="world">Time and chance.</param>
+    /// <param name="drawPlan">Says what the cluster is like.</param>
+    /// <param name="mistake">What is planted.</param>
+    public BrokerCluster(
+        int seed, SimulatedWorld world, Func<SimulatedWorld, BrokerPlan> drawPlan, BrokerMistake mistake)
     {
         Mistake = mistake;
-        _world = new SimulatedWorld(seed, tell);
+        _world = world;
         Network = new SimulatedNetwork(_world);
         Wire = new KafkaWire(Network, mistake);
-        Plan = BrokerPlan.Draw(_world);
+        Plan = drawPlan(_world);
         _world.History.Note($"seed {seed}: {Plan}");
-        Controllers = [.. Enumerable.Range(FirstControllerId, ControllersCount)
+        Controllers = [.. Enumerable.Range(FirstControllerId, Plan.ControllersCount)
             .Select(id => new ControllerMachine(_world, this, id))];
         Brokers = [.. Enumerable.Range(1, Plan.BrokersCount).Select(id => new BrokerMachine(_world, this, id))];
+        if (Plan.IsCombined)
+        {
+            foreach (var (controller, broker) in Controllers.Zip(Brokers))
+            {
+                (controller.Twin, broker.Twin) = (broker, controller);
+            }
+        }
     }
 
     public BrokerPlan Plan { get; }
@@ -61,14 +78,25 @@ internal sealed class BrokerCluster
 
     public IReadOnlyList<BrokerMachine> Brokers { get; }
 
+    /// <summary>Who knows what lies on the disks; null where none is damaged.</summary>
+    public DiskWatch? Disks { get; set; }
+
     public History History => _world.History;
 
     /// <summary>Whether clients are to end what they do.</summary>
-    public bool IsEnding { get; private set; }
+    public bool IsEnding { get; set; }
 
     /// <summary>The controller that decides now; null when there is none.</summary>
     public ControllerMachine? ActiveController => Controllers.FirstOrDefault(controller =>
         controller.Id == Journal.Leader.LeaderId && controller.Controller is { IsActive: true });
+
+    /// <summary>A partition in words.</summary>
+    public static string Describe(PartitionImage partition) =>
+        $"led by {partition.Leader} in epoch {partition.LeaderEpoch}, on {string.Join(' ', partition.Replicas)}, "
+        + $"in sync {string.Join(' ', partition.Isr)}, eligible {string.Join(' ', partition.EligibleLeaderReplicas)}, "
+        + $"last known {string.Join(' ', partition.LastKnownElr)}, "
+        + $"former {string.Join(' ', partition.Succession.FormerIsr)}, "
+        + $"doubted {string.Join(' ', partition.Succession.Doubted)}, floor {partition.Succession.Floor.Offset}";
 
     /// <summary>Who leads a partition, and in which epoch, whoever knows it yet.</summary>
     public (int Leader, int Epoch)? LeaderOf(string topic, int partition) =>
@@ -100,6 +128,7 @@ internal sealed class BrokerCluster
     public void TellJournal()
     {
         NotePartitions();
+        Disks?.OnMetadata();
         foreach (var controller in Controllers)
         {
             controller.After(_world.Random.Next(10), controller.CatchUp);
@@ -146,7 +175,8 @@ internal sealed class BrokerCluster
         CheckLogs();
     }
 
-    private void SetUp()
+    /// <summary>Starts all machines, makes the topics, and lets the clients begin.</summary>
+    public void SetUp()
     {
         Journal.Elect(FirstControllerId);
         foreach (var machine in Controllers.Concat<SimulatedMachine>(Brokers))
@@ -156,18 +186,22 @@ internal sealed class BrokerCluster
 
         RunUntilNothingLacks(
             () => Brokers.All(broker => broker.IsServing) ? null : "not all brokers serve", SetUpMsMax);
+        List<NewTopic> topics = [NewTopic(Topic, Plan.PartitionsCount)];
+        if (Plan.HasGroup)
+        {
+            topics.Add(NewTopic(InternalTopics.ConsumerOffsets, 1));
+        }
+
         var controller = ActiveController!;
         controller.Begin(async () =>
         {
-            var results = await controller.Controller!.CreateTopicsAsync(
-                [NewTopic(Topic, Plan.PartitionsCount), NewTopic(InternalTopics.ConsumerOffsets, 1)],
-                validateOnly: false);
+            var results = await controller.Controller!.CreateTopicsAsync(topics, validateOnly: false);
             foreach (var result in results.Where(result => result.Error != ErrorCode.None))
             {
                 throw new SimulationFailure($"topic {result.Name} cannot be made: {result.Error} {result.Message}");
             }
         });
-        RunUntilNothingLacks(() => LeaderOf(InternalTopics.ConsumerOffsets, 0) is null ? "no topics are made" : null);
+        RunUntilNothingLacks(() => LeaderOf(topics[^1].Name, 0) is null ? "no topics are made" : null);
         for (var partition = 0; partition < Plan.PartitionsCount; partition++)
         {
             var index = partition;
@@ -176,7 +210,11 @@ internal sealed class BrokerCluster
             AddClient((world, id) => new LogReader(world, this, id, Topic, index));
         }
 
-        AddClient((world, id) => new OffsetCommitter(world, this, id));
+        if (Plan.HasGroup)
+        {
+            AddClient((world, id) => new OffsetCommitter(world, this, id));
+        }
+
         _clients.ForEach(client => client.Start());
     }
 
@@ -196,11 +234,6 @@ internal sealed class BrokerCluster
         }
     }
 
-    private static string Describe(PartitionImage partition) =>
-        $"led by {partition.Leader} in epoch {partition.LeaderEpoch}, on {string.Join(' ', partition.Replicas)}, "
-        + $"in sync {string.Join(' ', partition.Isr)}, eligible {string.Join(' ', partition.EligibleLeaderReplicas)}, "
-        + $"last known {string.Join(' ', partition.LastKnownElr)}";
-
     private void AddProducer(int partition, bool isAcksAll) => _producers.Add(
         AddClient((world, id) => new IdempotentProducer(world, this, id, Topic, partition, isAcksAll)));
 
@@ -217,6 +250,7 @@ internal sealed class BrokerCluster
         [
             new("min.insync.replicas", Plan.InsyncReplicasMin.ToString(CultureInfo.InvariantCulture)),
             new("segment.bytes", Plan.SegmentBytes.ToString(CultureInfo.InvariantCulture)),
+            .. Plan.HasDenseIndexes ? [new("index.interval.bytes", "200")] : (KeyValuePair<string, string?>[])[],
         ],
     };
 

@@ -19,9 +19,10 @@ namespace FastLog.Simulation.Brokers;
 /// </summary>
 internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster, int id) : SimulatedMachine(world, id)
 {
-    private const string Root = "/data";
+    public const string Root = "/data";
+
     private const int MetadataWaitMsMax = 1_000;
-    private const int CheckpointMsMax = 10_000;
+    private const int LookForDamageMs = 1_000;
     private const int RestartMsMax = 3_000;
 
     private LogDirectory? _directory;
@@ -29,6 +30,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     private BrokerMembership? _membership;
     private ControllerWire? _controllers;
     private BrokerService? _service;
+    private Replicator? _replicator;
     private Guid _incarnationId;
     private Guid _directoryId;
     private bool _isSyncPlanned;
@@ -84,10 +86,19 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
 
     protected override void OnStart()
     {
-        var loggers = new MachineLoggers(World, this);
+        var loggers = new MachineLoggers(World, this) { Reader = cluster.Disks?.LogReaderOf(this) };
         var background = new MachineWork(World, this);
         _incarnationId = World.NewId();
-        _directory = OpenDirectory(loggers);
+        try
+        {
+            _directory = OpenDirectory(loggers);
+        }
+        catch (IOException refusal) when (cluster.Disks is { } disks)
+        {
+            disks.OnProcessFailed(this, refusal);
+            return;
+        }
+
         var store = new ReplicaStore([_directory], areAllOpen: true, 1, Clock, loggers.For<ReplicaStore>());
         var replicas = new ReplicaRegistry(Id, store, TopicSettingsCache.Find, loggers.For<ReplicaRegistry>());
         Replicas = replicas;
@@ -105,16 +116,23 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
             background);
         var fetchers = new ReplicaFetchers(
             context, [_directory], new LeaderWire(cluster, this), loggers.For<ReplicaFetchers>());
-        _ = new Replicator(context, replicas, fetchers, loggers.For<Replicator>());
+        var replicator = new Replicator(context, replicas, fetchers, loggers.For<Replicator>());
         _membership = NewMembership(loggers, background);
         Begin(FollowMetadataAsync);
-        Begin(() => JoinAsync(loggers));
+        Begin(() => JoinAsync(replicator, loggers, background));
 
         long Epoch() => replicas.StandingOf(Id).Epoch;
     }
 
     protected override void OnDone()
     {
+        cluster.Disks?.Look(this);
+        if (_directory?.Failure is { } failure && cluster.Disks is { } disks)
+        {
+            // As DirectoryWatch has it: a node ends with its last directory.
+            disks.OnProcessFailed(this, failure);
+        }
+
         if (!_isSyncPlanned && _directory is { IsFlusherWanted: true })
         {
             _isSyncPlanned = true;
@@ -132,6 +150,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         // Logs are closed in an order that another process would not repeat, so the power does not fail just then.
         Disk.StepsToCrash = -1;
         directory.RunFlusher();
+        cluster.Disks?.Look(this);
         if (IsServing)
         {
             CheckpointHighWatermarks();
@@ -145,6 +164,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     {
         LastEpoch = Math.Max(LastEpoch, _membership?.Epoch ?? -1);
         (_directory, _metadata, _membership, _controllers, _service, Replicas) = (null, null, null, null, null, null);
+        _replicator = null;
         _isSyncPlanned = IsServing = false;
     }
 
@@ -177,11 +197,17 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
             times, _controllers!, Describe, Look, Clock, loggers.For<BrokerMembership>(), background);
     }
 
-    private async Task JoinAsync(MachineLoggers loggers)
+    private async Task JoinAsync(Replicator replicator, MachineLoggers loggers, BackgroundWork background)
     {
         try
         {
-            await BecomePartAsync(loggers);
+            await BecomePartAsync(replicator, loggers, background);
+        }
+        catch (IOException refusal)
+            when (refusal is DiskException or CheckpointFormatException or LogCorruptException
+                && cluster.Disks is { } disks)
+        {
+            disks.OnProcessFailed(this, refusal);
         }
         catch (IOException)
         {
@@ -190,19 +216,25 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     }
 
     // As BrokerRole does it.
-    private async Task BecomePartAsync(MachineLoggers loggers)
+    private async Task BecomePartAsync(Replicator replicator, MachineLoggers loggers, BackgroundWork background)
     {
         var (membership, directory, replicas) = (_membership!, _directory!, Replicas!);
         membership.Start();
         await membership.WaitForAsync(rules => rules.IsCaughtUp);
-        if (StoredReplicas.FindUnlessKnown(Image, Id, [directory]) is { } find)
-        {
-            find = StoredReplicas.WithLost(find, Id, [directory.DirectoryId]);
-            await TellDirectoriesAsync(find, loggers.For<LogDirectory>());
-        }
-
         directory.BrokerEpoch = membership.Epoch;
         replicas.Open(() => Image);
+        var reporter = new DirectoryReporter(
+            _controllers!,
+            _metadata!,
+            Id,
+            () => membership.Epoch,
+            replicas.DirectoryOf,
+            loggers.For<LogDirectory>(),
+            background);
+        replicas.LostOrRepaired += reporter.Look;
+        await reporter.StartAsync(CancellationToken.None);
+        _replicator = replicator;
+        replicator.Context.ReportsChanged += () => membership.Want((rules, nowMs) => rules.HurryUp(nowMs));
         _service = new BrokerService(World, cluster, this, replicas);
         OnMetadata();
         membership.Want((rules, nowMs) => rules.BeReady(nowMs));
@@ -210,23 +242,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         IsServing = true;
         World.History.Note($"broker {Id} serves in epoch {membership.Epoch}");
         PlanCheckpoint();
-    }
-
-    private async Task TellDirectoriesAsync(Func<TopicImage, int, Guid?> find, ILogger logger)
-    {
-        while (true)
-        {
-            try
-            {
-                await DirectoryAssignment.TellAsync(
-                    _controllers!, Image, Id, _membership!.Epoch, find, logger, CancellationToken.None);
-                return;
-            }
-            catch (TimeoutException)
-            {
-                // The process would end, and be started again.
-            }
-        }
+        PlanLookForDamage();
     }
 
     private async Task FollowMetadataAsync()
@@ -277,16 +293,32 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         _directory.RunCatchUp();
     }
 
-    private void PlanCheckpoint() => After(World.Random.Next(CheckpointMsMax), () =>
+    private void PlanCheckpoint() => After(World.Random.Next(cluster.Plan.CheckpointMsMax), () =>
     {
         CheckpointHighWatermarks();
+        if (cluster.Plan.CheckpointsRecoveryPoints)
+        {
+            _directory!.CheckpointRecoveryPoints();
+        }
+
         PlanCheckpoint();
     });
 
     private void CheckpointHighWatermarks() => _directory!.CheckpointHighWatermarks(
         Replicas!.Replicas.Select(replica => KeyValuePair.Create(replica.Log.Partition, replica.HighWatermark)));
 
-    private BrokerHeartbeatRequest Look() => new() { BrokerId = Id, CurrentMetadataOffset = Image.LastOffset };
+    private void PlanLookForDamage() => After(LookForDamageMs, () =>
+    {
+        Replicas!.GiveUpDamaged();
+        PlanLookForDamage();
+    });
+
+    private BrokerHeartbeatRequest Look()
+    {
+        var request = new BrokerHeartbeatRequest { BrokerId = Id, CurrentMetadataOffset = Image.LastOffset };
+        _replicator?.AddReports(request);
+        return request;
+    }
 
     private BrokerRegistrationRequest Describe()
     {
@@ -299,7 +331,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         request.LogDirs.Add(_directory!.DirectoryId);
         var listener = request.Listeners.Add();
         (listener.Name, listener.Host, listener.Port) = ("PLAINTEXT", $"broker-{Id}", 9092);
-        foreach (var supported in FeatureLevels.Supported)
+        foreach (var supported in FeatureLevels.Supported.Append(FeatureLevels.ReplicaReports))
         {
             var feature = request.Features.Add();
             (feature.Name, feature.MinSupportedVersion, feature.MaxSupportedVersion) =

@@ -162,7 +162,7 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
     // One that may lead later is counted on too: if all others stop uncleanly, only an operator finds a leader.
     private bool IsCountedOn(int brokerId) => PartitionsOn(brokerId).Any(partition =>
         partition.Isr.Contains(brokerId)
-        || (!cluster.Mistake.LosesEligibleDisks && partition.EligibleLeaderReplicas.Contains(brokerId)));
+        || (!cluster.Mistake.LosesEligibleDisks && partition.Holders.Contains(brokerId)));
 
     private bool IsWhole(int brokerId) => PartitionsOn(brokerId).All(partition => partition.Isr.Contains(brokerId));
 

@@ -19,6 +19,20 @@ internal sealed record BrokerPlan
 
     public required int BrokersCount { get; init; }
 
+    public int ControllersCount { get; init; } = 2;
+
+    /// <summary>Whether each controller is one process with a broker.</summary>
+    public bool IsCombined { get; init; }
+
+    /// <summary>Whether a group commits offsets.</summary>
+    public bool HasGroup { get; init; } = true;
+
+    /// <summary>The longest time between two checkpoints of the high watermarks.</summary>
+    public int CheckpointMsMax { get; init; } = 10_000;
+
+    /// <summary>Whether recovery points are written down with them, and not only at a stop.</summary>
+    public bool CheckpointsRecoveryPoints { get; init; }
+
     /// <summary>replication.factor.</summary>
     public required int ReplicasCount { get; init; }
 
@@ -44,6 +58,9 @@ internal sealed record BrokerPlan
 
     public required int SegmentBytes { get; init; }
 
+    /// <summary>Whether index.interval.bytes is so small that even short segments have index entries.</summary>
+    public bool HasDenseIndexes { get; init; }
+
     public required int CommitJournalBytes { get; init; }
 
     public required ReplicationConfig Replication { get; init; }
@@ -54,7 +71,9 @@ internal sealed record BrokerPlan
     /// <summary>What the cluster is formatted with.</summary>
     public IReadOnlyList<IMetadataRecord> Features =>
     [
-        .. FeatureLevels.Bootstrap.Select(feature =>
+        .. FeatureLevels.Bootstrap
+            .Where(feature => feature.Key != FeatureLevels.EligibleLeaderReplicasVersion)
+            .Select(feature =>
             new FeatureLevelRecord { Name = feature.Key, FeatureLevel = feature.Value }),
         .. HasEligibleLeaders
             ? [new FeatureLevelRecord { Name = FeatureLevels.EligibleLeaderReplicasVersion, FeatureLevel = 1 }]

@@ -4,6 +4,7 @@ using FastLog.Broker.Handlers;
 using FastLog.Cluster;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Storage;
 
 namespace FastLog.Simulation.Brokers;
 
@@ -89,7 +90,17 @@ internal sealed class WaitingFetch(
 
         _isAnswered = true;
         var response = new FetchResponse();
-        FetchResponses.Fill(response, _session, _reads, Version);
+        try
+        {
+            FetchResponses.Fill(response, _session, _reads, Version);
+        }
+        catch (DiskException) when (cluster.Disks?.Damage?.Broker == broker)
+        {
+            // A file ends before the records that were to be sent from it, and the connection is closed.
+            _reads.ReleaseLeases();
+            response = null;
+        }
+
         answer(response);
         return true;
     }

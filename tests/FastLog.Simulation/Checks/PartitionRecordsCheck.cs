@@ -10,13 +10,41 @@ internal sealed class PartitionRecordsCheck(string partition)
 {
     private readonly Dictionary<long, string> _seen = [];
     private readonly Dictionary<long, string> _acknowledged = [];
+    private readonly HashSet<(long Offset, string Value)> _excused = [];
 
     /// <summary>Records that were acknowledged by all in-sync replicas.</summary>
     public int AcknowledgedCount => _acknowledged.Count;
 
+    /// <summary>Whether clients may find that the log is not the one they knew, through no fault of a broker.</summary>
+    public bool MayDiverge { get; set; }
+
+    /// <summary>Whether a producer was told that all in-sync replicas have a record.</summary>
+    public bool IsAcknowledged(long offset, string value) => _acknowledged.GetValueOrDefault(offset) == value;
+
+    /// <summary>Nobody can keep this record: no whole copy of it is left, or an operator gave it up.</summary>
+    public void Excuse(long offset, string value)
+    {
+        MayDiverge = true;
+        _excused.Add((offset, value));
+        if (_seen.GetValueOrDefault(offset) == value)
+        {
+            _seen.Remove(offset);
+        }
+
+        if (IsAcknowledged(offset, value))
+        {
+            _acknowledged.Remove(offset);
+        }
+    }
+
     /// <summary>Somebody was given a record.</summary>
     public void OnRead(int brokerId, long offset, string value)
     {
+        if (_excused.Contains((offset, value)))
+        {
+            return;
+        }
+
         if (!_seen.TryAdd(offset, value) && _seen[offset] != value)
         {
             throw new SimulationFailure(
@@ -32,6 +60,17 @@ internal sealed class PartitionRecordsCheck(string partition)
         for (var i = 0; i < values.Count; i++)
         {
             var offset = baseOffset + i;
+            if (_excused.Contains((offset, values[i])))
+            {
+                continue;
+            }
+
+            if (_acknowledged.TryGetValue(offset, out var before) && before != values[i])
+            {
+                throw new SimulationFailure(
+                    $"{partition}: offset {offset} was acknowledged as {before}, and again as {values[i]}");
+            }
+
             _acknowledged[offset] = values[i];
             if (_seen.TryGetValue(offset, out var seen))
             {

@@ -44,7 +44,8 @@ internal sealed class IdempotentProducer(
                 case ErrorCode.None:
                     OnAcknowledged(answer.BaseOffset, text, count);
                     return;
-                case ErrorCode.OutOfOrderSequenceNumber when !isAcksAll:
+                case ErrorCode.OutOfOrderSequenceNumber
+                    when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge:
                     // What only the leader had is gone with it. Another producer goes on, with other records: that
                     // leader may come back with these, and no broker knows them again under a new producer id.
                     (_producerId, _sequence) = (Cluster.NewProducerId(), 0);

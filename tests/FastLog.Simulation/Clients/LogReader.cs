@@ -20,8 +20,10 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
         {
             _place ??= await FindAsync(topic, partition);
             var brokerId = World.Happens(0.4) ? World.Pick(_place.Replicas) : _place.Leader;
+            var wasGarbled = IsGarbled(brokerId);
             var response = await AskAsync(brokerId, NewRequest(_place));
-            if (response is not { Responses: [{ Partitions: [var found] }] } || !TryTake(brokerId, found))
+            if (response is not { Responses: [{ Partitions: [var found] }] }
+                || wasGarbled || IsGarbled(brokerId) || !TryTake(brokerId, found))
             {
                 _place = null;
                 await PauseAsync(World.Random.Next(10, 200));
@@ -33,9 +35,18 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
         }
     }
 
+    private bool IsGarbled(int brokerId) => Cluster.Disks?.IsGarbled(brokerId, partition) == true;
+
     private bool TryTake(int brokerId, FetchResponse.PartitionData found)
     {
+        var check = Cluster.CheckOf(topic, partition);
         var isMissing = found.DivergingEpoch.EndOffset >= 0 || found.ErrorCode == ErrorCode.OffsetOutOfRange;
+        if (isMissing && check.MayDiverge)
+        {
+            (_offset, _lastEpoch) = (0, -1);
+            return false;
+        }
+
         if (isMissing && brokerId == _place!.Leader)
         {
             // Followers may be behind. Whoever leads has all that was ever read.
@@ -51,15 +62,15 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
 
         foreach (var (offset, value, epoch) in RecordText.Read(found.Records.Bytes))
         {
-            if (offset > _offset)
+            if (offset > _offset && !check.MayDiverge)
             {
                 throw new SimulationFailure($"{topic}-{partition}: broker {brokerId} goes on at {offset} for reader "
                     + $"{Id}, who asked for {_offset}");
             }
 
-            if (offset == _offset)
+            if (offset >= _offset)
             {
-                Cluster.CheckOf(topic, partition).OnRead(brokerId, offset, value);
+                check.OnRead(brokerId, offset, value);
                 (_offset, _lastEpoch) = (offset + 1, epoch);
             }
         }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using FastLog.Records;
+using FastLog.Simulation.Machines;
 using FastLog.Storage;
 
 namespace FastLog.Simulation.Clients;
@@ -19,6 +20,11 @@ internal static class RecordText
         while (RecordBatchHeader.TryRead(bytes, out var header) && header.TotalSizeInBytes <= bytes.Length)
         {
             var batch = bytes[..(int)header.TotalSizeInBytes];
+            if (!new RecordBatchView(batch).IsCrcValid)
+            {
+                throw new SimulationFailure($"a batch with a wrong checksum is served at offset {header.BaseOffset}");
+            }
+
             foreach (var record in new RecordBatchView(batch).Records(scratch, BatchBytesMax))
             {
                 var value = $"{Encoding.UTF8.GetString(record.Value)}/{Encoding.UTF8.GetString(record.Key)}";

@@ -135,7 +135,8 @@ internal sealed class ControllerMachine(SimulatedWorld world, BrokerCluster clus
             new ControllerState(options, World.NewId),
             image,
             this,
-            NullLogger<Controller>.Instance,
+            new MachineLoggers(World, this) { Reader = cluster.Disks?.LogReaderOf(this) ?? NullLogger.Instance }
+                .For<Controller>(),
             Clock,
             new MachineWork(World, this));
         _apis = new ControllerApis(Controller);

@@ -16,6 +16,9 @@ internal sealed class History(ManualClock clock, Action<string>? tell)
     /// <summary>Events so far.</summary>
     public long EventsCount { get; private set; }
 
+    /// <summary>Whether somebody reads the lines.</summary>
+    public bool IsTold => tell is not null;
+
     /// <summary>Writes an event down.</summary>
     public void Note(ref DefaultInterpolatedStringHandler happened)
     {

@@ -6,6 +6,9 @@ namespace FastLog.Simulation.Machines;
 /// stored; unless the power failed in the middle of it.</summary>
 internal sealed class MachineLoggers(SimulatedWorld world, SimulatedMachine machine) : ILoggerFactory, ILogger
 {
+    /// <summary>Who reads and judges the lines instead, where disks are damaged.</summary>
+    public ILogger? Reader { get; init; }
+
     public ILogger<T> For<T>() => new Logger<T>(this);
 
     public ILogger CreateLogger(string categoryName) => this;
@@ -21,13 +24,17 @@ internal sealed class MachineLoggers(SimulatedWorld world, SimulatedMachine mach
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (logLevel >= LogLevel.Error && !machine.Disk.HasStopped)
+        if (Reader is not null)
+        {
+            Reader.Log(logLevel, eventId, state, exception, formatter);
+        }
+        else if (logLevel >= LogLevel.Error && !machine.Disk.HasStopped)
         {
             throw world.Fail($"machine {machine.Id} logs an error: {formatter(state, exception)} {exception}");
         }
     }
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
+    public bool IsEnabled(LogLevel logLevel) => Reader?.IsEnabled(logLevel) ?? logLevel >= LogLevel.Error;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

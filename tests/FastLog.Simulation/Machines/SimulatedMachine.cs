@@ -16,7 +16,16 @@ internal abstract class SimulatedMachine
         Clock = new MachineClock(world, this, 0);
     }
 
+    /// <summary>The process is gone, in whatever way.</summary>
+    public event Action? Ended;
+
     public int Id { get; }
+
+    /// <summary>Another role of the same process: the two start, stand still and end together.</summary>
+    public SimulatedMachine? Twin { get; set; }
+
+    /// <summary>Whether nobody can start it, nor its twin.</summary>
+    public bool IsKeptDown { get; set; }
 
     /// <summary>How far its time of day is off.</summary>
     public long ClockErrorMs { get; set; }
@@ -37,7 +46,7 @@ internal abstract class SimulatedMachine
 
     public void Start()
     {
-        if (IsUp)
+        if (IsUp || IsKeptDown || Twin is { IsKeptDown: true })
         {
             return;
         }
@@ -46,6 +55,7 @@ internal abstract class SimulatedMachine
         IsUp = true;
         Clock = new MachineClock(World, this, World.Random.Next(1, 1_000_000));
         World.History.Note($"machine {Id} starts");
+        Twin?.Start();
         Do(BootsCount, OnStart);
     }
 
@@ -115,6 +125,7 @@ internal abstract class SimulatedMachine
         IsPaused = true;
         var boot = BootsCount;
         World.After(durationMs, () => Resume(boot));
+        Twin?.Pause(durationMs);
     }
 
     /// <summary>The power fails: what is unsynced survives by chance.</summary>
@@ -128,6 +139,7 @@ internal abstract class SimulatedMachine
         World.History.Note($"machine {Id} loses power");
         End();
         Disk.Crash();
+        Twin?.LosePower();
     }
 
     /// <summary>The process dies; the kernel keeps what was written.</summary>
@@ -141,6 +153,7 @@ internal abstract class SimulatedMachine
         World.History.Note($"machine {Id} is killed");
         End();
         Disk.Kill();
+        Twin?.Kill();
     }
 
     /// <summary>The process ends in order.</summary>
@@ -158,6 +171,7 @@ internal abstract class SimulatedMachine
         {
             End();
             Disk.Kill();
+            Twin?.Stop();
         }
     }
 
@@ -217,5 +231,6 @@ internal abstract class SimulatedMachine
         IsUp = IsPaused = false;
         _held.Clear();
         OnEnd();
+        Ended?.Invoke();
     }
 }

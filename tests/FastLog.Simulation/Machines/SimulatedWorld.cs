@@ -34,6 +34,9 @@ internal sealed class SimulatedWorld : ILogger
     /// <summary>Time that never goes back.</summary>
     public long NowMs => Clock.GetTimestamp() / TimeSpan.TicksPerMillisecond;
 
+    /// <summary>The time as the lines of the history have it.</summary>
+    public string Passed => FormattableString.Invariant($"{(NowMs - BeginMs) / 1000.0:0.000} s");
+
     public bool Happens(double chance) => Random.NextDouble() < chance;
 
     /// <summary>One of a list.</summary>

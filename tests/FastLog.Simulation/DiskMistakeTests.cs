@@ -1,0 +1,44 @@
+using FastLog.Simulation.Disks;
+using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
+using Xunit.Abstractions;
+
+namespace FastLog.Simulation;
+
+/// <summary>The opposite of each rule against bad disks, planted in every history of a few, is noticed in one of
+/// them.</summary>
+public sealed class DiskMistakeTests(ITestOutputHelper output)
+{
+    private const int HistoriesMax = 1_000;
+    private const string Loss = "a healthy disk lost";
+
+    [Fact]
+    public void A_follower_that_cuts_committed_records_is_noticed() => AssertNoticed<CommittedRecordsCut>(Loss);
+
+    [Fact]
+    public void A_broker_that_is_trusted_after_a_crash_is_noticed() => AssertNoticed<TrustedAfterCrash>(Loss);
+
+    [Fact]
+    public void Damage_that_the_controller_does_not_hear_of_is_noticed() =>
+        AssertNoticed<DamageNotTold>("nothing went wrong");
+
+    [Fact]
+    public void An_election_without_a_comparison_is_noticed() => AssertNoticed<LogsNotCompared>(Loss);
+
+    [Fact]
+    public void An_election_of_who_was_fenced_last_is_noticed() => AssertNoticed<LastFencedLeads>(Loss);
+
+    [Fact]
+    public void A_leader_that_goes_on_without_telling_is_noticed() => AssertNoticed<GoesOnUntold>(Loss);
+
+    private void AssertNoticed<TMistake>(string wanted)
+        where TMistake : BrokerMistake, new()
+    {
+        // Always the same seeds: a test that fails says that a check went blind, not that luck was bad.
+        var found = HistoryRuns
+            .Run(1, HistoriesMax, static seed => DiskHistory.FindFailure(seed, new TMistake()), wanted)
+            .FirstOrDefault(failure => failure.Value.Contains(wanted, StringComparison.Ordinal));
+        Assert.True(found.Value is not null, $"{HistoriesMax} histories, and none told \"{wanted}\"");
+        output.WriteLine($"seed {found.Key}: {found.Value}");
+    }
+}

@@ -1,0 +1,39 @@
+using FastLog.Simulation.Disks;
+using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
+using Xunit.Abstractions;
+
+namespace FastLog.Simulation;
+
+/// <summary>Clusters of brokers whose disks are damaged, each under one seed.</summary>
+public sealed class DiskTests(ITestOutputHelper output)
+{
+    private const int HistoriesCount = 1_000;
+
+    [Fact]
+    public void A_seed_tells_the_same_history_every_time()
+    {
+        var firstSeed = TestSeed.Take(output);
+        for (var seed = firstSeed; seed < firstSeed + 5; seed++)
+        {
+            Assert.Equal(Tell(seed), Tell(seed));
+        }
+    }
+
+    [Fact]
+    public void One_bad_disk_never_costs_an_acknowledged_record()
+    {
+        var failures = HistoryRuns.Run(
+            TestSeed.Take(output), HistoriesCount, static seed => DiskHistory.FindFailure(seed, BrokerMistake.None));
+        Assert.True(failures.Count == 0, string.Join('\n', failures.Take(10).Select(failure =>
+            $"./tools/simulate.sh disks 1 {failure.Key} tells how it came to this: {failure.Value}")));
+    }
+
+    // What brokers log may name folders that they have named by chance.
+    private static List<string> Tell(int seed)
+    {
+        List<string> lines = [];
+        lines.Add(DiskHistory.FindFailure(seed, BrokerMistake.None, lines.Add) ?? "nothing failed");
+        return lines.FindAll(line => !line.Contains(LogLines.Mark, StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,88 @@
+using FastLog.Cluster;
+using FastLog.Cluster.Partitions;
+using FastLog.Cluster.Replication;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Machines;
+
+namespace FastLog.Simulation.Mistakes;
+
+/// <summary>A broker that crashed is trusted like one that stopped cleanly.</summary>
+internal class TrustedAfterCrash : BrokerMistake
+{
+    public override long PreviousEpoch(BrokerMachine broker, long found) => broker.LastEpoch;
+}
+
+/// <summary>A follower cuts committed records whenever its leader lacks them, which such a leader does.</summary>
+internal sealed class CommittedRecordsCut : TrustedAfterCrash
+{
+    public override void OnMetadata(BrokerMachine broker)
+    {
+        foreach (var replica in broker.Replicas!.Replicas)
+        {
+            replica.Update(replica.Settings with { IsUncleanElectionEnabled = true }, replica.Log.Config);
+        }
+    }
+}
+
+/// <summary>A broker keeps it to itself that a replica is damaged.</summary>
+internal sealed class DamageNotTold : BrokerMistake
+{
+    public override void Ask(SimulatedMachine caller, IRequest request)
+    {
+        foreach (var directory in (request as AssignReplicasToDirsRequest)?.Directories ?? [])
+        {
+            if (directory.Id == DirectoryIds.Lost)
+            {
+                directory.Topics.Clear();
+            }
+        }
+    }
+}
+
+/// <summary>All who come back from an outage are said to have the same log, so the first of them leads.</summary>
+internal sealed class LogsNotCompared : BrokerMistake
+{
+    public override void Ask(SimulatedMachine caller, IRequest request)
+    {
+        foreach (var report in (request as BrokerHeartbeatRequest)?.Replicas ?? [])
+        {
+            (report.LastEpoch, report.EndOffset) = (int.MaxValue, int.MaxValue);
+        }
+    }
+}
+
+/// <summary>The controller elects as Kafka's does: who was fenced last leads when it is back.</summary>
+internal sealed class LastFencedLeads : BrokerMistake
+{
+    public override void Ask(SimulatedMachine caller, IRequest request)
+    {
+        foreach (var feature in (request as BrokerRegistrationRequest)?.Features ?? [])
+        {
+            feature.Name = feature.Name == FeatureLevels.ReplicaReports.Name ? "unknown" : feature.Name;
+        }
+    }
+}
+
+/// <summary>A leader commits without replicas that the controller still counts on, as one does that has a lower
+/// min.insync.replicas.</summary>
+internal sealed class GoesOnUntold : BrokerMistake
+{
+    public override IIsrChanges Meddle(IIsrChanges changes) => new Silent(changes);
+
+    private sealed class Silent(IIsrChanges changes) : IIsrChanges
+    {
+        public void Submit(LeaderReplication partition, Replica replica, IsrChange change)
+        {
+            if (!change.KeepsMembers)
+            {
+                changes.Submit(partition, replica, change);
+                return;
+            }
+
+            int[] isr = [.. change.Isr.Select(member => member.BrokerId)];
+            partition.OnAnswer(change, new IsrAnswer(ErrorCode.None, change.LeaderEpoch, change.PartitionEpoch, isr));
+        }
+    }
+}
