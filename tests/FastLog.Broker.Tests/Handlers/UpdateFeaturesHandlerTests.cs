@@ -9,22 +9,24 @@ public sealed class UpdateFeaturesHandlerTests
     [Fact]
     public async Task What_was_updated_is_told_by_ApiVersions_and_survives_a_restart()
     {
+        const string Eligible = "eligible.leader.replicas.version=1";
         await using var broker = await TestBroker.StartAsync();
         using (var client = broker.Connect())
         {
-            Assert.Equal(["group.version=1", "metadata.version=25", "transaction.version=2"], FinalizedBy(client));
+            Assert.Equal(
+                [Eligible, "group.version=1", "metadata.version=25", "transaction.version=2"], FinalizedBy(client));
             var epoch = client.Send(Software(), 3).FinalizedFeaturesEpoch;
 
             Assert.Equal(ErrorCode.None, client.Send(Update("transaction.version", 1, upgradeType: 2), 1).ErrorCode);
             Assert.Equal(ErrorCode.None, client.Send(Update("group.version", 0, upgradeType: 2), 2).ErrorCode);
 
-            Assert.Equal(["metadata.version=25", "transaction.version=1"], FinalizedBy(client));
+            Assert.Equal([Eligible, "metadata.version=25", "transaction.version=1"], FinalizedBy(client));
             Assert.True(client.Send(Software(), 3).FinalizedFeaturesEpoch > epoch);
         }
 
         await broker.RestartAsync();
         using var again = broker.Connect();
-        Assert.Equal(["metadata.version=25", "transaction.version=1"], FinalizedBy(again));
+        Assert.Equal([Eligible, "metadata.version=25", "transaction.version=1"], FinalizedBy(again));
     }
 
     [Fact]
