@@ -15,10 +15,10 @@ internal static partial class PemText
     }
 
     /// <summary>Its certificates and private keys; empty when it has none. They may be indented or in one line, have
-    /// headers, lack their padding, and have any number of dashes.</summary>
+    /// headers, lack their padding, and have any number of dashes. What is commented out with # is left out.</summary>
     /// <exception cref="CryptographicException">One is damaged.</exception>
     public static string Normalize(string text) => string.Concat(
-        from entry in Entry().Matches(text)
+        from entry in Entry().Matches(Comment().Replace(text, ""))
         let label = Blanks().Replace(entry.Groups["label"].Value, " ").Trim()
         let isCertificate = label.EndsWith("CERTIFICATE", StringComparison.Ordinal)
         where isCertificate || label.EndsWith("PRIVATE KEY", StringComparison.Ordinal)
@@ -39,6 +39,9 @@ internal static partial class PemText
             throw new CryptographicException($"a {(isCertificate ? "certificate" : "key")} in it is damaged", e);
         }
     }
+
+    [GeneratedRegex(@"^[ \t]*#[^\r\n]*", RegexOptions.Multiline)]
+    private static partial Regex Comment();
 
     [GeneratedRegex("-BEGIN(?<label>[^-]*)-+(?<body>.*?)-+END", RegexOptions.Singleline)]
     private static partial Regex Entry();

@@ -49,6 +49,19 @@ public sealed class CertificateStoresTests : IDisposable
         Assert.Equal(_issued, Assert.Single(CertificateStores.ReadTrustStore(new() { Location = path })));
     }
 
+    [Theory]
+    [InlineData("\n", "\n# ")]
+    [InlineData("\n-----", "\n  #-----")]
+    public void A_certificate_that_is_commented_out_is_not_trusted_and_spoils_no_other(string part, string saved)
+    {
+        var retired = $"\n{_issued.ExportCertificatePem()}".Replace(part, saved, StringComparison.Ordinal);
+        var path = _files.Write("trusted.pem", $"{retired}\n{_files.Authority.Certificate.ExportCertificatePem()}");
+
+        var trusted = CertificateStores.ReadTrustStore(new() { Location = path });
+
+        Assert.Equal(_files.Authority.Certificate, Assert.Single(trusted));
+    }
+
     [Fact]
     public void The_key_of_a_PEM_file_may_have_a_password()
     {
