@@ -48,8 +48,28 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
         }
     }
 
-    /// <summary>Notes logs, and writes if the file says otherwise.</summary>
-    public void Add(IEnumerable<PartitionLog> logs)
+    /// <summary>Whether this log of a partition is noted.</summary>
+    public bool Contains(TopicPartition partition, Guid topicId)
+    {
+        lock (_lock)
+        {
+            return _topicIds.TryGetValue(partition, out var known) && known == topicId;
+        }
+    }
+
+    /// <summary>Forgets all logs until they are noted again, which needs no space.</summary>
+    public void Delete()
+    {
+        lock (_lock)
+        {
+            _topicIds.Clear();
+            files.DeleteFile(_path);
+            files.SyncDirectory(directory);
+        }
+    }
+
+    /// <summary>Notes logs, and writes if the file says otherwise; on a full disk the next time.</summary>
+    public void TryAdd(IEnumerable<PartitionLog> logs)
     {
         lock (_lock)
         {
@@ -59,15 +79,22 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
                 _topicIds[log.Partition] = log.TopicId;
             }
 
-            if (_isChanged)
+            try
             {
-                AtomicFile.WriteText(files, _path, CheckpointLines.Format([.. _topicIds.Select(LineOf)]));
-                _isChanged = false;
+                if (_isChanged)
+                {
+                    AtomicFile.WriteText(files, _path, CheckpointLines.Format([.. _topicIds.Select(LineOf)]));
+                    _isChanged = false;
+                }
+            }
+            catch (DiskException failure) when (failure.IsOutOfSpace)
+            {
+                logger.LogDebug(failure, "No space for {Path}", _path);
             }
         }
     }
 
-    /// <summary>A log is gone on purpose. The file says so after the next <see cref="Add"/>.</summary>
+    /// <summary>A log is gone on purpose. The file says so after the next <see cref="TryAdd"/>.</summary>
     public void Forget(TopicPartition partition)
     {
         lock (_lock)

@@ -339,7 +339,7 @@ public sealed class FutureLog
         {
         }
 
-        public void NoteLogStart(TopicPartition partition, long logStartOffset)
+        public void NoteStored(PartitionLog log)
         {
         }
 

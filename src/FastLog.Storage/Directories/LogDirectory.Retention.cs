@@ -52,6 +52,8 @@ public sealed partial class LogDirectory
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
             ReportNoSpace(failure);
+            // Else the next start would miss the segments that go now.
+            _storedLogs.Delete();
             return false;
         }
     }

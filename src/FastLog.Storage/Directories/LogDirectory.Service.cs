@@ -85,8 +85,11 @@ public sealed partial class LogDirectory
 
     void ILogHome.PersistLogStart(TopicPartition partition, long logStartOffset) => _logStarts.Set(partition, logStartOffset);
 
-    void ILogHome.NoteLogStart(TopicPartition partition, long logStartOffset) =>
-        _logStarts.AddMissing([KeyValuePair.Create(partition, logStartOffset)]);
+    void ILogHome.NoteStored(PartitionLog log)
+    {
+        if (!_storedLogs.Contains(log.Partition, log.TopicId))
+            NoteStored([log]);
+    }
 
     void ILogHome.LowerRecoveryPoint(TopicPartition partition, long recoveryPoint) => LowerOffsets(partition, recoveryPoint);
 
@@ -197,15 +200,15 @@ public sealed partial class LogDirectory
             logs.RemoveAll(entry => Find(entry.Log.Partition) != entry.Log);
             _highWatermarks.SetAll(logs.Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.HighWatermark, entry.Log.UncutEnd))));
             _tombstoneOffsets.RaiseAll(logs.Select(entry => KeyValuePair.Create(entry.Log.Partition, entry.Log.TombstonesGoneBelow)));
-            List<PartitionLog> written = [.. logs.Select(entry => entry.Log).Where(log => log.DurableEndOffset > 0)];
-            _logStarts.AddMissing(written.Select(log => KeyValuePair.Create(log.Partition, log.LogStartOffset)));
-            _storedLogs.Add(written);
+            NoteStored([.. logs.Select(entry => entry.Log).Where(log => log.DurableEndOffset > 0)]);
         }
-        foreach ((PartitionLog log, _) in logs)
-        {
-            if (_logStarts.FindLowest(log.Partition) < log.LogStartOffset)
-                Try(() => (bool?)log.TryPersistLogStart());
-        }
+    }
+
+    // A start holds a log against its noted start only if it is among the stored ones, so that is written second.
+    private void NoteStored(List<PartitionLog> logs)
+    {
+        if (_logStarts.TryCatchUp(logs.Where(log => !log.IsBeingCut).Select(log => KeyValuePair.Create(log.Partition, log.LogStartOffset))))
+            _storedLogs.TryAdd(logs);
     }
 
     private void WriteRecoveryPoints()

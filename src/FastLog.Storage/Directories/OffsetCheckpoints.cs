@@ -69,21 +69,26 @@ internal sealed class OffsetCheckpoints(
             return _disputed.TryGetValue(partition, out long offset) || _offsets.TryGetValue(partition, out offset) ? offset : null;
     }
 
-    /// <summary>Sets the offsets of logs that have none, unless the disk is full: it can wait.</summary>
-    public void AddMissing(IEnumerable<KeyValuePair<TopicPartition, long>> offsets)
+    /// <summary>Notes offsets where file or copy have a lower one or none. It can wait, so it leaves the reserve alone.</summary>
+    /// <returns>False when the disk is full.</returns>
+    public bool TryCatchUp(IEnumerable<KeyValuePair<TopicPartition, long>> offsets)
     {
         lock (_lock)
         {
-            List<KeyValuePair<TopicPartition, long>> missing = [.. offsets.Where(entry => !_offsets.ContainsKey(entry.Key))];
-            if (missing.Count == 0)
-                return;
-            Dictionary<TopicPartition, long> changed = new(_offsets.Concat(missing));
-            if (!TryWrite(_file, changed))
-                return;
+            List<KeyValuePair<TopicPartition, long>> behind = [.. offsets.Where(entry => !(FindLowest(entry.Key) >= entry.Value))];
+            if (behind.Count == 0)
+                return true;
+            Dictionary<TopicPartition, long> changed = new(_offsets);
+            foreach ((TopicPartition partition, long offset) in behind)
+            {
+                changed[partition] = Math.Max(offset, changed.GetValueOrDefault(partition));
+                _disputed.Remove(partition);
+            }
+            if ((_copy is not null && !TryWrite(_copy, CopyOf(changed))) || !TryWrite(_file, changed))
+                return false;
             _dropped.Clear();
             _offsets = changed;
-            if (_copy is not null)
-                TryWrite(_copy, CopyOf(changed));
+            return true;
         }
     }
 

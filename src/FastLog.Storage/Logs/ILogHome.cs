@@ -52,8 +52,8 @@ internal interface ILogHome
     /// <summary>Returns once a crash cannot bring back a log start below the offset.</summary>
     void PersistLogStart(TopicPartition partition, long logStartOffset);
 
-    /// <summary>The same, for a log of whose start nothing is noted yet.</summary>
-    void NoteLogStart(TopicPartition partition, long logStartOffset);
+    /// <summary>Notes that the log is here and where it starts, unless that is known or the disk is full.</summary>
+    void NoteStored(PartitionLog log);
 
     /// <summary>Returns once a crash cannot bring back a recovery point or another checkpoint of this log beyond the offset.</summary>
     void LowerRecoveryPoint(TopicPartition partition, long recoveryPoint);

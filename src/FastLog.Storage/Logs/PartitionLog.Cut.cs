@@ -7,6 +7,8 @@ public sealed partial class PartitionLog
 {
     private long _cutOffset = long.MaxValue;
 
+    internal bool IsBeingCut => Volatile.Read(ref _cutOffset) != long.MaxValue;
+
     /// <summary>The durable end, or where a cut that is under way will leave it: no checkpoint may vouch for more.</summary>
     internal long UncutEnd => Math.Min(Volatile.Read(ref _cutOffset), Math.Max(DurableEndOffset, LogStartOffset));
 

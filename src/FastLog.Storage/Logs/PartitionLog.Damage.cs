@@ -100,13 +100,6 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Notes the log's start where the checkpoint has an earlier one.</summary>
-    internal bool TryPersistLogStart()
-    {
-        RunLocked(() => _home.PersistLogStart(Partition, LogStartOffset));
-        return true;
-    }
-
     private void ReportDamage(LogSegment segment, int position, long offset)
     {
         NoteDamage(segment.BaseOffset);

@@ -46,7 +46,7 @@ public sealed partial class PartitionLog
             LogSegment segment = segments[i];
             if (segment.SizeInBytes == 0)
             {
-                if (i + 1 < segments.Length && IsRefusedAtEndOf(segment, offset))
+                if (i + 1 < segments.Length && IsUncutSince(segments) && IsRefusedAtEndOf(segment, offset))
                     return ReadStatus.Corrupt;
                 continue;
             }
@@ -56,14 +56,14 @@ public sealed partial class PartitionLog
             {
                 MakeReady(segment);
                 ReadStatus status = SegmentReader.TryFind(segment, offset, maxBytes, limit, atLeastOneBatch, out SegmentRegion region);
-                if (status == ReadStatus.Corrupt)
+                if (status == ReadStatus.Corrupt && IsUncutSince(segments))
                     ReportDamage(segment, region.Position, offset);
                 if (status != ReadStatus.Ok || region.SizeInBytes == 0)
                 {
                     segment.Log.Dispose();
                     if (status != ReadStatus.Ok || !region.IsPastEnd)
                         return status;
-                    if (i + 1 < segments.Length && IsRefusedAtEndOf(segment, offset))
+                    if (i + 1 < segments.Length && IsUncutSince(segments) && IsRefusedAtEndOf(segment, offset))
                         return ReadStatus.Corrupt;
                     continue;
                 }
@@ -87,6 +87,9 @@ public sealed partial class PartitionLog
         }
         return ReadStatus.Ok;
     }
+
+    // A cut shortens the file before readers see the new segments: what they met meanwhile is no damage.
+    private bool IsUncutSince(LogSegment[] segments) => !IsBeingCut && segments == Segments;
 
     private void MakeReady(LogSegment segment)
     {

@@ -132,23 +132,41 @@ public sealed partial class PartitionLog
             return "they lie below the log's start";
         if (config.IsDeleted && config.RetentionBytes >= 0 && logSizeInBytes - config.RetentionBytes >= segment.SizeInBytes)
             return "retention.bytes is exceeded";
-        if (config.IsDeleted && config.RetentionMs >= 0 && nowMs - AgeFromMs(segment) > config.RetentionMs)
+        if (config.IsDeleted && config.RetentionMs >= 0 && nowMs - AgeFromMs(segment, nowMs - config.RetentionMs) > config.RetentionMs)
             return "retention.ms has passed";
         return null;
     }
 
     // Records without timestamps age from the last time that the file was written. A segment that compaction emptied is as
     // old as what follows it.
-    private long AgeFromMs(LogSegment segment)
+    private long AgeFromMs(LogSegment segment, long expiredBeforeMs)
     {
         if (segment.SizeInBytes == 0)
             segment = Array.Find(_segments, other => other.BaseOffset > segment.BaseOffset && other.SizeInBytes > 0) ?? segment;
         bool wasReady = segment.IsReady;
         (long timestampMs, _) = MaxTimestampOf(segment);
+        if (timestampMs < expiredBeforeMs && segment.SoundFrom > 0)
+            timestampMs = segment.MaxTimestampMs = Math.Max(timestampMs, ReadMaxTimestamp(segment));
         // A look at every old segment's times shall not leave its files open.
         if (!wasReady)
             _store.OpenFiles.Close(segment.Log);
         return timestampMs >= 0 ? timestampMs : _home.Files.FileModifiedMs(segment.Log.File.Path);
+    }
+
+    // The time index has no checksum, and what this replica deletes its followers delete too. So before a segment of an
+    // earlier run goes for its age, its batches are asked, from the newest one that the index names.
+    private static long ReadMaxTimestamp(LogSegment segment)
+    {
+        using SegmentFile held = segment.Log.Acquire();
+        BatchScanner scanner = BatchScanner.From(
+            segment,
+            stackalloc byte[BatchScanner.WindowBytes],
+            Math.Max(segment.BaseOffset, Math.Min(segment.MaxTimestampOffset, segment.NextOffset - 1)),
+            segment.SizeInBytes);
+        long timestampMs = -1;
+        while (scanner.MoveNext())
+            timestampMs = Math.Max(timestampMs, scanner.Header.MaxTimestamp);
+        return timestampMs;
     }
 
     private void TellDeletion(int from, int to, string reason)

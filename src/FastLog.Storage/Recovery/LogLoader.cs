@@ -199,8 +199,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         if (!isWhole)
             Cut(segment, found, size);
         // No CRC covers a batch's epoch and base offset. A wrong one would make this log look longer than a whole one.
-        if (found.HasEpochGoneBack || (found.EndsAfterGap && (isLast || !isWhole)))
-            segment.IsNewDamage(0);
+        if (found.IsOutOfOrder || (found.EndsAfterGap && isLast && !config.IsCompacted && home.CleanedOffset(partition) == 0))
+            segment.MarkDamaged();
         if (found.SizeInBytes > 0)
             _lastScan = found;
         segment.Publish(isWhole && !isLast ? EndOf(segment, limit) : found.NextOffset, found.SizeInBytes);
@@ -359,7 +359,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         {
             // No checksum covers either, so nobody knows which of the two is right.
             home.Logger.LogWarning("The leader epochs of {Partition} do not fit its last batch. They are made anew from the log", partition);
-            _segments.FindLast(segment => segment.SizeInBytes > 0)?.IsNewDamage(0);
+            _segments.FindLast(segment => segment.SizeInBytes > 0)?.MarkDamaged();
         }
     }
 

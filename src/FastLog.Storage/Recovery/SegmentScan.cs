@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// <param name="CheckedFrom">From here on every batch's CRC was checked.</param>
 /// <param name="Problem">Why the walk ended before the end of the file; null when it did not.</param>
 /// <param name="LastEpoch">The leader epoch of the last sound batch; -1 for none.</param>
-/// <param name="HasEpochGoneBack">A batch whose CRC was checked has a lower leader epoch than the one before it.</param>
+/// <param name="IsOutOfOrder">A batch has a higher leader epoch or base offset than the one behind it allows.</param>
 /// <param name="EndsAfterGap">Offsets are left out before the last sound batch.</param>
 internal readonly record struct SegmentScanResult(
     long NextOffset,
@@ -18,7 +18,7 @@ internal readonly record struct SegmentScanResult(
     long CheckedFrom,
     string? Problem,
     int LastEpoch,
-    bool HasEpochGoneBack,
+    bool IsOutOfOrder,
     bool EndsAfterGap);
 
 /// <summary>
@@ -62,7 +62,7 @@ internal static class SegmentScan
         string? problem = null;
         long checkedFrom = -1;
         int lastEpoch = -1;
-        bool hasEpochGoneBack = false;
+        bool isOutOfOrder = false;
         bool endsAfterGap = false;
         while (scanner.MoveNext())
         {
@@ -70,9 +70,10 @@ internal static class SegmentScan
             bool isFresh = header.LastOffset >= crcFromOffset;
             problem = FindProblem(header, segment.BaseOffset, nextOffset)
                 ?? (isFresh && !crc.IsValid(header, scanner.Position) ? "the CRC is wrong" : null);
+            isOutOfOrder |= endsAfterGap && header.BaseOffset < nextOffset;
             if (problem is not null)
                 return EndAt(scanner.Position);
-            hasEpochGoneBack |= isFresh && header.PartitionLeaderEpoch < lastEpoch;
+            isOutOfOrder |= isFresh && header.PartitionLeaderEpoch < lastEpoch;
             lastEpoch = header.PartitionLeaderEpoch;
             endsAfterGap = header.BaseOffset > (scanner.Position > start || start == 0 ? nextOffset : lastIndexed);
             if (isFresh && checkedFrom < 0)
@@ -87,7 +88,7 @@ internal static class SegmentScan
         return EndAt(scanner.NextPosition);
 
         SegmentScanResult EndAt(long position) =>
-            new(nextOffset, position, position - start, checkedFrom < 0 ? position : checkedFrom, problem, lastEpoch, hasEpochGoneBack, endsAfterGap);
+            new(nextOffset, position, position - start, checkedFrom < 0 ? position : checkedFrom, problem, lastEpoch, isOutOfOrder, endsAfterGap);
     }
 
     private static string? FindProblem(in RecordBatchHeader header, long baseOffset, long offsetMin)

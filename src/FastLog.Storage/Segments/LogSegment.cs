@@ -104,6 +104,9 @@ internal sealed class LogSegment
     /// <summary>Whether a damaged place was met.</summary>
     public bool IsDamaged => Volatile.Read(ref _damages) is not null;
 
+    /// <summary>Something in it is wrong, and nobody knows where.</summary>
+    public void MarkDamaged() => IsNewDamage(-1);
+
     /// <summary>True once for each damaged place, for a few of them: it is to be reported.</summary>
     public bool IsNewDamage(int position)
     {

@@ -5,6 +5,8 @@ namespace FastLog.Storage.Tests;
 /// <summary>A log of three segments with two records each notices what it lacks, and is opened without it.</summary>
 public sealed class RepairTests
 {
+    private const int NoSpace = 28;
+
     private readonly LogStand _stand = new(options: LogStand.OptionsOf(hasJournal: false));
 
     public RepairTests()
@@ -184,6 +186,56 @@ public sealed class RepairTests
 
         Assert.Equal(brokerEpoch, _stand.Directory.PreviousBrokerEpoch);
         Assert.Equal([new(LogStand.Partition, LogStand.TopicId)], _stand.Directory.StoredPartitions());
+    }
+
+    [Fact]
+    public async Task A_flipped_bit_in_a_time_index_does_not_age_a_segment()
+    {
+        await _stand.Directory.DisposeAsync();
+        var index = _stand.LogPath(0, SegmentNames.TimeIndex);
+        Disk.FlipBit(index, (int)Disk.FileLength(index) - TimeIndex.EntrySizeBytes + 2, 0);
+        _stand.Start();
+
+        Assert.Equal(0, _stand.Directory.DeleteOldSegments([new(LogStand.Partition, 6)]));
+
+        _stand.Clock.Advance(_stand.Config.RetentionMs + 60_000);
+        Assert.Equal(3, _stand.Directory.DeleteOldSegments([new(LogStand.Partition, 6)]));
+    }
+
+    [Fact]
+    public void What_retention_deletes_without_room_for_its_checkpoint_is_not_missed()
+    {
+        _stand.Log.Config = _stand.Config with { RetentionBytes = 1 };
+        Disk.Fault = (call, _) => call == "pwrite" ? NoSpace : 0;
+        Assert.Equal(2, _stand.Directory.DeleteOldSegments([new(LogStand.Partition, 6)]));
+        Disk.Fault = null;
+
+        _stand.CutPower();
+
+        Assert.Equal((4, false), (_stand.Log.LogStartOffset, _stand.Log.HasLostStart));
+    }
+
+    [Fact]
+    public void A_copy_of_a_compacted_log_may_end_behind_a_gap()
+    {
+        _stand.Config = new LogConfig { IsCompacted = true };
+        _stand.MustAppend(TestBatches.Stored(TestBatches.Make(), 100, 2), AppendOrigin.Replication, leaderEpoch: -1);
+
+        _stand.Kill();
+
+        Assert.Equal((101, null), (_stand.Log.LogEndOffset, _stand.Log.DamagedOffset));
+    }
+
+    [Fact]
+    public async Task What_a_reader_meets_while_the_log_is_cut_is_no_damage()
+    {
+        await _stand.RestartCleanly();
+        var status = ReadStatus.Ok;
+        _stand.OnFirst("fdatasync", "4.log", () => status = _stand.Log.Read(5, 1_000, 6, atLeastOneBatch: true).Status);
+
+        _stand.Log.TruncateTo(5);
+
+        Assert.Equal((ReadStatus.Corrupt, null), (status, _stand.Log.DamagedOffset));
     }
 
     [Fact]
