@@ -72,6 +72,11 @@ public sealed partial class ControllerState
         change.Election = rules.Election;
         change.GoesOnAt = asked.GoesOnAtOffset < 0 ? null : new LogEnd(asked.GoesOnAtEpoch, asked.GoesOnAtOffset);
         change.Isr = [.. newIsr.Select(state => state.BrokerId)];
+        if (change.GoesOnAt is not null && change.Isr.ToHashSet().SetEquals(partition.Isr))
+        {
+            change.Isr = partition.Isr;
+        }
+
         change.RecoveryState = asked.LeaderRecoveryState;
         if (change.ToRecord() is { } record)
         {

@@ -45,9 +45,9 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         return longest;
     }
 
-    // A longer log of another epoch proves nothing by its length: its last records may never have been committed.
+    // A longer log of a later epoch proves nothing by its length: its last records may never have been committed.
     private static bool GoesBeyond(ReplicaReport? other, LogEnd end) =>
         other is { } report
         && report.End.Offset > end.Offset
-        && (report.End.Epoch == end.Epoch || report.HighWatermark > end.Offset);
+        && (report.End.Epoch == end.Epoch || (report.End.Epoch > end.Epoch && report.HighWatermark > end.Offset));
 }

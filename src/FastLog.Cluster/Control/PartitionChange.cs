@@ -71,6 +71,7 @@ internal sealed class PartitionChange
             Isr = Array.FindAll(Isr, id => !Reports(id));
         }
 
+        // Each step works on what those before it left: replicas, holders, leader, succession.
         CompleteReassignment();
         KeepHolders();
         var record = new PartitionChangeRecord { TopicId = _topicId, PartitionId = _index };

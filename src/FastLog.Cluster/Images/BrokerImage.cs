@@ -29,7 +29,11 @@ public sealed record BrokerImage
     public required IReadOnlyList<BrokerEndPoint> EndPoints { get; init; }
 
     /// <summary>Features it can work with.</summary>
-    public IReadOnlyList<SupportedFeature> Features { get; init; } = [];
+    public IReadOnlyList<SupportedFeature> Features
+    {
+        get;
+        init => (field, ReportsReplicas) = (value, value.Any(one => one.Name == FeatureLevels.ReplicaReports.Name));
+    } = [];
 
     /// <summary>Its rack (broker.rack), or null.</summary>
     public string? Rack { get; init; }
@@ -44,21 +48,7 @@ public sealed record BrokerImage
     public bool IsActive => !IsFenced && !IsInControlledShutdown;
 
     /// <summary>Whether it announces <see cref="FeatureLevels.ReplicaReports"/>.</summary>
-    public bool ReportsReplicas
-    {
-        get
-        {
-            for (var i = 0; i < Features.Count; i++)
-            {
-                if (Features[i].Name == FeatureLevels.ReplicaReports.Name)
-                {
-                    return true;
-                }
-            }
-
-            return false;
-        }
-    }
+    public bool ReportsReplicas { get; private init; }
 
     /// <summary>Ids of its log directories that are online.</summary>
     public IReadOnlyList<Guid> LogDirectoryIds { get; init; } = [];

@@ -34,6 +34,9 @@ public sealed class MetadataDelta
     public IEnumerable<TopicImage> RemovedTopics =>
         TouchedTopicIds.Where(id => After.FindTopic(id) is null).Select(Before.FindTopic).OfType<TopicImage>();
 
+    /// <summary>Replicas that a reassignment took away; a snapshot tells of none.</summary>
+    internal IReadOnlyList<RemovedReplica> RemovedReplicas { get; init; } = [];
+
     /// <summary>All that may differ between two images of which nobody knows the records between them.</summary>
     internal static MetadataDelta Between(MetadataImage before, MetadataImage after) => new(
         before,
@@ -47,3 +50,6 @@ public sealed class MetadataDelta
         return old.Count == now.Count && old.All(pair => now.GetValueOrDefault(pair.Key) == pair.Value);
     }
 }
+
+/// <summary>A broker that a partition was moved away from.</summary>
+internal readonly record struct RemovedReplica(Guid TopicId, int Index, int BrokerId);

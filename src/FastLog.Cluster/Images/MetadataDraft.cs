@@ -15,6 +15,7 @@ public sealed class MetadataDraft
     private readonly Dictionary<Guid, TopicDraft?> _topics = [];
     private readonly Dictionary<string, TopicDraft> _topicsByName = new(StringComparer.Ordinal);
     private readonly HashSet<ConfigResource> _changedConfigs = [];
+    private readonly List<RemovedReplica> _removedReplicas = [];
     private SortedDictionary<int, BrokerImage>? _brokers;
     private Dictionary<string, short>? _features;
     private Dictionary<ConfigResource, IReadOnlyDictionary<string, string>>? _configs;
@@ -75,7 +76,8 @@ public sealed class MetadataDraft
                 FindTopic(partition.TopicId).Apply(partition);
                 break;
             case PartitionChangeRecord change:
-                FindTopic(change.TopicId).Apply(change);
+                _removedReplicas.AddRange(FindTopic(change.TopicId).Apply(change)
+                    .Select(brokerId => new RemovedReplica(change.TopicId, change.PartitionId, brokerId)));
                 break;
             case RemoveTopicRecord removed:
                 Apply(removed);
@@ -125,7 +127,10 @@ public sealed class MetadataDraft
             _before,
             after,
             [.. _topics.Keys],
-            _changedConfigs);
+            _changedConfigs)
+        {
+            RemovedReplicas = _removedReplicas,
+        };
     }
 
     /// <summary>The brokers, to be changed by <see cref="BrokerRecords"/>.</summary>

@@ -45,11 +45,14 @@ internal sealed class TopicDraft
         _partitions[record.PartitionId] = partition;
     }
 
-    public void Apply(PartitionChangeRecord record)
+    /// <returns>The brokers that are no replicas any more.</returns>
+    public IEnumerable<int> Apply(PartitionChangeRecord record)
     {
         Invariant.Check(
             record.PartitionId >= 0 && record.PartitionId < _partitions.Count, "a changed partition exists");
-        _partitions[record.PartitionId] = PartitionRecords.Change(_partitions[record.PartitionId], record);
+        var before = _partitions[record.PartitionId];
+        _partitions[record.PartitionId] = PartitionRecords.Change(before, record);
+        return record.Replicas is null ? [] : before.Replicas.Except(record.Replicas);
     }
 
     public void Apply(ConfigRecord record)

@@ -61,7 +61,7 @@ internal sealed class DirectoryReporter(
         _stopping.Dispose();
     }
 
-    // Whether a replica has no directory, or has another one than before, which may be an old word.
+    // Whether a replica has no directory, is lost, or has another one than before, which may be an old word.
     private static bool IsAnyNew(TopicImage? before, TopicImage? after, int brokerId)
     {
         for (var index = 0; index < (after?.PartitionsCount ?? 0); index++)
@@ -76,7 +76,7 @@ internal sealed class DirectoryReporter(
             var isChanged = before?.FindPartition(index) is { } known
                 && known.HasReplica(brokerId)
                 && known.DirectoryOf(brokerId) != directory;
-            if (isChanged || directory == DirectoryIds.Unassigned)
+            if (isChanged || directory == DirectoryIds.Unassigned || directory == DirectoryIds.Lost)
             {
                 return true;
             }

@@ -24,6 +24,9 @@ public sealed partial class ReplicaRegistry
     /// <summary>How often a replica was found damaged or gone.</summary>
     internal long DamagedCount => Volatile.Read(ref _damagedCount);
 
+    // Where the controller cannot be told, a replica that was given up would stay the leader.
+    private bool CanTellLoss => FeatureLevels.HasDirectories(_image!);
+
     /// <summary>Looks at some more of what the start found, and gives up the replicas in whose logs damage was met. To
     /// be called every second.</summary>
     internal void GiveUpDamaged()
@@ -53,9 +56,16 @@ public sealed partial class ReplicaRegistry
         }
     }
 
+    // Kafka's controllers keep a lost replica eligible. It stays lost for them until it has all its records again.
+    private bool IsEligibleThoughRepaired(TopicPartition partition) =>
+        FindReplica(partition)?.Image is { Leader: >= 0 } image
+        && image.DirectoryOf(_nodeId) == DirectoryIds.Lost
+        && image.EligibleLeaderReplicas.Contains(_nodeId);
+
     // The only copy serves what it can. A leader does not step down for a replica that is away.
     private bool HasOtherHolder(PartitionImage image) =>
-        image.Holders.Any(id => id != _nodeId && (image.Leader != _nodeId || StandingOf(id).MayBeInSync));
+        CanTellLoss
+        && image.Holders.Any(id => id != _nodeId && (image.Leader != _nodeId || StandingOf(id).MayBeInSync));
 
     /// <summary>Null when the replica is lost, as was known or has turned out.</summary>
     private PartitionLog? OpenUnlessLost(PendingReplica replica)
@@ -78,7 +88,7 @@ public sealed partial class ReplicaRegistry
             var log = _store.Open(partition, replica.Topic.Id, replica.Config, image.DirectoryOf(_nodeId));
             log.CheckEpochs(image.LeaderEpoch);
             // Followers delete what lies before their leader's start.
-            if ((log.HasLostStart && image.Replicas.Length > 1)
+            if ((log.HasLostStart && image.Replicas.Length > 1 && CanTellLoss)
                 || (log.DamagedOffset is not null && HasOtherHolder(image)))
             {
                 Lose(partition, $"its log is damaged from offset {log.DamagedOffset} on");

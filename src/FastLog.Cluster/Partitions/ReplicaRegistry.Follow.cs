@@ -71,6 +71,7 @@ public sealed partial class ReplicaRegistry
                     // Removals of earlier runs tell a leftover directory from one that is none of ours.
                     _removedBeforeOpen.UnionWith(
                         delta.TouchedTopicIds.Where(id => delta.After.FindTopic(id) is null));
+                    _movedAwayBeforeOpen.UnionWith(delta.RemovedReplicas.Where(one => one.BrokerId == _nodeId));
                     _missed.Clear();
                 }
 
@@ -194,12 +195,13 @@ public sealed partial class ReplicaRegistry
         var topic = topicId is { } id ? image.FindTopic(id) : image.FindTopic(partition.Topic);
         if (topic is not null)
         {
-            // A replica that was reassigned while this broker was down goes as it would have then.
-            return topic.Name != partition.Topic || topic.FindPartition(partition.Partition) is not { } found
-                    ? StoredReplicaFate.Stray
-                : found.HasReplica(_nodeId) ? StoredReplicaFate.Keep
-                : topicId is null ? StoredReplicaFate.Stray
-                : StoredReplicaFate.Delete;
+            // Only a record that moved it away lets it go: metadata put back from a backup may never have heard of it.
+            var isMovedAway = topicId is not null
+                && _movedAwayBeforeOpen.Contains(new RemovedReplica(topic.Id, partition.Partition, _nodeId));
+            return topic.Name == partition.Topic
+                && topic.FindPartition(partition.Partition)?.HasReplica(_nodeId) == true
+                ? StoredReplicaFate.Keep
+                : isMovedAway ? StoredReplicaFate.Delete : StoredReplicaFate.Stray;
         }
 
         return topicId is { } known && _removedBeforeOpen.Contains(known)

@@ -20,6 +20,7 @@ public sealed partial class ReplicaRegistry
     private readonly ConcurrentDictionary<Guid, TopicReplicas> _byId = new();
     private readonly ConcurrentDictionary<Guid, byte> _incomplete = new();
     private readonly HashSet<Guid> _removedBeforeOpen = [];
+    private readonly HashSet<RemovedReplica> _movedAwayBeforeOpen = [];
     private readonly Lock _changes = new();
     private readonly Lock _opening = new();
     private readonly List<MetadataDelta> _missed = [];
@@ -141,7 +142,9 @@ public sealed partial class ReplicaRegistry
     /// <summary>Id of the directory that a replica lies in; <see cref="DirectoryIds.Lost"/> for one that is damaged or
     /// gone, null when there is none.</summary>
     internal Guid? DirectoryOf(TopicPartition partition) =>
-        _lost.ContainsKey(partition) ? DirectoryIds.Lost : _store.DirectoryOf(partition);
+        _lost.ContainsKey(partition) || IsEligibleThoughRepaired(partition)
+            ? DirectoryIds.Lost
+            : _store.DirectoryOf(partition);
 
     /// <summary>What the newest metadata says of a broker that follows.</summary>
     internal BrokerStanding StandingOf(int brokerId) =>

@@ -282,7 +282,7 @@ internal sealed class ReplicaStore(
         {
             var reason = fate == StoredReplicaFate.Keep
                 ? "lies in another log directory too, which is served"
-                : "belongs to no known topic";
+                : "belongs to no known topic, or not on this broker";
             logger.LogWarning("{Partition} {Reason}: kept as {Stray}", partition, reason, directory.SetAside(partition));
         }
     }

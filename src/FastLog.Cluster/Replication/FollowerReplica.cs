@@ -152,6 +152,9 @@ internal sealed class FollowerReplica : ILogListener
             {
                 LogStartOffset = data.LogStartOffset,
                 TombstonesGoneBelow = data.TombstonesGoneBelow,
+                KnownGoneBelow = Log.TombstonesGoneBelow,
+                HasOpenTransaction = asked.Offset < data.TombstonesGoneBelow
+                    && Log.LastStableOffset(asked.Offset) < asked.Offset,
             };
             var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, Log.EndOffsetForEpoch, _context.NowMs);
             // Where the logs part, the leader's offsets are those of other records.
@@ -172,9 +175,15 @@ internal sealed class FollowerReplica : ILogListener
                 Do(step, records);
             }
 
+            if (agrees && step.Kind != FollowerStepKind.Restart && Replica.Settings.IsCompacted)
+            {
+                // Under a leader that tells nothing, compaction goes by time alone, as in Kafka.
+                Log.ReleaseTombstonesBelow(
+                    asked.CleanedOffset < 0 ? null : Math.Max(data.TombstonesGoneBelow, Log.TombstonesGoneBelow));
+            }
+
             if (agrees)
             {
-                Log.ReleaseTombstonesBelow(Math.Max(data.TombstonesGoneBelow, Log.TombstonesGoneBelow));
                 _state.OnApplied(Log.LogEndOffset, data.HighWatermark);
                 // Of what came, more may be read once it is on the disk.
                 AdvanceHighWatermark();

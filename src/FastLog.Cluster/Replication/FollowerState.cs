@@ -80,9 +80,11 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
             return new FollowerStep(FollowerStepKind.Truncate, CommonEnd(answer.Diverging, own, logEndOffset));
         }
 
-        // A log that ends among the removed tombstones keeps what they deleted, unless it is all this leader's copy.
+        // A log that ends among the removed tombstones keeps what they deleted, unless it was copied since they went.
+        // An open transaction is sure of its marker only with the leader that it came from.
         _copiesFromStart |= asked.Offset == asked.LogStartOffset;
-        if (logEndOffset < answer.TombstonesGoneBelow && !_copiesFromStart)
+        var mayMissAny = answer.TombstonesGoneBelow > answer.KnownGoneBelow || answer.HasOpenTransaction;
+        if (logEndOffset < answer.TombstonesGoneBelow && mayMissAny && !_copiesFromStart)
         {
             return new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset);
         }

@@ -23,6 +23,12 @@ internal readonly record struct FetchAnswer(ErrorCode Error, bool HasRecords, Ep
 
     /// <summary>Tombstones and transaction markers may be gone below this offset.</summary>
     public long TombstonesGoneBelow { get; init; }
+
+    /// <summary>What the follower knew of that when it last fetched.</summary>
+    public long KnownGoneBelow { get; init; }
+
+    /// <summary>Whether the follower's log ends below that offset, and inside of a transaction.</summary>
+    public bool HasOpenTransaction { get; init; }
 }
 
 /// <summary>The kinds of <see cref="FollowerStep"/>.</summary>

@@ -24,6 +24,9 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr, i
     /// </summary>
     public int[] Former { get; private set; } = former ?? [];
 
+    /// <summary>Whether the controller wrote nothing down when the leader asked to go on without them.</summary>
+    public bool IsGoingOnIgnored { get; set; }
+
     /// <summary>The change that the controller was asked for and has not settled yet.</summary>
     public IsrChange? Pending { get; private set; }
 
@@ -64,6 +67,7 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr, i
         if (partitionEpoch > PartitionEpoch)
         {
             (LeaderEpoch, PartitionEpoch, Committed, Pending) = (leaderEpoch, partitionEpoch, isr, null);
+            IsGoingOnIgnored = false;
         }
     }
 
@@ -93,7 +97,11 @@ internal sealed class IsrState(int leaderEpoch, int partitionEpoch, int[] isr, i
             case ErrorCode.None:
                 if (answer.LeaderEpoch == LeaderEpoch && answer.PartitionEpoch >= PartitionEpoch)
                 {
-                    Former = change.GoesOnAt is null ? [.. Former.Union(Committed).Except(answer.Isr)] : [];
+                    // Any record ends their claim. A controller that knows nothing of it may see no need for one.
+                    IsGoingOnIgnored = change.GoesOnAt is not null && answer.PartitionEpoch == change.PartitionEpoch;
+                    Former = change.GoesOnAt is null || IsGoingOnIgnored
+                        ? [.. Former.Union(Committed).Except(answer.Isr)]
+                        : [];
                     (PartitionEpoch, Committed, Pending) = (answer.PartitionEpoch, answer.Isr, null);
                 }
 

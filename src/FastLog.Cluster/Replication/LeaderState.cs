@@ -144,9 +144,12 @@ internal sealed class LeaderState
     /// something to commit they are left their claim, which helps if all go down next. But a controller may not be
     /// there later, least of all when one of them stops, and then records would wait for it.
     /// </summary>
+    /// <remarks>The replicas are named in reverse, which is a change to any controller.</remarks>
     public IsrChange? TryGoOn(long logEndOffset, long nowMs) =>
-        _isr is { Pending: null, Former.Length: > 0 } && HasEnoughInSync && IsTimeToGoOn(logEndOffset, nowMs)
-            ? _isr.Propose([.. _isr.Committed.Select(Member)], isExpansion: false, _durableEnd)
+        _isr is { Pending: null, Former.Length: > 0, IsGoingOnIgnored: false }
+        && HasEnoughInSync
+        && IsTimeToGoOn(logEndOffset, nowMs)
+            ? _isr.Propose([.. _isr.Committed.Select(Member).Reverse()], isExpansion: false, _durableEnd)
             : null;
 
     /// <summary>Followers that have not kept up leave the in-sync replicas; null when all have.</summary>
@@ -157,6 +160,8 @@ internal sealed class LeaderState
             return null;
         }
 
+        // Another controller may be active by now.
+        _isr.IsGoingOnIgnored = false;
         var kept = _isr.Committed.Where(id => id == _nodeId
             || (_followers.TryGetValue(id, out var follower) && follower.IsCaughtUp(logEndOffset, nowMs, _lagMsMax)));
         var isr = kept.Select(Member).ToArray();

@@ -17,6 +17,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     private readonly SimulatedFileSystem _files = new(seed: 1);
     private readonly LogDirectory _directory;
     private readonly PartitionLog _log;
+    private bool _isCompacted;
 
     public FollowerReplicaTests()
     {
@@ -126,6 +127,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     [Fact]
     public async Task A_log_that_ends_among_removed_tombstones_is_copied_anew_once()
     {
+        _isCompacted = true;
         await HaveThreeBatchesAsync();
         var follower = Follow(highWatermark: 30);
 
@@ -138,13 +140,17 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         Answer(follower, new() { TombstonesGoneBelow = 31, Records = new RecordsField(Batches([3])) });
         Answer(follower, new() { TombstonesGoneBelow = 31 });
         Assert.Equal((10, 31), (_log.LogEndOffset, _log.TombstonesGoneBelow));
+
+        // The next leader has removed no more, so the copy goes on.
+        Answer(Follow(), new() { TombstonesGoneBelow = 31 });
+        Assert.Equal(10, _log.LogEndOffset);
     }
 
     private static byte[] Batches(int[] epochs) =>
         [.. epochs.SelectMany((epoch, index) => TestBatches.Stored(TestBatches.Make(10), index * 10, epoch))];
 
     private void Answer(FollowerReplica follower, FetchResponse.PartitionData data) =>
-        follower.OnAnswer(new FetchAsk(Epoch, _log.LogEndOffset, _log.LatestEpoch, _log.LogStartOffset), data);
+        follower.OnAnswer(new FetchAsk(Epoch, _log.LogEndOffset, _log.LatestEpoch, _log.LogStartOffset, 0), data);
 
     private Task HaveThreeBatchesAsync()
     {
@@ -163,7 +169,10 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
             PartitionEpoch = 0,
             UncleanEpoch = uncleanEpoch,
         };
-        var settings = LiveBrokerConfig.Defaults.In(MetadataImage.Empty("cluster")).TopicDefaults;
+        var settings = LiveBrokerConfig.Defaults.In(MetadataImage.Empty("cluster")).TopicDefaults with
+        {
+            IsCompacted = _isCompacted,
+        };
 
         // A follower asks for no change of the in-sync replicas.
         var context = new ReplicationContext(

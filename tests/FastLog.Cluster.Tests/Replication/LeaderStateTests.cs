@@ -191,6 +191,22 @@ public sealed class LeaderStateTests
     }
 
     [Fact]
+    public void A_controller_that_agrees_and_writes_nothing_down_has_not_let_the_leader_go_on()
+    {
+        var leader = LeadWithout(3);
+        leader.OnDurable(_end = 20, nowMs: 0);
+        Fetch(leader, 2, 20);
+        var change = leader.TryGoOn(_end, nowMs: 0)!;
+        Assert.Equal([2, 1], change.Isr.Select(member => member.BrokerId));
+
+        leader.OnAnswer(change, new IsrAnswer(ErrorCode.None, 0, change.PartitionEpoch, [1, 2]), nowMs: 0);
+
+        Assert.Equal((10, null), (leader.HighWatermark, leader.TryGoOn(_end, nowMs: 0)));
+        Assert.Null(leader.TryShrink(_end, nowMs: 0));
+        Assert.NotNull(leader.TryGoOn(_end, nowMs: 0));
+    }
+
+    [Fact]
     public void An_idle_leader_goes_on_without_a_former_replica_after_a_while_or_when_that_stops_in_order()
     {
         Assert.NotNull(LeadWithout(3).TryGoOn(_end, nowMs: LagMsMax));

@@ -32,6 +32,10 @@ internal sealed class IdempotentProducer(
         }
     }
 
+    // A start learns of producers from the headers of batches, and reads no checksum for that.
+    private bool HasRot => Cluster.Disks is { Damage: { } damage } disks
+        && disks.FindRot(damage.Broker, disks.Partitions[partition]) is not null;
+
     private async Task WriteAsync(string text, int count)
     {
         while (true)
@@ -45,7 +49,7 @@ internal sealed class IdempotentProducer(
                     OnAcknowledged(answer.BaseOffset, text, count);
                     return;
                 case ErrorCode.OutOfOrderSequenceNumber
-                    when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge:
+                    when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge || HasRot:
                     // What only the leader had is gone with it. Another producer goes on, with other records: that
                     // leader may come back with these, and no broker knows them again under a new producer id.
                     (_producerId, _sequence) = (Cluster.NewProducerId(), 0);
