@@ -69,6 +69,27 @@ public sealed partial class RaftNode
         }
     }
 
+    // A voter that went back in time votes in an epoch once more. Who knew its first leader, and has lost that one,
+    // would else ask for votes in silence for ever.
+    private void MeetSecondLeader(RaftRequest.BeginQuorumEpoch begin)
+    {
+        var (first, second) = (_state.LeaderId, begin.LeaderId);
+        if (begin.Epoch != Epoch || first == QuorumState.NoNode || second == first || second == Self.Id
+            || Role is RaftRole.Leader or RaftRole.Follower || Voters.Find(second) is not { } voter)
+        {
+            return;
+        }
+
+        if (_log.End.Epoch == Epoch)
+        {
+            Refuse(second, $"does so in epoch {Epoch}, which controller {first} led");
+        }
+        else
+        {
+            BecomeFollower(second, Epoch, voter.EndPoints);
+        }
+    }
+
     private void Refuse(int leaderId, string finding)
     {
         LoseContact();

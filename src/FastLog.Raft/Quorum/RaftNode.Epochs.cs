@@ -8,6 +8,7 @@ public sealed partial class RaftNode
 {
     private void OnBeginQuorumEpoch(long callerId, RaftRequest.BeginQuorumEpoch begin)
     {
+        MeetSecondLeader(begin);
         if (!IsFromLeader(callerId, begin, begin.LeaderId, begin.Epoch))
         {
             return;

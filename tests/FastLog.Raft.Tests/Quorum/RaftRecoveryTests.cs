@@ -112,6 +112,22 @@ public sealed class RaftRecoveryTests
         Assert.Equal(isRefused, node.Done.Contains(nameof(RaftOutput.RefuseLeader)));
     }
 
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(3, false)]
+    public void A_second_leader_of_an_epoch_is_refused_by_who_has_records_of_the_first(int lastEpoch, bool isRefused)
+    {
+        var log = new MemoryLog();
+        log.Append(new MemoryEntry(lastEpoch, "a"));
+        log.Sync();
+        var node = Start(new Promises { Committed = log.End }, log, new QuorumState { LeaderEpoch = 4, LeaderId = 1 });
+
+        node.Ask(new RaftRequest.BeginQuorumEpoch(2, 4, Peers.Key(1), []));
+
+        Assert.Equal(isRefused, node.Done.Contains(nameof(RaftOutput.RefuseLeader)));
+        Assert.Equal(!isRefused, node.Node.LeaderId == 2);
+    }
+
     private static MemoryNode Start(Promises promised, MemoryLog? log = null, QuorumState? stored = null) =>
         new(Peers.Options(1, Peers.Voters(1, 2, 3)), log, stored, promised: promised);
 
