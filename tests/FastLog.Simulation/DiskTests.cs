@@ -23,8 +23,9 @@ public sealed class DiskTests(ITestOutputHelper output)
     [Fact]
     public void One_bad_disk_never_costs_an_acknowledged_record()
     {
+        // Always the same seeds, so that a failure is due to a change. tools/simulate.sh tries others.
         var failures = HistoryRuns.Run(
-            TestSeed.Take(output), HistoriesCount, static seed => DiskHistory.FindFailure(seed, BrokerMistake.None));
+            1, HistoriesCount, static seed => DiskHistory.FindFailure(seed, BrokerMistake.None));
         Assert.True(failures.Count == 0, string.Join('\n', failures.Take(10).Select(failure =>
             $"./tools/simulate.sh disks 1 {failure.Key} tells how it came to this: {failure.Value}")));
     }
