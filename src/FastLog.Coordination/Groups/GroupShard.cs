@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using FastLog.Coordination.Consumer;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
@@ -67,7 +68,13 @@ public sealed partial class GroupShard : IShard
     ];
 
     /// <inheritdoc/>
-    public void OnLoaded(Turn turn, string id) => _context.Groups.Find(id)?.OnLoaded(turn);
+    public void OnLoaded(Turn turn, string id)
+    {
+        _context.Groups.Find(id)?.OnLoaded(turn);
+
+        // Topics may have been deleted while the shard had no coordinator.
+        OffsetProtocol.DeleteTopics(turn, id, FrozenSet<string>.Empty);
+    }
 
     /// <inheritdoc/>
     public void OnUnloaded(Turn turn, ErrorCode error)

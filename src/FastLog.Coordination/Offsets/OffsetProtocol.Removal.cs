@@ -4,7 +4,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Coordination;
 
-/// <content>Offsets that are deleted with their group, with their topic, or when they expire.</content>
+/// <content>Offsets that are deleted with their group, or when they expire.</content>
 public sealed partial class OffsetProtocol
 {
     // This many tombstones fit a batch, however long the names are. The next turn writes the others.
@@ -23,20 +23,10 @@ public sealed partial class OffsetProtocol
         result.ErrorCode = group?.CheckDelete() ?? ErrorCode.GroupIdNotFound;
         if (result.ErrorCode == ErrorCode.None)
         {
-            DeleteAll(turn, groupId, static _ => true, int.MaxValue);
+            DeleteAll(turn, groupId, static (_, _) => true, int.MaxValue);
             group!.WriteTombstones(turn);
         }
     }
-
-    /// <summary>
-    /// Deletes a group's offsets of topics that were deleted, since a new topic of the same name begins at offset 0.
-    /// To be repeated until it writes nothing more.
-    /// </summary>
-    /// <param name="turn">The turn.</param>
-    /// <param name="groupId">The group.</param>
-    /// <param name="topics">Names of the topics.</param>
-    public void DeleteTopics(Turn turn, string groupId, IReadOnlySet<string> topics) =>
-        DeleteAll(turn, groupId, topics.Contains, TombstonesPerTurnMax);
 
     /// <summary>
     /// Deletes what has expired of a group: offsets (KIP-211), and the group itself if neither members nor offsets are
@@ -53,7 +43,8 @@ public sealed partial class OffsetProtocol
             turn,
             groupId,
             (topic, partition, offset) =>
-                IsExpired(turn, group, topic, offset) && !undecided.Contains(groupId, topic, partition),
+                (IsExpired(turn, group, topic, offset) || IsOfDeletedTopic(turn, topic, offset))
+                && !undecided.Contains(groupId, topic, partition),
             TombstonesPerTurnMax);
         if (isAllGone && group?.CheckDelete() == ErrorCode.None && !undecided.Of(groupId).Any())
         {
@@ -78,13 +69,23 @@ public sealed partial class OffsetProtocol
             : fromMs + context.Options.OffsetsRetentionMs <= turn.NowMs;
     }
 
-    // What a transaction has yet to commit goes too: it would bring back an offset of what is no more.
-    private void DeleteAll(Turn turn, string groupId, Func<string, bool> isTopicToGo, int countMax)
+    // What a transaction has yet to commit goes too: it would bring back an offset of what is no more. A tombstone
+    // takes all that was written for its partition, so it waits until all of that is to go.
+    private void DeleteAll(Turn turn, string groupId, Func<string, CommittedOffset, bool> isToGo, int countMax)
     {
-        WriteTombstones(turn, groupId, (topic, _, _) => isTopicToGo(topic), countMax);
+        bool MayUndecidedGo(string topic, int partition) =>
+            undecided.Find(groupId, topic, partition) is not { } offset || isToGo(topic, offset);
+
+        WriteTombstones(
+            turn,
+            groupId,
+            (topic, partition, offset) => isToGo(topic, offset) && MayUndecidedGo(topic, partition),
+            countMax);
         foreach (var (topic, partition) in undecided.Of(groupId))
         {
-            if (turn.Records.Count < countMax && isTopicToGo(topic) && offsets.Find(groupId, topic, partition) is null)
+            if (turn.Records.Count < countMax
+                && offsets.Find(groupId, topic, partition) is null
+                && MayUndecidedGo(topic, partition))
             {
                 turn.Write(OffsetRecords.Tombstone(groupId, topic, partition));
             }

@@ -45,7 +45,11 @@ public sealed partial class OffsetProtocol
                         partition.CommittedLeaderEpoch,
                         partition.CommittedMetadata ?? "",
                         turn.NowMs,
-                        ExpireTimestampMs: -1);
+                        ExpireTimestampMs: -1)
+                    {
+                        TopicId = known!.Value.Id,
+                        TopicsVersion = turn.Topics.Version,
+                    };
                     turn.Write(OffsetRecords.Commit(request.GroupId, topic.Name, partition.PartitionIndex, committed));
                 }
             }

@@ -50,7 +50,11 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                         partition.CommittedLeaderEpoch,
                         partition.CommittedMetadata ?? "",
                         turn.NowMs,
-                        expireTimestampMs);
+                        expireTimestampMs)
+                    {
+                        TopicId = known!.Value.Id,
+                        TopicsVersion = turn.Topics.Version,
+                    };
                     turn.Write(OffsetRecords.Commit(request.GroupId, topic.Name, partition.PartitionIndex, committed));
                 }
             }
@@ -77,21 +81,31 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         response.ErrorCode = context.Groups.Find(request.GroupId) is { } group
             ? group.CheckOffsetFetch(request.MemberId, request.MemberEpoch)
             : ErrorCode.None;
+        var found = offsets.Find(request.GroupId);
+        if (response.ErrorCode == ErrorCode.None && found is not null && MustWaitForTopics(turn, found))
+        {
+            response.ErrorCode = ErrorCode.CoordinatorLoadInProgress;
+        }
+
         if (response.ErrorCode == ErrorCode.None)
         {
-            var found = offsets.Find(request.GroupId);
             if (request.Topics is { } topics)
             {
                 foreach (var topic in topics)
                 {
-                    AddOffsets(response, request.GroupId, topic.Name, topic.PartitionIndexes, found, mustBeStable);
+                    AddOffsets(turn, response, topic.Name, topic.PartitionIndexes, found, mustBeStable);
                 }
             }
             else if (found is not null)
             {
                 foreach (var (topic, partitions) in found.Topics)
                 {
-                    AddOffsets(response, request.GroupId, topic, partitions.Keys, found, mustBeStable);
+                    List<int> present =
+                        [.. partitions.Where(one => !IsOfOtherTopic(turn, topic, one.Value)).Select(one => one.Key)];
+                    if (present.Count > 0)
+                    {
+                        AddOffsets(turn, response, topic, present, found, mustBeStable);
+                    }
                 }
             }
         }
@@ -161,8 +175,8 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                 : ErrorCode.None;
 
     private void AddOffsets(
+        Turn turn,
         OffsetFetchResponse.OffsetFetchResponseGroup response,
-        string groupId,
         string topic,
         IEnumerable<int> partitions,
         GroupOffsets? found,
@@ -175,11 +189,11 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
             var entry = topicEntry.Partitions.Add();
             entry.PartitionIndex = partition;
             (entry.CommittedOffset, entry.CommittedLeaderEpoch, entry.Metadata) = (-1, -1, "");
-            if (mustBeStable && undecided.Contains(groupId, topic, partition))
+            if (mustBeStable && undecided.Contains(response.GroupId, topic, partition))
             {
                 entry.ErrorCode = ErrorCode.UnstableOffsetCommit;
             }
-            else if (found?.Find(topic, partition) is { } offset)
+            else if (found?.Find(topic, partition) is { } offset && !IsOfOtherTopic(turn, topic, offset))
             {
                 (entry.CommittedOffset, entry.CommittedLeaderEpoch, entry.Metadata) =
                     (offset.Offset, offset.LeaderEpoch, offset.Metadata);

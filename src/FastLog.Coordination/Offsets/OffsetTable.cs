@@ -57,6 +57,9 @@ public sealed class GroupOffsets
     /// <summary>By topic and partition; no topic is without a partition.</summary>
     public IReadOnlyDictionary<string, SortedDictionary<int, CommittedOffset>> Topics => _topics;
 
+    /// <summary>No offset here has a higher <see cref="CommittedOffset.TopicsVersion"/>.</summary>
+    public long TopicsVersionMax { get; private set; } = -1;
+
     /// <summary>The offset of a partition, or null.</summary>
     /// <param name="topic">Name of the topic.</param>
     /// <param name="partition">Index of the partition.</param>
@@ -70,6 +73,7 @@ public sealed class GroupOffsets
             _topics[topic] = partitions = [];
         }
 
+        TopicsVersionMax = Math.Max(TopicsVersionMax, offset.TopicsVersion);
         var before = partitions.Count;
         partitions[partition] = offset;
         return partitions.Count > before;
@@ -98,4 +102,11 @@ public sealed class GroupOffsets
 /// <param name="CommitTimestampMs">When it was committed, in milliseconds since 1970.</param>
 /// <param name="ExpireTimestampMs">When it expires whatever its group does; -1 for as its group does. Only old clients set it.</param>
 public sealed record CommittedOffset(
-    long Offset, int LeaderEpoch, string Metadata, long CommitTimestampMs, long ExpireTimestampMs);
+    long Offset, int LeaderEpoch, string Metadata, long CommitTimestampMs, long ExpireTimestampMs)
+{
+    /// <summary>The topic that it was committed to; empty in records that do not say.</summary>
+    public Guid TopicId { get; init; }
+
+    /// <summary>A <see cref="IGroupTopics.Version"/> in which that topic existed; -1 when it is not known.</summary>
+    public long TopicsVersion { get; init; } = -1;
+}

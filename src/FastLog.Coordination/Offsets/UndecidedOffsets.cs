@@ -31,6 +31,12 @@ public sealed class UndecidedOffsets
     public IEnumerable<(string Topic, int Partition)> Of(string group) =>
         Changing.Where(place => place.Group == group).Select(place => (place.Topic, place.Partition));
 
+    /// <summary>The newest offset that a transaction may still commit for a partition; null for none.</summary>
+    internal CommittedOffset? Find(string group, string topic, int partition) =>
+        _places.GetValueOrDefault((group, topic, partition)) is { MayChange: true, Newest: { } value }
+            ? OffsetRecords.Read(value)
+            : null;
+
     internal void Add(long producerId, in CoordinatorRecord record)
     {
         if (!_byProducer.TryGetValue(producerId, out var records))
@@ -47,6 +53,7 @@ public sealed class UndecidedOffsets
 
         place.UndecidedCount++;
         place.NewestNumber = _recordsCount;
+        place.Newest = record.Value as Protocol.Messages.OffsetCommitValue;
     }
 
     /// <summary>A record counts at once: those before it for the same partition never will.</summary>
@@ -99,6 +106,9 @@ public sealed class UndecidedOffsets
 
         /// <summary>The number of the newest record that was undecided when it came.</summary>
         public long NewestNumber { get; set; }
+
+        /// <summary>What that record says.</summary>
+        public Protocol.Messages.OffsetCommitValue? Newest { get; set; }
 
         /// <summary>The number of the record that counts, if it is one of those that came since.</summary>
         public long CountingNumber { get; set; }

@@ -11,13 +11,13 @@ public sealed class GroupCoordinatorTests : IDisposable
 {
     private readonly ManualClock _time = new();
     private readonly GroupCoordinator _coordinator;
+    private SimulatedTopics _topics = SimulatedTopics.None.With("t", 4);
 
     public GroupCoordinatorTests()
     {
-        var topics = SimulatedTopics.None.With("t", 4);
         _coordinator = new GroupCoordinator(
             new GroupCoordinatorOptions { OffsetsRetentionMs = 1_000_000 },
-            () => topics,
+            () => _topics,
             Guid.NewGuid,
             new ShardRunnerOptions("groups", CompressionType.None, new SteadyClock(_time), _time, NullLogger.Instance));
     }
@@ -107,6 +107,7 @@ public sealed class GroupCoordinatorTests : IDisposable
         _coordinator.Shards.Follow([NewLog(), NewLog()]);
         Commit("a");
         Commit("b");
+        _topics = _topics.Without("t");
         _coordinator.DeleteTopics(new HashSet<string> { "t" });
         Assert.All(_coordinator.Shards.Runners, runner => runner.Look(shard => Assert.Equal(0, shard.Offsets.Count)));
     }

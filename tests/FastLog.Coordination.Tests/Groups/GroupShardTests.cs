@@ -35,6 +35,7 @@ public sealed class GroupShardTests
         }
 
         using var bench = new GroupBench(log, isLoaded: false);
+        bench.Topics = bench.Topics.Without("t");
         var deleted = new HashSet<string> { "t" };
         bench.Runner.RunForAll((shard, turn, id) => shard.OffsetProtocol.DeleteTopics(turn, id, deleted));
         bench.Runner.Load(CancellationToken.None);

@@ -182,6 +182,7 @@ public sealed class OffsetProtocolTests : IDisposable
     {
         _bench.Commit();
         _bench.Commit(topic: "u");
+        _bench.Topics = _bench.Topics.Without("t");
         var deleted = new HashSet<string> { "t" };
         _bench.Runner.RunForAll((shard, turn, id) => shard.OffsetProtocol.DeleteTopics(turn, id, deleted));
         Assert.Equal((null, 1), (_bench.OffsetAfterReload(), _bench.OffsetAfterReload(topic: "u")));
@@ -224,6 +225,7 @@ public sealed class OffsetProtocolTests : IDisposable
         }
         else
         {
+            _bench.Topics = _bench.Topics.Without("t");
             var deleted = new HashSet<string> { "t" };
             _bench.Runner.RunForAll((shard, turn, id) => shard.OffsetProtocol.DeleteTopics(turn, id, deleted));
         }

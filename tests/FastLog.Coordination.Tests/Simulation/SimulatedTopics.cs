@@ -4,14 +4,16 @@ namespace FastLog.Coordination.Tests.Simulation;
 internal sealed class SimulatedTopics : IGroupTopics
 {
     private readonly Dictionary<string, GroupTopic> _topics;
+    private readonly int _createdCount;
 
-    private SimulatedTopics(long version, Dictionary<string, GroupTopic> topics)
+    private SimulatedTopics(long version, int createdCount, Dictionary<string, GroupTopic> topics)
     {
+        _createdCount = createdCount;
         Version = version;
         _topics = topics;
     }
 
-    public static SimulatedTopics None { get; } = new(1, []);
+    public static SimulatedTopics None { get; } = new(1, 0, []);
 
     public long Version { get; }
 
@@ -34,9 +36,10 @@ internal sealed class SimulatedTopics : IGroupTopics
 
     public SimulatedTopics With(string name, int partitionsCount)
     {
-        var id = _topics.TryGetValue(name, out var topic) ? topic.Id : new Guid(_topics.Count + 1, 0, 0, new byte[8]);
+        var id = _topics.TryGetValue(name, out var topic) ? topic.Id : new Guid(_createdCount + 1, 0, 0, new byte[8]);
         return new SimulatedTopics(
             Version + 1,
+            _createdCount + (_topics.ContainsKey(name) ? 0 : 1),
             new(_topics) { [name] = new GroupTopic(id, name, partitionsCount, IsInternal: name.StartsWith("__", StringComparison.Ordinal)) });
     }
 
@@ -44,6 +47,6 @@ internal sealed class SimulatedTopics : IGroupTopics
     {
         var topics = new Dictionary<string, GroupTopic>(_topics);
         topics.Remove(name);
-        return new SimulatedTopics(Version + 1, topics);
+        return new SimulatedTopics(Version + 1, _createdCount, topics);
     }
 }

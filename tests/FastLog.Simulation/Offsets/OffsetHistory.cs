@@ -34,6 +34,7 @@ internal sealed class OffsetHistory
     private ShardRunner<GroupShard> _runner = null!;
     private int _startsCount;
     private long _acknowledgedEnd;
+    private OffsetTopics _topics = OffsetTopics.First;
 
     public OffsetHistory(int seed, bool skipsSync = false)
     {
@@ -126,7 +127,7 @@ internal sealed class OffsetHistory
         _partition = new LedPartition(log, ++_startsCount, static () => { });
         var runnerOptions = new ShardRunnerOptions(
             "groups", CompressionType.None, new SteadyClock(_clock), _clock, NullLogger.Instance);
-        var shard = new GroupShard(new GroupCoordinatorOptions(), static () => OffsetTopics.All, Guid.NewGuid);
+        var shard = new GroupShard(new GroupCoordinatorOptions(), () => _topics, Guid.NewGuid);
         _runner = new ShardRunner<GroupShard>(shard, new ShardLog(_partition), runnerOptions);
         _runner.Load(CancellationToken.None);
         Check();
@@ -203,6 +204,7 @@ internal sealed class OffsetHistory
     private void DeleteTopic()
     {
         var topic = OffsetTopics.Names[_random.Next(OffsetTopics.Names.Count)];
+        _topics = _topics.MakeAnew(topic);
         _runner.RunForAll((shard, turn, group) =>
             shard.OffsetProtocol.DeleteTopics(turn, group, new HashSet<string> { topic }));
         // Each group's is a batch of its own, and a crash in between would leave some.

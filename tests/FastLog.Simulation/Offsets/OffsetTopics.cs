@@ -1,23 +1,24 @@
+using System.Collections.Immutable;
 using FastLog.Coordination;
 
 namespace FastLog.Simulation.Offsets;
 
-/// <summary>The topics that offsets are committed for; they never change.</summary>
-internal sealed class OffsetTopics : IGroupTopics
+/// <summary>The topics that offsets are committed for; each can be made anew.</summary>
+internal sealed class OffsetTopics(ImmutableList<string> madeAnew) : IGroupTopics
 {
     public const int PartitionsCount = 2;
 
     public static IReadOnlyList<string> Names { get; } = ["t", "u"];
 
-    public static OffsetTopics All { get; } = new();
+    public static OffsetTopics First { get; } = new([]);
 
-    public long Version => 1;
+    public long Version => madeAnew.Count;
 
     IEnumerable<GroupTopic> IGroupTopics.All => Names.Select(name => Find(name)!.Value);
 
     public GroupTopic? Find(string name) =>
         Names.Contains(name)
-            ? new GroupTopic(new Guid(name[0], 0, 0, new byte[8]), name, PartitionsCount, IsInternal: false) : null;
+            ? new GroupTopic(IdOf(name), name, PartitionsCount, IsInternal: false) : null;
 
     public GroupTopic? Find(Guid id)
     {
@@ -31,4 +32,8 @@ internal sealed class OffsetTopics : IGroupTopics
 
         return null;
     }
+
+    public OffsetTopics MakeAnew(string name) => new(madeAnew.Add(name));
+
+    private Guid IdOf(string name) => new(name[0], (short)madeAnew.Count(other => other == name), 0, new byte[8]);
 }
