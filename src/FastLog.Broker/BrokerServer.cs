@@ -128,7 +128,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         var server = new BrokerServer(node, config, channels, loggers, time);
         try
         {
-            await server.JoinAsync(cancellationToken).ConfigureAwait(false);
+            await server.JoinUnlessFailedAsync(cancellationToken).ConfigureAwait(false);
             return server;
         }
         catch
@@ -188,6 +188,26 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         _blocks.Dispose();
         _stopping.Dispose();
         await _node.StopAsync().ConfigureAwait(false);
+    }
+
+    // A node that has refused the controllers' metadata would wait for it for ever.
+    private async Task JoinUnlessFailedAsync(CancellationToken cancellationToken)
+    {
+        using var givingUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var joined = JoinAsync(givingUp.Token);
+        if (await Task.WhenAny(joined, Failed).ConfigureAwait(false) != joined)
+        {
+            await givingUp.CancelAsync().ConfigureAwait(false);
+        }
+
+        try
+        {
+            await joined.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (Failed.IsCompleted)
+        {
+            throw new IOException(await Failed.ConfigureAwait(false));
+        }
     }
 
     private async Task JoinAsync(CancellationToken cancellationToken)

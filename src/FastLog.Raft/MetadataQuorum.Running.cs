@@ -157,7 +157,8 @@ public sealed partial class MetadataQuorum
             ?? new RaftException($"{_log.DirectoryPath}: the metadata quorum has failed: {failure.Message}", failure);
         if (_ended.TrySetResult(reason))
         {
-            _logger.LogError(failure, "This node takes part in the metadata quorum no more");
+            _logger.LogError(
+                reason.InnerException, "This node takes part in the metadata quorum no more: {Reason}", reason.Message);
             _failed.SetResult(reason);
         }
 

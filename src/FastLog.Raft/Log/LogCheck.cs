@@ -24,12 +24,12 @@ internal static class LogCheck
             while (offset < promisedOffset
                 && batches.MoveNext()
                 && batches.Header.BaseOffset == offset
-                && (batches.IsCrcValid || offset < snapshotOffset))
+                && batches.IsCrcValid)
             {
                 (offset, position) = (batches.Header.NextOffset, batches.NextPosition);
             }
 
-            if (offset >= snapshotOffset && offset < promisedOffset && position < batches.SizeInBytes)
+            if (offset < promisedOffset && position < batches.SizeInBytes)
             {
                 throw Damage($"{batches.Path} is damaged at position {position}, offset {offset}");
             }
@@ -86,17 +86,22 @@ internal static class LogCheck
         }
     }
 
-    /// <summary>Sees that the log reaches as far as was promised.</summary>
-    public static void CheckEnd(PartitionLog log, long snapshotOffset, OffsetAndEpoch promised)
+    /// <summary>Sees that the log itself reaches as far as was promised. A snapshot does not make up for it: more may
+    /// have followed than the promises had time to tell.</summary>
+    public static void CheckEnd(PartitionLog log, OffsetAndEpoch promised)
     {
         if (log.LogEndOffset < promised.Offset)
         {
             throw Damage($"{log.DirectoryPath} ends at offset {log.LogEndOffset}, and it reached {promised.Offset}");
         }
+    }
 
+    /// <summary>Sees that the last promised record is of its epoch still.</summary>
+    public static void CheckEpoch(PartitionLog log, long snapshotOffset, OffsetAndEpoch promised)
+    {
         if (promised.Offset > snapshotOffset && log.EpochOf(promised.Offset - 1) != promised.Epoch)
         {
-            throw Damage($"{log.DirectoryPath}: offset {promised.Offset - 1} is not of epoch {promised.Epoch} any more");
+            throw Damage($"{log.DirectoryPath}: offset {promised.Offset - 1} has lost its epoch {promised.Epoch}");
         }
     }
 

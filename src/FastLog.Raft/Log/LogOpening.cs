@@ -65,6 +65,7 @@ internal sealed class LogOpening(
         var (state, stateDamage) = ReadState();
         var promisedEnd = FindPromisedEnd(state);
         var log = OpenLog(promisedEnd.Offset);
+        LogCheck.CheckEnd(log, promisedEnd);
         var snapshots = new SnapshotFiles(files, _folder);
         var snapshot = SnapshotChoice.Find(log, snapshots, logger);
         var snapshotOffset = snapshot?.EndOffset ?? 0;
@@ -73,7 +74,7 @@ internal sealed class LogOpening(
         // Others may ask a voter for what its snapshot stands for.
         var fromOffset = options.CanVote && CanFetchAnew ? log.LogStartOffset : snapshotOffset;
         LogCheck.Scan(log, fromOffset, snapshotOffset, _voters, doubtsEpochs: CanFetchAnew);
-        LogCheck.CheckEnd(log, snapshotOffset, promisedEnd);
+        LogCheck.CheckEpoch(log, snapshotOffset, promisedEnd);
         CheckStaticVoters();
         if (stateDamage is not null)
         {

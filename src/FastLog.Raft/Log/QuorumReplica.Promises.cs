@@ -62,13 +62,18 @@ public sealed partial class QuorumReplica
     // A start must not take the cut for a loss.
     private void Cut(Action cut)
     {
+        StoreLogEnd(default);
+        cut();
+        StoreLogEnd(_view.EndAt(_log.DurableEndOffset));
+        _isLogChanged = true;
+    }
+
+    private void StoreLogEnd(OffsetAndEpoch end)
+    {
         if (_promises.Current is { Standing: Standing.Whole } before)
         {
-            _log.WriteBeside(() => _promises.Store(before with { LogEnd = before.CommittedLogEnd }));
+            _log.WriteBeside(() => _promises.Store(before with { LogEnd = end }));
         }
-
-        cut();
-        _isLogChanged = true;
     }
 
     private RaftException ToException(RaftOutput.RefuseLeader refusal) => new(

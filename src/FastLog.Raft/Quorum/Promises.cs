@@ -38,7 +38,7 @@ public sealed record Promises
     /// durable.</summary>
     public OffsetAndEpoch Committed { get; init; }
 
-    /// <summary>How far the log must reach even after it was cut.</summary>
+    /// <summary>How far the log must reach even after a release without promises has cut it.</summary>
     public OffsetAndEpoch CommittedLogEnd => Committed.Offset < LogEnd.Offset ? Committed : LogEnd;
 
     /// <summary>Ids of the voters among which records were committed; empty when they are not known.</summary>

@@ -35,7 +35,7 @@ public sealed partial class RaftNode
     private long Stand()
     {
         Invariant.Check(_ballot is not null, "who stands has a ballot");
-        if (_ballot.IsWon && MayElect(_log.End, Epoch + 1))
+        if (_ballot.IsWon && MayElect(_log.End, mayHaveVoted: false))
         {
             if (Role == RaftRole.Prospective)
             {
@@ -139,7 +139,7 @@ public sealed partial class RaftNode
         if (!_options.CanVote
             || isStranger
             || vote.LogEnd < _log.End
-            || !MayElect(vote.LogEnd, vote.IsPreVote ? vote.Epoch + 1 : vote.Epoch))
+            || !MayElect(vote.LogEnd, mayHaveVoted: !vote.IsPreVote && vote.Epoch <= _doubtedEpoch))
         {
             return false;
         }

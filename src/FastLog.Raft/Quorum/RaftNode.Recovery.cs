@@ -76,9 +76,9 @@ public sealed partial class RaftNode
         _hasHeardOfHistory |= logEnd.Offset > 0;
     }
 
-    // Whether this node may help a log to lead an epoch, be it its own.
-    private bool MayElect(OffsetAndEpoch logEnd, int epoch) =>
-        Standing == Standing.Whole || IsFounding(logEnd) || (epoch > _doubtedEpoch && IsLongestOfAll(logEnd));
+    // Whether this node may help a log to lead, be it its own.
+    private bool MayElect(OffsetAndEpoch logEnd, bool mayHaveVoted) =>
+        Standing == Standing.Whole || IsFounding(logEnd) || (!mayHaveVoted && IsLongestOfAll(logEnd));
 
     private bool IsFounding(OffsetAndEpoch logEnd) =>
         Standing == Standing.Blank && !_hasHeardOfHistory && logEnd.Offset == 0 && _log.End.Offset == 0;

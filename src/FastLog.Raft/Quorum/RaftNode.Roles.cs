@@ -61,7 +61,7 @@ public sealed partial class RaftNode
     {
         var state = new QuorumState
         {
-            LeaderEpoch = checked(Epoch + 1),
+            LeaderEpoch = checked(Math.Max(Epoch, _doubtedEpoch) + 1),
             VotedId = Self.Id,
             VotedDirectoryId = Self.DirectoryId,
         };

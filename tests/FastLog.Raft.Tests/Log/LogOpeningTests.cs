@@ -76,6 +76,21 @@ public sealed class LogOpeningTests : IAsyncLifetime
             damaged, aside.Select(name => _files.ReadAll(Segment.Replace(Folder, $"/data/{name}"))).SingleOrDefault());
     }
 
+    [Fact]
+    public async Task A_snapshot_hides_no_log_that_ends_before_it()
+    {
+        JoinTwoOthers();
+        var end = new OffsetAndEpoch(3, 1);
+        using (var file = _files.Open($"{Folder}/{MetadataSnapshot.NameOf(end)}", FileOpenMode.CreateOrTruncate))
+        {
+            SnapshotWriter.Write(file, end, null, 0, [], ManualClock.StartMs);
+        }
+
+        Damage("short");
+
+        Assert.Equal(Standing.Lacking, (await OpenAsync(canVote: true)).Promises.Standing);
+    }
+
     [Theory]
     [MemberData(nameof(Damages))]
     public async Task An_observer_begins_anew(string damage)

@@ -24,6 +24,13 @@ internal sealed class ElectionCheck
         _leaders[epoch] = leader;
     }
 
+    /// <summary>A replica has lost its disk. Votes for itself that it forgets do no harm: it counts them no
+    /// more.</summary>
+    public void OnEmptied(ReplicaKey voter) =>
+        _votes.Where(vote => vote.Key.Voter == voter && vote.Value == voter)
+            .ToList()
+            .ForEach(vote => _votes.Remove(vote.Key));
+
     /// <summary>A replica tells somebody of its vote: another's, or that it stands itself.</summary>
     public void OnVote(ReplicaKey voter, int epoch, ReplicaKey candidate)
     {

@@ -7,6 +7,17 @@ namespace FastLog.Simulation.Mistakes;
 /// <summary>A restart forgets whom the node has voted for.</summary>
 internal sealed class ForgottenVote : Mistake
 {
+    // Short logs and many elections.
+    public override ClusterPlan Suit(ClusterPlan plan) => base.Suit(plan) with
+    {
+        NodesCount = 5,
+        VotersCount = 5,
+        HasDynamicVoters = false,
+        CalmMsMax = 30,
+        AppendMsMax = 1_000,
+        ElectionTimeoutMs = 100,
+    };
+
     public override Promises Recall(Promises promises) =>
         promises with { State = promises.State with { VotedId = QuorumState.NoNode, VotedDirectoryId = Guid.Empty } };
 }

@@ -55,7 +55,11 @@ internal sealed class LyingDisk(SimulatedWorld world, IReadOnlyList<QuorumNode> 
         }
 
         victim.Disk.SyncAll("/");
-        Damage(wasWhole, belowOffset());
+        if (victim.Disk.DirectoryExists(QuorumNode.Folder))
+        {
+            Damage(wasWhole, belowOffset());
+        }
+
         victim.Disk.SyncAll("/");
         if (world.Happens(0.5))
         {
@@ -76,7 +80,7 @@ internal sealed class LyingDisk(SimulatedWorld world, IReadOnlyList<QuorumNode> 
                 disk.DeleteDirectory(QuorumNode.Folder);
                 break;
             case 1 or 2 when isStatic && nodes.All(node => node.HasCommitted):
-                victim.ReplaceDisk();
+                victim.EmptyDirectory();
                 break;
             case 3 when wasWhole:
                 Flip(PromisesFile.PathIn(QuorumNode.Root), PromisesFormat.SizeInBytes);

@@ -16,13 +16,18 @@ internal sealed class OlderCopies
     private readonly List<(QuorumNode Voter, Dictionary<string, byte[]> Files)> _copies;
     private readonly long _endOffset;
 
-    /// <summary>Takes the copies, of voters that are up.</summary>
+    /// <summary>Takes the copies, of voters that are up, which may then go on in later epochs.</summary>
     public OlderCopies(SimulatedWorld world, SimulatedNetwork network, IReadOnlyList<QuorumNode> voters)
     {
         _world = world;
         _network = network;
         _copies = [.. voters.Select(voter => (voter, Copy(voter)))];
         _endOffset = voters.Max(voter => voter.Log!.LogEndOffset);
+        for (var i = world.Random.Next(3); i > 0; i--)
+        {
+            _copies.ForEach(copy => copy.Voter.Kill());
+            _copies.ForEach(copy => copy.Voter.Start());
+        }
     }
 
     /// <summary>Whether the observer has something to lose, and a batch to compare.</summary>

@@ -147,6 +147,13 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
         Voters = VotersBefore = VoterSet.Empty;
     }
 
+    /// <summary>The same among static voters, who cannot tell one directory from another.</summary>
+    public void EmptyDirectory()
+    {
+        ReplaceDisk();
+        _cluster.Checks.Elections.OnEmptied(Self);
+    }
+
     void ILogListener.OnAppended(PartitionLog log, long logEndOffset)
     {
         if (!_isSyncPlanned)
