@@ -20,5 +20,14 @@ public sealed class FoundSeedTests
     [InlineData(4624)]
     public void A_vote_outlives_a_power_cut_before_the_first_flush(int seed) => AssertHolds(seed);
 
+    [Fact]
+    public void A_log_that_is_cut_down_to_a_fetched_snapshot_ends_in_its_epoch() => AssertHolds(5628);
+
+    [Fact]
+    public void A_voter_without_its_promises_waits_for_the_voters_before_the_last_change_too() => AssertHolds(6852);
+
+    [Fact]
+    public void Voters_get_past_an_epoch_that_only_a_blank_one_remembers() => AssertHolds(2949);
+
     private static void AssertHolds(int seed) => Assert.Null(Histories.FindFailure(seed, Mistake.None));
 }

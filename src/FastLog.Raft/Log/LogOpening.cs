@@ -84,7 +84,9 @@ internal sealed class LogOpening(
         var promises = (_promised ?? Promises.None) with { Standing = FindStanding(log, state), State = Merge(state) };
         if (_promised is null && promises.Standing == Standing.Lacking)
         {
-            promises = promises with { Voters = [.. KnownVoters.Voters.Select(voter => voter.Id)] };
+            // Whether the last change of voters was committed is not known any more.
+            var voters = KnownVoters.Voters.Concat(_voters.VotersBefore?.Voters ?? []);
+            promises = promises with { Voters = [.. voters.Select(voter => voter.Id).Distinct()] };
         }
 
         if (!PromisesFile.Holds(files, _root, promises))

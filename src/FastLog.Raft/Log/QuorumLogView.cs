@@ -12,7 +12,11 @@ internal sealed class QuorumLogView(PartitionLog log, SnapshotFiles snapshots, V
 
     public long StartOffset => log.LogStartOffset;
 
-    public OffsetAndEpoch End => new(log.LogEndOffset, log.LatestEpoch >= 0 ? log.LatestEpoch : EpochOfStart);
+    public OffsetAndEpoch End => new(
+        log.LogEndOffset,
+        log.LogEndOffset > log.LogStartOffset && log.LatestEpoch >= 0
+            ? log.LatestEpoch
+            : Math.Max(log.LatestEpoch, EpochOfStart));
 
     public long DurableEndOffset => log.DurableEndOffset;
 
@@ -41,7 +45,7 @@ internal sealed class QuorumLogView(PartitionLog log, SnapshotFiles snapshots, V
 
     public short KRaftVersion => voters.KRaftVersion;
 
-    // A log that was cut down to its start has no epochs left, and the last record before it counts.
+    // A log that was cut down to its start has no epochs left, or old ones: the last record before it counts.
     private int EpochOfStart => snapshots.All.LastOrDefault(snapshot => snapshot.Offset == log.LogStartOffset).Epoch;
 
     /// <summary>Where the log would end without the records from an offset on.</summary>

@@ -133,6 +133,12 @@ internal sealed class QuorumNode : SimulatedMachine, ILogListener
         var end = follower.Applied;
         After(World.Random.Next(50), () =>
         {
+            // It could take the last batch with it that can be compared with the leader's.
+            if (_cluster.Checks.HasGoneBack)
+            {
+                return;
+            }
+
             World.History.Note($"{Id} stores a snapshot up to {Wording.Of(end)}");
             Feed(replica => replica.StoreSnapshot(end, values));
         });
