@@ -17,4 +17,17 @@ internal static class ReplicaFiles
 
         return records;
     }
+
+    /// <summary>The same; null while the files are damaged or gone.</summary>
+    public static IReadOnlyList<WireRecord>? TryRead(string dataPath, string topic, int partition)
+    {
+        try
+        {
+            return Read(dataPath, topic, partition);
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException)
+        {
+            return null;
+        }
+    }
 }

@@ -16,11 +16,10 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     private readonly DataDirectory _data = new();
 
-    private ServerCluster(int controllers, int brokers, NodeLinks? links, string[] properties)
+    private ServerCluster(int controllers, int brokers, bool isCombined, NodeLinks? links, string[] properties)
     {
         Links = links;
-        var isCombined = controllers == brokers;
-        var count = isCombined ? controllers : controllers + brokers;
+        var count = isCombined ? brokers : controllers + brokers;
         var clusterId = Convert.ToBase64String(Guid.NewGuid().ToByteArray())[..22].Replace('+', '-').Replace('/', '_');
         var controllerPorts = Enumerable.Range(0, controllers).Select(_ => LoopbackPort.Free()).ToArray();
         var controllerWays = controllerPorts.Select((port, index) => links?.PortTo(index + 1, port) ?? port).ToArray();
@@ -89,16 +88,19 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     /// <summary>Starts nodes that are broker and controller each.</summary>
     public static Task<ServerCluster> StartCombinedAsync(int count, params string[] properties) =>
-        StartAsync(new ServerCluster(count, count, links: null, properties));
+        StartAsync(new ServerCluster(count, count, isCombined: true, links: null, properties));
 
     /// <summary>The same, with links between the nodes that can be cut.</summary>
     public static Task<ServerCluster> StartLinkedAsync(int count, params string[] properties) =>
-        StartAsync(new ServerCluster(count, count, new NodeLinks(), properties));
+        StartAsync(new ServerCluster(count, count, isCombined: true, new NodeLinks(), properties));
 
-    /// <summary>Starts controllers, which get the first ids, and brokers apart from them; not as many of one as of the
-    /// other.</summary>
+    /// <summary>Starts brokers of which the first is the only controller too.</summary>
+    public static Task<ServerCluster> StartWithOneControllerAsync(int brokers, params string[] properties) =>
+        StartAsync(new ServerCluster(controllers: 1, brokers, isCombined: true, links: null, properties));
+
+    /// <summary>Starts controllers, which get the first ids, and brokers apart from them.</summary>
     public static Task<ServerCluster> StartApartAsync(int controllers, int brokers, params string[] properties) =>
-        StartAsync(new ServerCluster(controllers, brokers, links: null, properties));
+        StartAsync(new ServerCluster(controllers, brokers, isCombined: false, links: null, properties));
 
     /// <summary>The node with an id.</summary>
     public ClusterNode Node(int id) => Nodes[id - 1];
@@ -146,6 +148,44 @@ internal sealed class ServerCluster : IAsyncDisposable
             },
         });
         await UntilInSyncAsync(topic);
+    }
+
+    /// <summary>Makes a topic of one partition on these brokers, and waits until it is shown in sync.</summary>
+    public async Task CreateTopicOnAsync(string topic, int[] replicas, params string[] configs)
+    {
+        await Admin.CreateTopicAsync(new NewTopic(topic)
+        {
+            Replicas = [replicas],
+            Configs = configs.Select(config => config.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]),
+        });
+        await UntilInSyncAsync(topic);
+    }
+
+    /// <summary>Gives a topic's first partition these replicas, and waits until it has them.</summary>
+    public Task ReassignAsync(string topic, params int[] replicas) => UntilAsync($"{topic} is moved", async () =>
+    {
+        await Admin.AlterPartitionReassignmentsAsync(
+            new Dictionary<TopicAndPartition, IReadOnlyList<int>?> { [new(topic, 0)] = replicas });
+        return (await Admin.DescribeTopicAsync(topic)).Partitions[0].Replicas.SequenceEqual(replicas);
+    });
+
+    /// <summary>Ends all nodes in the same moment, as a power cut does.</summary>
+    public Task KillAllAsync()
+    {
+        // None may live to see that another has gone.
+        foreach (var node in Nodes.Where(node => node.IsRunning))
+        {
+            node.Pause();
+        }
+
+        return Task.WhenAll(Nodes.Select(node => node.KillAsync()));
+    }
+
+    /// <summary>Starts the nodes that do not run, and waits until clients see all brokers.</summary>
+    public async Task StartStoppedAsync()
+    {
+        await Task.WhenAll(Nodes.Where(node => !node.IsRunning).Select(node => node.StartAsync()));
+        await UntilSeenAsync(Brokers.Count());
     }
 
     /// <summary>Waits until clients see so many brokers.</summary>
@@ -206,8 +246,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     {
         try
         {
-            await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
-            await cluster.UntilSeenAsync(cluster.Brokers.Count());
+            await cluster.StartStoppedAsync();
             return cluster;
         }
         catch
