@@ -7,12 +7,14 @@ namespace FastLog.Interop.Chaos;
 
 /// <summary>
 /// Everything that can happen to the nodes of a cluster, while our client, kafkajs and kcat write to it and a group
-/// reads. In a test run each fault comes once; <c>tools/chaos.sh</c> goes on for as long as it is told to.
+/// reads. In a test run each fault comes once; <c>tools/chaos.sh</c> adds disks that lie, and goes on for as long as it
+/// is told to.
 /// </summary>
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     private const int Partitions = 3;
     private const int GroupSessionTimeoutMs = 6_000;
+    private const int BadDisksPerTopic = 15;
 
     private static readonly string[] Properties =
     [
@@ -30,16 +32,23 @@ public sealed class ChaosTests(ITestOutputHelper output)
         var time = TimeSpan.FromMinutes(minutes is null ? 0 : double.Parse(minutes, CultureInfo.InvariantCulture));
         var random = TestSeed.Begin(output);
         var begunAt = Stopwatch.GetTimestamp();
-        await using var cluster = await ServerCluster.StartLinkedAsync(3, Properties);
+        var wanted = Environment.GetEnvironmentVariable("FASTLOG_CHAOS_FAULTS") ?? "";
+        var isLong = minutes is not null;
+        await using var cluster = await ServerCluster.StartLinkedAsync(
+            3, isLong ? [.. Properties, .. BadDisk.Properties] : Properties);
         for (var topic = 1; topic == 1 || Stopwatch.GetElapsedTime(begunAt) < time; topic++)
         {
-            var faults = Fault.All.ToArray();
-            random.Shuffle(faults);
             await using var load = await ClusterLoad.StartAsync(cluster, $"chaos-{topic}", Partitions);
             await load.AddKafkaJsAsync("js");
             await load.AddKcatAsync();
             await load.AddGroupAsync(members: 2, GroupSessionTimeoutMs);
-            foreach (var fault in faults)
+            var faults = Fault.All
+                .Concat(Enumerable.Range(0, isLong ? BadDisksPerTopic : 0)
+                    .Select(_ => BadDisk.Draw(load, random, lines.Tell)))
+                .Where(fault => fault.Name.Contains(wanted, StringComparison.Ordinal))
+                .ToArray();
+            random.Shuffle(faults);
+            foreach (var fault in faults.TakeWhile(_ => !isLong || Stopwatch.GetElapsedTime(begunAt) < time))
             {
                 lines.Tell(await RunAsync(fault, cluster, load, random));
             }
@@ -74,11 +83,12 @@ public sealed class ChaosTests(ITestOutputHelper output)
         }
 
         var time = Stopwatch.GetElapsedTime(begunAt);
-        var silence = await outage.Over.WaitAsync(ServerCluster.WaitTimeMax);
+        var silence = await (fault.StrikesLate ? load.BeginOutage() : outage).Over.WaitAsync(ServerCluster.WaitTimeMax);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{DateTime.UtcNow:HH:mm:ss} {fault.Name}: leader {victims.Leader.Id}, active controller "
                 + $"{victims.ActiveController.Id}, lasted {time.TotalSeconds:F1} s; "
-                + $"every partition acknowledged a write after {silence.TotalSeconds:F1} s");
+                + $"every partition acknowledged a write after {silence.TotalSeconds:F1} s"
+                + $"{(fault.StrikesLate ? " more" : "")}");
     }
 }

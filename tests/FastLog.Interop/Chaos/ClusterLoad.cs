@@ -82,6 +82,16 @@ internal sealed class ClusterLoad : IAsyncDisposable
         [.. Enumerable.Range(0, _partitions)
             .Select(partition => History.LastOffset(HistoryKind.Found, GroupName, partition) ?? -1)];
 
+    /// <summary>Waits until a node's files hold as many records as were acknowledged so far.</summary>
+    public async Task UntilStoredOnAsync(ClusterNode node)
+    {
+        for (var partition = 0; partition < _partitions; partition++)
+        {
+            await UntilStoredOnAsync(
+                node, partition, History.LastOffset(HistoryKind.Acknowledged, OwnWriter.Name, partition) + 1 ?? 0);
+        }
+    }
+
     /// <summary>Stops the writers, lets the group read to the end, and holds what every replica has on its disk against
     /// what all of them told.</summary>
     public async Task<Verdict> JudgeAsync()
@@ -127,11 +137,13 @@ internal sealed class ClusterLoad : IAsyncDisposable
     // A follower may have the last records a moment later than consumers are given them by the leader.
     private async Task TellFilesAsync(ClusterNode node, int partition, int count)
     {
-        await _cluster.UntilAsync(
-            $"node {node.Id} has {count} records of {_topic}-{partition}",
-            () => Task.FromResult(ReplicaFiles.Read(node.DataPath, _topic, partition).Count >= count));
+        await UntilStoredOnAsync(node, partition, count);
         TellStored($"node-{node.Id}", partition, ReplicaFiles.Read(node.DataPath, _topic, partition));
     }
+
+    private Task UntilStoredOnAsync(ClusterNode node, int partition, long count) => _cluster.UntilAsync(
+        $"node {node.Id} has {count} records of {_topic}-{partition}",
+        () => Task.FromResult(ReplicaFiles.TryRead(node.DataPath, _topic, partition)?.Count >= count));
 
     private void TellStored(string who, int partition, IEnumerable<WireRecord> records)
     {

@@ -36,6 +36,9 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
         new("full disk", (cluster, victims) => FullDisk.HoldAsync(cluster, victims.Leader, Outlasting)),
     ];
 
+    /// <summary>Whether it lets writes pass before it strikes: only those behind its end prove something.</summary>
+    public bool StrikesLate { get; init; }
+
     private static async Task KillAsync(params ClusterNode[] nodes)
     {
         await Task.WhenAll(nodes.Select(node => node.KillAsync()));

@@ -10,7 +10,9 @@ namespace FastLog.Interop.Chaos;
 /// </summary>
 internal sealed class OwnWriter : IWriter
 {
-    private const string Name = "own";
+    /// <summary>What it is called in a history.</summary>
+    public const string Name = "own";
+
     private const int InFlightMax = 5;
     private const int LargeEvery = 97;
 

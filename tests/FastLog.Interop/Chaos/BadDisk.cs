@@ -1,0 +1,184 @@
+using FastLog.Interop.Cluster;
+using FastLog.Interop.Harness;
+
+namespace FastLog.Interop.Chaos;
+
+/// <summary>The disk of one node lies once. The fault is over when that node has everything again, so that no two disks
+/// are bad at a time.</summary>
+internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLoad load, Random random)
+{
+    private const string MetadataFolder = "__cluster_metadata-0";
+    private const string OffsetsTopic = "__consumer_offsets";
+
+    // Long enough for writes that an older copy lacks, or that go to a file which is damaged.
+    private static readonly TimeSpan WritingTime = TimeSpan.FromMilliseconds(700);
+
+    private static readonly (string Name, Func<BadDisk, Task<string>> StrikeAsync)[] Damages =
+    [
+        ("flipped byte in a log", disk => disk.FlipInLogAsync()),
+        ("flipped byte in a checkpoint", disk => disk.FlipAsync(disk.AnyCheckpoint())),
+        ("flipped byte in the metadata log", disk => disk.FlipAsync(disk.AnyFile(MetadataFolder, "*.log"))),
+        ("short log", disk => disk.ShortenAsync(disk.AnyFile(disk.AnyPartition(), "*.log"))),
+        ("short checkpoint", disk => disk.ShortenAsync(disk.AnyCheckpoint())),
+        ("short metadata log", disk => disk.ShortenAsync(disk.AnyFile(MetadataFolder, "*.log"))),
+        ("lost folder of a partition", disk => disk.LoseAsync(disk.AnyPartition())),
+        ("lost folder of the metadata log", disk => disk.LoseAsync(MetadataFolder)),
+        ("emptied directory", disk => disk.EmptyAsync()),
+        ("directory put back from an older copy", disk => disk.PutBackAsync()),
+    ];
+
+    private static readonly Moment[] Moments =
+    [
+        new("after a clean stop", IsUnderProcess: false, (_, node) => node.TerminateAsync()),
+        new("after a kill", IsUnderProcess: false, (_, node) => node.KillAsync()),
+        new("after an outage of all", IsUnderProcess: false, (cluster, _) => cluster.KillAllAsync()),
+        new("before a kill", IsUnderProcess: true, (_, node) => node.KillAsync()),
+        new("before an outage of all", IsUnderProcess: true, (cluster, _) => cluster.KillAllAsync()),
+    ];
+
+    private string? _rottenFolder;
+
+    /// <summary>What nodes need so that damage meets closed segments, and checkpoints that say something.</summary>
+    public static IReadOnlyList<string> Properties { get; } =
+    [
+        "log.segment.bytes=1048576",
+        "log.flush.offset.checkpoint.interval.ms=3000",
+        "replica.high.watermark.checkpoint.interval.ms=1000",
+    ];
+
+    private string OlderCopy => node.DataPath + "-older";
+
+    /// <summary>Some damage at some moment, to a leader or to the active controller.</summary>
+    public static Fault Draw(ClusterLoad load, Random random, Action<string> tell)
+    {
+        var (name, strikeAsync) = Damages[random.Next(Damages.Length)];
+        var moment = Moments[random.Next(Moments.Length)];
+        var isController = random.Next(3) == 0;
+        return new Fault($"bad disk, {name}, {moment.Name}", (cluster, victims) =>
+            new BadDisk(cluster, isController ? victims.ActiveController : victims.Leader, load, random)
+                .RunAsync(strikeAsync, moment, tell))
+        {
+            StrikesLate = true,
+        };
+    }
+
+    private async Task RunAsync(Func<BadDisk, Task<string>> strikeAsync, Moment moment, Action<string> tell)
+    {
+        node.Pause();
+        await ExternalProgram.SucceedAsync("cp", ["-a", node.DataPath, OlderCopy]);
+        node.Continue();
+        await UntilWholeAsync();
+        await Task.Delay(WritingTime);
+        if (moment.IsUnderProcess)
+        {
+            node.Pause();
+            tell($"  node {node.Id}, running: {await strikeAsync(this)}");
+            node.Continue();
+            await Task.Delay(WritingTime);
+            await moment.StopAsync(cluster, node);
+        }
+        else
+        {
+            await moment.StopAsync(cluster, node);
+            tell($"  node {node.Id}, down: {await strikeAsync(this)}");
+        }
+
+        Directory.Delete(OlderCopy, recursive: true);
+        await cluster.StartStoppedAsync();
+        if (_rottenFolder is not null && !await IsVerifiedAsync(_rottenFolder))
+        {
+            // A broker meets rot in a log only when it reads there. Until then an operator has to find it.
+            tell($"  node {node.Id}: `log verify` finds the damage, and the operator takes the folder away");
+            await node.TerminateAsync();
+            await LoseAsync(_rottenFolder);
+            await cluster.StartStoppedAsync();
+        }
+
+        await UntilWholeAsync();
+    }
+
+    private async Task<bool> IsVerifiedAsync(string folder)
+    {
+        await UntilInSyncAsync();
+        return (await ExternalProgram.RunAsync(TestRunPaths.Server, ["log", "verify", PathOf(folder)])).ExitCode == 0;
+    }
+
+    private async Task UntilWholeAsync()
+    {
+        await load.UntilStoredOnAsync(node);
+        await UntilInSyncAsync();
+        await cluster.UntilAsync("all voters have the metadata log", async () =>
+            await cluster.Admin.DescribeQuorumAsync() is var quorum
+            && quorum.Voters.All(voter => voter.LogEndOffset >= quorum.HighWatermark));
+    }
+
+    private async Task UntilInSyncAsync()
+    {
+        await cluster.UntilInSyncAsync(load.Topic);
+        await cluster.UntilInSyncAsync(OffsetsTopic);
+    }
+
+    private Task<string> FlipInLogAsync()
+    {
+        _rottenFolder = AnyPartition();
+        return FlipAsync(AnyFile(_rottenFolder, "*.log"));
+    }
+
+    private Task<string> FlipAsync(FileInfo file)
+    {
+        var position = random.NextInt64(file.Length);
+        FileDamage.Flip(file.FullName, position);
+        return Task.FromResult($"byte {position} of {Describe(file)} is flipped");
+    }
+
+    private Task<string> ShortenAsync(FileInfo file)
+    {
+        var length = random.NextInt64(file.Length);
+        FileDamage.Shorten(file.FullName, length);
+        return Task.FromResult($"{Describe(file)} is cut to {length}");
+    }
+
+    private Task<string> LoseAsync(string folder)
+    {
+        Directory.Delete(PathOf(folder), recursive: true);
+        return Task.FromResult($"{folder} is gone");
+    }
+
+    private Task<string> EmptyAsync()
+    {
+        Directory.Delete(node.DataPath, recursive: true);
+        Directory.CreateDirectory(node.DataPath);
+        return Task.FromResult("the directory is empty");
+    }
+
+    private async Task<string> PutBackAsync()
+    {
+        Directory.Delete(node.DataPath, recursive: true);
+        await ExternalProgram.SucceedAsync("cp", ["-a", OlderCopy, node.DataPath]);
+        return "the directory is an older copy";
+    }
+
+    private string AnyPartition() => Any(new DirectoryInfo(node.DataPath).EnumerateDirectories()
+        .Where(folder => folder.Name[..Math.Max(0, folder.Name.LastIndexOf('-'))] is var topic
+            && (topic == load.Topic || topic == OffsetsTopic)
+            && folder.EnumerateFiles("*.log").Any(file => file.Length > 0))).Name;
+
+    private FileInfo AnyCheckpoint() => AnyFile(random.Next(4) == 0 ? AnyPartition() : "", "*-checkpoint");
+
+    private FileInfo AnyFile(string folder, string pattern) =>
+        Any(new DirectoryInfo(PathOf(folder)).EnumerateFiles(pattern).Where(file => file.Length > 0));
+
+    private T Any<T>(IEnumerable<T> entries)
+        where T : FileSystemInfo
+    {
+        var sorted = entries.OrderBy(entry => entry.Name, StringComparer.Ordinal).ToList();
+        return sorted[random.Next(sorted.Count)];
+    }
+
+    private string PathOf(string folder) => Path.Combine(node.DataPath, folder);
+
+    private string Describe(FileInfo file) =>
+        $"{Path.GetRelativePath(node.DataPath, file.FullName)} ({file.Length} bytes)";
+
+    private sealed record Moment(string Name, bool IsUnderProcess, Func<ServerCluster, ClusterNode, Task> StopAsync);
+}
