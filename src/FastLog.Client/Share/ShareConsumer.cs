@@ -28,6 +28,7 @@ public sealed class ShareConsumer : IAsyncDisposable
     private readonly ClusterClient _cluster;
     private readonly ShareMembership _membership;
     private readonly ShareFetcher _fetcher;
+    private readonly HeldRecords _held;
     private readonly Task _heartbeats;
     private bool _isPolling;
     private bool _isClosed;
@@ -53,6 +54,7 @@ public sealed class ShareConsumer : IAsyncDisposable
         _cluster = new ClusterClient(options);
         _membership = new ShareMembership(subscription, _cluster, options);
         _fetcher = new ShareFetcher(_membership, _cluster, options);
+        _held = new HeldRecords(options.TimeProvider);
         _heartbeats = Task.Run(() => _membership.RunAsync(_closing.Token));
     }
 
@@ -75,7 +77,8 @@ public sealed class ShareConsumer : IAsyncDisposable
     {
         while (true)
         {
-            var records = await PollAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+            var records = await AcquireAsync(Options.MaxPollRecords, Timeout.InfiniteTimeSpan, cancellationToken)
+                .ConfigureAwait(false);
             var checkpointAt = Options.TimeProvider.GetTimestamp();
             for (var index = 0; index < records.Count; index++)
             {
@@ -90,6 +93,7 @@ public sealed class ShareConsumer : IAsyncDisposable
                     checkpointAt = Options.TimeProvider.GetTimestamp();
                 }
 
+                _held.Add(records[index]);
                 yield return records[index];
             }
         }
@@ -106,23 +110,13 @@ public sealed class ShareConsumer : IAsyncDisposable
     public async Task<IReadOnlyList<ShareRecord>> PollAsync(
         int recordsMax, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(recordsMax);
-        ObjectDisposedException.ThrowIf(_isClosed, this);
-        if (Interlocked.Exchange(ref _isPolling, true))
+        var records = await AcquireAsync(recordsMax, timeout, cancellationToken).ConfigureAwait(false);
+        foreach (var record in records)
         {
-            throw new InvalidOperationException("another poll of this consumer is running");
+            _held.Add(record);
         }
 
-        try
-        {
-            using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
-            var timeoutMs = timeout == Timeout.InfiniteTimeSpan ? double.PositiveInfinity : timeout.TotalMilliseconds;
-            return await _fetcher.PollAsync(recordsMax, timeoutMs, ending.Token).ConfigureAwait(false);
-        }
-        finally
-        {
-            Volatile.Write(ref _isPolling, false);
-        }
+        return records;
     }
 
     /// <summary>Sends the acknowledgements so far and waits until the brokers have stored them.</summary>
@@ -145,10 +139,12 @@ public sealed class ShareConsumer : IAsyncDisposable
         ObjectDisposedException.ThrowIf(_isClosed, this);
         ThrowFirst(await Task.WhenAll(_fetcher.Sessions.Select(session => session.RenewAsync(records)))
             .WaitAsync(cancellationToken).ConfigureAwait(false));
+        _held.OnLocked(records);
     }
 
-    /// <summary>Sends the acknowledgements so far, releases all other records and leaves the group. Failures are only
-    /// logged: call <see cref="CommitAsync"/> first to learn of them.</summary>
+    /// <summary>Sends the acknowledgements so far, releases all other records and leaves the group. The try
+    /// counts for those that the application was handed, so a record that makes it throw runs out of tries. Failures
+    /// are only logged: call <see cref="CommitAsync"/> first to learn of them.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isClosed, true))
@@ -160,7 +156,8 @@ public sealed class ShareConsumer : IAsyncDisposable
         await _heartbeats.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         using var limit =
             new CancellationTokenSource(TimeSpan.FromMilliseconds(Options.CloseTimeoutMs), Options.TimeProvider);
-        await Task.WhenAll(_fetcher.Sessions.Select(session => session.CloseAsync())).WaitAsync(limit.Token)
+        var tried = _held.Unsettled();
+        await Task.WhenAll(_fetcher.Sessions.Select(session => session.CloseAsync(tried))).WaitAsync(limit.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _membership.LeaveAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _cluster.DisposeAsync().ConfigureAwait(false);
@@ -170,6 +167,30 @@ public sealed class ShareConsumer : IAsyncDisposable
         }
 
         _closing.Dispose();
+    }
+
+    private async Task<IReadOnlyList<ShareRecord>> AcquireAsync(
+        int recordsMax, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(recordsMax);
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        if (Interlocked.Exchange(ref _isPolling, true))
+        {
+            throw new InvalidOperationException("another poll of this consumer is running");
+        }
+
+        try
+        {
+            using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
+            var timeoutMs = timeout == Timeout.InfiniteTimeSpan ? double.PositiveInfinity : timeout.TotalMilliseconds;
+            var records = await _fetcher.PollAsync(recordsMax, timeoutMs, ending.Token).ConfigureAwait(false);
+            _held.OnLocked(records);
+            return records;
+        }
+        finally
+        {
+            Volatile.Write(ref _isPolling, false);
+        }
     }
 
     private Task FlushAsync(CancellationToken cancellationToken) =>

@@ -76,6 +76,9 @@ public sealed class ShareRecord
 
     internal Acquisition Acquisition { get; }
 
+    /// <summary>The timestamp of when its lock began or was last renewed.</summary>
+    internal long LockedAt { get; set; }
+
     internal bool IsAcknowledged => Volatile.Read(ref _isAcknowledged);
 
     /// <summary>Says what became of the record. The consumer sends it with its next poll or commit, or when it closes.

@@ -90,18 +90,29 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
     public Task FlushAsync() =>
         Pending.IsEmpty && !_isAcknowledging ? Task.CompletedTask : SendPendingAsync(closes: false);
 
-    /// <summary>The same, and the broker releases all that is not acknowledged.</summary>
-    public Task CloseAsync()
+    /// <summary>The same, and the broker takes back all that is not acknowledged.</summary>
+    /// <param name="tried">Records that are released first, so that their try counts.</param>
+    public async Task CloseAsync(IReadOnlyList<ShareRecord> tried)
     {
         Pending.IsClosed = true;
-        return SendPendingAsync(closes: true);
+        if (HeldOf(tried).ToList() is { Count: > 0 } held)
+        {
+            // A release that the broker refuses must not take the application's acknowledgements with it.
+            await FlushAsync().ConfigureAwait(false);
+            foreach (var record in held)
+            {
+                Pending.Add(new(record.Acquisition, record.Offset, record.Offset, (sbyte)AcknowledgeType.Release));
+            }
+        }
+
+        await SendPendingAsync(closes: true).ConfigureAwait(false);
     }
 
     /// <summary>Renews the locks of those records that this session acquired and that are not acknowledged.</summary>
     /// <returns>Why not all were renewed, or null.</returns>
     public async Task<KafkaException?> RenewAsync(IReadOnlyList<ShareRecord> records)
     {
-        var held = records.Where(record => record.Acquisition.Pending == Pending && !record.IsAcknowledged);
+        var held = HeldOf(records);
         if (!held.Any())
         {
             return null;
@@ -139,6 +150,9 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
         _reader.Dispose();
         _turn.Release();
     }
+
+    private IEnumerable<ShareRecord> HeldOf(IReadOnlyList<ShareRecord> records) =>
+        records.Where(record => record.Acquisition.Pending == Pending && !record.IsAcknowledged);
 
     private async Task SendPendingAsync(bool closes)
     {

@@ -84,7 +84,43 @@ public sealed class ShareConsumerTests : IAsyncLifetime, IAsyncDisposable
         Assert.Throws<ObjectDisposedException>(() => held[1].Acknowledge());
         Assert.Empty((await _admin.DescribeShareGroupAsync("g")).Members);
         await using var second = Join();
-        Assert.Equal("b1", Show(await second.PollAsync(Wait.Limit)));
+        Assert.Equal("b2", Show(await second.PollAsync(Wait.Limit)));
+    }
+
+    [Fact]
+    public async Task A_worker_that_throws_uses_up_a_try_of_that_record_only()
+    {
+        await WriteAsync("a", "b", "c");
+
+        await Assert.ThrowsAsync<InvalidDataException>(async () =>
+        {
+            await using var worker = Join();
+            await foreach (var record in worker.RecordsAsync(Wait.Timeout()))
+            {
+                record.Acknowledge(record.Offset == 0 ? AcknowledgeType.Accept : throw new InvalidDataException());
+            }
+        });
+
+        await using var next = Join();
+        Assert.Equal("b2 c1", Show(await TakeAsync(next, 2)));
+    }
+
+    [Fact]
+    public async Task A_lock_that_ran_out_does_not_spoil_the_releases_of_the_close()
+    {
+        await ConfigureAsync("share.record.lock.duration.ms", "1000");
+        await WriteAsync("a");
+        await using var slow = Join();
+        await using var other = Join();
+        await TakeAsync(slow, 1);
+        await ConfigureAsync("share.record.lock.duration.ms", "60000");
+        Assert.Equal("a2", Show(await TakeAsync(other, 1)));
+        await WriteAsync("b");
+        Assert.Equal("b1", Show(await TakeAsync(slow, 1)));
+
+        await slow.DisposeAsync();
+
+        Assert.Equal("b2", Show(await TakeAsync(other, 1)));
     }
 
     [Fact]
