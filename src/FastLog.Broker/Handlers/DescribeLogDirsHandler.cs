@@ -1,5 +1,6 @@
 using FastLog.Broker.Requests;
 using FastLog.Cluster;
+using FastLog.Cluster.Health;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Raft.Log;
@@ -26,6 +27,16 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         foreach (var path in node.LogDirectoryPaths)
         {
             Describe(response.Results.Add(), path, asked);
+        }
+
+        foreach (var replica in request.IncludeTroubles ? TroubledReplica.FindAll(node) : [])
+        {
+            var entry = response.Troubles.Add();
+            (entry.Topic, entry.PartitionIndex) = (replica.Partition.Topic, replica.Partition.Partition);
+            (entry.IsDamaged, entry.RefusesLeader) = (replica.IsDamaged, replica.RefusesLeader);
+            (entry.LastEpoch, entry.EndOffset) = replica.End;
+            entry.HighWatermark = replica.HighWatermark;
+            (entry.FloorEpoch, entry.FloorOffset) = replica.Floor;
         }
 
         return response;

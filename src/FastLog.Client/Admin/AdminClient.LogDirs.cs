@@ -3,7 +3,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Client;
 
-/// <content>Moving replicas between the log directories of a broker.</content>
+/// <content>The replicas of a broker: moving them between its log directories, and their troubles.</content>
 public sealed partial class AdminClient
 {
     /// <summary>
@@ -47,6 +47,36 @@ public sealed partial class AdminClient
             },
             cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>The replicas of a broker that are damaged, refuse their leader, or have none.</summary>
+    /// <param name="brokerId">The broker.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>None from a broker that does not tell them, as Kafka's do not.</returns>
+    /// <exception cref="KafkaException">The broker is not known, cannot be reached, or refuses.</exception>
+    public Task<IReadOnlyList<ReplicaTrouble>> ListReplicaTroublesAsync(
+        int brokerId, CancellationToken cancellationToken = default) =>
+        RetryAsync<IReadOnlyList<ReplicaTrouble>>(
+            async () =>
+            {
+                var request = new DescribeLogDirsRequest { Topics = [], IncludeTroubles = true };
+                var response = await AskBrokerAsync(brokerId, request, cancellationToken).ConfigureAwait(false);
+                ThrowOnError(response.ErrorCode, $"broker {brokerId}", null);
+                return
+                [
+                    .. response.Troubles.Select(told =>
+                        new ReplicaTrouble(brokerId, new(told.Topic, told.PartitionIndex))
+                        {
+                            IsDamaged = told.IsDamaged,
+                            RefusesLeader = told.RefusesLeader,
+                            LastEpoch = told.LastEpoch,
+                            EndOffset = told.EndOffset,
+                            HighWatermark = told.HighWatermark,
+                            FloorEpoch = told.FloorEpoch,
+                            FloorOffset = told.FloorOffset,
+                        }),
+                ];
+            },
+            cancellationToken);
 
     private async Task<TResponse> AskBrokerAsync<TResponse>(
         int brokerId, IRequest<TResponse> request, CancellationToken cancellationToken)

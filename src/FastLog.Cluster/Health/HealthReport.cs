@@ -27,6 +27,7 @@ public sealed record HealthReport(
         HealthCheck[] checks =
         [
             .. readiness,
+            .. facts.IsBroker ? Troubles(facts) : [],
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
             Descriptors(facts.Descriptors),
         ];
@@ -76,7 +77,7 @@ public sealed record HealthReport(
         : HealthCheck.Failed(
             "leaders",
             $"no leader: {HealthCheck.Some(facts.Leaderless)}",
-            "Start the brokers that 'fastlog topic describe --offline' names.");
+            "'fastlog cluster health' says what they wait for, and what to do.");
 
     private static HealthCheck Replicas(NodeFacts facts) => facts.OutOfSync.Count == 0
         ? HealthCheck.Ok("replicas", "no replica on this broker lags behind its leader")
@@ -84,6 +85,14 @@ public sealed record HealthReport(
             "replicas",
             $"not in sync on this broker: {HealthCheck.Some(facts.OutOfSync)}",
             "Let them catch up before you stop another broker.");
+
+    private static HealthCheck[] Troubles(NodeFacts facts) =>
+    [
+        TroubledReplica.CheckDamaged([.. facts.Troubled.Where(one => one.IsDamaged).Select(NameOf)]),
+        TroubledReplica.CheckRefusing([.. facts.Troubled.Where(one => one.RefusesLeader).Select(NameOf)]),
+    ];
+
+    private static string NameOf(TroubledReplica replica) => replica.Partition.ToString();
 
     private static HealthCheck Descriptors(FileDescriptors descriptors)
     {

@@ -27,6 +27,9 @@ public sealed record NodeFacts(
     /// <summary>Partitions whose replica here is not in sync.</summary>
     public IReadOnlyList<TopicPartition> OutOfSync { get; init; } = [];
 
+    /// <summary>Replicas here that are damaged, refuse their leader, or have none.</summary>
+    public IReadOnlyList<TroubledReplica> Troubled { get; init; } = [];
+
     /// <summary>Reads them from a running node. No other node is asked.</summary>
     public static NodeFacts Read(ClusterNode node)
     {
@@ -59,6 +62,7 @@ public sealed record NodeFacts(
             Registration = image.FindBroker(node.NodeId),
             Leaderless = leaderless,
             OutOfSync = outOfSync,
+            Troubled = TroubledReplica.FindAll(node),
         };
     }
 

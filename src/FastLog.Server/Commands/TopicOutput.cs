@@ -87,7 +87,7 @@ internal static class TopicOutput
         string?[] notes =
         [
             partition.Leader < 0 ? "offline" : partition.UnderReplicated ? "under-replicated" : null,
-            partition.AwaitedLeaders.Count > 0 ? $"waits for {string.Join(" or ", partition.AwaitedLeaders)}" : null,
+            partition.Outage,
             partition.Leader >= 0 && partition.UnderMinIsr ? "refuses acks=all" : null,
             partition.AddingReplicas.Count > 0 ? $"comes to {string.Join(',', partition.AddingReplicas)}" : null,
             partition.RemovingReplicas.Count > 0 ? $"leaves {string.Join(',', partition.RemovingReplicas)}" : null,
@@ -114,11 +114,12 @@ internal static class TopicOutput
                     offsets[state.Partition.Index]?.End,
                     state.Partition.OfflineReplicas,
                     state.EligibleLeaders,
-                    state.AwaitedLeaders,
+                    state.Outage?.Awaited ?? [],
                     state.AddingReplicas,
                     state.RemovingReplicas,
                     state.Has(PartitionTrouble.UnderReplicated),
-                    state.Has(PartitionTrouble.UnderMinIsr))),
+                    state.Has(PartitionTrouble.UnderMinIsr),
+                    state.Outage?.Note)),
             ],
             topic.Partitions.Count);
     }
@@ -152,5 +153,6 @@ internal static class TopicOutput
         IReadOnlyList<int> AddingReplicas,
         IReadOnlyList<int> RemovingReplicas,
         bool UnderReplicated,
-        bool UnderMinIsr);
+        bool UnderMinIsr,
+        string? Outage);
 }

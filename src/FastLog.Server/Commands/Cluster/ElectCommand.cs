@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
@@ -15,7 +16,7 @@ internal static class ElectCommand
         var unclean = new Option<bool>("--unclean")
         {
             Description =
-                "Elect any online replica of a partition without a leader: records that it does not have are lost.",
+                "Elect the longest replica that runs, where nobody leads: records that it does not have are lost.",
         };
         var execute = Preview.Execute();
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());
@@ -26,13 +27,18 @@ internal static class ElectCommand
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
+            var partitions = await TopicPartitions.FindAsync(admin, parsed.GetValue(topics)!, cancellationToken)
+                .ConfigureAwait(false);
             var election = LeaderElection.Plan(
-                parsed.GetValue(unclean) ? LeaderElectionType.Unclean : LeaderElectionType.Preferred,
-                await TopicPartitions.FindAsync(admin, parsed.GetValue(topics)!, cancellationToken)
-                    .ConfigureAwait(false));
+                parsed.GetValue(unclean) ? LeaderElectionType.Unclean : LeaderElectionType.Preferred, partitions);
             if (parsed.GetValue(execute))
             {
                 election = await election.ExecuteAsync(admin, cancellationToken).ConfigureAwait(false);
+            }
+            else if (parsed.GetValue(unclean))
+            {
+                election = election.With(
+                    await Outages.ReadAsync(admin, partitions, cancellationToken).ConfigureAwait(false));
             }
 
             Write(election, parsed.GetValue(json));
@@ -65,7 +71,7 @@ internal static class ElectCommand
                     item.Leader < 0 ? "none" : item.Leader,
                     string.Join(',', item.Replicas),
                     string.Join(',', item.Isr),
-                    item.Error);
+                    item.Error ?? item.Outage);
             }
 
             table.WriteTo(to);

@@ -1,6 +1,7 @@
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Protocol;
+using FastLog.Server.Commands.Health;
 
 namespace FastLog.Server.Commands;
 
@@ -12,7 +13,15 @@ namespace FastLog.Server.Commands;
 /// <param name="Isr">Those of them that are in sync.</param>
 /// <param name="Error">Why nobody was elected, or null.</param>
 internal sealed record PartitionElection(
-    string Topic, int Partition, int Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> Isr, string? Error);
+    string Topic, int Partition, int Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> Isr, string? Error)
+{
+    /// <summary>In the plan of an unclean election: who will lead; null for nobody, or when that is not
+    /// known.</summary>
+    public int? NewLeader { get; init; }
+
+    /// <summary>In that plan: why nobody leads, and what the election loses.</summary>
+    public string? Outage { get; init; }
+}
 
 /// <summary>Which partitions are to get another leader.</summary>
 /// <param name="Executed">Whether it was tried; then <see cref="PartitionElection.Leader"/> is the new one.</param>
@@ -40,6 +49,17 @@ internal sealed record LeaderElection(
                 item.Metadata.Replicas,
                 item.Metadata.Isr,
                 null))]);
+
+    /// <summary>The same plan, with what it does to partitions that have no leader.</summary>
+    public LeaderElection With(IReadOnlyDictionary<TopicAndPartition, Outage> outages) => this with
+    {
+        Partitions =
+        [
+            .. Partitions.Select(item => outages.TryGetValue(new(item.Topic, item.Partition), out var outage)
+                ? item with { NewLeader = outage.UncleanLeader, Outage = outage.Note }
+                : item),
+        ],
+    };
 
     /// <summary>Has the leaders elected and looks who they are.</summary>
     public async Task<LeaderElection> ExecuteAsync(AdminClient admin, CancellationToken cancellationToken)

@@ -8,6 +8,7 @@ namespace FastLog.Server.Commands.Health;
 internal static class ClusterChecks
 {
     private const long VoterSilenceMsMax = 10_000;
+    private const int OutagesShownMax = 5;
 
     /// <summary>Whether all voters follow the active controller.</summary>
     public static HealthCheck Quorum(QuorumDescription quorum)
@@ -44,6 +45,8 @@ internal static class ClusterChecks
         return
         [
             Check("offline", PartitionTrouble.Offline, HealthStatus.Failed, "have no leader"),
+            .. topics.SelectMany(topic => topic.Value.Select(state => state.Outage).OfType<Outage>()
+                .Select(outage => Explain(topic.Key, outage))).Take(OutagesShownMax),
             Check("under-min-isr", PartitionTrouble.UnderMinIsr, HealthStatus.Failed, "refuse acks=all"),
             Check("under-replicated", PartitionTrouble.UnderReplicated, HealthStatus.Warning, "lack in-sync replicas"),
         ];
@@ -63,6 +66,20 @@ internal static class ClusterChecks
         }
     }
 
+    /// <summary>Replicas that are damaged or refuse their leader. Kafka's brokers tell of none, so none is no
+    /// news.</summary>
+    public static IEnumerable<HealthCheck> Replicas(IReadOnlyList<ReplicaTrouble> troubles)
+    {
+        HealthCheck[] checks =
+        [
+            TroubledReplica.CheckDamaged([.. troubles.Where(one => one.IsDamaged).Select(NameOf)]),
+            TroubledReplica.CheckRefusing([.. troubles.Where(one => one.RefusesLeader).Select(NameOf)]),
+        ];
+        return checks.Where(check => check.Status != HealthStatus.Ok);
+
+        static string NameOf(ReplicaTrouble replica) => $"{replica.Partition} on broker {replica.BrokerId}";
+    }
+
     /// <summary>Whether a log directory is online and has room; null when the broker does not say.</summary>
     public static HealthCheck? Directory(LogDirectoryDescription directory)
     {
@@ -71,5 +88,17 @@ internal static class ClusterChecks
             ? new DirectoryHealth(where, Online: true, directory.TotalBytes, directory.UsableBytes).CheckSpace()
             : HealthCheck.Failed(
                 "log-directories", $"{where} is offline", "Repair or replace the disk, then restart the broker.");
+    }
+
+    private static HealthCheck Explain(string topic, Outage outage)
+    {
+        var index = outage.Partition.Index;
+        var remedy = outage.Awaited.Count > 0
+            ? $"Bring back broker {string.Join(" or ", outage.Awaited)}."
+            : "Stop a broker that held it, put back a whole copy of its folder, and start the broker.";
+        var lastResort = outage.Loss is { } loss
+            ? $" If you cannot, 'fastlog cluster elect --unclean --topic {topic}:{index} --execute' {loss}."
+            : "";
+        return HealthCheck.Failed("no-leader", $"{topic}-{index} {outage.Cause}", remedy + lastResort);
     }
 }

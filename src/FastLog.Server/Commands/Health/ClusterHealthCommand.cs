@@ -72,13 +72,19 @@ internal static class ClusterHealthCommand
             checks.AddRange(ClusterChecks.Partitions(partitions));
         }
 
+        List<ReplicaTrouble> troubles = [];
         foreach (var broker in brokers.Where(broker => !broker.IsFenced))
         {
             var asked = admin.DescribeLogDirsAsync(broker.NodeId, null, cancellationToken);
-            var directories = await AskAsync("log-directories", asked).ConfigureAwait(false) ?? [];
-            checks.AddRange(directories.Select(ClusterChecks.Directory).OfType<HealthCheck>());
+            if (await AskAsync("log-directories", asked).ConfigureAwait(false) is { } directories)
+            {
+                checks.AddRange(directories.Select(ClusterChecks.Directory).OfType<HealthCheck>());
+                var listed = admin.ListReplicaTroublesAsync(broker.NodeId, cancellationToken);
+                troubles.AddRange(await AskAsync("damaged-replicas", listed).ConfigureAwait(false) ?? []);
+            }
         }
 
+        checks.AddRange(ClusterChecks.Replicas(troubles));
         return CheckReport.Of(checks);
 
         async Task<IReadOnlyDictionary<string, IReadOnlyList<PartitionState>>> ReadPartitionsAsync()

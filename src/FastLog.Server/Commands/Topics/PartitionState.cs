@@ -1,6 +1,7 @@
 using System.Globalization;
 using FastLog.Client;
 using FastLog.Protocol;
+using FastLog.Server.Commands.Health;
 
 namespace FastLog.Server.Commands;
 
@@ -27,15 +28,8 @@ internal sealed record PartitionState(PartitionMetadata Partition)
     /// <summary>Replicas that are not in sync and may lead all the same (KIP-966).</summary>
     public IReadOnlyList<int> EligibleLeaders { get; init; } = [];
 
-    /// <summary>Who led last, where nobody is in sync or eligible.</summary>
-    public IReadOnlyList<int> LastKnownLeaders { get; init; } = [];
-
-    /// <summary>Who may lead without an operator's word as soon as it is back.</summary>
-    public IReadOnlyList<int> AwaitedLeaders =>
-        Partition.LeaderId >= 0 ? []
-        : Partition.Isr.Count > 0 ? Partition.Isr
-        : EligibleLeaders.Count > 0 ? EligibleLeaders
-        : LastKnownLeaders;
+    /// <summary>Why nobody leads it; null when somebody does.</summary>
+    public Outage? Outage { get; init; }
 
     /// <summary>Replicas that come by a reassignment.</summary>
     public IReadOnlyList<int> AddingReplicas { get; init; } = [];
@@ -71,6 +65,10 @@ internal sealed record PartitionState(PartitionMetadata Partition)
             .ConfigureAwait(false);
         var moves = (await MovesAsync(admin, cancellationToken).ConfigureAwait(false))
             .ToDictionary(move => move.Partition);
+        var partitions = topics.SelectMany(
+            topic => topic.Partitions,
+            (topic, partition) => (new TopicAndPartition(topic.Name, partition.Index), partition));
+        var outages = await Outages.ReadAsync(admin, partitions, cancellationToken).ConfigureAwait(false);
         Dictionary<string, IReadOnlyList<PartitionState>> states = [];
         foreach (var topic in topics)
         {
@@ -84,7 +82,7 @@ internal sealed record PartitionState(PartitionMetadata Partition)
                     return new PartitionState(partition)
                     {
                         EligibleLeaders = candidates.GetValueOrDefault(key)?.Eligible ?? [],
-                        LastKnownLeaders = candidates.GetValueOrDefault(key)?.LastKnown ?? [],
+                        Outage = outages.GetValueOrDefault(key),
                         AddingReplicas = move?.AddingReplicas ?? [],
                         RemovingReplicas = move?.RemovingReplicas ?? [],
                         InSyncReplicasMin = inSyncMin,

@@ -69,15 +69,18 @@ public class TopicOutputTests
     }
 
     [Theory]
-    [InlineData(new[] { 1 }, new int[0], new int[0], "offline; waits for 1")]
-    [InlineData(new int[0], new[] { 2, 3 }, new int[0], "offline; waits for 2 or 3")]
-    [InlineData(new int[0], new int[0], new[] { 3 }, "offline; waits for 3")]
-    [InlineData(new int[0], new int[0], new int[0], "offline")]
+    [InlineData(new[] { 1 }, new int[0], new int[0], "offline; waits for broker 1, which is down")]
+    [InlineData(new int[0], new[] { 2, 3 }, new int[0], "offline; waits for broker 2 or 3, which are down")]
+    [InlineData(new int[0], new int[0], new[] { 3 }, "offline; waits for broker 3, which is down")]
+    [InlineData(new int[0], new int[0], new int[0], "offline; has no replica that is known to be whole")]
     public void A_partition_without_a_leader_says_whom_it_waits_for(
         int[] inSync, int[] eligible, int[] lastKnown, string note)
     {
         TopicMetadata topic = new("t", Guid.Empty, false, [new(0, -1, 3, [1, 2, 3], inSync, [1, 2, 3])]);
-        var state = new PartitionState(topic.Partitions[0]) { EligibleLeaders = eligible, LastKnownLeaders = lastKnown };
+        var state = new PartitionState(topic.Partitions[0])
+        {
+            Outage = new(topic.Partitions[0], new(eligible, lastKnown), [], []),
+        };
         var shown = new StringWriter { NewLine = "\n" };
         TopicOutput.Describe([new TopicDescription(topic, [null], []) { States = [state] }], isJson: false, shown);
         Assert.EndsWith($"  {note}\n", shown.ToString(), StringComparison.Ordinal);

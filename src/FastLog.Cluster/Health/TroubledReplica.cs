@@ -1,0 +1,72 @@
+using FastLog.Cluster.Images;
+using FastLog.Protocol;
+using FastLog.Storage;
+
+namespace FastLog.Cluster.Health;
+
+/// <summary>A replica of this broker that is damaged, refuses its leader, or has none.</summary>
+/// <param name="Partition">Topic and number.</param>
+/// <param name="Floor">What the metadata says that a whole replica has at least.</param>
+public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
+{
+    /// <summary>Whether it has less than it promised, and is not served for that.</summary>
+    public bool IsDamaged { get; init; }
+
+    /// <summary>Whether its leader lacks records that are committed here.</summary>
+    public bool RefusesLeader { get; init; }
+
+    /// <summary>Where its log ends; <see cref="LogEnd.None"/> when it cannot be read.</summary>
+    public LogEnd End { get; init; } = LogEnd.None;
+
+    /// <summary>What it knows to be committed; -1 when its log cannot be read.</summary>
+    public long HighWatermark { get; init; } = -1;
+
+    /// <summary>Finds all of a running node. No other node is asked.</summary>
+    public static IReadOnlyList<TroubledReplica> FindAll(ClusterNode node) =>
+    [
+        .. from topic in node.Image.Topics
+           from index in Enumerable.Range(0, topic.PartitionsCount)
+           where topic.Partitions[index].HasReplica(node.NodeId)
+           let found = Find(node.Replicas, new TopicPartition(topic.Name, index), topic.Partitions[index])
+           where found is not null
+           select found,
+    ];
+
+    /// <summary>Judges the damaged replicas of a broker or a cluster, given by their names.</summary>
+    public static HealthCheck CheckDamaged(IReadOnlyCollection<string> names) => names.Count == 0
+        ? HealthCheck.Ok("damaged-replicas", "no replica is damaged")
+        : HealthCheck.Warning(
+            "damaged-replicas",
+            $"damaged or gone: {HealthCheck.Some(names)}",
+            "Check the disk; the broker's log names the damage. A replica is fetched anew once another one leads.");
+
+    /// <summary>Judges the replicas that refuse their leader, given by their names.</summary>
+    public static HealthCheck CheckRefusing(IReadOnlyCollection<string> names) => names.Count == 0
+        ? HealthCheck.Ok("refusing-replicas", "no replica refuses its leader")
+        : HealthCheck.Warning(
+            "refusing-replicas",
+            $"the leader lacks committed records, and is not followed: {HealthCheck.Some(names)}",
+            "This may be their only copy. If it lasts, the broker's log names the offsets and how to give them up.");
+
+    private static TroubledReplica? Find(ReplicaRegistry replicas, TopicPartition partition, PartitionImage image)
+    {
+        if (replicas.DirectoryOf(partition) == DirectoryIds.Lost)
+        {
+            return new(partition, image.Succession.Floor) { IsDamaged = true };
+        }
+
+        if (replicas.FindReplica(partition) is not { Following: { Partition.Failure: ErrorCode.None } follower } replica
+            || (image.Leader != PartitionImage.NoLeader && !follower.RefusesLeader))
+        {
+            return null;
+        }
+
+        var (log, endOffset) = (replica.Log, replica.Log.LogEndOffset);
+        return new(partition, image.Succession.Floor)
+        {
+            RefusesLeader = follower.RefusesLeader,
+            End = new(endOffset > log.LogStartOffset ? log.EpochOf(endOffset - 1) : -1, endOffset),
+            HighWatermark = replica.HighWatermark,
+        };
+    }
+}
