@@ -29,5 +29,8 @@ public sealed class FoundSeedTests
     [Fact]
     public void Voters_get_past_an_epoch_that_only_a_blank_one_remembers() => AssertHolds(2949);
 
+    [Fact]
+    public void An_epoch_that_begins_later_at_its_second_use_is_noticed() => AssertHolds(9774);
+
     private static void AssertHolds(int seed) => Assert.Null(Histories.FindFailure(seed, Mistake.None));
 }

@@ -34,13 +34,14 @@ public sealed partial class RaftNode
     private RaftRequest.Fetch LookAt(OffsetAndEpoch place) =>
         new(new ReplicaKey(QuorumState.NoNode, Guid.Empty), Epoch, place, WaitMsMax: 0, BytesMax: 1);
 
-    // Offsets and epochs cannot tell two uses of an epoch apart, but the checksums of their batches can.
+    // Offsets and epochs cannot tell two uses of an epoch apart, but the checksums of their batches can. A later
+    // epoch in the same place is only where the logs part.
     private void Compare(ReadOnlySpan<byte> records)
     {
         _isCompared = true;
         if (_log.LastBatch is { } own
             && RecordBatchHeader.TryRead(records, out var theirs)
-            && theirs.PartitionLeaderEpoch == own.PartitionLeaderEpoch
+            && theirs.PartitionLeaderEpoch <= own.PartitionLeaderEpoch
             && (theirs.BaseOffset, theirs.Crc) != (own.BaseOffset, own.Crc))
         {
             Refuse(LeaderId, $"has other records at offset {own.BaseOffset} of epoch {own.PartitionLeaderEpoch}");
