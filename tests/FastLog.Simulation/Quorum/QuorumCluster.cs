@@ -119,7 +119,10 @@ internal sealed class QuorumCluster
         Settle();
         Checks.Records.CheckAcknowledged();
         var logs = new LogBytesCheck();
-        _nodes.ForEach(node => logs.Add(node.Id, node.Log!, node.Rules!.HighWatermark));
+
+        // Nobody reads what an observer has below its snapshot, so damage may stay there.
+        _nodes.FindAll(node => !node.MayBeDamaged || OptionsOf(node).CanVote)
+            .ForEach(node => logs.Add(node.Id, node.Log!, node.Rules!.HighWatermark));
         if (copies?.AreOlderThan(_nodes[^1]) == true)
         {
             Checks.HasGoneBack = true;
