@@ -110,6 +110,65 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_replicas_refusing{job="fastlog",instance="a"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogReplicaRefusesLeader
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "A replica on a has committed records that its leader lacks."
+              action: "Keep its files: 'fastlog cluster health' names the partition, and the node's log the offsets."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_replicas_damaged_total{job="fastlog",instance="a"}
+        values: 0x9 1x80
+      - series: fastlog_replicas_damaged_total{job="fastlog",instance="b"}
+        values: _x10 1x80
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { expr: ALERTS, eval_time: 80m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogReplicaDamaged
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "A replica on a was found damaged or gone."
+              action: "Check the disk, and see with 'fastlog cluster health' that the replica was fetched anew."
+          - exp_labels: { severity: warning, job: fastlog, instance: b }
+            exp_annotations:
+              summary: "A replica on b was found damaged or gone."
+              action: "Check the disk, and see with 'fastlog cluster health' that the replica was fetched anew."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_truncations_unclean_total{job="fastlog",instance="a"}
+        values: 0x9 1x80
+      - series: fastlog_truncations_unclean_total{job="fastlog",instance="b"}
+        values: _x10 1x80
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { expr: ALERTS, eval_time: 80m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogCommittedRecordsCut
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "A replica on a gave up committed records after an unclean election."
+              action: "Save the folder with the cut records, which the node's log names."
+          - exp_labels: { severity: critical, job: fastlog, instance: b }
+            exp_annotations:
+              summary: "A replica on b gave up committed records after an unclean election."
+              action: "Save the folder with the cut records, which the node's log names."
+
+  - interval: 1m
+    input_series:
       - series: fastlog_log_directories_offline{job="fastlog",instance="a"}
         values: 0x9 1x60
     promql_expr_test:

@@ -74,6 +74,36 @@ groups:
           summary: "A replica that was not in sync became leader."
           action: "Tell the owners of the topics that acknowledged records may be lost."
 
+      - alert: FastLogReplicaRefusesLeader
+        expr: fastlog_replicas_refusing > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A replica on {{ $labels.instance }} has committed records that its leader lacks."
+          action: "Keep its files: 'fastlog cluster health' names the partition, and the node's log the offsets."
+
+      # These two count mostly at a start, so their series may begin above 0.
+      - alert: FastLogReplicaDamaged
+        expr: |
+          increase(fastlog_replicas_damaged_total[1h]) > 0
+          or (fastlog_replicas_damaged_total > 0 unless fastlog_replicas_damaged_total offset 1h)
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replica on {{ $labels.instance }} was found damaged or gone."
+          action: "Check the disk, and see with 'fastlog cluster health' that the replica was fetched anew."
+
+      - alert: FastLogCommittedRecordsCut
+        expr: |
+          increase(fastlog_truncations_unclean_total[1h]) > 0
+          or (fastlog_truncations_unclean_total > 0 unless fastlog_truncations_unclean_total offset 1h)
+        labels:
+          severity: critical
+        annotations:
+          summary: "A replica on {{ $labels.instance }} gave up committed records after an unclean election."
+          action: "Save the folder with the cut records, which the node's log names."
+
       - alert: FastLogLogDirectoryOffline
         expr: fastlog_log_directories_offline > 0
         labels:
