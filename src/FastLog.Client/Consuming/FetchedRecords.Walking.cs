@@ -97,6 +97,12 @@ public sealed partial class FetchedRecords
                 RecordBatchView batch = _fetched.Check(_fetched.BatchAt(_position));
                 RecordBatchHeader header = batch.Header;
                 _position += header.TotalSizeInBytes;
+                // Compaction empties a marker that is its producer's last batch.
+                if (header.IsControl && header.RecordsCount == 0)
+                {
+                    continue;
+                }
+
                 ControlRecordType? marker = header.IsControl ? _fetched.MarkerOf(batch) : null;
                 bool isAborted = _fetched._aborted.IsAborted(header, marker);
                 if (marker is null && !isAborted && header.LastOffset >= _fetched._firstOffset)

@@ -276,6 +276,21 @@ public class ConsumerTests
     }
 
     [Fact]
+    public async Task A_marker_that_compaction_has_emptied_is_passed_over()
+    {
+        await using FakeCluster cluster = new();
+        FakePartition partition = cluster.Create("t")[0];
+        byte[] emptied = Marker(producerId: 7, committed: false)[..RecordBatchHeader.SizeInBytes];
+        System.Buffers.Binary.BinaryPrimitives.WriteInt32BigEndian(emptied.AsSpan(8), emptied.Length - 12);
+        emptied.AsSpan(^4).Clear();
+        partition.AppendUnchecked(emptied);
+        Fill(partition, 1, 3);
+        await using Consumer consumer = new(Options(cluster) with { CheckCrcs = false });
+        consumer.Assign(First, StartPosition.Earliest);
+        Assert.Equal([1L, 2, 3], (await ReadAsync(consumer, 3)).Select(record => record.Offset));
+    }
+
+    [Fact]
     public async Task A_broker_without_topic_ids_is_asked_by_name()
     {
         await using FakeCluster cluster = new();
