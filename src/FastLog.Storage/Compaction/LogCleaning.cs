@@ -75,6 +75,12 @@ internal sealed class LogCleaning : IDisposable
         {
             return Run(log, segments, range, reader, run, (started, cutsCount));
         }
+        catch (Exception failure) when (failure is LogCorruptException or LogUnavailableException or RecordFormatException
+            && log.CutsCount != cutsCount)
+        {
+            // A cut took away what was being read.
+            return run with { Outcome = CleanerOutcome.LogChanged };
+        }
         catch (LogCorruptException damage) when (SegmentNames.TryParse(Path.GetFileName(damage.Path), SegmentNames.Log, out long offset))
         {
             log.NoteDamage(offset);

@@ -134,6 +134,8 @@ public sealed partial class LogDirectory
             store.SyncDirectory();
         }
 
+        // Last, so that a crash on the way does not forget the damage.
+        store.List.Delete();
         if (first == 0 && _logStarts.FindLowest(partition) is { } start)
         {
             _logStarts.Set(partition, start);

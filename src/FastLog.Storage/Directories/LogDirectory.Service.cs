@@ -222,6 +222,7 @@ public sealed partial class LogDirectory
             // The point is taken first: the epochs stored after it cover at least as much.
             points.Add((log, log.RecoveryPoint));
             log.StoreRecoveryAids();
+            log.ListSegments();
         }
         // A log deleted meanwhile must not leave its point to one of the same name, nor a cut one keep what it had: the
         // points are looked at again under the checkpoint's lock, which a cut that lowers its point asks for afterwards.

@@ -9,7 +9,7 @@ public sealed class PartitionFiles
     private const int MetadataSnapshotNameChars = 31;
     private const int OffsetDigits = 20;
 
-    private static readonly string[] KnownNames = [LeaderEpochFile.Name, PartitionMetadataFile.Name, "quorum-state"];
+    private static readonly string[] KnownNames = [LeaderEpochFile.Name, SegmentList.Name, PartitionMetadataFile.Name, "quorum-state"];
 
     private PartitionFiles(IFileSystem files, string directory)
     {

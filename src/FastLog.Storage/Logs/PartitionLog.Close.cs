@@ -11,7 +11,16 @@ public sealed partial class PartitionLog
     internal void CloseCleanly(bool isOneOfMany)
     {
         lock (_shapeLock)
-            CloseLocked(isOneOfMany);
+        {
+            try
+            {
+                ListSegments();
+            }
+            finally
+            {
+                CloseLocked(isOneOfMany);
+            }
+        }
     }
 
     private void CloseLocked(bool isOneOfMany)

@@ -87,6 +87,7 @@ public sealed partial class PartitionLog
                     return false;
             }
             Volatile.Write(ref _wasCompacted, true);
+            _store.List.Delete();
             SegmentSwap.Begin(_store, cleaned.BaseOffset);
             try
             {
@@ -141,6 +142,7 @@ public sealed partial class PartitionLog
                 return false;
             _home.PersistCleanedOffset(Partition, offset);
             Volatile.Write(ref _cleanedOffset, offset);
+            ListSegments();
             return true;
         }
     }

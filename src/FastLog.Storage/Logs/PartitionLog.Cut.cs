@@ -155,6 +155,7 @@ public sealed partial class PartitionLog
 
     private void LowerEnds(long offset)
     {
+        _store.List.Delete();
         // Lower the in-memory value first: a concurrent checkpoint reads it.
         _offsets.LowerRecoveryPoint(offset);
         LowerCompactionOffsets(offset);

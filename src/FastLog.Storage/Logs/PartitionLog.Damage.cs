@@ -90,6 +90,24 @@ public sealed partial class PartitionLog
         NoteDamage(offset);
     }
 
+    /// <summary>Notes the segments for the next start, where their offsets would not show what is wrong.</summary>
+    /// <exception cref="DiskException">The disk failed.</exception>
+    internal void ListSegments()
+    {
+        lock (_shapeLock)
+        {
+            var segments = Segments;
+            var isNeeded = Config.IsCompacted
+                || Config.RetentionBytes >= 0
+                || Array.Exists(segments, segment => segment.Transactions.Checksum != 0);
+            // Of a damaged log the list from before is the true one.
+            if (isNeeded && IsUsable && DamagedOffset is null)
+            {
+                _store.List.TryWrite(segments, _home.CleanedOffset(Partition));
+            }
+        }
+    }
+
     internal void NoteDamage(long offset)
     {
         var known = Volatile.Read(ref _damagedOffset);

@@ -5,7 +5,7 @@ namespace FastLog.Storage;
 /// <param name="LogStartOffset">The checkpointed log start; 0 when there is none.</param>
 /// <param name="IsClean">The directory was shut down cleanly.</param>
 /// <param name="IsSynced">It was not, but the file system was synced since: what is found will be found again.</param>
-/// <param name="HighWatermark">All below was on this disk when it was committed; 0 when nothing is known of that.</param>
+/// <param name="HighWatermark">All below was on this disk when it was committed; 0 when that is not known.</param>
 internal readonly record struct LoadRequest(
     long RecoveryPoint, long LogStartOffset, bool IsClean, bool IsSynced = false, long HighWatermark = 0)
 {

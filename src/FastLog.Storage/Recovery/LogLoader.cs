@@ -13,6 +13,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     private readonly LeaderEpochCache _epochs = new();
     private readonly List<LogSegment> _segments = [];
     private readonly HashSet<long> _unindexed = [];
+    private Dictionary<long, SegmentList.Entry> _listed = [];
     private long _scannedBytes;
     private long _cutBytes;
     private bool _isChanged;
@@ -36,6 +37,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     {
         HashSet<string> names = LeftoverFiles.PutRight(store, out _isChanged);
         LoadEpochs(names);
+        if (names.Contains(SegmentList.Name))
+            _listed = store.List.Read(home.CleanedOffset(partition));
         List<long> bases = FindSegments(names);
         for (int i = 0; i < bases.Count; i++)
         {
@@ -144,7 +147,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     {
         bool exists = names.Contains(SegmentNames.Of(segment.BaseOffset, SegmentNames.TransactionIndex));
         using SegmentFile held = segment.Log.Acquire();
-        if (isTrusted && (!exists || IsSound(segment, limit)))
+        bool isSound = isTrusted && (!exists || IsSound(segment, limit));
+        if (isSound && (!_listed.TryGetValue(segment.BaseOffset, out SegmentList.Entry listed) || listed.TransactionsChecksum == segment.Transactions.Checksum))
             return;
         if (isTrusted)
             home.Logger.LogWarning("Rebuilding the transaction index of {Log}: it does not fit", segment.Log.File.Path);
@@ -294,6 +298,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             throw new LogCorruptException(store.Directory, $"the log ends at offset {end}, and had reached {request.PromisedEnd}");
         if (_segments.Count == 0 || end < request.LogStartOffset)
             StartEmptyAt(request.LogStartOffset);
+        MarkWhatIsNotAsListed();
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
         _epochs.TruncateFromEnd(end);
@@ -330,6 +335,24 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             ScannedBytes = _scannedBytes,
             CutBytes = _cutBytes,
         };
+    }
+
+    private void MarkWhatIsNotAsListed()
+    {
+        int floor = 0;
+        foreach ((long baseOffset, SegmentList.Entry listed) in _listed.OrderBy(entry => entry.Key))
+        {
+            if (listed.SizeInBytes is not { } listedBytes || baseOffset < _segments[0].BaseOffset)
+                continue;
+            while (floor + 1 < _segments.Count && _segments[floor + 1].BaseOffset <= baseOffset)
+                floor++;
+            long foundBytes = _segments[floor].BaseOffset == baseOffset ? _segments[floor].SizeInBytes : 0;
+            if (foundBytes == listedBytes)
+                continue;
+            home.Logger.LogError(
+                "Damage in {Log}: it had {Listed} bytes, and {Found} are found", store.PathOf(baseOffset, SegmentNames.Log), listedBytes, foundBytes);
+            _segments[floor].MarkDamaged();
+        }
     }
 
     // Replicas find out by epochs where their logs part, so a table that is lost or wrong would cut or mix them.

@@ -15,6 +15,8 @@ internal sealed class SegmentStore(ILogHome home, string directory)
         set => _directory = value;
     }
 
+    public SegmentList List => field ??= new SegmentList(this);
+
     public ILogHome Home => home;
 
     public IFileSystem Files => home.Files;

@@ -18,8 +18,12 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     private int _stored;
     private bool _isLookedUp;
     private bool _isDirty;
+    private long _checksum;
 
     private string Path => owner.PathOf(SegmentNames.TransactionIndex);
+
+    /// <summary>Of all entries, 0 for none. That of a file from an earlier run is known after <see cref="IsSound"/>.</summary>
+    public long Checksum => Volatile.Read(ref _checksum);
 
     public int Count
     {
@@ -36,6 +40,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         lock (_lock)
         {
             _waiting.Add(entry);
+            _checksum += ChecksumOf(entry);
             try
             {
                 StoreWaiting();
@@ -80,9 +85,16 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     {
         lock (_lock)
         {
-            _waiting.RemoveAll(entry => entry.LastOffset >= offset);
             int count = CountStored();
             int kept = FirstEndingAtOrBeyond(offset, count);
+            Span<byte> bytes = stackalloc byte[AbortedTransactionEntry.SizeBytes];
+            for (int i = kept; i < count; i++)
+            {
+                ReadExactly(i, bytes);
+                _checksum -= ChecksumOf(Parse(bytes));
+            }
+            for (; _waiting is [.., var last] && last.LastOffset >= offset; _waiting.RemoveAt(_waiting.Count - 1))
+                _checksum -= ChecksumOf(last);
             if (kept == count)
                 return;
             if (kept == 0)
@@ -102,6 +114,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         lock (_lock)
         {
             _waiting.Clear();
+            _checksum = 0;
             DropFile();
         }
     }
@@ -126,6 +139,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
             if (_file is not null && _file.Length != (long)count * AbortedTransactionEntry.SizeBytes)
                 return false;
             long before = baseOffset - 1;
+            _checksum = 0;
             Span<byte> bytes = stackalloc byte[AbortedTransactionEntry.SizeBytes];
             for (int i = 0; i < count; i++)
             {
@@ -135,6 +149,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
                     || entry.LastOffset >= limit)
                     return false;
                 before = entry.LastOffset;
+                _checksum += ChecksumOf(entry);
             }
             return true;
         }
@@ -180,6 +195,14 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
             _isLookedUp &= _stored == 0;
         }
     }
+
+    // A sum, so that a cut can take entries out of it. Odd factors let no single bit go unnoticed.
+    private static long ChecksumOf(in AbortedTransactionEntry entry) => unchecked(
+        (entry.ProducerId * 0x5851_F42D_4C95_7F2D)
+        + (entry.FirstOffset * 0x2545_F491_4F6C_DD1D)
+        + (entry.LastOffset * 0x27BB_2EE6_87B0_B0FD)
+        + (entry.LastStableOffset * 0x369D_EA0F_31A5_3F85)
+        + 1);
 
     private static bool AddIfWithin(
         in AbortedTransactionEntry entry, long fromOffset, long upperBoundOffset, List<AbortedTransactionEntry> found)

@@ -110,6 +110,18 @@ public sealed class CompactionRaceTests
     }
 
     [Fact]
+    public void What_a_cut_takes_away_under_a_cleaning_is_no_damage()
+    {
+        LogStand stand = Stand();
+        for (int i = 0; i < 20; i++)
+            stand.MustAppend(CompactionRecords.Batch($"k{i}", "1"));
+        Seal(stand);
+        Func<bool> isDone = stand.OnFirst("pread", "0.log", () => stand.Log.TruncateTo(10));
+        CleanerRun run = Clean(stand);
+        Assert.Equal((CleanerOutcome.LogChanged, true, null), (run.Outcome, isDone(), stand.Log.DamagedOffset));
+    }
+
+    [Fact]
     public void A_cleaning_of_a_deleted_log_makes_no_files_in_the_directory_of_the_next_one()
     {
         LogStand stand = Stand(new LogConfig { SegmentBytes = 200 });

@@ -247,7 +247,7 @@ public sealed class CompactionTests
             }
             Assert.True(failure.IsOutOfSpace && !stand.Directory.IsOffline);
             Assert.Equal(before, stand.ReadAll());
-            Assert.Equal(names, stand.Files.ListFiles(directory).Order());
+            Assert.Equal(names, stand.Files.ListFiles(directory).Where(name => name != SegmentList.Name).Order());
         }
         Clean(stand);
         Assert.Equal(10, CompactionRecords.Of(stand.ReadAll()).Count);

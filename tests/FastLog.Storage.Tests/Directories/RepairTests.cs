@@ -215,6 +215,68 @@ public sealed class RepairTests
         Assert.Equal((4, false), (_stand.Log.LogStartOffset, _stand.Log.HasLostStart));
     }
 
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData(0, 2)]
+    [InlineData(1, 2)]
+    public async Task A_compacted_log_notices_a_segment_that_is_gone_or_short(int? batchesLeft, long damagedOffset)
+    {
+        _stand.Log.Config = _stand.Config = new LogConfig { IsCompacted = true };
+        await _stand.Directory.DisposeAsync();
+        if (batchesLeft is { } count)
+        {
+            Disk.Shorten(Segment(2), count * BatchBytes);
+        }
+        else
+        {
+            Array.ForEach(SegmentNames.PerSegment, suffix => Disk.DeleteFile(_stand.LogPath(2, suffix)));
+        }
+
+        _stand.Start();
+        await _stand.RestartCleanly();
+
+        Assert.Equal(damagedOffset, _stand.Log.DamagedOffset);
+        var repaired = _stand.Directory.OpenSoundPart(LogStand.Partition, LogStand.TopicId, _stand.Config);
+        Assert.Equal((damagedOffset, null), (repaired.LogEndOffset, repaired.DamagedOffset));
+    }
+
+    [Fact]
+    public async Task A_log_with_a_limit_on_its_size_notices_a_segment_that_has_grown()
+    {
+        _stand.Log.Config = _stand.Config = new LogConfig { RetentionBytes = 10_000 };
+        await _stand.Directory.DisposeAsync();
+        using (var file = Disk.Open(Segment(2), FileOpenMode.ReadWrite))
+        {
+            file.Write(file.Length, new byte[20_000]);
+        }
+
+        _stand.Start();
+
+        Assert.Equal(2, _stand.Log.DamagedOffset);
+    }
+
+    [Fact]
+    public void Neither_a_cut_nor_compaction_is_taken_for_damage()
+    {
+        var stand = new LogStand(config: new LogConfig { IsCompacted = true });
+        for (var i = 0; i < 8; i++)
+        {
+            stand.MustAppend(CompactionRecords.Batch("k", "v"));
+            stand.Log.Roll();
+        }
+
+        stand.Flush();
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Log.TruncateTo(5);
+        stand.CutPower();
+        Assert.Null(stand.Log.DamagedOffset);
+
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Directory.Clean(stand.Log, long.MaxValue);
+        stand.CutPower();
+        Assert.Equal((2, null), (stand.Log.SegmentCount, stand.Log.DamagedOffset));
+    }
+
     [Fact]
     public void A_copy_of_a_compacted_log_may_end_behind_a_gap()
     {

@@ -197,6 +197,32 @@ public sealed class TransactionTests
         Assert.False(stand.Files.FileExists(stand.LogPath(0, SegmentNames.TransactionIndex)));
     }
 
+    [Theory]
+    [InlineData("flipped")]
+    [InlineData("short")]
+    [InlineData("gone")]
+    public async Task An_index_of_aborted_transactions_is_made_anew_when_it_is_not_as_it_was_left(string damage)
+    {
+        LogStand stand = new();
+        AppendData(stand, First);
+        AppendMarker(stand, First, committed: false);
+        AppendData(stand, Second);
+        AppendMarker(stand, Second, committed: false);
+        await stand.Directory.DisposeAsync();
+        string path = stand.LogPath(0, SegmentNames.TransactionIndex);
+        SimulatedFileSystem disk = stand.Simulation!;
+        if (damage == "flipped")
+            disk.FlipBit(path, AbortedTransactionEntry.SizeBytes + 17, 0);
+        else if (damage == "short")
+            disk.Shorten(path, AbortedTransactionEntry.SizeBytes);
+        else
+            disk.DeleteFile(path);
+
+        stand.Start();
+
+        Assert.Equal([new AbortedTransaction(First, 0), new AbortedTransaction(Second, 3)], AbortedIn(stand.Log, 0, 10));
+    }
+
     [Fact]
     public void An_entry_without_room_on_the_disk_is_served_from_memory_and_written_before_the_segment_is_sealed()
     {
