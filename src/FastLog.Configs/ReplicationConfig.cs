@@ -16,7 +16,7 @@ public sealed record ReplicationConfig
     /// replicas.</summary>
     public long LagMsMax { get; init; } = 30_000;
 
-    /// <summary><c>log.cleaner.replica.wait.max.ms</c>: for how long compaction keeps tombstones and transaction markers
+    /// <summary><c>log.cleaner.replica.wait.max.ms</c>: how long compaction keeps tombstones and transaction markers
     /// for a replica that is away. One that is away for longer is copied anew.</summary>
     public long CleanerWaitMsMax { get; init; } = 604_800_000;
 

@@ -64,7 +64,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
 
     /// <summary>Takes part in the quorum. The only voter leads and has applied everything when this returns; others
     /// hear of a leader through the follower.</summary>
-    /// <param name="directory">The log directory for <see cref="MetadataLog.Partition"/>, which is not open yet.</param>
+    /// <param name="directory">The log directory for <see cref="MetadataLog.Partition"/>, not open yet.</param>
     /// <param name="files">The disk the log lies on.</param>
     /// <param name="options">Who this node is.</param>
     /// <param name="follower">Keeps the state that the records make.</param>

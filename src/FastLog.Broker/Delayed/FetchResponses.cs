@@ -143,7 +143,8 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         partition.LogStartOffset = read.Error == ErrorCode.None ? read.LogStartOffset : -1;
         partition.LastStableOffset = read.Error == ErrorCode.None ? read.LastStableOffset : -1;
         partition.PreferredReadReplica = read.PreferredReplica;
-        partition.TombstonesGoneBelow = read is { Error: ErrorCode.None, Target.CleanedOffset: >= 0, Partition: { } led }
+        partition.TombstonesGoneBelow = read is { Error: ErrorCode.None, Target.CleanedOffset: >= 0 }
+            && read.Partition is { } led
             ? Math.Min(led.Log.TombstonesGoneBelow, read.HighWatermark)
             : -1;
         partition.AbortedTransactions = AbortedOf(read);

@@ -117,7 +117,7 @@ public sealed partial class ControllerState
     }
 
     // Who names the epoch of the run before has read it from the marker of that run's clean stop. After an outage of
-    // all, nobody has heard that run, and who holds the lock of its directory, or its place in this process, follows it.
+    // all, nobody has heard that run, and who holds its directory's lock, or its place in this process, follows it.
     private bool HasEnded(BrokerImage before, BrokerSessions sessions, BrokerRegistrationRequest request) =>
         before.Epoch == request.PreviousBrokerEpoch
         || (!sessions.WasHeard(before)

@@ -67,9 +67,14 @@ internal static class LeaderlessPartitions
             && broker.Epoch != delta.Before.FindBroker(id)?.Epoch
             && broker.HasOnlineDirectory(partition.DirectoryOf(id)));
 
-    // A broker that came back without the replica's directory is waited for in vain.
-    private static string Awaited(MetadataImage image, PartitionImage partition) => string.Join(
-        " or ",
-        partition.PossibleLeaders.Where(id =>
-            image.FindBroker(id)?.HasOnlineDirectory(partition.DirectoryOf(id)) == true));
+    // A broker that came back without the replica's directory is waited for in vain. One that is back from a crash
+    // waits for another itself.
+    private static string Awaited(MetadataImage image, PartitionImage partition)
+    {
+        var stored = partition.PossibleLeaders
+            .Where(id => image.FindBroker(id)?.HasOnlineDirectory(partition.DirectoryOf(id)) == true)
+            .ToList();
+        var undoubted = stored.FindAll(id => !partition.Succession.Doubted.Contains(id));
+        return string.Join(" or ", undoubted.Count > 0 ? undoubted : stored);
+    }
 }

@@ -186,7 +186,8 @@ public sealed class LogOpeningTests : IAsyncLifetime
     private async Task<(Promises Promises, long EndOffset)> OpenAsync(bool canVote)
     {
         var identity = new LogDirectoryOptions { ClusterId = TestNode.ClusterId, NodeId = 1 };
-        await using var directory = LogDirectory.Open("/data", identity, _files, new ManualClock(), NullLogger.Instance);
+        await using var directory = LogDirectory.Open(
+            "/data", identity, _files, new ManualClock(), NullLogger.Instance);
         var options = Peers.Options(1, canVote ? Peers.Voters(1, 2, 3) : Peers.Voters(2)) with { CanVote = canVote };
         var stored = new LogOpening(directory, _files, MetadataLog.Config, options, NullLogger.Instance).Open();
         return (stored.Promises, stored.Log.LogEndOffset);

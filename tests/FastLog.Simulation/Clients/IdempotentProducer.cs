@@ -22,6 +22,10 @@ internal sealed class IdempotentProducer(
     /// <summary>Batches that were acknowledged.</summary>
     public int AcknowledgedCount { get; private set; }
 
+    // A start learns of producers from the headers of batches, and reads no checksum for that.
+    private bool HasRot => Cluster.Disks is { Damage: { } damage } disks
+        && disks.FindRot(damage.Broker, disks.Partitions[partition]) is not null;
+
     protected override async Task RunAsync()
     {
         while (!Cluster.IsEnding)
@@ -31,10 +35,6 @@ internal sealed class IdempotentProducer(
             AcknowledgedCount++;
         }
     }
-
-    // A start learns of producers from the headers of batches, and reads no checksum for that.
-    private bool HasRot => Cluster.Disks is { Damage: { } damage } disks
-        && disks.FindRot(damage.Broker, disks.Partitions[partition]) is not null;
 
     private async Task WriteAsync(string text, int count)
     {

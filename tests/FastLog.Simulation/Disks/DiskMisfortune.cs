@@ -17,14 +17,6 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
     private bool _hasEnded;
     private Task _episodes = Task.CompletedTask;
 
-    private enum Way
-    {
-        Kill,
-        PowerCut,
-        Stop,
-        HandOver,
-    }
-
     /// <summary>Whether the last episode is over, and no machine is kept down any more.</summary>
     public bool IsOver => _episodes.IsCompleted;
 
@@ -188,5 +180,13 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
         var over = new TaskCompletionSource();
         world.After(delayMs, over.SetResult);
         return over.Task;
+    }
+
+    private enum Way
+    {
+        Kill,
+        PowerCut,
+        Stop,
+        HandOver,
     }
 }

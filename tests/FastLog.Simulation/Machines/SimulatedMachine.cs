@@ -8,6 +8,9 @@ internal abstract class SimulatedMachine
 {
     private readonly Queue<Action> _held = new();
 
+    /// <summary>The process is gone, in whatever way.</summary>
+    public event Action? Ended;
+
     protected SimulatedMachine(SimulatedWorld world, int id)
     {
         World = world;
@@ -15,9 +18,6 @@ internal abstract class SimulatedMachine
         Disk = new SimulatedFileSystem(world.Random.Next());
         Clock = new MachineClock(world, this, 0);
     }
-
-    /// <summary>The process is gone, in whatever way.</summary>
-    public event Action? Ended;
 
     public int Id { get; }
 
