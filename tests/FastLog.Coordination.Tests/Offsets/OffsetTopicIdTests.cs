@@ -80,8 +80,11 @@ public sealed class OffsetTopicIdTests : IDisposable
     public void An_offset_without_an_id_counts_until_the_deletion_is_seen()
     {
         _bench.Runner.Run(
-            (_, turn) => turn.Write(OffsetRecords.Commit("g", "t", 0, new CommittedOffset(9, -1, "", turn.NowMs, -1))
-                with { ValueVersion = 3 }),
+            (_, turn) =>
+            {
+                var record = OffsetRecords.Commit("g", "t", 0, new CommittedOffset(9, -1, "", turn.NowMs, -1));
+                turn.Write(record with { ValueVersion = 3 });
+            },
             error => Assert.Fail(error.ToString()));
         _bench.Time.Advance(0);
         Assert.Equal((9, 9), (_bench.Fetch().CommittedOffset, _bench.OffsetAfterReload()));
