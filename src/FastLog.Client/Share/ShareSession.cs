@@ -95,11 +95,12 @@ internal sealed class ShareSession(int nodeId, string memberId, ClusterClient cl
     public async Task CloseAsync(IReadOnlyList<ShareRecord> tried)
     {
         Pending.IsClosed = true;
-        if (HeldOf(tried).ToList() is { Count: > 0 } held)
+        // The broker refuses a partition's acknowledgements together, and a lock may just have run out. So the
+        // application's go first, and then the releases of each poll by themselves.
+        foreach (var lockedTogether in HeldOf(tried).GroupBy(record => record.LockedAt))
         {
-            // A release that the broker refuses must not take the application's acknowledgements with it.
             await FlushAsync().ConfigureAwait(false);
-            foreach (var record in held)
+            foreach (var record in lockedTogether)
             {
                 Pending.Add(new(record.Acquisition, record.Offset, record.Offset, (sbyte)AcknowledgeType.Release));
             }
