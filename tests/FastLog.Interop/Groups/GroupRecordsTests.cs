@@ -64,12 +64,17 @@ public sealed class GroupRecordsTests(ITestOutputHelper output)
         int partition = reader.Int32();
         Assert.Equal(0, reader.Remaining);
         var committed = new WireReader(value);
-        Assert.Equal(3, committed.Int16());
+        Assert.Equal(4, committed.Int16());
         offsets[(group, partition)] = committed.Int64();
         Assert.InRange(committed.Int32(), -1, 0);
-        Assert.Equal("", committed.String());
+        // Compact: one more than the length of the empty metadata.
+        Assert.Equal(1, committed.Int8());
         Assert.InRange(committed.Int64(), _beganAtMs, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-        Assert.Equal(0, committed.Remaining);
+        // Two tagged fields: the topic's id as tag 0, and eight bytes as tag 10000.
+        Assert.Equal([2, 0, 16], committed.Raw(3).ToArray());
+        Assert.NotEqual(new byte[16], committed.Raw(16).ToArray());
+        Assert.Equal([0x90, 0x4E, 8], committed.Raw(3).ToArray());
+        Assert.Equal(8, committed.Remaining);
         return (group, kind);
     }
 }

@@ -82,7 +82,8 @@ public sealed class KafkaDirectoryTests
         Assert.Contains("CreateTime epoch 2 null 'YWZ0ZXI='", Assert.Single(lines.Skip(200)), StringComparison.Ordinal);
         await using var admin = new AdminClient(broker.ClientOptions);
         TopicMetadata topic = await admin.DescribeTopicAsync(partition.Topic);
-        Assert.Equal(3, topic.Partitions[0].LeaderEpoch);
+        // A restart takes the leader away and elects it again.
+        Assert.Equal(4, topic.Partitions[0].LeaderEpoch);
     }
 
     [Fact]
