@@ -33,7 +33,7 @@ internal sealed class ShrinkNotAwaited : BrokerMistake
             {
                 int[] isr = [.. change.Isr.Select(member => member.BrokerId)];
                 partition.OnAnswer(
-                    change, new IsrAnswer(ErrorCode.None, change.LeaderEpoch, change.PartitionEpoch, isr));
+                    change, new IsrAnswer(ErrorCode.None, change.LeaderEpoch, change.PartitionEpoch + 1, isr));
             }
         }
     }

@@ -82,7 +82,8 @@ internal sealed class GoesOnUntold : BrokerMistake
             }
 
             int[] isr = [.. change.Isr.Select(member => member.BrokerId)];
-            partition.OnAnswer(change, new IsrAnswer(ErrorCode.None, change.LeaderEpoch, change.PartitionEpoch, isr));
+            partition.OnAnswer(
+                change, new IsrAnswer(ErrorCode.None, change.LeaderEpoch, change.PartitionEpoch + 1, isr));
         }
     }
 }
