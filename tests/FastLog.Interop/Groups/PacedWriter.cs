@@ -77,6 +77,9 @@ internal sealed class PacedWriter : IAsyncDisposable
         string[] values = [.. Enumerable.Range(0, RecordsPerBatch).Select(_ => $"v{_sent++}")];
         byte[] batch = WireBatch.Encode(values, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), WireProducer.None);
         Produced answer = await client.ProduceAsync(_topic, partition, batch);
+        // A broker that starts listens a moment before it leads.
+        if (answer.Error == WireErrors.NotLeaderOrFollower)
+            return;
         Assert.Equal(WireErrors.None, answer.Error);
         for (int index = 0; index < values.Length; index++)
         {
