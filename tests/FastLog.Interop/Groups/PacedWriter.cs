@@ -58,9 +58,10 @@ internal sealed class PacedWriter : IAsyncDisposable
             try
             {
                 await using WireClient client = await WireClient.OpenAsync(_port);
+                bool hasLed = false;
                 for (int turn = 0; !_stop.IsCancellationRequested; turn++)
                 {
-                    await WriteAsync(client, turn % _partitions);
+                    hasLed = await WriteAsync(client, turn % _partitions, hasLed);
                     await pace.WaitForNextTickAsync();
                 }
             }
@@ -72,18 +73,20 @@ internal sealed class PacedWriter : IAsyncDisposable
         }
     }
 
-    private async Task WriteAsync(WireClient client, int partition)
+    private async Task<bool> WriteAsync(WireClient client, int partition, bool hasLed)
     {
         string[] values = [.. Enumerable.Range(0, RecordsPerBatch).Select(_ => $"v{_sent++}")];
         byte[] batch = WireBatch.Encode(values, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), WireProducer.None);
         Produced answer = await client.ProduceAsync(_topic, partition, batch);
-        // A broker that starts listens a moment before it leads.
-        if (answer.Error == WireErrors.NotLeaderOrFollower)
-            return;
+        // A broker that starts listens a moment before it leads. Once it has led, it must go on leading.
+        if (!hasLed && answer.Error == WireErrors.NotLeaderOrFollower)
+            return false;
         Assert.Equal(WireErrors.None, answer.Error);
         for (int index = 0; index < values.Length; index++)
         {
             _acknowledged.Enqueue(new WrittenRecord(partition, answer.BaseOffset + index, values[index]));
         }
+
+        return true;
     }
 }

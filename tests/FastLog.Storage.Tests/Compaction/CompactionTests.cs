@@ -226,6 +226,7 @@ public sealed class CompactionTests
         Seal(stand);
         string directory = Path.GetDirectoryName(stand.LogPath(0, ""))!;
         List<byte[]> before = stand.ReadAll();
+        stand.Log.ListSegments();
         string[] names = [.. stand.Files.ListFiles(directory).Order()];
         for (int spare = 0; spare < 2000; spare += 100)
         {
@@ -247,7 +248,7 @@ public sealed class CompactionTests
             }
             Assert.True(failure.IsOutOfSpace && !stand.Directory.IsOffline);
             Assert.Equal(before, stand.ReadAll());
-            Assert.Equal(names, stand.Files.ListFiles(directory).Where(name => name != SegmentList.Name).Order());
+            Assert.Equal(names, stand.Files.ListFiles(directory).Order());
         }
         Clean(stand);
         Assert.Equal(10, CompactionRecords.Of(stand.ReadAll()).Count);
