@@ -9,12 +9,15 @@ public static class ReleaseVersion
     private const short Oldest = 7;
     private const short OldestWithConsumerGroups = 22;
     private const short OldestWithTransactionVersions = 24;
+    private const short OldestWithShareGroups = 28;
+    private const short OldestWithStreamsGroups = 29;
 
     // By level, from the oldest on.
     private static readonly string[] Names =
     [
         "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1",
-        "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3",
+        "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0",
+        "4.1-IV1", "4.2-IV0", "4.2-IV1",
     ];
 
     /// <summary>The level that a name as 4.0-IV3 stands for; 4.0 alone, or 4.0.1, means its last one.</summary>
@@ -50,5 +53,7 @@ public static class ReleaseVersion
             [FeatureLevels.TransactionVersion] = metadataVersion >= OldestWithTransactionVersions ? (short)2 : (short)0,
             [FeatureLevels.EligibleLeaderReplicasVersion] =
                 metadataVersion >= FeatureLevels.OldestEqualMetadataVersion ? (short)1 : (short)0,
+            [FeatureLevels.ShareVersion] = metadataVersion >= OldestWithShareGroups ? (short)1 : (short)0,
+            [FeatureLevels.StreamsVersion] = metadataVersion >= OldestWithStreamsGroups ? (short)1 : (short)0,
         };
 }

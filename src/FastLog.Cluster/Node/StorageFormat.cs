@@ -44,7 +44,7 @@ public sealed record StorageFormat
     /// <summary>The voters with <see cref="InitialVoters.Listed"/>.</summary>
     public IReadOnlyList<InitialController> Controllers { get; init; } = [];
 
-    /// <summary>The release whose features the cluster begins with, as 4.0-IV3; null for the newest.</summary>
+    /// <summary>The release whose features the cluster begins with, as 4.2-IV1; null for 4.0-IV3.</summary>
     public string? Release { get; init; }
 
     /// <summary>Levels of features that differ from the release's.</summary>
@@ -125,7 +125,7 @@ public sealed record StorageFormat
         }
 
         var metadataVersion = Release is null
-            ? Features.GetValueOrDefault(FeatureLevels.MetadataVersion, FeatureLevels.NewestMetadataVersion)
+            ? Features.GetValueOrDefault(FeatureLevels.MetadataVersion, FeatureLevels.InitialMetadataVersion)
             : ReleaseVersion.Parse(Release);
         var levels = new Dictionary<string, short>(ReleaseVersion.DefaultFeatures(metadataVersion))
         {
@@ -160,6 +160,14 @@ public sealed record StorageFormat
                 ? $"{FeatureLevels.KRaftVersion} 0 needs a static quorum; list the voters in {VotersKey}"
                 : $"{FeatureLevels.KRaftVersion} 1 needs a dynamic quorum: remove {VotersKey} and specify the initial "
                     + "controllers");
+        }
+
+        if (levels[FeatureLevels.EligibleLeaderReplicasVersion] > 0
+            && levels[FeatureLevels.MetadataVersion] < FeatureLevels.OldestEqualMetadataVersion)
+        {
+            throw new ConfigException(
+                $"{FeatureLevels.EligibleLeaderReplicasVersion} 1 needs "
+                + $"{ReleaseVersion.NameOf(FeatureLevels.OldestEqualMetadataVersion)} or newer");
         }
 
         if (ScramUsers.Count > 0

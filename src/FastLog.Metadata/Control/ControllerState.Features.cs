@@ -134,7 +134,10 @@ public sealed partial class ControllerState
         var known = supported.FirstOrDefault(feature => feature.Name == update.Name);
         if (known is null || known.MaxLevel == 0)
         {
-            return update.Level == 0 && known is not null ? null : $"{who} does not support this feature.";
+            // A node of an older release works with a newer feature switched off.
+            return update.Level == 0 && FeatureLevels.Supported.Any(feature => feature.Name == update.Name)
+                ? null
+                : $"{who} does not support this feature.";
         }
         return update.Level >= known.MinLevel && update.Level <= known.MaxLevel
             ? null

@@ -30,8 +30,15 @@ public static class FeatureLevels
     /// </summary>
     public const string ShareVersion = "share.version";
 
-    /// <summary>metadata.version 25 is what Kafka calls 4.0-IV3.</summary>
-    public const short NewestMetadataVersion = 25;
+    /// <summary>Name of the feature that stands for streams groups (KIP-1071).</summary>
+    public const string StreamsVersion = "streams.version";
+
+    /// <summary>metadata.version 29 is what Kafka calls 4.2-IV1.</summary>
+    public const short NewestMetadataVersion = 29;
+
+    /// <summary>4.0-IV3, where a new cluster begins: Kafka 4.0 and earlier releases of FastLog know no higher level,
+    /// and could not join.</summary>
+    public const short InitialMetadataVersion = 25;
 
     /// <summary>From metadata.version 23 (4.0-IV1) on records have the formats that this controller writes, so that a
     /// downgrade to it loses nothing.</summary>
@@ -60,7 +67,7 @@ public static class FeatureLevels
     /// <summary>Levels that a new cluster is formatted with; kraft.version 0 is written nowhere.</summary>
     public static IReadOnlyList<KeyValuePair<string, short>> Bootstrap { get; } =
     [
-        new(MetadataVersion, NewestMetadataVersion),
+        new(MetadataVersion, InitialMetadataVersion),
         new(GroupVersion, 1),
         new(TransactionVersion, 2),
         new(EligibleLeaderReplicasVersion, 1),
@@ -74,6 +81,7 @@ public static class FeatureLevels
         new(EligibleLeaderReplicasVersion, 0, 1),
         new(KRaftVersion, 0, 1),
         new(ShareVersion, 0, 1),
+        new(StreamsVersion, 0, 1),
         new(MetadataVersion, OldestMetadataVersion, NewestMetadataVersion),
     ];
 

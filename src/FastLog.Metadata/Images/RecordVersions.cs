@@ -3,7 +3,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Images;
 
-/// <summary>Which version of each record metadata.version 25 (Kafka 4.0) writes.</summary>
+/// <summary>Which version of each record Kafka writes from metadata.version 23 (4.0-IV1) to 29 (4.2-IV1).</summary>
 internal static class RecordVersions
 {
     public static MetadataRecord Versioned(IMetadataRecord record) => new(record, VersionOf(record));

@@ -158,11 +158,17 @@ public sealed class StorageFormatterTests
         Refuses(Of(Dynamic) with { Voters = InitialVoters.Standalone, Release = "3.8" }, "needs 3.9-IV0 or newer");
         Refuses(Of(Static) with { Release = "4.0", Features = Levels("metadata.version", 25) }, "given twice");
         Refuses(Of(Static) with { Features = Levels("group.version", 7) }, "levels from 0 to 1, not 7");
+        Refuses(
+            Of(Static) with { Release = "3.9", Features = Levels("eligible.leader.replicas.version", 1) },
+            "needs 4.0-IV1 or newer");
         Refuses(Of(Static) with { Features = Levels("nonsense", 1) }, "nonsense is not a feature");
         Assert.False(_files.DirectoryExists("/a"));
     }
 
     [Theory]
+    [InlineData("4.2", 29)]
+    [InlineData("4.2-IV0", 28)]
+    [InlineData("4.1", 27)]
     [InlineData("4.0", 25)]
     [InlineData("4.0.1", 25)]
     [InlineData("4.0-IV1", 23)]
@@ -172,11 +178,27 @@ public sealed class StorageFormatterTests
 
     [Theory]
     [InlineData("3.2")]
+    [InlineData("4.3")]
     [InlineData("4")]
     [InlineData("4.0-IV9")]
     [InlineData("")]
     public void Other_releases_are_refused(string name) =>
         Assert.Throws<FormatException>(() => ReleaseVersion.Parse(name));
+
+    [Theory]
+    [InlineData(null, 25, false)]
+    [InlineData("4.1", 27, false)]
+    [InlineData("4.2", 29, true)]
+    public void Only_a_cluster_that_asks_for_it_begins_above_4_0(string? release, short level, bool hasNewGroups)
+    {
+        Format(Of(Static) with { Release = release });
+
+        var levels = MetadataSnapshot.Read(_files, "/a/bootstrap.checkpoint").Values.Select(MetadataCodec.Decode)
+            .OfType<FeatureLevelRecord>().ToDictionary(feature => feature.Name, feature => feature.FeatureLevel);
+        Assert.Equal(level, levels["metadata.version"]);
+        Assert.Equal(hasNewGroups, levels.ContainsKey("share.version"));
+        Assert.Equal(hasNewGroups, levels.ContainsKey("streams.version"));
+    }
 
     [Fact]
     public void An_old_release_begins_without_new_features()

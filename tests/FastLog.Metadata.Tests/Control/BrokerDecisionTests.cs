@@ -32,7 +32,7 @@ public sealed class BrokerDecisionTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.MetadataVersion, 26)]
+    [InlineData(FeatureLevels.MetadataVersion, 30)]
     [InlineData(FeatureLevels.MetadataVersion, 6)]
     [InlineData(FeatureLevels.ShareVersion, 2)]
     [InlineData("streams.version", 1)]

@@ -62,7 +62,7 @@ public sealed class FeatureUpdateTests
     [InlineData("group.version", 0, FeatureUpgradeType.Unknown, "The controller does not support the given upgrade type.")]
     [InlineData("group.version", 0, (FeatureUpgradeType)4, "The controller does not support the given upgrade type.")]
     [InlineData("kraft.version", 2, Up, "Local controller 1 only supports versions 0-1")]
-    [InlineData("metadata.version", 0, Safe, "Local controller 1 only supports versions 7-25")]
+    [InlineData("metadata.version", 0, Safe, "Local controller 1 only supports versions 7-29")]
     [InlineData("metadata.version", 22, Safe, "Refusing to perform the requested downgrade")]
     [InlineData("metadata.version", 22, Unsafe, "Unsafe metadata downgrade is not supported in this version.")]
     public void What_cannot_be_is_refused_with_the_reason(string name, short level, FeatureUpgradeType type, string reason)
@@ -90,6 +90,26 @@ public sealed class FeatureUpdateTests
 
         Assert.Equal((ErrorCode.None, null), (result.Error, result.Message));
         Assert.Equal(1, _cluster.Image.Features["kraft.version"]);
+    }
+
+    [Fact]
+    public void The_levels_of_4_2_wait_for_the_last_broker_of_4_0_and_can_be_left_again()
+    {
+        (string, short, FeatureUpgradeType)[] raised =
+            [("metadata.version", 29, Up), ("share.version", 1, Up), ("streams.version", 1, Up)];
+        (string, short, FeatureUpgradeType)[] lowered =
+            [("metadata.version", 25, Safe), ("share.version", 0, Safe), ("streams.version", 0, Safe)];
+        _cluster.Register(TestCluster.Registration(7) with { Features = [new("metadata.version", 7, 25)] });
+        Assert.EndsWith("Broker 7 only supports versions 7-25", Update(raised).Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, Update(raised[2]).Error);
+        Assert.Equal(ErrorCode.None, Update(lowered).Error);
+
+        _cluster.Register(TestCluster.Registration(7));
+        Assert.Equal(ErrorCode.None, Update(raised).Error);
+        Assert.All(raised, level => Assert.Equal(level.Item2, _cluster.Image.Features[level.Item1]));
+
+        Assert.Equal(ErrorCode.None, Update(lowered).Error);
+        Assert.Equal(FeatureLevels.Bootstrap.ToDictionary(), _cluster.Image.Features.ToDictionary());
     }
 
     [Fact]

@@ -58,6 +58,7 @@ public class CommandLineTests
     [InlineData("topic create t --replica-assignment 1:2,2:3")]
     [InlineData("topic list --under-replicated --offline --under-min-isr --at-min-isr")]
     [InlineData("topic describe --under-replicated-partitions --unavailable-partitions")]
+    [InlineData("cluster features --release-version 4.2 --execute")]
     [InlineData("cluster features --set metadata.version=25 --downgrade --execute")]
     [InlineData("log-dirs --topic a --topic b --details --json")]
     [InlineData("log verify data other-data --json")]

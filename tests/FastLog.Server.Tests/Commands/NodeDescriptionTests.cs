@@ -38,7 +38,7 @@ public sealed class NodeDescriptionTests : IAsyncLifetime
         Assert.Equal(
             [
                 "eligible.leader.replicas.version 0-1 1", "group.version 0-1 1", "kraft.version 0-1 0",
-                "metadata.version 7-25 25", "share.version 0-1 0", "transaction.version 0-2 2",
+                "metadata.version 7-29 25", "share.version 0-1 0", "streams.version 0-1 0", "transaction.version 0-2 2",
             ],
             features.Features.Select(f => $"{f.Name} {f.MinSupportedLevel}-{f.MaxSupportedLevel} {f.FinalizedLevel}"));
         Assert.True(features.FinalizedEpoch > 0);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using FastLog.Client;
+using FastLog.Cluster;
 using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
 
@@ -18,25 +19,37 @@ internal static class FeaturesCommand
             HelpName = "NAME=LEVEL",
             DefaultValueFactory = _ => [],
         };
+        var release = new Option<string?>("--release-version")
+        {
+            Description = "Set all features to the levels of a Kafka release, such as 4.2. Nodes of older releases "
+                + "cannot join afterwards.",
+            HelpName = "VERSION",
+        };
         var downgrade = new Option<bool>("--downgrade") { Description = "Allow a level below the current one." };
         var execute = Preview.Execute();
         var (address, json) = (new ClusterAddress(), ClientCommand.Json());
         var command = new Command("features", "Show the levels of the cluster's features, or change them.")
         {
-            levels, downgrade, execute, json,
+            levels, release, downgrade, execute, json,
         };
         address.AddTo(command);
         command.Validators.Add(result =>
         {
             if ((result.GetValue(execute) || result.GetValue(downgrade))
-                && result.GetValue(levels) is not { Length: > 0 })
+                && result.GetValue(levels) is not { Length: > 0 }
+                && result.GetValue(release) is null)
             {
-                result.AddError("--execute and --downgrade need --set");
+                result.AddError("--execute and --downgrade need --set or --release-version");
             }
         });
         command.SetRun(async (parsed, cancellationToken) =>
         {
             var wanted = parsed.GetValue(levels)!.Select(Parse).ToDictionary();
+            if (parsed.GetValue(release) is { } name)
+            {
+                AddRelease(wanted, name, parsed.GetValue(downgrade));
+            }
+
             await using var admin = address.Connect(parsed);
             var features = await admin.DescribeFeaturesAsync(cancellationToken).ConfigureAwait(false);
             var isExecuted = parsed.GetValue(execute);
@@ -61,6 +74,20 @@ internal static class FeaturesCommand
         return short.TryParse(level, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? KeyValuePair.Create(name, number)
             : throw new FormatException($"--set {text}: {level} is not a level (expected a number, 0 or more)");
+    }
+
+    /// <summary>Adds the levels of a release for the features that have none yet. As in Kafka's tool, only a downgrade
+    /// switches off what the release lacks.</summary>
+    /// <exception cref="FormatException">There is no such release.</exception>
+    internal static void AddRelease(Dictionary<string, short> wanted, string release, bool isDowngrade)
+    {
+        foreach (var (name, level) in ReleaseVersion.DefaultFeatures(ReleaseVersion.Parse(release)))
+        {
+            if (level > 0 || isDowngrade)
+            {
+                wanted.TryAdd(name, level);
+            }
+        }
     }
 
     /// <summary>Prints the features: the levels that they had, and those that they are to have.</summary>

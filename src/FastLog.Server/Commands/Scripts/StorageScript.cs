@@ -24,7 +24,7 @@ internal static class StorageScript
 
         var level = format.Features.TryGetValue("metadata.version", out var given) ? given
             : format.Release is { } release ? ReleaseVersion.Parse(release)
-            : FeatureLevels.NewestMetadataVersion;
+            : FeatureLevels.InitialMetadataVersion;
         var isVoter = format.Voters == InitialVoters.Standalone
             || format.Controllers.Any(controller => controller.NodeId == format.Config.NodeId);
         foreach (var directory in formatted)

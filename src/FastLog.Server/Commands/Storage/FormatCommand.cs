@@ -42,7 +42,7 @@ internal static class FormatCommand
         var release = new Option<string?>("--release-version", "-r")
         {
             Description = "The Kafka release whose feature levels the cluster starts with. Default: "
-                + $"{ReleaseVersion.NameOf(FeatureLevels.NewestMetadataVersion)}.",
+                + $"{ReleaseVersion.NameOf(FeatureLevels.InitialMetadataVersion)}.",
             HelpName = "VERSION",
         };
         var features = new Option<string[]>("--feature", "-f")
