@@ -47,10 +47,10 @@ public sealed partial class LogDirectory
     /// Nothing becomes durable before <see cref="ReleaseCommits"/>, and then all at once. All writers wait meanwhile;
     /// <see cref="OneCommit"/> holds only one's own.
     /// </summary>
-    public void HoldCommits() => _flusher.Hold();
+    internal void HoldCommits() => _flusher.Hold();
 
     /// <summary>Ends one <see cref="HoldCommits"/>.</summary>
-    public void ReleaseCommits() => _flusher.Release();
+    internal void ReleaseCommits() => _flusher.Release();
 
     /// <summary>Syncs all that is written in all logs and returns when it is done, or the directory is offline.</summary>
     public void FlushAll()
