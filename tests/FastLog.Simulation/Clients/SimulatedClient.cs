@@ -15,6 +15,7 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
     private const int AnswerMsMax = 1_500;
 
     private readonly Dictionary<(string Topic, int Partition), int> _leaderEpochs = [];
+    private int? _silentBrokerId;
 
     /// <summary>Whether it has done all, as <see cref="BrokerCluster.IsEnding"/> asks for.</summary>
     public bool IsDone { get; private set; }
@@ -40,8 +41,13 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
 
     /// <summary>Asks a broker.</summary>
     /// <returns>The answer; null when none came, and nobody knows what became of the request.</returns>
-    protected Task<TResponse?> AskAsync<TResponse>(int brokerId, IRequest<TResponse> request)
-        where TResponse : class, IResponse, new() => cluster.AskAsync(this, brokerId, request, AnswerMsMax);
+    protected async Task<TResponse?> AskAsync<TResponse>(int brokerId, IRequest<TResponse> request)
+        where TResponse : class, IResponse, new()
+    {
+        var response = await cluster.AskAsync(this, brokerId, request, AnswerMsMax);
+        _silentBrokerId = response is null ? brokerId : _silentBrokerId;
+        return response;
+    }
 
     /// <summary>Asks any brokers until one of them knows who leads a partition, and knows it as well as those asked
     /// before: a leader of earlier may not have heard that it leads no more (KIP-320).</summary>
@@ -51,7 +57,7 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
         {
             var request = new MetadataRequest { AllowAutoTopicCreation = false, Topics = [] };
             request.Topics.Add().Name = topic;
-            var response = await AskAsync(World.Pick(cluster.Brokers).Id, request);
+            var response = await AskAsync(PickBrokerId(), request);
             if (response?.Topics[0] is { } found && found.Partitions.Count > partition
                 && found.Partitions[partition] is { LeaderId: >= 0 } place
                 && place.LeaderEpoch >= _leaderEpochs.GetValueOrDefault((topic, partition)))
@@ -63,4 +69,8 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
             await PauseAsync(World.Random.Next(10, 200));
         }
     }
+
+    // Where a silent broker is got round in seconds, a client that asks it again and again would hide that.
+    private int PickBrokerId() =>
+        World.Pick(cluster.Brokers.Where(one => one.Id != _silentBrokerId || !cluster.Plan.HasPulses).ToList()).Id;
 }

@@ -14,9 +14,7 @@ internal sealed class HealingHistory
 {
     private const int WarmUpMs = 3_000;
     private const int StaysOutMs = 3_000;
-
-    // A client may ask the ailing broker who leads several times in a row, and waits for it each time.
-    private const int ServedWithinMs = 40_000;
+    private const int ServedWithinMs = 5_000;
 
     private readonly SimulatedWorld _world;
     private readonly BrokerCluster _cluster;
