@@ -182,6 +182,7 @@ public sealed class Scrubber : IAsyncDisposable
                 return 0;
             }
 
+            replica.Log.RestoreIfDeleted(offset, cancellation);
             var committedEnd = Math.Min(endOffset, replica.HighWatermark);
             var step = replica.Log.Scrub(
                 offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));

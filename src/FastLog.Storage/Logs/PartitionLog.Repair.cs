@@ -119,6 +119,31 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Writes the segment of an offset anew if its file was deleted while it is open. Readers notice nothing
+    /// of that until the file is closed, and then its records are lost.</summary>
+    /// <exception cref="LogUnavailableException">The log is closed or its directory is offline.</exception>
+    /// <exception cref="DiskException">The disk lacks the room, or failed and the directory is offline.</exception>
+    public void RestoreIfDeleted(long offset, CancellationToken cancellation = default)
+    {
+        var segments = Segments;
+        var segment = segments[FloorIndex(segments, offset)];
+        if (!segment.Log.TryAcquire())
+        {
+            return;
+        }
+
+        using var held = segment.Log;
+        var path = _store.PathOf(segment.BaseOffset, SegmentNames.Log);
+        if (held.IsOpen && !_home.Files.FileExists(path) && _home.Files.DirectoryExists(_store.Directory)
+            && TryApply(new SegmentPatch(this, segment.BaseOffset), cancellation))
+        {
+            _home.Logger.LogWarning(
+                ClusterEvents.Of("records-repaired"),
+                "{Log} was deleted while it was open, and is written anew. Delete records by retention instead",
+                path);
+        }
+    }
+
     /// <summary>Takes the log as it is, whatever the start has found wrong with it.</summary>
     /// <exception cref="LogUnavailableException">The log is closed or its directory is offline.</exception>
     /// <exception cref="DiskException">The disk is full, or failed and the directory is offline.</exception>
@@ -211,7 +236,7 @@ public sealed partial class PartitionLog
 
         // The other replica may have compacted less. Its older values must go again before their tombstones do.
         // No key has a value before offset 0, and a start takes 0 for a log that was never compacted.
-        var firstOffset = Math.Max(1, patch.Pieces[0].FirstOffset);
+        var firstOffset = patch.IsEmpty ? long.MaxValue : Math.Max(1, patch.Pieces[0].FirstOffset);
         return _home.CleanedOffset(Partition) > firstOffset
             ? TryPersistCleanedOffset(firstOffset, patch.CutsCount)
             : patch.CutsCount == CutsCount;

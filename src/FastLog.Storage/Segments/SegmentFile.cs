@@ -52,6 +52,8 @@ public sealed class SegmentFile : IDisposable
 
     internal object OpenLock => _log;
 
+    internal bool IsOpen => _log.IsOpen;
+
     /// <summary>The log has let go of it: a file that is not open will not be opened any more, its name may be another's.</summary>
     internal bool IsRetired => Volatile.Read(ref _isRetired);
 

@@ -63,6 +63,21 @@ public sealed class PatchTests
         Assert.Equal(30, _stand.MustAppend(TestBatches.Make(1), leaderEpoch: 4).BaseOffset);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    [InlineData(20)]
+    public void A_segment_that_is_deleted_while_it_is_open_is_written_anew(int segment)
+    {
+        Disk.DeleteFile(Segment(segment));
+
+        Log.RestoreIfDeleted(segment + 3);
+
+        Assert.Equal(10 * BatchBytes, Disk.FileLength(Segment(segment)));
+        Assert.Equal(_whole, _stand.ReadAll());
+        Assert.Equal(30, _stand.MustAppend(TestBatches.Make(1), leaderEpoch: 4).BaseOffset);
+    }
+
     [Fact]
     public void A_segment_that_the_disk_cannot_read_is_replaced()
     {
