@@ -184,6 +184,11 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
             return ErrorCode.InvalidTopicException;
         }
 
+        if (request.Acks != 0 && SilentLeaderNotice.Refuses(context))
+        {
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
         if (batch is not { } header)
         {
             // Null, nothing, or less than a header: not the one batch that there must be.

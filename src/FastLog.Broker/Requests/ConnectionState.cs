@@ -61,6 +61,13 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>The produce request being handled; valid until its handler returns.</summary>
     public ProduceRequest Produce { get; } = new();
 
+    /// <summary>Whether the client has sent a produce that gets an answer.</summary>
+    public bool HasProduced { get; set; }
+
+    /// <summary>Whether its next one is refused; <see cref="Topics.SilentLeaderNotice"/> sets it, from outside the read
+    /// loop.</summary>
+    public bool MustAskWhoLeads { get; set; }
+
     /// <summary>The batches that the client is to send again; null while there has been none.</summary>
     public RefusedBatches? Refused { get; set; }
 

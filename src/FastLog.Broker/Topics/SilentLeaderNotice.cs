@@ -8,8 +8,9 @@ namespace FastLog.Broker.Topics;
 
 /// <summary>
 /// Makes librdkafka look for new leaders when a silent broker has been replaced. It would wait a minute for that
-/// broker, and the protocol has no way to tell it; but it refreshes its metadata whenever a connection ends. So this
-/// broker ends its connections in order, and does so again, since the client may ask the silent broker.
+/// broker, and the protocol has no way to tell it. A producer that is refused with NOT_LEADER_OR_FOLLOWER asks for
+/// metadata until some broker answers, so its next produce is refused. Other clients ask once when a connection ends,
+/// maybe the silent broker, so their connections end several times.
 /// </summary>
 /// <param name="nodeId">This broker.</param>
 /// <param name="ailments">What is wrong with the nodes now.</param>
@@ -18,6 +19,8 @@ namespace FastLog.Broker.Topics;
 internal sealed class SilentLeaderNotice(
     int nodeId, Func<IReadOnlyList<Ailment>> ailments, Func<IEnumerable<Connection>> connections, TimeProvider time)
 {
+    private const string Reason = "a silent broker was replaced, and the client is to ask who leads";
+
     // Brokers take turns, so that the client has a living one to ask.
     private const int TurnMs = 150;
     private const int TurnsCount = 3;
@@ -25,6 +28,20 @@ internal sealed class SilentLeaderNotice(
     private static readonly int[] PausesMs = [0, 700, 2_000];
 
     private readonly ConcurrentDictionary<int, bool> _beingToldOf = new();
+
+    /// <summary>Whether a produce that gets an answer is to be refused. Its connection then ends, so that no later
+    /// batch overtakes it.</summary>
+    public static bool Refuses(in RequestContext context)
+    {
+        context.State.HasProduced = true;
+        if (!context.State.MustAskWhoLeads)
+        {
+            return false;
+        }
+
+        context.Connection.CloseWhenAnswered(Reason);
+        return true;
+    }
 
     /// <summary>The metadata has changed.</summary>
     /// <returns>Ends when the clients have been told.</returns>
@@ -46,7 +63,7 @@ internal sealed class SilentLeaderNotice(
             {
                 foreach (var connection in connections().Where(IsOfLibrdkafka))
                 {
-                    connection.CloseWhenAnswered("a silent broker was replaced, and the client is to ask who leads");
+                    Tell(connection, isFirstTime: pauseMs == 0);
                 }
             }
         }
@@ -54,6 +71,20 @@ internal sealed class SilentLeaderNotice(
         foreach (var id in replaced)
         {
             _beingToldOf.TryRemove(id, out _);
+        }
+    }
+
+    // Each new connection doubles the time that librdkafka waits before the next, so a producer is told only once.
+    private static void Tell(Connection connection, bool isFirstTime)
+    {
+        var state = (ConnectionState)connection.State!;
+        if (!state.HasProduced || state.MustAskWhoLeads)
+        {
+            connection.CloseWhenAnswered(Reason);
+        }
+        else
+        {
+            state.MustAskWhoLeads = isFirstTime;
         }
     }
 

@@ -36,6 +36,31 @@ public sealed class SilentLeaderNoticeTests
             new(2, () => [new Ailment(1, kind)], () => broker.Connections, TimeProvider.System);
     }
 
+    [Fact]
+    public async Task A_producer_of_librdkafka_is_refused_once_and_its_batch_is_not_stored()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        var controller = new TestController();
+        await using var broker = new ReplicaBroker(2, scratch.Path, controller);
+        MetadataDelta? replaced = null;
+        controller.Start(1, 1, delta => replaced = delta, null, _ => { });
+        controller.Create("t", [1, 2]);
+        controller.Elect("t", 2);
+        using var told = broker.Connect();
+        Greet(told, "librdkafka");
+        Assert.Equal(ErrorCode.None, told.TryProduce("t", TestBatches.Make(1), acks: 1).ErrorCode);
+        var ailments = new Queue<Ailment[]>([[new Ailment(1, AilmentKind.Silent)], [], []]);
+
+        await new SilentLeaderNotice(2, ailments.Dequeue, () => broker.Connections, TimeProvider.System)
+            .FollowAsync(replaced!);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, told.TryProduce("t", TestBatches.Make(1), acks: 1).ErrorCode);
+        Assert.True(told.IsClosedByBroker());
+        using var again = broker.Connect();
+        Greet(again, "librdkafka");
+        Assert.Equal(1, again.TryProduce("t", TestBatches.Make(1), acks: 1).BaseOffset);
+    }
+
     private static void Greet(TestClient client, string name) => Assert.Equal(
         ErrorCode.None,
         client.Send(new ApiVersionsRequest { ClientSoftwareName = name, ClientSoftwareVersion = "1" }, 3).ErrorCode);
