@@ -1,0 +1,81 @@
+using System.Text;
+using System.Text.Json;
+
+namespace FastLog.Schemas.AvroSchemas;
+
+/// <summary>An Avro schema.</summary>
+internal sealed class AvroSchema : ParsedSchema
+{
+    private const int LibraryNestingMax = 64;
+
+    private readonly AvroType _type;
+    private readonly AvroType[] _referenced;
+
+    public AvroSchema(SchemaSource source, List<ReferencedSchema> referenced, bool isNew)
+        : base(source)
+    {
+        var reader = new AvroTypeReader();
+        foreach (var text in referenced.Select(schema => schema.Text).Distinct())
+        {
+            reader.Read(text);
+        }
+
+        _referenced = [.. reader.Named.Values];
+        _type = reader.Read(source.Text);
+        Canonical = new AvroPrinter(_referenced, sorted: false).Print(_type);
+        if (isNew)
+        {
+            CheckDefaults(reader.Named.Values.Except(_referenced));
+            CheckWithLibrary(Resolved);
+        }
+    }
+
+    public override string? Name => _type.ShortName is null ? null : _type.Name;
+
+    public override string Canonical { get; }
+
+    public override string Normalized => field ??= new AvroPrinter(_referenced, sorted: true).Print(_type);
+
+    private string Resolved => new AvroPrinter([], sorted: false).Print(_type);
+
+    private protected override string? FormatAs(string? format) => format == "resolved" ? Resolved : null;
+
+    private protected override IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient) =>
+        new AvroComparison().Run(_type, ((AvroSchema)writer)._type);
+
+    private protected override string Decode(ReadOnlyMemory<byte> body) => new AvroDecoder(body).Decode(_type);
+
+    private protected override byte[] Encode(string json, string? message) =>
+        new AvroEncoder(json.Length).Encode(_type, JsonText.Parse(json));
+
+    private static void CheckDefaults(IEnumerable<AvroType> types)
+    {
+        var encoder = new AvroEncoder(SchemaLimits.TextCharsMax);
+        foreach (var type in types)
+        {
+            foreach (var field in type.Fields.Values)
+            {
+                if (field.Default is { } value && !encoder.Fits(field.Type, value))
+                {
+                    throw new SchemaException(
+                        $"the default of {type.Name}.{field.Name} is {value.Shown()}, which is no {field.Type}");
+                }
+            }
+        }
+    }
+
+    /// <summary>Apache.Avro has the last word, unless the schema is deeper than its JSON parser goes.</summary>
+    private static void CheckWithLibrary(string text)
+    {
+        var json = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), new JsonReaderOptions { MaxDepth = int.MaxValue });
+        while (json.Read())
+        {
+            if (json.CurrentDepth >= LibraryNestingMax)
+            {
+                return;
+            }
+        }
+
+        Avro.Schema.Parse(text);
+    }
+}

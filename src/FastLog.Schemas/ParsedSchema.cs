@@ -1,0 +1,123 @@
+using System.Text.RegularExpressions;
+using FastLog.Schemas.AvroSchemas;
+using FastLog.Schemas.JsonSchemas;
+using FastLog.Schemas.ProtobufSchemas;
+
+namespace FastLog.Schemas;
+
+/// <summary>A valid schema with all that it refers to. It is immutable, and any thread may use it.</summary>
+public abstract class ParsedSchema
+{
+    private const int MessageCharsMax = 2000;
+
+    private protected ParsedSchema(SchemaSource source)
+    {
+        Type = source.Type;
+        References = source.References;
+    }
+
+    /// <summary>Its language.</summary>
+    public SchemaType Type { get; }
+
+    /// <summary>The schemas that it uses directly.</summary>
+    public IReadOnlyList<SchemaReference> References { get; }
+
+    /// <summary>Avro's full name, the full name of Protobuf's first message, or JSON Schema's title.</summary>
+    public abstract string? Name { get; }
+
+    /// <summary>The text that a registry stores: parsed and printed again, so that whitespace does not matter.</summary>
+    public abstract string Canonical { get; }
+
+    /// <summary>The canonical text, with whatever has no order sorted and Protobuf's type names qualified.</summary>
+    public abstract string Normalized { get; }
+
+    /// <summary>Parses a schema. Nothing is downloaded or read from disk.</summary>
+    /// <param name="source">The schema.</param>
+    /// <param name="find">Gives the schema that a reference names, or null if there is none.</param>
+    /// <param name="isNew">Also refuses what older registries have stored: an Avro default of the wrong type.</param>
+    /// <exception cref="SchemaException">The schema is invalid.</exception>
+    public static ParsedSchema Parse(
+        SchemaSource source, Func<SchemaReference, SchemaSource?>? find = null, bool isNew = false)
+    {
+        var referenced = ReferencedSchemas.Of(source, find);
+        return Guarded<ParsedSchema>(() => source.Type switch
+        {
+            SchemaType.Avro => new AvroSchema(source, referenced, isNew),
+            SchemaType.Protobuf => new ProtobufSchema(source, referenced),
+            _ => new JsonSchema(source, referenced),
+        });
+    }
+
+    /// <summary>
+    /// The text in a format of the registry's API: <c>serialized</c> is Protobuf's descriptor in base64, and
+    /// <c>resolved</c> is Avro with its references inside. Any other gives <see cref="Canonical"/>.
+    /// </summary>
+    public string Format(string? format) => Guarded(() => FormatAs(format?.ToLowerInvariant()) ?? Canonical);
+
+    /// <summary>Says why this schema cannot read all that another may have written. Empty if it can.</summary>
+    /// <param name="writer">The other schema.</param>
+    /// <param name="lenient">Whether a JSON Schema may add and remove optional properties freely.</param>
+    public IReadOnlyList<Incompatibility> CheckReading(ParsedSchema writer, bool lenient = false)
+    {
+        if (writer.Type != Type)
+        {
+            return [new("SCHEMA_TYPE_CHANGED", "the schema", $"{Type.Name()} cannot read {writer.Type.Name()}")];
+        }
+
+        try
+        {
+            return Guarded(() => Compare(writer, lenient).Distinct().Take(SchemaLimits.IncompatibilitiesMax).ToList());
+        }
+        catch (SchemaException e)
+        {
+            return [new("SCHEMA_TOO_COMPLEX", "the schema", e.Message)];
+        }
+    }
+
+    /// <summary>A record as JSON on one line.</summary>
+    /// <param name="body">What follows the schema id. For Protobuf, it starts with the message indexes.</param>
+    /// <exception cref="SchemaException">The record does not fit.</exception>
+    public string ToJson(ReadOnlyMemory<byte> body) => Guarded(() => Decode(body));
+
+    /// <summary>JSON as the body of a record.</summary>
+    /// <param name="json">The record.</param>
+    /// <param name="message">The name of a Protobuf message; by default the first of the file.</param>
+    /// <exception cref="SchemaException">The record does not fit.</exception>
+    public byte[] FromJson(string json, string? message = null) => Guarded(() => Encode(json, message));
+
+    /// <summary>Checks the body of a record.</summary>
+    /// <exception cref="SchemaException">The record does not fit.</exception>
+    public void Validate(ReadOnlyMemory<byte> body) => Guarded(() => Check(body));
+
+    private protected virtual string? FormatAs(string? format) => null;
+
+    private protected abstract IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient);
+
+    private protected abstract string Decode(ReadOnlyMemory<byte> body);
+
+    private protected abstract byte[] Encode(string json, string? message);
+
+    private protected virtual object Check(ReadOnlyMemory<byte> body) => Decode(body);
+
+    /// <summary>The libraries answer bad input with exceptions of many types. Callers get one.</summary>
+    private static T Guarded<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (InsufficientExecutionStackException)
+        {
+            throw new SchemaTooLargeException("the schema is nested too deeply, or refers to itself without end");
+        }
+        catch (RegexMatchTimeoutException e)
+        {
+            throw new SchemaTooLargeException(
+                $"matching the pattern {e.Pattern} takes more than {e.MatchTimeout.TotalSeconds} s");
+        }
+        catch (Exception e) when (e is not (SchemaException or OutOfMemoryException))
+        {
+            throw new SchemaException(e.Message[..Math.Min(e.Message.Length, MessageCharsMax)], e);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+namespace FastLog.Schemas.ProtobufSchemas;
+
+/// <summary>Sorts imports, options and fields, and gives each type its full name.</summary>
+internal sealed class ProtoNormalizer(ProtoTypes types)
+{
+    public List<ProtoStatement> Normalize(List<ProtoStatement> block, string scope, bool isEnum = false)
+    {
+        var keepsMaps = ProtoLayout.HasMessageBeforeMap(block);
+        return
+        [
+            .. block.SelectMany(SplitRanges)
+                .Select(statement => Normalize(statement, scope, isEnum))
+                .OrderBy(statement => isEnum || (keepsMaps && statement.Keyword == "map") ? 0 : Number(statement))
+                .ThenBy(SortedName, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>The number of a field; anything else keeps its place.</summary>
+    private static int Number(ProtoStatement statement) =>
+        statement is { Body: null, Keyword: not "option" }
+        && int.TryParse(statement.Tokens.ElementAtOrDefault(statement.Tokens.IndexOf("=") + 1), out var number)
+            ? number
+            : 0;
+
+    private static string SortedName(ProtoStatement statement) =>
+        statement.Keyword is "import" or "option" ? OptionName(statement.Tokens) : "";
+
+    private static string OptionName(List<string> tokens) => string.Concat(tokens.TakeWhile(token => token != "="));
+
+    private static IEnumerable<ProtoStatement> SplitRanges(ProtoStatement statement) => statement.Keyword == "reserved"
+        ? SplitAtCommas(statement.Tokens[1..]).Select(range => new ProtoStatement(["reserved", .. range], null))
+        : [statement];
+
+    private static List<List<string>> SplitAtCommas(List<string> tokens)
+    {
+        List<List<string>> parts = [[]];
+        var open = 0;
+        foreach (var token in tokens)
+        {
+            open += token switch { "{" or "[" => 1, "}" or "]" => -1, _ => 0 };
+            if (open == 0 && token == ",")
+            {
+                parts.Add([]);
+            }
+            else
+            {
+                parts[^1].Add(token);
+            }
+        }
+
+        return parts;
+    }
+
+    private static List<string> SortOptions(List<string> tokens)
+    {
+        var start = tokens.IndexOf("[") + 1;
+        if (start == 0 || tokens[^1] != "]")
+        {
+            return tokens;
+        }
+
+        var options = SplitAtCommas(tokens[start..^1]).OrderBy(OptionName, StringComparer.Ordinal);
+        return [.. tokens[..start], .. options.SelectMany(option => option.Prepend(",")).Skip(1), "]"];
+    }
+
+    /// <summary>Where the names of types stand in a statement.</summary>
+    private static IEnumerable<int> TypePositions(ProtoStatement statement) => statement.Tokens switch
+    {
+        ["extend", _] => [1],
+        ["map", "<", _, ",", _, ..] => [4],
+        ["optional" or "repeated" or "required", _, _, "=", ..] => [1],
+        [_, _, "=", ..] => [0],
+        ["rpc", ..] => statement.Tokens.Index().Where(token => token.Item == ")").Select(token => token.Index - 1),
+        _ => [],
+    };
+
+    private ProtoStatement Normalize(ProtoStatement statement, string scope, bool isEnum)
+    {
+        if (statement.Keyword == "option")
+        {
+            return statement;
+        }
+
+        List<string> tokens = [.. statement.Tokens];
+        foreach (var at in TypePositions(statement))
+        {
+            if (!isEnum && types.Resolve(tokens[at], scope) is { } type)
+            {
+                tokens[at] = "." + type.FullName;
+            }
+        }
+
+        var name = statement.Keyword == "message" ? statement.Name
+            : tokens.Contains("group") ? tokens[tokens.IndexOf("group") + 1] : null;
+        var inner = name is null ? scope : ProtoTypes.Qualify(scope, name);
+        return new(
+            SortOptions(tokens),
+            statement.Body is null ? null : Normalize(statement.Body, inner, statement.Keyword == "enum"));
+    }
+}
