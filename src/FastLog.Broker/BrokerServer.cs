@@ -5,6 +5,7 @@ using FastLog.Broker.Forwarding;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Schemas;
 using FastLog.Cluster;
 using FastLog.Configs;
 using FastLog.Metadata.Configs;
@@ -37,6 +38,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     private readonly ListenerChannels _channels;
     private readonly Logins _logins;
     private readonly RequestListener? _controllers;
+    private readonly Lock _attaching = new();
     private ClientService? _clients;
     private BrokerMetrics? _metrics;
     private bool _isServing;
@@ -96,6 +98,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     /// <summary>The partitions led here; for tests.</summary>
     internal ReplicaRegistry Replicas => _node.Replicas;
 
+    /// <summary>What the schema registry uses; null on a node that is only a controller.</summary>
+    public RegistryAccess? Registry => _clients?.Registry;
+
     /// <summary>This node's way to the active controller; for tests.</summary>
     internal IControllerChannel Channel => _node.Channel;
 
@@ -139,8 +144,13 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
     /// Makes the node's instruments, once; until then no clock is read for them. They end with the node. Not done by the
     /// start, which has no time for it.
     /// </summary>
-    public BrokerMetrics AttachMetrics() =>
-        _metrics ??= new BrokerMetrics(_node, _clients, _controllers, _channels, _time);
+    public BrokerMetrics AttachMetrics()
+    {
+        lock (_attaching)
+        {
+            return _metrics ??= new BrokerMetrics(_node, _clients, _controllers, _channels, _time);
+        }
+    }
 
     /// <summary>Looks whether somebody may read what is told of the cluster beside Kafka's protocol, by his name (null for
     /// none), password and address. Null when everybody may.</summary>

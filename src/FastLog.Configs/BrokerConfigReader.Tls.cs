@@ -8,9 +8,10 @@ internal sealed partial class BrokerConfigReader
 {
     private const string ClientAuth = "ssl.client.auth";
 
-    private Dictionary<string, TlsServerOptions> ListenerTls(BrokerListeners listeners) =>
-        listeners.Opened.Concat(listeners.OfController)
+    private Dictionary<string, TlsServerOptions> ListenerTls(BrokerListeners listeners, List<HttpEndPoint> registry) =>
+        listeners.Opened.Concat(listeners.OfController).Concat(EncryptedRegistry(registry, listeners))
             .Where(listener => listener.SecurityProtocol.UsesTls())
+            .DistinctBy(listener => listener.Name)
             .ToDictionary(listener => listener.Name, listener => TlsOf(listener, listeners));
 
     private TlsServerOptions TlsOf(Listener listener, BrokerListeners listeners)

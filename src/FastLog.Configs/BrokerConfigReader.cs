@@ -60,7 +60,11 @@ internal sealed partial class BrokerConfigReader
         var isQuorumOfOne = roles.IsQuorumOfOne(listeners, machineHostName);
         roles.CheckListeners(listeners, isQuorumOfOne);
         _isAlone = isQuorumOfOne && listeners.OfController.Count == 0;
-        new UnspokenProtection(_values, listeners, roles.IsBroker).Check(warnings);
+        var registry = SchemaRegistryListeners(roles.IsBroker);
+        new UnspokenProtection(_values, listeners, roles.IsBroker)
+        {
+            HasEncryptedRegistry = registry.Exists(endPoint => endPoint.UsesTls),
+        }.Check(warnings);
         WarnOfRoles(roles, warnings);
         WarnOfClientCertificates(listeners, warnings);
         return new BrokerConfig
@@ -78,6 +82,7 @@ internal sealed partial class BrokerConfigReader
             AreHttpListenersGiven = _values.IsSet("http.listeners"),
             HttpConsoleMode = _values.IsSet("http.console") ? _values.Get("http.console").Value?.Trim() : null,
             HttpConsoleHosts = (IReadOnlyList<string>)Read("http.console.hosts"),
+            SchemaRegistryListeners = registry,
             AreMetricsAnonymous = Flag("http.metrics.anonymous"),
             HasKafkaMetricNames = Flag("metrics.kafka.names.enable"),
             LogsJson = Read("logger.format") is "json",
@@ -178,7 +183,7 @@ internal sealed partial class BrokerConfigReader
             AdvertisedControllerListeners = listeners.AdvertisedOfController,
             ControllerListenerName = listeners.ControllerNames.Count > 0 ? listeners.ControllerNames[0] : null,
             InterBrokerListenerName = listeners.InterBrokerName,
-            ListenerTls = ListenerTls(listeners),
+            ListenerTls = ListenerTls(listeners, registry),
             SaslListeners = SaslListeners(listeners),
             DelegationTokens = DelegationTokens(),
             Replication = Replication(listeners, roles.IsBroker),

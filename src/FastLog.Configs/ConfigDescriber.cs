@@ -12,7 +12,10 @@ public static class ConfigDescriber
         var entries = new List<ConfigEntry>();
         foreach (var definition in TopicConfigDefinitions.All)
         {
-            if (IsAsked(names, definition.Name))
+            // Tools copy what they are shown to Kafka, which would refuse the keys that it does not know.
+            var isShown = definition.Importance != ConfigImportance.Internal || names is { Count: > 0 }
+                || topic.SynonymsOf(definition.Name).Count > 0;
+            if (isShown && IsAsked(names, definition.Name))
             {
                 var value = topic.Get(definition.Name).Value;
                 entries.Add(Entry(definition, value, isReadOnly: false, topic.SynonymsOf(definition.Name)));

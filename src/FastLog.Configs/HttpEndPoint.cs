@@ -7,7 +7,13 @@ namespace FastLog.Configs;
 /// <param name="Port">0 to 65535; 0 lets the operating system choose a free one.</param>
 public sealed record HttpEndPoint(string Host, int Port)
 {
-    private const string Scheme = "http://";
+    private const string PlainScheme = "http://";
+    private const string TlsScheme = "https://";
+
+    /// <summary>Whether it was given as <c>https://</c>.</summary>
+    public bool UsesTls { get; init; }
+
+    private string Scheme => UsesTls ? TlsScheme : PlainScheme;
 
     /// <summary>The address as <c>http://host:port</c>.</summary>
     public override string ToString() =>
@@ -17,12 +23,12 @@ public sealed record HttpEndPoint(string Host, int Port)
 
     /// <summary>The addresses of a list separated by commas; an empty list is allowed.</summary>
     /// <exception cref="ConfigException">One of them is no <c>http://host:port</c>.</exception>
-    internal static List<HttpEndPoint> ParseList(string key, string list)
+    internal static List<HttpEndPoint> ParseList(string key, string list, bool mayUseTls = false)
     {
         var parsed = new List<HttpEndPoint>();
         foreach (var text in list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            var endPoint = TryParse(text) ?? throw ConfigException.About(
+            var endPoint = TryParse(text, mayUseTls) ?? throw ConfigException.About(
                 key, $"{Quoted.Value(text)} is not an HTTP address (expected http://host:port)");
             if (endPoint.Port != 0 && parsed.Contains(endPoint))
             {
@@ -35,22 +41,24 @@ public sealed record HttpEndPoint(string Host, int Port)
         return parsed;
     }
 
-    private static HttpEndPoint? TryParse(string text)
+    private static HttpEndPoint? TryParse(string text, bool mayUseTls)
     {
+        var usesTls = mayUseTls && text.StartsWith(TlsScheme, StringComparison.OrdinalIgnoreCase);
+        var scheme = usesTls ? TlsScheme : PlainScheme;
         var colon = text.LastIndexOf(':');
-        if (!text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) || colon < Scheme.Length)
+        if (!text.StartsWith(scheme, StringComparison.OrdinalIgnoreCase) || colon < scheme.Length)
         {
             return null;
         }
 
-        var host = text[Scheme.Length..colon];
+        var host = text[scheme.Length..colon];
         var isBracketed = host.StartsWith('[') && host.EndsWith(']');
         host = isBracketed ? host[1..^1] : host;
         var isHost = host.All(
             c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' || (isBracketed && c is ':' or '%'));
         return isHost && ushort.TryParse(
             text.AsSpan(colon + 1).TrimEnd('/'), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            ? new HttpEndPoint(host, port)
+            ? new HttpEndPoint(host, port) { UsesTls = usesTls }
             : null;
     }
 }

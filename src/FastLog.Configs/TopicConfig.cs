@@ -136,6 +136,7 @@ public sealed class TopicConfig
         InsyncReplicasMin = Int("min.insync.replicas"),
         LeaderThrottledReplicas = ThrottledReplicaList.Parse(List("leader.replication.throttled.replicas")),
         FollowerThrottledReplicas = ThrottledReplicaList.Parse(List("follower.replication.throttled.replicas")),
+        SchemaValidation = SchemaValidation.Of(_overrides),
         IsUncleanElectionEnabled = Flag("unclean.leader.election.enable"),
     };
 

@@ -10,7 +10,7 @@ namespace FastLog.Configs;
 public static class TopicConfigDefinitions
 {
     /// <summary>All of them.</summary>
-    public static ConfigCatalog Catalog { get; } = new(TopicLevelKeys.All);
+    public static ConfigCatalog Catalog { get; } = new([.. TopicLevelKeys.All, .. SchemaValidationKeys.All]);
 
     /// <summary>Every definition, in the order of the names.</summary>
     public static IReadOnlyList<ConfigDefinition> All => Catalog.All;

@@ -109,6 +109,9 @@ public sealed record TopicSettings
     /// <summary><c>follower.replication.throttled.replicas</c>: followers that fetch less.</summary>
     public required ThrottledReplicaList FollowerThrottledReplicas { get; init; }
 
+    /// <summary>Which schema ids records must have; null when none are asked for.</summary>
+    public SchemaValidation? SchemaValidation { get; init; }
+
     /// <summary><c>unclean.leader.election.enable</c>: a replica that is not in sync may lead when no other is
     /// left.</summary>
     public required bool IsUncleanElectionEnabled { get; init; }

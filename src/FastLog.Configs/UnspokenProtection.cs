@@ -19,6 +19,9 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
 
     private readonly ListenerPlan _plan = new(name => values.Get(name).Value);
 
+    /// <summary>Whether the schema registry speaks TLS.</summary>
+    public bool HasEncryptedRegistry { get; init; }
+
     /// <exception cref="ConfigException">Keys ask for what nothing speaks; the message names them.</exception>
     public void Check(List<string> warnings)
     {
@@ -33,6 +36,11 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
         ConfigDefinition[] keys, Func<SecurityProtocol, bool> speaks, string what, string name, List<string> warnings)
     {
         List<string> speakers = [.. _plan.Used.Where(one => listeners.FindProtocol(one) is { } its && speaks(its))];
+        if (HasEncryptedRegistry && speaks(SecurityProtocol.Ssl))
+        {
+            speakers.Add(BrokerConfig.SchemaRegistryListenerName);
+        }
+
         var unheard = (
             from pair in values.Set
             let definition = BrokerConfigDefinitions.Find(pair.Key)!
@@ -66,5 +74,7 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
 
     // A name that has no protocol may be a misspelt one of this node.
     private bool IsOfOtherNodes(string key) =>
-        values.IsSet("listener.security.protocol.map") && _plan.Named.Except(_plan.Used).Any(name => IsOf(key, name));
+        (!isBroker && IsOf(key, BrokerConfig.SchemaRegistryListenerName))
+        || (values.IsSet("listener.security.protocol.map")
+            && _plan.Named.Except(_plan.Used).Any(name => IsOf(key, name)));
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using FastLog.Configs;
+using FastLog.Http;
 using FastLog.Security.Authorization;
 
 namespace FastLog.WebConsole;
@@ -21,17 +22,10 @@ public sealed record ConsoleNode(
     // Opening http.listeners for Prometheus must not hand out records and a delete button by the way.
     internal bool ServesOtherMachines => Config.HttpConsoleMode is not null;
 
-    private IEnumerable<string> HostNames =>
-    [
-        "localhost",
-        Config.MachineHostName,
-        .. Config.HttpListeners.Select(listener => listener.Host),
-        .. Config.AdvertisedListeners.Select(listener => listener.Host),
-        .. Config.HttpConsoleHosts,
-    ];
+    /// <summary>How the console reaches the node's schema registry; null when that is off. The handler is shared, and
+    /// not to be disposed.</summary>
+    public (Uri Url, HttpMessageHandler Handler)? SchemaRegistry { get; init; }
 
-    /// <summary>Whether a request with this Host header is meant for this node. Another site can point its own name at
-    /// this address (DNS rebinding), and would then be the same origin.</summary>
-    internal bool IsCalled(string host) =>
-        HostNames.Contains(host, StringComparer.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _);
+    /// <inheritdoc cref="BrowserRules.IsOwnHost"/>
+    internal bool IsCalled(string host) => BrowserRules.IsOwnHost(Config, host);
 }

@@ -1,11 +1,10 @@
 using System.Net;
-using System.Net.Sockets;
 using FastLog.Broker;
 using FastLog.Broker.Authorization;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
+using FastLog.Http;
 using FastLog.Metadata.Images;
-using FastLog.Network;
 using FastLog.WebConsole;
 using FastLog.WebConsole.Health;
 using FastLog.WebConsole.Http;
@@ -19,8 +18,6 @@ namespace FastLog.Hosting;
 /// </summary>
 internal sealed class BackgroundConsole : IAsyncDisposable
 {
-    private const int Backlog = 64;
-
     private readonly HttpSockets? _sockets;
     private readonly BrokerConfig _config;
     private readonly ILogger _log;
@@ -49,7 +46,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
 
         try
         {
-            return new BackgroundConsole(Listen(config.HttpListeners), config, log);
+            return new BackgroundConsole(HttpSockets.Listen(config.HttpListeners), config, log);
         }
         catch (IOException failure) when (config.AreHttpListenersGiven)
         {
@@ -64,14 +61,17 @@ internal sealed class BackgroundConsole : IAsyncDisposable
     }
 
     /// <summary>Serves the broker's metrics, health and console, after a delay and in the background.</summary>
-    public void Start(BrokerServer server, TimeSpan delay)
+    public void Start(BrokerServer server, BackgroundRegistry registry, TimeSpan delay)
     {
         if (_sockets is null)
         {
             return;
         }
 
-        var node = new ConsoleNode(_config, server.EndPoints, () => AclImage.Of(server.Image).All);
+        var node = new ConsoleNode(_config, server.EndPoints, () => AclImage.Of(server.Image).All)
+        {
+            SchemaRegistry = registry.OwnClient,
+        };
         foreach (var endPoint in EndPoints)
         {
             _log.LogInformation("Metrics on http://{EndPoint}/metrics", endPoint);
@@ -95,26 +95,6 @@ internal sealed class BackgroundConsole : IAsyncDisposable
 
         _sockets?.Dispose();
         _stop.Dispose();
-    }
-
-    // All addresses or none.
-    private static HttpSockets Listen(IEnumerable<HttpEndPoint> endPoints)
-    {
-        var sockets = new List<Socket>();
-        foreach (var endPoint in endPoints)
-        {
-            try
-            {
-                sockets.AddRange(BoundSockets.Listen(endPoint.Host, endPoint.Port, Backlog));
-            }
-            catch (SocketException failure)
-            {
-                sockets.ForEach(socket => socket.Dispose());
-                throw new IOException($"cannot listen on {endPoint}: {failure.Message}", failure);
-            }
-        }
-
-        return new HttpSockets(sockets);
     }
 
     private static Func<HttpReader, Task<HttpAccess>>? GuardOf(BrokerServer server)

@@ -16,14 +16,21 @@ public sealed class NodeHost : IAsyncDisposable
     public const string LoggerName = "fastlog.Server";
 
     private readonly BackgroundConsole _console;
+    private readonly BackgroundRegistry _registry;
     private readonly BackgroundBalancing _balancing;
     private Task? _stopped;
 
-    private NodeHost(BrokerConfig config, BrokerServer server, BackgroundConsole console, NodeHostOptions options)
+    private NodeHost(
+        BrokerConfig config,
+        BrokerServer server,
+        BackgroundConsole console,
+        BackgroundRegistry registry,
+        NodeHostOptions options)
     {
         Config = config;
         Server = server;
         _console = console;
+        _registry = registry;
         _balancing = new BackgroundBalancing(server.Node, options.Loggers, options.Time);
     }
 
@@ -44,6 +51,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     /// <summary>Where HTTP is served. A request that comes before the endpoint has started waits for it.</summary>
     public IReadOnlyList<IPEndPoint> HttpEndPoints => _console.EndPoints;
+
+    /// <summary>Where a client on this machine finds the schema registry; null when it is off.</summary>
+    public Uri? SchemaRegistryUrl => _registry.Url;
 
     /// <summary>Completes with the reason when the node cannot go on, as when its last disk has failed.</summary>
     public Task<string> Failed => Server.Failed;
@@ -85,18 +95,22 @@ public sealed class NodeHost : IAsyncDisposable
         var log = options.Loggers.CreateLogger(LoggerName);
         await new ListenerHosts(log, options.Time).WaitAsync(config, cancellationToken).ConfigureAwait(false);
         var console = BackgroundConsole.Bind(config, log);
+        var registry = new BackgroundRegistry(config, options);
         BrokerServer? server = null;
         try
         {
+            registry.Bind();
             server = await BrokerServer
                 .StartAsync(config, options.Files, options.Loggers, options.Time, cancellationToken)
                 .ConfigureAwait(false);
-            console.Start(server, options.HttpStartDelay);
-            return new NodeHost(config, server, console, options);
+            registry.Start(server, log);
+            console.Start(server, registry, options.HttpStartDelay);
+            return new NodeHost(config, server, console, registry, options);
         }
         catch
         {
             await console.DisposeAsync().ConfigureAwait(false);
+            await registry.DisposeAsync().ConfigureAwait(false);
             if (server is not null)
             {
                 await server.DisposeAsync().ConfigureAwait(false);
@@ -118,6 +132,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             await _balancing.DisposeAsync().ConfigureAwait(false);
             await _console.DisposeAsync().ConfigureAwait(false);
+            await _registry.DisposeAsync().ConfigureAwait(false);
         }
     }
 }

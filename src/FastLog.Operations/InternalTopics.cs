@@ -14,6 +14,7 @@ public static class InternalTopics
         [ConsumerOffsets] = "every group's offsets",
         ["__transaction_state"] = "the state of every transaction",
         ["__share_group_state"] = "the progress of every share group",
+        ["_schemas"] = "the schema of every schema id",
     };
 
     /// <summary>Refuses to delete an internal topic or to add partitions to it. With another number of partitions the

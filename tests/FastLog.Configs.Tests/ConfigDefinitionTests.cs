@@ -46,11 +46,14 @@ public sealed class ConfigDefinitionTests
             "logger.format",
             "metrics.kafka.names.enable",
             "num.sync.threads.per.data.dir",
+            "schema.registry.listeners",
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
         // Those of Kafka 4.0, and group.share.max.share.sessions of 4.1.
         Assert.Equal(301, BrokerConfigDefinitions.All.Count - own.Length);
-        Assert.Equal(33, TopicConfigDefinitions.All.Count);
+        var ofConfluent = TopicConfigDefinitions.All.Where(key => key.Name.StartsWith("confluent.")).ToList();
+        Assert.Equal(4, ofConfluent.Count);
+        Assert.Equal(33, TopicConfigDefinitions.All.Count - ofConfluent.Count);
         Assert.All(
             BrokerConfigDefinitions.All.Concat(TopicConfigDefinitions.All),
             definition => Assert.EndsWith(".", definition.Documentation, StringComparison.Ordinal));

@@ -1,4 +1,3 @@
-using FastLog.Protocol;
 using FastLog.Security;
 using FastLog.Security.Authorization;
 using FastLog.Security.Properties;
@@ -30,8 +29,8 @@ internal sealed class AuditLog(ILoggerFactory loggers)
     /// <param name="right">What he needs for it.</param>
     /// <param name="name">The resource's name.</param>
     /// <param name="api">The request that he needs it for.</param>
-    public void Write(
-        bool isAllowed, KafkaPrincipal principal, string host, Right right, string name, ApiKey api) => _log.Log(
+    public void Write<TApi>(
+        bool isAllowed, KafkaPrincipal principal, string host, Right right, string name, TApi api) => _log.Log(
         isAllowed ? LogLevel.Debug : LogLevel.Information,
         "{Principal} is {Decision}: {Operation} on {ResourceType} {ResourceName}, from {Host} for {Api}",
         Quoted.Plain(principal.ToString(), NameLengthMax),

@@ -1,6 +1,5 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
-using FastLog.Protocol;
 using FastLog.Security;
 using FastLog.Security.Authorization;
 using Microsoft.Extensions.Logging;
@@ -53,7 +52,7 @@ internal sealed class Authorizer
     /// <param name="api">What he wants it for.</param>
     /// <param name="isAsked">Whether he asked for the very resource; one that is only left out of a list is nothing to
     /// tell of.</param>
-    public bool Has(in Requester who, Right right, string name, ApiKey api, bool isAsked)
+    public bool Has<TApi>(in Requester who, Right right, string name, TApi api, bool isAsked)
     {
         var rules = Rules;
         var has = AclOperations.Has(rules.OperationsOf(who.Principal, who.Host, right.Resource, name), right.Operation)

@@ -1,10 +1,12 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using FastLog.Broker.Authentication;
 using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Security;
 using FastLog.Security.Authentication;
 using FastLog.Security.Authorization;
+using FastLog.Security.Tls;
 
 namespace FastLog.Broker.Authorization;
 
@@ -43,18 +45,8 @@ internal sealed class ClusterReaders(
     /// <param name="address">Where he is.</param>
     public async Task<ReadingRight> CheckAsync(string? name, string password, IPAddress address)
     {
-        // ANONYMOUS often has rights for the sake of a listener between nodes, which others cannot reach.
-        if (name is null && config().HasLogins)
+        if (await LogInAsync(name, password).ConfigureAwait(false) is not { } principal)
         {
-            return ReadingRight.Unknown;
-        }
-
-        var listeners = config().SaslListeners.Values.ToList();
-        var principal = name is null ? KafkaPrincipal.Anonymous : LogIn(listeners, name, password);
-        if (principal is null)
-        {
-            var delayMs = listeners.Select(listener => listener.FailureDelayMs).DefaultIfEmpty(FailureDelayMs).Max();
-            await Task.Delay(TimeSpan.FromMilliseconds(delayMs), time).ConfigureAwait(false);
             return ReadingRight.Unknown;
         }
 
@@ -64,6 +56,50 @@ internal sealed class ClusterReaders(
             who, Describing, AclBinding.ClusterName, ApiKey.DescribeCluster, isAsked: name is not null)
             ? ReadingRight.Allowed
             : name is null ? ReadingRight.Unknown : ReadingRight.Forbidden;
+    }
+
+    /// <summary>Finds out who asks the schema registry: by his password, or else by his certificate.</summary>
+    /// <returns>Null when he must say who he is, or his password is wrong.</returns>
+    public async Task<HttpUser?> IdentifyAsync(
+        string? name, string password, X509Certificate2? certificate, IPAddress address)
+    {
+        var tls = config().ListenerTls;
+        KafkaPrincipal? principal = null;
+        if (name is null && certificate is not null)
+        {
+            principal = tls[BrokerConfig.SchemaRegistryListenerName].PrincipalMappingRules.PrincipalOf(certificate);
+        }
+        else if (name is not null && (config().HasLogins || authorizer is not null))
+        {
+            principal = await LogInAsync(name, password).ConfigureAwait(false);
+        }
+        else if (!config().Listeners.Any(listener =>
+            tls.GetValueOrDefault(listener.Name) is { ClientCertificates: not ClientCertificates.None }))
+        {
+            // A cluster that knows nobody takes clients that still have the password of their registry before.
+            principal = await LogInAsync(null, "").ConfigureAwait(false);
+        }
+
+        return principal is null ? null : new HttpUser(new Requester(principal, ClientHost.Of(address)), authorizer);
+    }
+
+    private async Task<KafkaPrincipal?> LogInAsync(string? name, string password)
+    {
+        if (name is null)
+        {
+            // ANONYMOUS often has rights for the sake of a listener between nodes, which others cannot reach.
+            return config().HasLogins ? null : KafkaPrincipal.Anonymous;
+        }
+
+        var listeners = config().SaslListeners.Values.ToList();
+        var principal = LogIn(listeners, name, password);
+        if (principal is null)
+        {
+            var delayMs = listeners.Select(listener => listener.FailureDelayMs).DefaultIfEmpty(FailureDelayMs).Max();
+            await Task.Delay(TimeSpan.FromMilliseconds(delayMs), time).ConfigureAwait(false);
+        }
+
+        return principal;
     }
 
     private KafkaPrincipal? LogIn(List<SaslServerOptions> listeners, string name, string password)

@@ -64,21 +64,22 @@ internal sealed class ProduceOperation(
             return;
         }
 
-        Refuse(entry, error, appended.Message);
-        foreach (var blamed in appended.RecordErrors ?? [])
+        Refuse(entry, error, appended.Message, appended.RecordErrors);
+    }
+
+    /// <summary>Says in a partition's entry why nothing was appended.</summary>
+    public void Refuse(
+        Entry entry, ErrorCode error, string? message = null, IReadOnlyList<AppendRecordError>? records = null)
+    {
+        Fail(entry, error);
+        entry.LogStartOffset = -1;
+        entry.ErrorMessage = message;
+        foreach (var blamed in records ?? [])
         {
             var recordError = entry.RecordErrors.Add();
             recordError.BatchIndex = blamed.RecordIndex;
             recordError.BatchIndexErrorMessage = blamed.Message;
         }
-    }
-
-    /// <summary>Says in a partition's entry why nothing was appended.</summary>
-    public void Refuse(Entry entry, ErrorCode error, string? message = null)
-    {
-        Fail(entry, error);
-        entry.LogStartOffset = -1;
-        entry.ErrorMessage = message;
     }
 
     /// <summary>The answer waits until what this returns is settled.</summary>

@@ -10,6 +10,7 @@ using FastLog.Broker.Loggers;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Schemas;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Topics;
 using FastLog.Cluster;
@@ -17,6 +18,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Records;
+using FastLog.Security.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Broker.Listeners;
@@ -24,6 +26,8 @@ namespace FastLog.Broker.Listeners;
 /// <summary>What a node does as a broker: listeners for clients, their handlers, and the coordinators.</summary>
 internal sealed class ClientService : NodeService, IAsyncDisposable
 {
+    private readonly CancellationTokenSource _stopping = new();
+
     /// <summary>Wires the parts; nothing is open before <see cref="StartAsync"/>.</summary>
     /// <param name="node">The node, which is started.</param>
     /// <param name="view">The same, as handlers see it.</param>
@@ -54,6 +58,12 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Controller = controller;
         Hints = new LeaderHints(view);
         Topics = new TopicCreation(controller, view, config);
+        var forSchemas = new CoordinatorContext(
+            node, BackgroundWork.OnPool, time, loggers.CreateLogger<SchemaTopic>(), _stopping.Token);
+        Registry = new RegistryAccess(
+            new SchemaTopic(forSchemas, Topics, node.Channel),
+            new ClusterReaders(authorizer, logins, () => node.Config, time),
+            channels.Of(BrokerConfig.SchemaRegistryListenerName) as TlsServerChannels);
         Configs = new BrokerConfigGate(node, channels, controller.AskAsync)
         {
             WhenKnownAsync = controller.WhenKnownAsync,
@@ -108,6 +118,9 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
     /// <summary>Creates the topics that are missing.</summary>
     public TopicCreation Topics { get; }
 
+    /// <summary>What the schema registry uses, and what validates for topics that ask.</summary>
+    public RegistryAccess Registry { get; }
+
     /// <summary>The deadlines of requests that wait.</summary>
     public TimerWheel Wheel { get; }
 
@@ -151,6 +164,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
     {
         // Fetches that wait for records are answered with what there is, so that draining does not wait for them.
         Wheel.Stop();
+        await _stopping.CancelAsync().ConfigureAwait(false);
         await Coordinators.DisposeAsync().ConfigureAwait(false);
         await Listener.DisposeAsync().ConfigureAwait(false);
         Wheel.Dispose();

@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Schemas;
 using FastLog.Broker.Topics;
 using FastLog.Cluster;
 using FastLog.Cluster.Events;
@@ -28,11 +29,20 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
     /// <summary>Takes pulses and knows who has stepped back; null where nobody does.</summary>
     public ClusterNode? Node { get; init; }
 
-    protected override bool IsOfNode(DescribeClusterRequest request) => !request.Pulse.IsEmpty;
+    /// <summary>Answers the calls for <c>_schemas</c>; null on a controller's listener.</summary>
+    public SchemaTopic? Schemas { get; init; }
+
+    protected override bool IsOfNode(DescribeClusterRequest request) =>
+        !request.Pulse.IsEmpty || request.SchemaTopicId != Guid.Empty;
 
     internal override ValueTask<DescribeClusterResponse> HandleAsync(
         RequestContext context, DescribeClusterRequest request)
     {
+        if (request.SchemaTopicId != Guid.Empty && Schemas is not null && context.MayBeNode())
+        {
+            return new(Schemas.AnswerAsync(request));
+        }
+
         if (IsOfNode(request))
         {
             return ValueTask.FromResult(context.MayBeNode()

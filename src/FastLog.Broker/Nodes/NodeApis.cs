@@ -23,6 +23,7 @@ internal static class NodeApis
             {
                 Details = new BrokerDetails(broker),
                 Node = broker.Node,
+                Schemas = broker.Registry.Leader,
             }),
         Api.OfControllers(
             ApiKey.DescribeCluster,

@@ -1,3 +1,4 @@
+using System.Buffers;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
 using FastLog.Broker.Requests;
@@ -18,8 +19,8 @@ namespace FastLog.Broker.Producers;
 /// connection's read loop, so that the requests of one connection keep their order; only the answer waits. The first
 /// batch of a transaction waits for its coordinator, and what is behind it on the connection for the batch.
 /// </summary>
-internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate)
-    : RequestHandler
+internal sealed partial class ProduceHandler(
+    ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate) : RequestHandler
 {
     private const short AcksAll = -1;
     private const short ZstdVersionMin = 7;
@@ -94,7 +95,22 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
     {
         var operation = _operations.Rent();
         operation.Begin(context, request.Acks);
-        var failed = AppendAll(request, context, operation, admission, refusals);
+        List<DoubtedBatch>? doubted = null;
+        var failed = AppendAll(request, context, operation, admission, refusals, ref doubted);
+        if (doubted is null)
+        {
+            Answer(request, context, operation, failed);
+            return;
+        }
+
+        context.Response.HoldFollowing();
+        context.Response.MarkWaiting();
+        _ = ValidateLaterAsync(request, context, operation, doubted, failed);
+    }
+
+    private static void Answer(
+        ProduceRequest request, in RequestContext context, ProduceOperation operation, bool failed)
+    {
         if (request.Acks == 0)
         {
             operation.Abandon();
@@ -111,7 +127,8 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
         in RequestContext context,
         ProduceOperation operation,
         ProduceAdmission admission,
-        ProduceRefusals? refusals)
+        ProduceRefusals? refusals,
+        ref List<DoubtedBatch>? doubted)
     {
         var failed = false;
         foreach (var topic in request.TopicData)
@@ -123,13 +140,14 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
             {
                 var entry = topicEntry.PartitionResponses.Add();
                 entry.Index = partition.Index;
-                if (refusal == ErrorCode.None)
-                {
-                    Append(request, topic.Name, partition, context, operation, admission, entry);
-                }
-                else
+                if (refusal != ErrorCode.None)
                 {
                     operation.Refuse(entry, refusal);
+                }
+                else if (Append(request, topic.Name, partition, context, operation, admission, entry) is { } batch)
+                {
+                    (doubted ??= []).Add(batch);
+                    continue;
                 }
 
                 context.State.Traffic?.CountProduce(topic.Name, partition.Records.Bytes, entry.ErrorCode);
@@ -140,7 +158,8 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
         return failed;
     }
 
-    private void Append(
+    /// <returns>The batch, if it must wait for the schema registry; else null.</returns>
+    private DoubtedBatch? Append(
         ProduceRequest request,
         string topic,
         ProduceRequest.PartitionProduceData data,
@@ -163,17 +182,35 @@ internal sealed class ProduceHandler(ReplicaRegistry replicas, TimerWheel wheel,
                 _order.Note(context.State, topic, data.Index, header, refusal);
             }
 
-            return;
+            return null;
         }
 
-        if (_order.Check(context.State, partition!, header) is not ErrorCode.None and var behind)
+        if (partition!.Settings.SchemaValidation is { } asked && !IsKnownToPass(topic, asked, data.Records.Bytes))
+        {
+            return new DoubtedBatch(partition, header, data.Records.Bytes.ToArray(), admission, entry);
+        }
+
+        Replicate(partition, header, data.Records.Bytes, context, operation, admission, entry);
+        return null;
+    }
+
+    private void Replicate(
+        Partition partition,
+        in RecordBatchHeader header,
+        in ReadOnlySequence<byte> batch,
+        in RequestContext context,
+        ProduceOperation operation,
+        ProduceAdmission admission,
+        Entry entry)
+    {
+        if (_order.Check(context.State, partition, header) is not ErrorCode.None and var behind)
         {
             operation.Refuse(entry, behind, BatchOrder.Message);
             return;
         }
 
-        operation.Replicate(partition!, data.Records.Bytes, admission.GuardOf(partition!), entry);
-        _order.Note(context.State, topic, data.Index, header, entry.ErrorCode);
+        operation.Replicate(partition, batch, admission.GuardOf(partition), entry);
+        _order.Note(context.State, partition.Topic, partition.Index, header, entry.ErrorCode);
     }
 
     private static ErrorCode Refuse(

@@ -18,7 +18,10 @@ internal static class ProducerApis
                 broker.Node.Replicas,
                 broker.Wheel,
                 broker.Hints,
-                new ProduceGate(broker.Node, broker.Coordinators.Transactions.Partitions))),
+                new ProduceGate(broker.Node, broker.Coordinators.Transactions.Partitions))
+            {
+                Registry = broker.Registry,
+            }),
         Api.OfBrokers(
             ApiKey.InitProducerId,
             Parts(TransactionalId(Write), OnCluster(IdempotentWrite)),

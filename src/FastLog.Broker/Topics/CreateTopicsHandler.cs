@@ -36,8 +36,8 @@ internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfi
 
     private static bool IsRefused(in RequestContext context, string name, CreateTopicsResponse response)
     {
-        // Nodes make the topics of the coordinators, and need no right but to be nodes.
-        if (InternalTopics.IsInternal(name) && context.MayBeNode())
+        // Nodes make the topics of the coordinators and of the schema registry, and need no right but to be nodes.
+        if ((InternalTopics.IsInternal(name) || name == InternalTopics.Schemas) && context.MayBeNode())
         {
             return false;
         }

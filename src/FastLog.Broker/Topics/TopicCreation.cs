@@ -120,7 +120,8 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
     private bool MayCreate(string name) =>
         TopicNames.Check(name) is null && (config.IsAutoCreateTopicsEnabled || InternalTopics.IsInternal(name));
 
-    private NewTopic Describe(string name) => name switch
+    /// <summary>How a topic is created that nobody creates by hand.</summary>
+    public NewTopic Describe(string name) => name switch
     {
         InternalTopics.ConsumerOffsets => Coordinator(
             name,
@@ -130,6 +131,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
             "producer"),
         InternalTopics.TransactionState => TransactionState(),
         InternalTopics.ShareGroupState => ShareGroupState(config.Shares),
+        InternalTopics.Schemas => Schemas(),
         _ => new NewTopic { Name = name, NumPartitions = -1, ReplicationFactor = -1 },
     };
 
@@ -153,6 +155,19 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
             "producer");
         Configure(topic, "min.insync.replicas", shares.InSyncReplicasMin.ToString(CultureInfo.InvariantCulture));
         // A snapshot takes up to 40 bytes for each of share.partition.max.record.locks.
+        Configure(topic, "max.message.bytes", "8388608");
+        return topic;
+    }
+
+    private NewTopic Schemas()
+    {
+        var topic = Coordinator(
+            InternalTopics.Schemas, 1, config.OffsetsTopicReplicationFactor, config.OffsetsTopicSegmentBytes,
+            "producer");
+        // A schema that is lost leaves its id to another one.
+        Configure(topic, "min.insync.replicas", topic.ReplicationFactor > 2 ? "2" : "1");
+        Configure(topic, "unclean.leader.election.enable", "false");
+        Configure(topic, "flush.messages", "1");
         Configure(topic, "max.message.bytes", "8388608");
         return topic;
     }

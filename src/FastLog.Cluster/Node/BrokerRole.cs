@@ -222,7 +222,8 @@ internal sealed class BrokerRole : IAsyncDisposable
             listener.SecurityProtocol = endPoint.SecurityProtocol;
         }
 
-        foreach (var supported in FeatureLevels.Supported.Concat([FeatureLevels.ReplicaReports, FeatureLevels.Pulses]))
+        SupportedFeature[] own = [FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Schemas];
+        foreach (var supported in FeatureLevels.Supported.Concat(own))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
+using FastLog.Http;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Exposition;
 using FastLog.WebConsole.Health;

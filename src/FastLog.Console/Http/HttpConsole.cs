@@ -1,17 +1,13 @@
-using System.Net;
+using FastLog.Http;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Health;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace FastLog.WebConsole.Http;
 
 /// <summary>
-/// The HTTP endpoint of one broker: Kestrel on sockets that are bound already, without a host, a configuration or a log
-/// of its own. Lifecycle: <see cref="StartAsync"/>, then DisposeAsync, which cuts what is under way.
+/// The HTTP endpoint of one broker. Lifecycle: <see cref="StartAsync"/>, then DisposeAsync, which cuts what is under
+/// way.
 /// </summary>
 public sealed class HttpConsole : IAsyncDisposable
 {
@@ -20,27 +16,19 @@ public sealed class HttpConsole : IAsyncDisposable
     // The cursor of a page of records names every partition of its topic.
     private const int RequestLineBytesMax = 64 * 1024;
 
-    private readonly KestrelServer _kestrel;
+    private readonly HttpServer _server;
     private readonly MetricsCollector _collector;
     private readonly ProcessMetrics _process;
     private readonly ConsoleSite? _site;
 
     private HttpConsole(HttpSockets sockets, object scope, ILogger logger, ConsoleNode? node)
     {
-        var options = new KestrelServerOptions { AddServerHeader = false };
-        options.Limits.MaxConcurrentConnections = ConnectionsMax;
-        options.Limits.MaxRequestBodySize = 0;
-        options.Limits.MaxRequestLineSize = RequestLineBytesMax;
-        foreach (IPEndPoint endPoint in sockets.EndPoints)
+        _server = new HttpServer(sockets, limits =>
         {
-            options.Listen(endPoint, listen => listen.Protocols = HttpProtocols.Http1);
-        }
-
-        var transport = new SocketTransportOptions { CreateBoundListenSocket = sockets.Find, IOQueueCount = 1 };
-        _kestrel = new KestrelServer(
-            Options.Create(options),
-            new SocketTransportFactory(Options.Create(transport), NullLoggerFactory.Instance),
-            NullLoggerFactory.Instance);
+            limits.MaxConcurrentConnections = ConnectionsMax;
+            limits.MaxRequestBodySize = 0;
+            limits.MaxRequestLineSize = RequestLineBytesMax;
+        });
         _process = new ProcessMetrics(scope);
         _collector = new MetricsCollector(scope, logger);
         _site = node is { IsOff: false } ? new ConsoleSite(node, _collector, scope, logger) : null;
@@ -71,15 +59,14 @@ public sealed class HttpConsole : IAsyncDisposable
             KafkaTimes = node is { Config.HasKafkaMetricNames: true } ? new(TimeProvider.System) : null,
             IsOwnHost = node is { Config.HasLogins: true } ? node.IsCalled : null,
         };
-        await console._kestrel.StartAsync(application, CancellationToken.None).ConfigureAwait(false);
+        await console._server.StartAsync(application).ConfigureAwait(false);
         return console;
     }
 
     /// <summary>Ends at once: whoever scrapes now asks again later.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _kestrel.StopAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);
-        _kestrel.Dispose();
+        await _server.DisposeAsync().ConfigureAwait(false);
         if (_site is not null)
         {
             await _site.DisposeAsync().ConfigureAwait(false);

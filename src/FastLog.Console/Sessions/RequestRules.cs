@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Security.Cryptography;
 using System.Text;
+using FastLog.Http;
 using FastLog.Security.Authorization;
 using FastLog.WebConsole.Api;
 using Microsoft.AspNetCore.Http;
@@ -22,7 +23,7 @@ internal sealed class RequestRules(ConsoleNode node)
     /// <summary>Checks where any request comes from.</summary>
     public void CheckOrigin(HttpContext context)
     {
-        var (host, headers) = (context.Request.Host, context.Request.Headers);
+        var host = context.Request.Host;
         if (!node.ServesOtherMachines && !IPAddress.IsLoopback(AddressOf(context)))
         {
             throw Refuse("The console serves only its own machine. Set http.console=on or read-only to serve others.");
@@ -33,9 +34,7 @@ internal sealed class RequestRules(ConsoleNode node)
             throw Refuse($"The console does not know the host name {host.Host}. Add it to http.console.hosts.");
         }
 
-        var isOwnOrigin = headers.Origin.Count == 0
-            || headers.Origin == $"http://{host}" || headers.Origin == $"https://{host}";
-        if (!isOwnOrigin || headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site")
+        if (BrowserRules.IsOfOtherSite(context.Request))
         {
             throw Refuse("The request comes from a page of another site. A proxy must pass the Host header on.");
         }

@@ -43,7 +43,9 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
         var reason = resource.Type switch
         {
             ConfigResourceType.Topic => TopicConfig.Validate(
-                config.In(image).Values, values.ToDictionary(pair => pair.Key, pair => (string?)pair.Value, StringComparer.Ordinal)),
+                config.In(image).Values,
+                values.ToDictionary(pair => pair.Key, pair => (string?)pair.Value, StringComparer.Ordinal))
+                ?? (SchemaValidation.IsAskedBy(Current) ? null : WhyNoSchemaValidation(image, values)),
             ConfigResourceType.Group => GroupConfig.Validate(config.In(image).Values, values),
             _ => ClientMetricsConfig.Validate(values),
         };
@@ -55,6 +57,13 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
             ? new Refusal(ErrorCode.UnknownTopicOrPartition, $"The topic '{resource.Name}' does not exist.")
             : null;
     }
+
+    /// <summary>Null unless a topic asks for validation that a broker would not do as its leader.</summary>
+    public static string? WhyNoSchemaValidation(MetadataImage image, IReadOnlyDictionary<string, string> values) =>
+        SchemaValidation.IsAskedBy(values) && Array.Find(image.Brokers.ToArray(), one => !one.KnowsSchemas) is { } old
+            ? $"Broker {old.Id} cannot validate schema ids: it runs Kafka or an earlier FastLog. Upgrade it, or "
+                + "unregister it if it is gone."
+            : null;
 
     private Refusal? CheckTopicName() =>
         NotEmpty("Default topic resources are not allowed.")

@@ -39,7 +39,8 @@ public sealed record ControllerOptions
             DefaultReplicationFactor = config.Given.DefaultReplicationFactor,
             DeleteTopicEnable = config.Given.IsDeleteTopicEnabled,
             CheckTopicConfigs = (image, overrides) =>
-                TopicConfig.Validate(config.In(image).Values, Nullable(overrides)),
+                TopicConfig.Validate(config.In(image).Values, Nullable(overrides))
+                ?? ConfigResourceRules.WhyNoSchemaValidation(image, overrides),
             Config = config,
         };
     }

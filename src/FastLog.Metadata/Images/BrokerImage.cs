@@ -65,6 +65,9 @@ public sealed record BrokerImage
     /// <summary>Whether it announces <see cref="FeatureLevels.Pulses"/>.</summary>
     public bool SendsPulses { get; private init; }
 
+    /// <summary>Whether it announces <see cref="FeatureLevels.Schemas"/>.</summary>
+    public bool KnowsSchemas => Features.Any(one => one.Name == FeatureLevels.Schemas.Name);
+
     /// <summary>Ids of its log directories that are online.</summary>
     public IReadOnlyList<Guid> LogDirectoryIds { get; init; } = [];
 

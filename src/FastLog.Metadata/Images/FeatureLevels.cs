@@ -97,6 +97,12 @@ public static class FeatureLevels
     /// </summary>
     public static SupportedFeature Pulses { get; } = new("fastlog.pulses", 0, 1);
 
+    /// <summary>
+    /// What a broker announces beside them: it validates schema ids, and as the leader of <c>_schemas</c> it takes the
+    /// changes of other brokers' registries. No cluster has a level of it.
+    /// </summary>
+    public static SupportedFeature Schemas { get; } = new("fastlog.schemas", 0, 1);
+
     /// <summary>Whether the metadata has a place for the directories of replicas; older controllers refuse
     /// them.</summary>
     internal static bool HasDirectories(MetadataImage image) =>

@@ -12,6 +12,9 @@ public static class InternalTopics
     /// <summary>What share groups have delivered and acknowledged.</summary>
     public const string ShareGroupState = "__share_group_state";
 
+    /// <summary>The state of the schema registry. To clients it is a topic like any other, as in Kafka.</summary>
+    public const string Schemas = "_schemas";
+
     /// <summary>The metadata log itself; no topic of the image, and nobody may create one of that name.</summary>
     public const string ClusterMetadata = "__cluster_metadata";
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using FastLog.Network.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -45,7 +46,14 @@ public sealed class TlsServerChannels : IChannelBuilder
     public TransportLayer Build(Socket socket, string? peerHost) =>
         new TlsTransportLayer(socket, AuthenticateAsync);
 
-    private async Task AuthenticateAsync(SslStream stream, CancellationToken cancellationToken)
+    /// <summary>Whether a certificate is the one that the next client sees.</summary>
+    public bool Shows(X509Certificate? certificate) =>
+        certificate is not null && _stores.Current.Certificates.Own is { } own
+        && own.TargetCertificate.RawDataMemory.Span.SequenceEqual(certificate.GetRawCertData());
+
+    /// <summary>Does this side of a handshake.</summary>
+    /// <exception cref="AuthenticationException">It failed, or the client's certificate is refused.</exception>
+    public async Task AuthenticateAsync(SslStream stream, CancellationToken cancellationToken)
     {
         var (options, (own, trusted)) = _stores.Current;
         var asks = options.ClientCertificates != ClientCertificates.None;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using FastLog.Configs;
+using FastLog.Http;
 using FastLog.WebConsole.Health;
 using FastLog.WebConsole.Http;
 

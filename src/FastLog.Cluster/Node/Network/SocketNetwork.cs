@@ -25,6 +25,7 @@ internal sealed class SocketNetwork : INodeNetwork
     private readonly PeerConnections _forMarkers;
     private readonly PeerConnections _forShareState;
     private readonly PeerConnections _forDeadLetters;
+    private readonly PeerConnections _forSchemas;
     private readonly ClientSecurity _toBrokers;
     private readonly int _connectTimeoutMs;
 
@@ -56,6 +57,7 @@ internal sealed class SocketNetwork : INodeNetwork
         _forMarkers = new PeerConnections(listenerName: null, toBrokers, _pool);
         _forShareState = new PeerConnections(listenerName: null, toBrokers, _pool);
         _forDeadLetters = new PeerConnections(listenerName: null, toBrokers, _pool);
+        _forSchemas = new PeerConnections(listenerName: null, toBrokers, _pool);
         Quorum = new RaftTransport(_forQuorum);
     }
 
@@ -86,11 +88,12 @@ internal sealed class SocketNetwork : INodeNetwork
             ApiKey.WriteTxnMarkers => _forMarkers,
             >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary => _forShareState,
             ApiKey.Produce => _forDeadLetters,
+            _ when request is DescribeClusterRequest call && call.SchemaTopicId != Guid.Empty => _forSchemas,
             _ => _forBrokers,
         };
         return connections
             .To(endPoint.Host, endPoint.Port)
-            .AskAsync<TResponse, TResponse>(request.ApiKey, _ => request, static response => response, cancellation);
+            .AskAsync<TResponse, TResponse>(request.ApiKey, _ => request, Keep, cancellation);
     }
 
     /// <inheritdoc/>
@@ -145,15 +148,20 @@ internal sealed class SocketNetwork : INodeNetwork
         await _forMarkers.DisposeAsync().ConfigureAwait(false);
         await _forShareState.DisposeAsync().ConfigureAwait(false);
         await _forDeadLetters.DisposeAsync().ConfigureAwait(false);
+        await _forSchemas.DisposeAsync().ConfigureAwait(false);
         _pool.Dispose();
     }
 
-    // An envelope's content refers to the frame, which goes back to the pool.
+    // Bytes refer to the frame, which goes back to the pool.
     private static TResponse Keep<TResponse>(TResponse response)
     {
         if (response is EnvelopeResponse { ResponseData: { } data } envelope)
         {
             envelope.ResponseData = data.ToArray();
+        }
+        else if (response is DescribeClusterResponse cluster)
+        {
+            cluster.SchemaBatches = cluster.SchemaBatches.ToArray();
         }
 
         return response;

@@ -3,7 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace FastLog.WebConsole.Http;
+namespace FastLog.Http;
 
 /// <summary>What somebody may do who asks the console.</summary>
 public enum HttpAccess
@@ -18,7 +18,7 @@ public enum HttpAccess
     Forbidden,
 }
 
-/// <summary>Who asks the console. No record: its text would have the password.</summary>
+/// <summary>Who asks over HTTP. No record: its text would have the password.</summary>
 /// <param name="name">His name; null when he does not say.</param>
 /// <param name="password">His password.</param>
 /// <param name="address">Where from.</param>
@@ -35,7 +35,7 @@ public sealed class HttpReader(string? name, string password, IPAddress address)
 }
 
 /// <summary>Reads from a request who asks: Basic authentication (RFC 7617).</summary>
-internal static class BasicAuthentication
+public static class BasicAuthentication
 {
     /// <summary>What a browser or a scraper is answered that has to say who it is.</summary>
     public const string Challenge = "Basic realm=\"FastLog\", charset=\"UTF-8\"";

@@ -1,0 +1,24 @@
+using FastLog.Security;
+using FastLog.Security.Authorization;
+
+namespace FastLog.Broker.Authorization;
+
+/// <summary>Somebody who asks the schema registry, and what the ACLs allow him.</summary>
+public sealed class HttpUser
+{
+    private readonly Requester _who;
+    private readonly Authorizer? _authorizer;
+
+    internal HttpUser(Requester who, Authorizer? authorizer) => (_who, _authorizer) = (who, authorizer);
+
+    /// <summary>Who he is.</summary>
+    public KafkaPrincipal Principal => _who.Principal;
+
+    /// <summary>Whether he may do something to a resource.</summary>
+    /// <param name="operation">What.</param>
+    /// <param name="type">The type of the resource.</param>
+    /// <param name="name">Its name.</param>
+    /// <param name="isAsked">Whether a refusal is logged: not for what is only left out of a list.</param>
+    public bool May(AclOperation operation, AclResourceType type, string name, bool isAsked) =>
+        _authorizer?.Has(_who, new Right(type, operation), name, "SchemaRegistry", isAsked) ?? true;
+}

@@ -1,0 +1,188 @@
+using System.Net;
+using System.Security.Authentication;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using FastLog.Broker.Authorization;
+using FastLog.Broker.Schemas;
+using FastLog.Configs;
+using FastLog.Http;
+using FastLog.Registry.State;
+using FastLog.Registry.Store;
+using FastLog.Schemas;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Registry.Api;
+
+/// <summary>What every request goes through: who sends it and what, and the answer or the error after it.</summary>
+internal sealed class RegistryApplication(
+    SchemaStore store, RegistryAccess broker, BrokerConfig config, ILogger logger)
+    : IHttpApplication<IFeatureCollection>
+{
+    public const int BodyBytesMax = 8 << 20;
+
+    private static readonly string[] MediaTypes =
+        ["application/vnd.schemaregistry.v1+json", "application/vnd.schemaregistry+json", "application/json"];
+
+    /// <summary>Hears the status of each answer.</summary>
+    public Action<int>? OnAnswered { get; init; }
+
+    public IFeatureCollection CreateContext(IFeatureCollection contextFeatures) => contextFeatures;
+
+    public void DisposeContext(IFeatureCollection context, Exception? exception)
+    {
+    }
+
+    public async Task ProcessRequestAsync(IFeatureCollection context)
+    {
+        var http = new DefaultHttpContext(context);
+        var response = http.Response;
+        JsonNode answer;
+        try
+        {
+            answer = await AnswerAsync(http);
+        }
+        catch (Exception failure) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            var refusal = Explain(failure, http.Request);
+            answer = new JsonObject { ["error_code"] = (int)refusal.Error, ["message"] = refusal.Message };
+            response.StatusCode = refusal.Status;
+            if (refusal.Error == RegistryError.Unauthenticated)
+            {
+                response.Headers.WWWAuthenticate = BasicAuthentication.Challenge;
+            }
+        }
+
+        OnAnswered?.Invoke(response.StatusCode);
+        var body = Encoding.UTF8.GetBytes(
+            answer.GetValueKind() == JsonValueKind.String ? answer.ToString() : answer.ToJsonString(Json.Options));
+        (response.ContentType, response.ContentLength) = (AcceptedType(http.Request) ?? MediaTypes[0], body.Length);
+        response.Headers.XContentTypeOptions = "nosniff";
+        await response.Body.WriteAsync(body);
+    }
+
+    private static string? AcceptedType(HttpRequest request) => request.GetTypedHeaders().Accept switch
+    {
+        [] => MediaTypes[0],
+        var accepted => accepted.OrderByDescending(type => type.Quality ?? 1)
+            .Select(type => type.Type == "*" || type.MediaType == "application/*"
+                ? MediaTypes[0]
+                : Array.Find(MediaTypes, own => type.MediaType.Equals(own, StringComparison.OrdinalIgnoreCase)))
+            .FirstOrDefault(type => type is not null),
+    };
+
+    // From the bytes that were sent: a subject may have an encoded slash in it.
+    private static string[] PathOf(HttpContext http)
+    {
+        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        var segments = target.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        return [.. segments.Skip(target.StartsWith('/') ? 0 : 2).Select(Uri.UnescapeDataString)];
+    }
+
+    private static async Task<JsonObject> ReadBodyAsync(HttpRequest request)
+    {
+        // Clients send a content type with a GET too.
+        if (request.Method is not ("POST" or "PUT"))
+        {
+            return [];
+        }
+
+        var type = request.GetTypedHeaders().ContentType;
+        if (request.ContentType is not null && !MediaTypes.Append("application/octet-stream")
+            .Contains(type?.MediaType.Value, StringComparer.OrdinalIgnoreCase))
+        {
+            throw new RegistryException(RegistryError.UnsupportedMediaType, "HTTP 415 Unsupported Media Type");
+        }
+
+        using var bytes = new MemoryStream();
+        await request.Body.CopyToAsync(bytes, request.HttpContext.RequestAborted);
+        bytes.Position = 0;
+        using var reader = new StreamReader(bytes, type?.Encoding ?? Encoding.UTF8);
+        return bytes.Length == 0 ? [] : Json.ParseObject(Encoding.UTF8.GetBytes(await reader.ReadToEndAsync()));
+    }
+
+    private async Task<JsonNode> AnswerAsync(HttpContext http)
+    {
+        var request = http.Request;
+        CheckBrowser(http);
+        var user = await IdentifyAsync(http);
+        var route = Routes.Get(request.Method, PathOf(http));
+        if (AcceptedType(request) is null)
+        {
+            throw new RegistryException(RegistryError.NotAcceptable, "HTTP 406 Not Acceptable");
+        }
+
+        var call = new Call(store, new Rights(user), request.Query, await ReadBodyAsync(request), http.RequestAborted);
+        var answer = await route(call);
+        if (call.HasChanged)
+        {
+            logger.LogInformation(
+                "Schema registry: {Method} {Path}{Query} by {User} from {Address}",
+                request.Method,
+                request.Path,
+                request.QueryString,
+                user.Principal,
+                http.Connection.RemoteIpAddress);
+        }
+
+        return answer;
+    }
+
+    // Clients in other containers call the registry by names that the node cannot know. So the name counts only for a
+    // browser, and on loopback, where a page could use one to reach what the network cannot.
+    private void CheckBrowser(HttpContext http)
+    {
+        var request = http.Request;
+        if (BrowserRules.IsOfOtherSite(request))
+        {
+            throw new RegistryException(RegistryError.Forbidden, "The request comes from a page of another site.");
+        }
+
+        var isLocal = IPAddress.IsLoopback(http.Connection.LocalIpAddress ?? IPAddress.None);
+        if ((isLocal || request.Headers.Origin.Count > 0)
+            && request.Host.HasValue && !BrowserRules.IsOwnHost(config, request.Host.Host))
+        {
+            throw new RegistryException(
+                RegistryError.Forbidden,
+                $"The registry does not know the host name {request.Host.Host}. Add it to http.console.hosts.");
+        }
+    }
+
+    private async Task<HttpUser> IdentifyAsync(HttpContext http)
+    {
+        var reader = BasicAuthentication.Read(http.Features);
+        var certificate = http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
+        return await broker.IdentifyAsync(reader.Name, reader.Password, certificate, reader.Address)
+            ?? throw new RegistryException(
+                RegistryError.Unauthenticated,
+                reader.Name is null
+                    ? "Log in with the name and password of a PLAIN or SCRAM user, or with a client certificate."
+                    : "The user name or the password is wrong.");
+    }
+
+    private RegistryException Explain(Exception failure, HttpRequest request)
+    {
+        switch (failure)
+        {
+            case RegistryException refusal:
+                return refusal;
+            case SchemaTooLargeException:
+            case BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge }:
+                return new(RegistryError.TooLarge, failure.Message);
+            case SchemaException:
+                return new(RegistryError.InvalidSchema, $"Invalid schema: {failure.Message}");
+            case JsonException:
+                return new(RegistryError.InvalidRequest, $"The request cannot be read. {failure.Message}");
+            case BadHttpRequestException:
+                return new(RegistryError.BadRequest, failure.Message);
+            case AuthenticationException:
+                return new(RegistryError.Unauthenticated, failure.Message);
+            default:
+                logger.LogError(failure, "The schema registry failed to answer {Path}", request.Path);
+                return new(RegistryError.Internal, "The registry failed. The broker's log says why.");
+        }
+    }
+}

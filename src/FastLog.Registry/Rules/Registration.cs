@@ -1,0 +1,91 @@
+using FastLog.Registry.State;
+
+namespace FastLog.Registry.Rules;
+
+/// <summary>A request to register a schema.</summary>
+/// <param name="Subject">Where.</param>
+/// <param name="Content">The schema as it was sent.</param>
+/// <param name="IsNormalized">Whether it is to be normalized.</param>
+/// <param name="Id">The id that it is to have, for an import.</param>
+/// <param name="Version">The version that it is to have.</param>
+internal sealed record Registration(
+    string Subject, SchemaContent Content, bool IsNormalized = false, int? Id = null, int? Version = null)
+{
+    public Change<StoredSchema> Decide(RegistryState state)
+    {
+        if (Subjects.NameOf(Subject).Length == 0)
+        {
+            throw new RegistryException(RegistryError.InvalidSubject, "The subject has no name.");
+        }
+
+        var candidate = new Candidate(state, Subject, Content, IsNormalized);
+        var isImport = state.ModeOf(Subject) == Settings.Import;
+        if (candidate.FindVersion(withDeleted: false) is { } known
+            && (Id ?? known.Id) == known.Id && (Version ?? known.Version) == known.Version)
+        {
+            return new(known);
+        }
+
+        state.CheckWritable(Subject);
+        var nextVersion = Next(state.Find(Subject, RegistryState.Latest, withDeleted: true)?.Version ?? 0, "versions");
+        var schema = isImport ? Import(state, candidate, Version ?? nextVersion) : Add(state, candidate, nextVersion);
+        return new(schema, SchemaRecord.Of(schema));
+    }
+
+    private static int Next(int highest, string what) =>
+        highest < int.MaxValue ? highest + 1 : throw NotPermitted($"The {what} are used up.");
+
+    private static RegistryException NotPermitted(string why) => new(RegistryError.NotPermitted, why);
+
+    private StoredSchema Add(RegistryState state, Candidate candidate, int version)
+    {
+        if (Id is not null)
+        {
+            throw NotPermitted($"Subject '{Subject}' is not in the mode IMPORT, so a request cannot choose the id.");
+        }
+
+        if ((Version ?? version) != version)
+        {
+            throw new RegistryException(
+                RegistryError.InvalidSchema, $"The next version of subject '{Subject}' is {version}, not {Version}.");
+        }
+
+        var content = candidate.Content;
+        if (candidate.Check() is { Count: > 0 } faults)
+        {
+            throw new RegistryException(
+                RegistryError.Incompatible,
+                $"Schema being registered is incompatible with an earlier schema for subject \"{Subject}\" "
+                + $"({state.ConfigOf(Subject)[Settings.Level]}): {string.Join(" ", faults)}");
+        }
+
+        var guid = content.Digest();
+        var same = state.ByGuid.GetValueOrDefault(guid, []).Find(
+            schema => schema.Content == content && Subjects.ContextOf(schema.Subject) == Subjects.ContextOf(Subject));
+        return new StoredSchema(Subject, version, same?.Id ?? Next(state.HighestId, "ids"), content, guid);
+    }
+
+    private StoredSchema Import(RegistryState state, Candidate candidate, int version)
+    {
+        if (Id is not { } id)
+        {
+            throw NotPermitted($"Subject '{Subject}' is in the mode IMPORT, so a request must name the id.");
+        }
+
+        var context = Subjects.ContextOf(Subject);
+        var same = state.WithId(id, context).Find(schema => Subjects.ContextOf(schema.Subject) == context);
+        if (same is not null && same.Content != candidate.Content && !candidate.IsSameAs(same))
+        {
+            throw NotPermitted($"Id {id} belongs to another schema, and is not given twice.");
+        }
+
+        if (state.Find(Subject, version, withDeleted: true) is { } taken && taken.Id != id)
+        {
+            throw new RegistryException(
+                RegistryError.IdMismatch, $"Version {version} of subject '{Subject}' has id {taken.Id}, not {id}.");
+        }
+
+        var content = same?.Content ?? candidate.Content;
+        return new StoredSchema(Subject, version, id, content, same?.Guid ?? content.Digest());
+    }
+}

@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace FastLog.Registry.State;
+
+/// <content>How a record changes the state. Types and fields that are not known here are passed over.</content>
+internal sealed partial record RegistryState
+{
+    /// <param name="record">The next record.</param>
+    /// <param name="problem">Why it could not be read; null when it could.</param>
+    public RegistryState Apply(SchemaRecord record, out string? problem)
+    {
+        var state = this;
+        problem = null;
+        try
+        {
+            var json = record.ParseKey();
+            var type = json.Text("keytype") ?? throw new JsonException("The key has no keytype.");
+            var version = type == RecordKey.Schema ? json.Number("version") ?? 0 : 0;
+            var key = new RecordKey(type, json.Text("subject"), version);
+            var value = record.ParseValue();
+            if (type == RecordKey.Schema || key == RecordKey.HighestId)
+            {
+                // Also of a schema that cannot be read here: records may carry its id.
+                state = this with { HighestId = Math.Max(HighestId, value?.Number("id") ?? 0) };
+            }
+
+            return state.Apply(key, value).NoteSpelling(key, record);
+        }
+        catch (JsonException e)
+        {
+            problem = e.Message;
+            return state;
+        }
+    }
+
+    private static ImmutableDictionary<TKey, ImmutableList<StoredSchema>> Replace<TKey>(
+        ImmutableDictionary<TKey, ImmutableList<StoredSchema>> index,
+        Func<StoredSchema, TKey> keyOf,
+        StoredSchema? before,
+        StoredSchema? after)
+        where TKey : notnull
+    {
+        if (before is not null)
+        {
+            var left = index[keyOf(before)].Remove(before);
+            index = left.IsEmpty ? index.Remove(keyOf(before)) : index.SetItem(keyOf(before), left);
+        }
+
+        return after is null
+            ? index
+            : index.SetItem(keyOf(after), index.GetValueOrDefault(keyOf(after), []).Add(after));
+    }
+
+    private static StoredSchema ReadSchema(string subject, int version, JsonObject value)
+    {
+        var content = SchemaContent.Read(value);
+        var id = value.Number("id") ?? throw new JsonException("The schema has no id.");
+        var guid = Guid.TryParse(value.Text("guid"), out var stored) ? stored : content.Digest();
+        var schema = new StoredSchema(subject, version, id, content, guid);
+        return value.Flag("deleted") == true ? schema.AsDeleted() : schema;
+    }
+
+    private RegistryState Apply(RecordKey key, JsonObject? value) => (key.Type, key.Subject, value) switch
+    {
+        (RecordKey.Schema, { } subject, _) =>
+            Put(subject, key.Version, value is null ? null : ReadSchema(subject, key.Version, value)),
+        (RecordKey.Config or RecordKey.Mode, _, null) => this with { Settings = Settings.Remove(key) },
+        (RecordKey.Config or RecordKey.Mode, _, _) =>
+            this with { Settings = Settings.SetItem(key, value.ToJsonString(Json.Options)) },
+        (RecordKey.DeleteSubject, { } subject, not null) => VersionsOf(subject, withDeleted: false)
+            .Where(schema => schema.Version <= value.Number("version"))
+            .Aggregate(this, (state, schema) => state.Put(subject, schema.Version, schema.AsDeleted())),
+        (RecordKey.ClearSubject, var subject, not null) => (subject is null ? All : VersionsOf(subject))
+            .Where(schema => schema.IsDeleted)
+            .Aggregate(this, (state, schema) => state.Put(schema.Subject, schema.Version, null)),
+        _ => this,
+    };
+
+    private RegistryState Put(string subject, int version, StoredSchema? schema)
+    {
+        var versions = VersionsOf(subject);
+        var index = versions.IsEmpty ? 0 : versions.FindLastIndex(other => other.Version < version) + 1;
+        var before = index < versions.Count && versions[index].Version == version ? versions[index] : null;
+        versions = before is null ? versions : versions.RemoveAt(index);
+        versions = schema is null ? versions : versions.Insert(index, schema);
+        return this with
+        {
+            BySubject = versions.IsEmpty ? BySubject.Remove(subject) : BySubject.SetItem(subject, versions),
+            ById = Replace(ById, one => one.Id, before, schema),
+            ByGuid = Replace(ByGuid, one => one.Guid, before, schema),
+        };
+    }
+
+    private RegistryState NoteSpelling(RecordKey key, SchemaRecord record)
+    {
+        if (key.Type is not (RecordKey.Schema or RecordKey.Config or RecordKey.Mode) || record.Key == key.ToString())
+        {
+            return this;
+        }
+
+        var known = Spellings.GetValueOrDefault(key, []);
+        known = record.Value is null ? known.Remove(record.Key) : known.Add(record.Key);
+        return this with { Spellings = known.IsEmpty ? Spellings.Remove(key) : Spellings.SetItem(key, known) };
+    }
+}

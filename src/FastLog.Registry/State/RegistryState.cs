@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using FastLog.Schemas;
+using Versions = System.Collections.Immutable.ImmutableList<FastLog.Registry.State.StoredSchema>;
+
+namespace FastLog.Registry.State;
+
+/// <summary>What the records of <c>_schemas</c> say up to an offset. Immutable, so readers take no lock.</summary>
+internal sealed partial record RegistryState
+{
+    /// <summary>Stands for the newest version.</summary>
+    public const int Latest = -1;
+
+    public static RegistryState Empty { get; } = new();
+
+    public Guid TopicId { get; init; }
+
+    /// <summary>All records below this offset are applied.</summary>
+    public long EndOffset { get; init; }
+
+    /// <summary>The highest id that was ever given, in any context.</summary>
+    public int HighestId { get; private init; }
+
+    /// <summary>The versions of each subject, the oldest first, soft-deleted ones among them.</summary>
+    public ImmutableSortedDictionary<string, Versions> BySubject { get; private init; } =
+        ImmutableSortedDictionary.Create<string, Versions>(StringComparer.Ordinal);
+
+    public ImmutableDictionary<int, Versions> ById { get; private init; } = [];
+
+    public ImmutableDictionary<Guid, Versions> ByGuid { get; private init; } = [];
+
+    /// <summary>The values of the CONFIG and MODE records.</summary>
+    public ImmutableDictionary<RecordKey, string> Settings { get; private init; } = [];
+
+    public IEnumerable<StoredSchema> All => BySubject.Values.SelectMany(versions => versions);
+
+    /// <summary>The other ways in which other registries have written a key.</summary>
+    private ImmutableDictionary<RecordKey, ImmutableHashSet<string>> Spellings { get; init; } = [];
+
+    public Versions VersionsOf(string subject) => BySubject.TryGetValue(subject, out var versions) ? versions : [];
+
+    public List<StoredSchema> VersionsOf(string subject, bool withDeleted) =>
+        [.. VersionsOf(subject).Where(schema => withDeleted || !schema.IsDeleted)];
+
+    public StoredSchema? Find(string subject, int version, bool withDeleted) => VersionsOf(subject).FindLast(
+        schema => (version == Latest || schema.Version == version) && (withDeleted || !schema.IsDeleted));
+
+    /// <exception cref="RegistryException">There is no such subject or version.</exception>
+    public StoredSchema Get(string subject, int version, bool withDeleted) =>
+        Find(subject, version, withDeleted)
+        ?? throw (Find(subject, Latest, withDeleted) is null
+            ? RegistryException.NoSubject(subject)
+            : RegistryException.NoVersion(version));
+
+    /// <summary>The versions that have an id. Other registries count ids in each context apart.</summary>
+    public List<StoredSchema> WithId(int id, string context)
+    {
+        var byContext = ById.GetValueOrDefault(id, []).ToLookup(schema => Subjects.ContextOf(schema.Subject));
+        return byContext.Contains(context) || context != Subjects.DefaultContext
+            ? [.. byContext[context]]
+            : [.. byContext.MinBy(group => group.Key, StringComparer.Ordinal) ?? Enumerable.Empty<StoredSchema>()];
+    }
+
+    public IEnumerable<StoredSchema> Referring(StoredSchema target) => All.Where(schema =>
+        schema.References.Any(reference => (reference.Subject, reference.Version) == (target.Subject, target.Version)));
+
+    /// <summary>Parses a schema of a subject with all that it refers to.</summary>
+    /// <exception cref="SchemaException">It is invalid, or a reference leads nowhere.</exception>
+    public ParsedSchema Parse(SchemaSource source, string subject, bool isStrict = false)
+    {
+        var context = Subjects.ContextOf(subject);
+        return ParsedSchema.Parse(source, Resolve, isStrict);
+
+        SchemaSource? Resolve(SchemaReference reference) =>
+            Find(Subjects.Qualify(reference.Subject, context), reference.Version, withDeleted: true) is { } found
+                ? found.Content.Source with { References = [.. found.References] }
+                : null;
+    }
+
+    /// <summary>What deletes a key. A record under another spelling would else come back after compaction.</summary>
+    public IEnumerable<SchemaRecord> Tombstones(RecordKey key) =>
+        Spellings.GetValueOrDefault(key, []).Order(StringComparer.Ordinal).Prepend(key.ToString())
+            .Select(spelling => new SchemaRecord(spelling, null));
+}
