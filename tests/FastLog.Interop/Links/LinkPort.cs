@@ -77,7 +77,7 @@ internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsy
         try
         {
             accepted.NoDelay = onward.NoDelay = true;
-            var from = links.NodeOf(accepted);
+            var from = await links.NodeOfAsync(accepted);
             await onward.ConnectAsync(IPAddress.Loopback, nodePort);
 
             // One side that has ended ends both: nodes do not close half of a connection.

@@ -13,6 +13,10 @@ internal sealed class NodeLinks : IAsyncDisposable
     private readonly ConcurrentDictionary<(int From, int To), TaskCompletionSource> _cuts = new();
     private readonly ConcurrentDictionary<int, int> _processIds = new();
     private readonly List<LinkPort> _ports = [];
+    private readonly SocketOwners _owners;
+
+    /// <summary>Begins without nodes.</summary>
+    public NodeLinks() => _owners = new SocketOwners(() => _processIds.Values);
 
     /// <summary>The port by which other nodes reach a port of a node, once that has begun.</summary>
     public int PortTo(int nodeId, int port)
@@ -77,9 +81,9 @@ internal sealed class NodeLinks : IAsyncDisposable
     }
 
     /// <summary>The node whose process opened a connection; 0 for none of them.</summary>
-    internal int NodeOf(Socket accepted)
+    internal async Task<int> NodeOfAsync(Socket accepted)
     {
-        var owner = SocketOwner.Find(accepted, _processIds.Values);
+        var owner = await _owners.FindAsync(accepted);
         return _processIds.FirstOrDefault(node => node.Value == owner).Key;
     }
 }
