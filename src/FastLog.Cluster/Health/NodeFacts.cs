@@ -1,5 +1,6 @@
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Records;
 using FastLog.Storage;
 
 namespace FastLog.Cluster.Health;
@@ -108,7 +109,8 @@ public sealed record NodeFacts(
         var max = OpenFilesLimit.OfProcess();
         try
         {
-            return new FileDescriptors(Directory.EnumerateFileSystemEntries("/proc/self/fd").Count(), max);
+            var open = LinuxCalls.AreUsed ? Directory.EnumerateFileSystemEntries("/proc/self/fd").Count() : 0;
+            return new FileDescriptors(open, max);
         }
         catch (IOException)
         {

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using FastLog.Records;
 
 namespace FastLog.Network;
 
@@ -30,7 +31,7 @@ public sealed partial class OutgoingConnection
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, IdleSecondsBeforeProbes);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenProbes);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, ProbesCount);
-        if (hasSmallRequests && OperatingSystem.IsLinux())
+        if (hasSmallRequests && LinuxCalls.AreUsed)
         {
             socket.SetRawSocketOption(
                 (int)SocketOptionLevel.Tcp, UserTimeoutOption, BitConverter.GetBytes(SilenceMsMax));

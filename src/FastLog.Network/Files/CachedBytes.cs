@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using FastLog.Records;
 
 namespace FastLog.Network;
 
@@ -11,7 +12,7 @@ internal static partial class CachedBytes
     /// <returns>How many; 0 also where the system cannot tell or the read fails; a plain read says why.</returns>
     public static unsafe int Read(SafeHandle file, long offset, Span<byte> buffer)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        if (!LinuxCalls.AreUsed || !Environment.Is64BitProcess)
         {
             return 0;
         }

@@ -75,7 +75,8 @@ public static class BoundSockets
 
     private static Socket ListenOn(IPEndPoint endPoint, int backlog, Action<Socket>? prepare)
     {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var socket = ReservedPorts.TakeOver(endPoint)
+            ?? new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             if (endPoint.Address.Equals(IPAddress.IPv6Any))
@@ -84,7 +85,11 @@ public static class BoundSockets
             }
 
             prepare?.Invoke(socket);
-            socket.Bind(endPoint);
+            if (!socket.IsBound)
+            {
+                socket.Bind(endPoint);
+            }
+
             socket.Listen(backlog);
             return socket;
         }

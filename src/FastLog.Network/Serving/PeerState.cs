@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using FastLog.Records;
 
 namespace FastLog.Network;
 
@@ -14,7 +15,7 @@ internal static class PeerState
     /// </summary>
     public static bool HasLeft(Socket socket)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!LinuxCalls.AreUsed)
         {
             return false;
         }

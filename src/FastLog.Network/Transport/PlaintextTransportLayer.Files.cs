@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using FastLog.Records;
 
 namespace FastLog.Network.Transport;
 
@@ -31,7 +32,7 @@ public sealed partial class PlaintextTransportLayer
     private const int More = 0x8000;
 
     // The call has other parameters elsewhere.
-    private static bool IsSendfileSupported => OperatingSystem.IsLinux() && Environment.Is64BitProcess;
+    private static bool IsSendfileSupported => LinuxCalls.AreUsed && Environment.Is64BitProcess;
 
     /// <inheritdoc/>
     public override ValueTask SendRegionAsync(TransportSendBuffer output, FileRegion region)

@@ -10,6 +10,7 @@ internal static class NativeCodecLibrary
     /// <param name="neededSymbol">A function that only a library new enough has.</param>
     /// <remarks>The handle is kept for the life of the process, as the library is used or of no weight.</remarks>
     public static bool IsFound(string fileName, string neededSymbol) =>
-        NativeLibrary.TryLoad(fileName, typeof(NativeCodecLibrary).Assembly, null, out nint handle)
+        LinuxCalls.AreUsed
+        && NativeLibrary.TryLoad(fileName, typeof(NativeCodecLibrary).Assembly, null, out nint handle)
         && NativeLibrary.TryGetExport(handle, neededSymbol, out _);
 }

@@ -62,7 +62,7 @@ public readonly struct LogRead
                 static (lease, offset, buffer) => ((SegmentFile)lease).File.Read(offset, buffer)));
         }
 
-        // A disk in memory has no descriptors to send from.
+        // A disk in memory or a portable one has no descriptors to send from.
         var bytes = new byte[SizeInBytes];
         CopyTo(bytes);
         return new RecordsField(bytes);

@@ -109,7 +109,8 @@ public sealed partial class LogDirectory
         }
         catch (DiskException failure) when (!failure.IsOutOfSpace)
         {
-            var isOfSource = failure.Path.StartsWith(source.DirectoryPath + '/', StringComparison.Ordinal);
+            var isOfSource = failure.Path.StartsWith(
+                source.DirectoryPath + Path.DirectorySeparatorChar, StringComparison.Ordinal);
             (isOfSource ? source : this).Fail(failure);
             if (future.IsInDoubt)
             {

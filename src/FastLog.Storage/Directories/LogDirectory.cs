@@ -14,6 +14,9 @@ namespace FastLog.Storage;
 /// </summary>
 public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 {
+    /// <summary>The file that a clean stop leaves. Without it, the next start recovers the logs.</summary>
+    public const string CleanShutdownFileName = CleanShutdownFile.Name;
+
     private const string LockName = ".lock";
     private const int PartitionLocksCount = 64;
 

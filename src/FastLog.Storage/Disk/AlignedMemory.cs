@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using FastLog.Records;
 
 namespace FastLog.Storage;
 
@@ -13,7 +14,7 @@ internal static class AlignedMemory
     // as long as one from huge pages.
     public static unsafe Memory<byte> Allocate(int sizeInBytes)
     {
-        var alignment = sizeInBytes >= HugePageBytes && OperatingSystem.IsLinux() ? HugePageBytes : IFile.BlockBytes;
+        var alignment = sizeInBytes >= HugePageBytes && LinuxCalls.AreUsed ? HugePageBytes : IFile.BlockBytes;
         var bytes = GC.AllocateUninitializedArray<byte>(sizeInBytes + alignment, pinned: true);
         var address = Marshal.UnsafeAddrOfPinnedArrayElement(bytes, 0);
         var start = (int)(-address & (alignment - 1));

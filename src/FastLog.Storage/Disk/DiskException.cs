@@ -24,7 +24,7 @@ public sealed class DiskException : IOException
 
     /// <summary>Names the operation, the path and the errno.</summary>
     public DiskException(string operation, string path, int errorNumber, Exception? inner = null)
-        : base($"{operation} of {path} failed with errno {errorNumber} ({Marshal.GetPInvokeErrorMessage(errorNumber)})", inner)
+        : base($"{operation} of {path} failed with errno {errorNumber} ({TextOf(errorNumber, inner)})", inner)
     {
         Operation = operation;
         Path = path;
@@ -65,4 +65,8 @@ public sealed class DiskException : IOException
 
     /// <summary>No descriptor was left for the file.</summary>
     internal bool IsOutOfDescriptors => ErrorNumber is TooManyFilesInSystem or TooManyFilesInProcess;
+
+    // The number is Linux's, and means something else to another system.
+    private static string? TextOf(int errorNumber, Exception? inner) =>
+        OperatingSystem.IsLinux() ? Marshal.GetPInvokeErrorMessage(errorNumber) : inner?.Message;
 }

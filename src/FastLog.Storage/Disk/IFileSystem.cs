@@ -22,8 +22,8 @@ public enum FileOpenMode
 public readonly record struct DiskSpace(long TotalBytes, long UsableBytes);
 
 /// <summary>
-/// The disk as storage sees it. Two implementations: the kernel's, and one in memory that forgets what was not
-/// synced. Every failure is a <see cref="DiskException"/>. Names given back are without their directory.
+/// The disk as storage sees it. Three implementations: Linux's, a portable one, and one in memory that forgets what was
+/// not synced. Every failure is a <see cref="DiskException"/>. Names given back are without their directory.
 /// </summary>
 public interface IFileSystem
 {

@@ -8,7 +8,7 @@ public interface IReadableFile
     /// <summary>The path the file was opened by; only for messages.</summary>
     string Path { get; }
 
-    /// <summary>The descriptor for sendfile; null where there is none (simulation).</summary>
+    /// <summary>The descriptor for sendfile; null where there is none (simulation, portable files).</summary>
     SafeFileHandle? Handle { get; }
 
     /// <summary>Fills the buffer from a position; fewer bytes come back only at the end of the file.</summary>

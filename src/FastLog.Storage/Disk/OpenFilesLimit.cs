@@ -1,3 +1,5 @@
+using FastLog.Records;
+
 namespace FastLog.Storage;
 
 /// <summary>How many files the process may have open, and how many of them the logs may take.</summary>
@@ -7,9 +9,11 @@ public static class OpenFilesLimit
     private const int SegmentFilesMax = 100_000;
     private const int SegmentFilesMin = 64;
 
-    /// <summary>RLIMIT_NOFILE's soft limit; int.MaxValue when there is none.</summary>
+    /// <summary>RLIMIT_NOFILE's soft limit; int.MaxValue when there is none, 1024 where it is not known.</summary>
     public static int OfProcess() =>
-        Libc.GetLimit(Libc.FilesLimit, out Libc.ResourceLimit limit) == 0 ? (int)Math.Min(limit.Soft, int.MaxValue) : 1024;
+        LinuxCalls.AreUsed && Libc.GetLimit(Libc.FilesLimit, out Libc.ResourceLimit limit) == 0
+            ? (int)Math.Min(limit.Soft, int.MaxValue)
+            : 1024;
 
     /// <summary>What the segments of one of so many log directories may keep open: half is left to connections.</summary>
     /// <param name="directoriesCount">How many directories share it.</param>
