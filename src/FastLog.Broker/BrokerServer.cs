@@ -197,6 +197,16 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         await _node.StopAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Stops without a word: hands nothing over, and closes its connections on what is not answered.</summary>
+    public async Task AbortAsync()
+    {
+        _isServing = false;
+        RequestListener?[] listeners = [_clients?.Listener, _controllers];
+        await Task.WhenAll(listeners.OfType<RequestListener>().Select(one => one.Sockets.StopAsync(TimeSpan.Zero)))
+            .ConfigureAwait(false);
+        await DisposeAsync().ConfigureAwait(false);
+    }
+
     // A node that has refused the controllers' metadata would wait for it for ever.
     private async Task JoinUnlessFailedAsync(CancellationToken cancellationToken)
     {

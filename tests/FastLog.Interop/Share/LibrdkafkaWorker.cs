@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Share;
 

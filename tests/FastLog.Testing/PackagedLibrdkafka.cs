@@ -1,12 +1,12 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
 
-namespace FastLog.Interop.Harness;
+namespace FastLog.Testing;
 
 /// <summary>The librdkafka that Confluent.Kafka brings. On x64 its default build wants a libsasl2 that Debian does not
 /// have, and .NET then takes any librdkafka.so of the machine without a word: that of librdkafka-dev is years
 /// older.</summary>
-internal static class PackagedLibrdkafka
+public static class PackagedLibrdkafka
 {
     /// <summary>Has an assembly call the build that does without libsasl2. Once for each, before its first
     /// call.</summary>

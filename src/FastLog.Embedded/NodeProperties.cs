@@ -1,0 +1,107 @@
+using FastLog.Configs;
+using FastLog.Security.Authentication;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Embedded;
+
+/// <summary>The three ports of a node, on 127.0.0.1.</summary>
+/// <param name="Clients">Where clients connect.</param>
+/// <param name="Nodes">Where other brokers do, and whoever creates the topics and users; it asks for no login.</param>
+/// <param name="Controller">That of the metadata quorum.</param>
+internal readonly record struct NodePorts(int Clients, int Nodes, int Controller);
+
+/// <summary>Turns the options into the configuration of a node.</summary>
+internal static class NodeProperties
+{
+    // What would cost every test time and memory. The options' properties override these.
+    private static readonly string[] ForTests =
+    [
+        "group.initial.rebalance.delay.ms=0",
+        "offsets.topic.num.partitions=3",
+        "transaction.state.log.num.partitions=3",
+        "share.coordinator.state.topic.num.partitions=3",
+        "log.cleaner.dedupe.buffer.size=8388608",
+        "log.flush.journal.bytes=0",
+        "log.append.buffer.bytes=0",
+    ];
+
+    // Beside those that are set here: their synonyms, and what only the executable has.
+    private static readonly string[] RefusedPrefixes =
+    [
+        "advertised.listeners", "broker.id", "controller.quorum.bootstrap.servers", "log.dir", "metadata.log.dir",
+        "security.inter.broker.protocol", "http.", "auto.balance.", "schema.registry.",
+    ];
+
+    /// <exception cref="ArgumentException">A property is not for the user to set, or cannot be used.</exception>
+    public static BrokerConfig ConfigOf(
+        int id, string clusterId, IReadOnlyList<NodePorts> ports, string directory, EmbeddedBrokerOptions options)
+    {
+        var own = ports[id - 1];
+        var voters = ports.Select((node, index) => $"{index + 1}@127.0.0.1:{node.Controller}");
+        var protocol = options.Users.Count > 0 ? "SASL_PLAINTEXT" : "PLAINTEXT";
+        var identity = new Dictionary<string, string>
+        {
+            ["process.roles"] = "broker,controller",
+            ["node.id"] = $"{id}",
+            ["cluster.id"] = clusterId,
+            ["log.dirs"] = directory,
+            ["listeners"] = $"CLIENTS://127.0.0.1:{own.Clients},NODES://127.0.0.1:{own.Nodes},"
+                + $"CONTROLLER://127.0.0.1:{own.Controller}",
+            ["listener.security.protocol.map"] = $"CLIENTS:{protocol},NODES:PLAINTEXT,CONTROLLER:PLAINTEXT",
+            ["inter.broker.listener.name"] = "NODES",
+            ["controller.listener.names"] = "CONTROLLER",
+            ["controller.quorum.voters"] = string.Join(',', voters),
+        };
+        if (options.Properties.Keys.FirstOrDefault(IsRefused) is { } key)
+        {
+            throw new ArgumentException(
+                $"{key} cannot be set: an embedded broker chooses its ids, ports and directories, and has neither HTTP "
+                + "nor automatic balancing",
+                nameof(options));
+        }
+
+        return Parse(
+            [
+                .. ForTests,
+                $"default.replication.factor={Math.Min(3, ports.Count)}",
+                .. options.Users.Count > 0 ? LoginsOf(options.Users) : [],
+                .. options.Properties.Concat(identity).Select(property => $"{property.Key}={property.Value}"),
+                .. options.Users.Count > 0 ? TrustOfNodes(options.Properties) : [],
+            ],
+            options,
+            tellsWarnings: id == 1);
+
+        bool IsRefused(string name) => identity.ContainsKey(name)
+            || RefusedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    private static BrokerConfig Parse(string[] properties, EmbeddedBrokerOptions options, bool tellsWarnings)
+    {
+        try
+        {
+            var (config, warnings) = BrokerConfig.Parse(ServerProperties.Empty.With(properties), "localhost");
+            foreach (var warning in tellsWarnings ? warnings : [])
+            {
+                options.Loggers.CreateLogger<EmbeddedBroker>().LogWarning("{Warning}", warning);
+            }
+
+            return config;
+        }
+        catch (ConfigException e)
+        {
+            throw new ArgumentException(e.Message, nameof(options), e);
+        }
+    }
+
+    private static string[] LoginsOf(IDictionary<string, string> users) =>
+    [
+        "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
+        $"listener.name.clients.plain.sasl.jaas.config={JaasLogin.OfPlainUsers(users)}",
+    ];
+
+    // Nodes do not log in, and an authorizer must not keep them from each other. No client is anonymous here.
+    private static string[] TrustOfNodes(IDictionary<string, string> properties) =>
+        !properties.ContainsKey("authorizer.class.name") ? []
+        : properties.TryGetValue("super.users", out var users) ? [$"super.users=User:ANONYMOUS;{users}"]
+        : ["super.users=User:ANONYMOUS"];
+}

@@ -1,0 +1,2 @@
+// These tests pack and build projects.
+[assembly: AssemblyTrait("Speed", "Slow")]
