@@ -1,4 +1,5 @@
 using FastLog.Security.Authentication.Kerberos;
+using FastLog.Security.Authentication.Tokens;
 using static FastLog.Security.Properties.PropertyValues;
 
 namespace FastLog.Security.Authentication;
@@ -25,6 +26,9 @@ public sealed record SaslClientOptions
     /// <summary>The share of a ticket's life after which GSSAPI gets a new one with its keytab
     /// (sasl.kerberos.ticket.renew.window.factor).</summary>
     public double TicketRenewWindowFactor { get; init; } = 0.8;
+
+    /// <summary>What the token endpoint is shown, as far as keys say it and not the JAAS login.</summary>
+    internal TokenGrant Grant { get; init; } = new();
 
     /// <summary>Who logs in with GSSAPI; null for other mechanisms.</summary>
     /// <exception cref="FormatException">The login cannot be used.</exception>
@@ -63,6 +67,7 @@ public sealed record SaslClientOptions
             Mechanism = mechanism,
             JaasConfig = Password.Of(Given(find, SaslKeys.Jaas)),
             TokenEndpoint = SaslKeys.Address(find, "sasl.oauthbearer.token.endpoint.url"),
+            Grant = mechanism == SaslMechanism.OAuthBearer ? TokenGrant.Read(find) : new(),
             TokenTimeoutMs = (int)SaslKeys.Number(find, "sasl.login.read.timeout.ms", 10_000),
             KerberosServiceName = Given(find, KerberosLogin.ServiceNameKey),
             TicketRenewWindowFactor = KerberosLogin.RenewalOf(find),

@@ -23,6 +23,26 @@ internal static class SaslKeys
             : throw new FormatException($"{key}: '{text}' is not a whole number");
     }
 
+    /// <exception cref="FormatException">It is neither true nor false.</exception>
+    public static bool IsOn(Func<string, string?> find, string key) =>
+        Given(find, key) is { } text
+        && (bool.TryParse(text, out var isOn)
+            ? isOn
+            : throw new FormatException($"{key}: '{text}' is neither true nor false"));
+
+    /// <summary>Refuses a class of somebody's own that judges tokens: its checks would not be made.</summary>
+    /// <exception cref="FormatException">One is named.</exception>
+    public static void CheckValidator(Func<string, string?> find)
+    {
+        const string key = "sasl.oauthbearer.jwt.validator.class";
+        const string package = "org.apache.kafka.common.security.oauthbearer.";
+        if (Given(find, key) is not (null or package + "DefaultJwtValidator" or package + "BrokerJwtValidator"
+            or package + "ClientJwtValidator"))
+        {
+            throw new FormatException($"{key}: FastLog runs no Java classes (remove the key)");
+        }
+    }
+
     /// <exception cref="FormatException">It is neither a file nor an HTTP address.</exception>
     public static Uri? Address(Func<string, string?> find, string key)
     {

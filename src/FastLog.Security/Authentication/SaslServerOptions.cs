@@ -139,6 +139,7 @@ public sealed record SaslServerMechanism
     private static SaslServerMechanism ReadTokens(
         SaslServerMechanism mechanism, Func<string, string?> find, JaasLogin? login)
     {
+        SaslKeys.CheckValidator(find);
         var handler = Given(find, SaslKeys.ServerHandler);
         if (handler == UnsecuredHandler)
         {

@@ -1,4 +1,7 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 using FastLog.Security.Authentication;
 using FastLog.Security.Authentication.Tokens;
 
@@ -7,6 +10,7 @@ namespace FastLog.Security.Tests.Authentication;
 /// <summary>Where a client of OAUTHBEARER gets its tokens.</summary>
 public sealed class TokenSourceTests
 {
+    private const string JwtBearer = "org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever";
     private const string Login = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
         + "clientId=app clientSecret=\"app secret\" scope=logs;";
 
@@ -59,6 +63,84 @@ public sealed class TokenSourceTests
 
         var client = await login.BeginAsync("broker", CancellationToken.None);
         Assert.Contains("Bearer token\u0001", Encoding.UTF8.GetString(client.Begin()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Keys_for_the_id_the_secret_and_the_scope_are_stronger_than_the_login()
+    {
+        var request = await RequestOfAsync(
+            ("client.credentials.client.id", "id"), ("client.credentials.client.secret", "s"), ("scope", "all"));
+
+        Assert.Contains($"Authorization: Basic {Convert.ToBase64String("id:s"u8)}", request, StringComparison.Ordinal);
+        Assert.EndsWith("grant_type=client_credentials&scope=all", request, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("RS256")]
+    [InlineData("ES256")]
+    public async Task An_assertion_is_signed_with_the_private_key(string algorithm)
+    {
+        using var scratch = new ScratchDirectory();
+        using AsymmetricAlgorithm key =
+            algorithm == "RS256" ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (keyFile, template) = (Path.Combine(scratch.Path, "key.pem"), Path.Combine(scratch.Path, "template"));
+        var locking = new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1);
+        await File.WriteAllTextAsync(keyFile, key.ExportEncryptedPkcs8PrivateKeyPem("open".AsSpan(), locking));
+        await File.WriteAllTextAsync(template, """{"header":{"kid":"k"},"payload":{"aud":"issuer"}}""");
+
+        var request = await RequestOfAsync(
+            ("jwt.retriever.class", JwtBearer),
+            ("assertion.algorithm", algorithm),
+            ("assertion.private.key.file", keyFile),
+            ("assertion.private.key.passphrase", "open"),
+            ("assertion.template.file", template),
+            ("assertion.claim.sub", "app"));
+
+        Assert.DoesNotContain("Authorization", request, StringComparison.Ordinal);
+        var parts = request.Split("jwt-bearer&assertion=")[1].Split('&')[0].Split('.');
+        var (signed, signature) = (Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), Decode(parts[2]));
+        Assert.True(key is RSA rsa
+            ? rsa.VerifyData(signed, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            : ((ECDsa)key).VerifyData(signed, signature, HashAlgorithmName.SHA256));
+        var (header, claims) = (JsonNode.Parse(Decode(parts[0]))!, JsonNode.Parse(Decode(parts[1]))!);
+        Assert.Equal($"{algorithm} k app issuer", $"{header["alg"]} {header["kid"]} {claims["sub"]} {claims["aud"]}");
+        Assert.Equal(360, (long)claims["exp"]! - (long)claims["nbf"]!);
+
+        static byte[] Decode(string part) => Base64Url.DecodeFromChars(part);
+    }
+
+    [Fact]
+    public async Task An_assertion_that_is_signed_already_is_sent_as_it_is()
+    {
+        using var scratch = new ScratchDirectory();
+        var file = Path.Combine(scratch.Path, "assertion");
+        await File.WriteAllTextAsync(file, "a.b.c\n");
+
+        var request = await RequestOfAsync(("jwt.retriever.class", JwtBearer), ("assertion.file", file));
+
+        Assert.EndsWith("jwt-bearer&assertion=a.b.c&scope=logs", request, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("com.example.Retriever", "runs no Java classes")]
+    [InlineData(JwtBearer, "an assertion needs")]
+    public async Task A_retriever_that_cannot_work_is_refused_at_once(string retriever, string reason)
+    {
+        var refusal = await Assert.ThrowsAsync<FormatException>(
+            () => RequestOfAsync(("jwt.retriever.class", retriever)));
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<string> RequestOfAsync(params (string Key, string Value)[] keys)
+    {
+        await using var issuer = new HttpMock("""{"access_token":"token"}""");
+        var properties = keys.ToDictionary(pair => "sasl.oauthbearer." + pair.Key, pair => pair.Value);
+        properties["sasl.mechanism"] = "OAUTHBEARER";
+        properties["sasl.jaas.config"] = Login;
+        properties["sasl.oauthbearer.token.endpoint.url"] = issuer.Url.ToString();
+        await new SaslLogin(SaslClientOptions.FromProperties(properties)).BeginAsync("broker", CancellationToken.None);
+        return Assert.Single(issuer.Requests);
     }
 
     private static SaslClientOptions Options(Uri endpoint) => new()

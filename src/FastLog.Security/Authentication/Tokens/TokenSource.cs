@@ -1,5 +1,3 @@
-using System.Net.Http.Headers;
-using System.Text;
 using System.Text.Json;
 using FastLog.Security.Tls;
 
@@ -15,6 +13,7 @@ internal sealed class TokenSource
 
     private readonly SaslClientOptions _options;
     private readonly JaasLogin? _login;
+    private readonly TokenGrant _grant;
     private readonly TlsClientOptions? _tls;
     private readonly Lock _gate = new();
     private Task<(string Token, long RenewAtMs)>? _asked;
@@ -29,10 +28,10 @@ internal sealed class TokenSource
                 + "clientSecret in sasl.jaas.config)");
         }
 
-        if (options.TokenEndpoint is { IsFile: false }
-            && (login?.Find("clientId") is null || login.Find("clientSecret") is null))
+        _grant = options.Grant.With(login);
+        if (options.TokenEndpoint is { IsFile: false })
         {
-            throw new FormatException($"{SaslKeys.Jaas}: {EndpointKey} needs clientId and clientSecret");
+            _grant.Check(EndpointKey);
         }
     }
 
@@ -84,20 +83,9 @@ internal sealed class TokenSource
         }
     }
 
-    // The client's own grant (RFC 6749, 4.4).
     private async Task<(string Token, long RenewAtMs)> AskAsync(Uri endpoint)
     {
-        var form = new Dictionary<string, string> { ["grant_type"] = "client_credentials" };
-        if (_login!.Find("scope") is { Length: > 0 } scope)
-        {
-            form["scope"] = scope;
-        }
-
-        using var content = new FormUrlEncodedContent(form);
-        using var request = new HttpRequestMessage(HttpMethod.Post, endpoint) { Content = content };
-        var secret = $"{_login.Find("clientId")}:{_login.Find("clientSecret")}";
-        request.Headers.Authorization = new AuthenticationHeaderValue(
-            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)));
+        using var request = _grant.RequestTo(endpoint, NowMs);
         var timeout = TimeSpan.FromMilliseconds(_options.TokenTimeoutMs);
         using var answer = JsonDocument.Parse(
             await IssuerEndpoint.AskAsync(request, _tls, timeout, CancellationToken.None).ConfigureAwait(false));
