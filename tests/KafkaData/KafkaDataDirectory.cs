@@ -19,7 +19,7 @@ internal sealed class KafkaDataDirectory : IDisposable
         TarFile.ExtractToDirectory(unpacked, _root, overwriteFiles: false);
     }
 
-    /// <summary>"clean" or "unclean".</summary>
+    /// <summary>"clean" or "unclean" for Kafka 4.0, or the release whose levels it has.</summary>
     public string Kind { get; }
 
     /// <summary>The log directory.</summary>

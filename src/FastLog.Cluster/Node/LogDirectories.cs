@@ -1,3 +1,4 @@
+using FastLog.Cluster.Node;
 using FastLog.Configs;
 using FastLog.Records;
 using FastLog.Storage;
@@ -42,6 +43,7 @@ internal sealed class LogDirectories
         List<string> forPartitions = config.IsBroker ? [.. config.LogDirs.Select(FullPath)] : [];
         List<string> paths = [.. forPartitions.Prepend(metadata).Distinct()];
         CheckFormats(paths, files);
+        StoredFeatures.Check(metadata, config.Quorum.IsOfOne, files);
         var found = FindClusterId(paths, files);
         var directories = new LogDirectories(config.ClusterId ?? found ?? ChooseClusterId(config, metadata));
         try

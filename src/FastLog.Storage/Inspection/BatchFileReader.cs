@@ -65,6 +65,9 @@ public sealed class BatchFileReader : IDisposable
         return true;
     }
 
+    /// <summary>Has the next move go to a position where a batch is known to start.</summary>
+    public void SkipTo(long position) => NextPosition = _soundEnd = position;
+
     /// <summary>Goes on behind a <see cref="Problem"/>, at the next batch whose CRC is right; false when there is none.</summary>
     public bool TryResync()
     {

@@ -41,6 +41,34 @@ public sealed class MetadataSnapshotTests
         Assert.Equal(Enumerable.Range(9, 6).Select(i => $"{i + 41}/2 t{i}"), _recorder.Events.Skip(1).SkipLast(1));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(13)]
+    [InlineData(30)]
+    [InlineData(31)]
+    public async Task An_unopened_log_shows_the_head_of_its_snapshot_and_what_follows_it(int snapshotOffset)
+    {
+        // Large enough for an index entry every few batches. Offset 0 begins the epoch.
+        string[] topics = [.. Enumerable.Range(1, 30).Select(offset => $"{offset}".PadRight(1_500, 't'))];
+        await PrepareAsync(0, async node =>
+        {
+            foreach (var topic in topics)
+            {
+                await node.AppendAsync(topic);
+            }
+
+            return 0;
+        });
+        WriteSnapshot($"{snapshotOffset:D20}-0000000001.checkpoint", ["head", "rest"]);
+        List<byte[]> values = [];
+
+        new UnopenedLog(_files, value => values.Add(value.ToArray())).ReadLog("/data");
+
+        Assert.Equal(
+            topics.Skip(snapshotOffset - 1).Prepend("head").Select(topic => LogRecorder.Record(topic).ToArray()),
+            values);
+    }
+
     [Fact]
     public async Task A_start_goes_on_from_the_snapshot_also_where_the_log_has_all()
     {
