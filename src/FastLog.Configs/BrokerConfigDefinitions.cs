@@ -4,7 +4,7 @@ using FastLog.Configs.Catalogue;
 namespace FastLog.Configs;
 
 /// <summary>
-/// Every broker configuration of Kafka 4.0. Names and defaults are Kafka's, but for these:
+/// Every broker configuration of Kafka 4.2. Names and defaults are Kafka's, but for these:
 /// <list type="bullet">
 /// <item><c>log.flush.interval.messages</c> is 1: an acknowledged write is on disk (group commit).</item>
 /// <item><c>log.dirs</c> is <c>./fastlog-data</c>, and <c>log.dir</c> has no default.</item>

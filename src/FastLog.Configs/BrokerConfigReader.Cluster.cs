@@ -40,6 +40,7 @@ internal sealed partial class BrokerConfigReader
         BootstrapServers = roles.BootstrapServers,
         IsOfOne = isOfOne,
         Security = SecurityTowardsControllers(listeners, hasPeers: roles.IsController && !isOfOne),
+        IsAutoJoinEnabled = Flag("controller.quorum.auto.join.enable"),
         ElectionTimeoutMs = Int("controller.quorum.election.timeout.ms"),
         ElectionBackoffMsMax = Int("controller.quorum.election.backoff.max.ms"),
         FetchTimeoutMs = Int("controller.quorum.fetch.timeout.ms"),

@@ -16,6 +16,9 @@ public sealed record QuorumConfig
     /// </summary>
     public required bool IsOfOne { get; init; }
 
+    /// <summary><c>controller.quorum.auto.join.enable</c>.</summary>
+    public bool IsAutoJoinEnabled { get; init; }
+
     /// <summary>How this node connects to controllers: as their listener asks for.</summary>
     public ClientSecurity Security { get; init; } = ClientSecurity.Plaintext;
 

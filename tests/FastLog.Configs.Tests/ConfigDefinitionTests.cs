@@ -49,8 +49,8 @@ public sealed class ConfigDefinitionTests
             "schema.registry.listeners",
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
-        // Those of Kafka 4.0, and group.share.max.share.sessions of 4.1.
-        Assert.Equal(301, BrokerConfigDefinitions.All.Count - own.Length);
+        // Those of Kafka 4.2.
+        Assert.Equal(320, BrokerConfigDefinitions.All.Count - own.Length);
         var ofConfluent = TopicConfigDefinitions.All.Where(key => key.Name.StartsWith("confluent.")).ToList();
         Assert.Equal(4, ofConfluent.Count);
         Assert.Equal(33, TopicConfigDefinitions.All.Count - ofConfluent.Count);

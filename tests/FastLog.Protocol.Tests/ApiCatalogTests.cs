@@ -8,7 +8,7 @@ public sealed class ApiCatalogTests
         ApiInfo produce = ApiCatalog.Get(ApiKey.Produce);
         Assert.Equal(0, produce.AdvertisedMinVersion);
         Assert.Equal(3, produce.MinVersion);
-        Assert.Equal(12, produce.MaxVersion);
+        Assert.Equal(13, produce.MaxVersion);
         ApiInfo join = ApiCatalog.Get(ApiKey.JoinGroup);
         Assert.Equal((0, 0), (join.AdvertisedMinVersion, join.MinVersion));
         Assert.All(
@@ -30,25 +30,27 @@ public sealed class ApiCatalogTests
         Assert.Equal("c", request.ProtocolType);
     }
 
-    [Fact]
-    public void Catalog_is_what_kafka_advertises()
+    [Theory]
+    [InlineData("generated, to a broker of Kafka 4.2.1", ApiListeners.Broker)]
+    [InlineData("generated, to a controller of Kafka 4.2.1", ApiListeners.Controller)]
+    public void Catalog_is_what_kafka_advertises(string client, ApiListeners listener)
     {
         Golden.GoldenFrame frame = Golden.GoldenFrame.All
-            .First(f => f.Api == ApiKey.ApiVersions && f.Version == 4 && f.Response.Length > 100);
+            .Single(f => f.Client == client);
         var reader = new MessageReader(frame.Response);
         ResponseHeader.Decode(ref reader, ApiKey.ApiVersions, 4);
         var response = new Messages.ApiVersionsResponse();
         response.Decode(ref reader, 4);
 
-        // The recorded Kafka 4.0 began at version 2; Kafka 4.2 has the older ones again.
-        response.ApiKeys.Single(a => a.ApiKey == (short)ApiKey.JoinGroup).MinVersion = 0;
+        // Share groups and streams groups.
+        response.ApiKeys.RemoveAll(a => a.ApiKey is (>= 76 and <= 79) or >= 83);
 
         ApiKey[] withTelemetryReceiverOnly = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry];
         Assert.Equal(
             response.ApiKeys.Select(a => (a.ApiKey, a.MinVersion, a.MaxVersion)).Order(),
             ApiCatalog.All
-                .Where(info => info.Listeners.HasFlag(ApiListeners.Broker) && !info.IsUnstable)
-                .Where(info => !info.Name.Contains("Share", StringComparison.Ordinal))
+                .Where(info => info.Listeners.HasFlag(listener) && !info.IsUnstable)
+                .Where(info => (short)info.Key is < 76 or (>= 80 and <= 82))
                 .Where(info => !withTelemetryReceiverOnly.Contains(info.Key))
                 .Select(info => ((short)info.Key, info.AdvertisedMinVersion, info.MaxVersion))
                 .Order());

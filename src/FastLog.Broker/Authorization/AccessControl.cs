@@ -54,10 +54,11 @@ internal static class RequestAccess
     public static bool MaySee(this in RequestContext context, AclResourceType type, string name) =>
         context.Access is not { } access || access.Check(context, type, name, isAsked: false) == ErrorCode.None;
 
-    /// <summary>Takes the items out of a request's list whose resource the sender has no right to.</summary>
+    /// <summary>Takes the items out of a request's list whose resource the sender has no right to. Those
+    /// without a name stay.</summary>
     /// <returns>These; null when there are none. Valid until the request is decoded anew.</returns>
     public static MessageList<T>? TakeOutRefused<T>(
-        this RequestContext context, AclResourceType type, MessageList<T> items, Func<T, string> nameOf)
+        this RequestContext context, AclResourceType type, MessageList<T> items, Func<T, string?> nameOf)
     {
         if (context.Access is null)
         {
@@ -67,7 +68,7 @@ internal static class RequestAccess
         MessageList<T>? refused = null;
         items.RemoveAll(item =>
         {
-            var isRefused = context.Check(type, nameOf(item)) != ErrorCode.None;
+            var isRefused = nameOf(item) is { } name && context.Check(type, name) != ErrorCode.None;
             if (isRefused)
             {
                 (refused ??= []).Add(item);

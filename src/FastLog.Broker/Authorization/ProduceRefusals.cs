@@ -1,3 +1,4 @@
+using FastLog.Broker.Producers;
 using FastLog.Broker.Requests;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -6,7 +7,8 @@ using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Authorization;
 
-/// <summary>Which topics of a produce its sender may not write to. Found before anything is done for it.</summary>
+/// <summary>Which topics of a produce its sender may not write to, or names by an unknown id. Found before
+/// anything is done for it.</summary>
 internal sealed class ProduceRefusals
 {
     private readonly Dictionary<string, ErrorCode> _byTopic = new(StringComparer.Ordinal);
@@ -20,7 +22,10 @@ internal sealed class ProduceRefusals
             : ErrorCode.None;
         foreach (var topic in request.TopicData)
         {
-            var refusal = ofAll == ErrorCode.None ? context.Check(AclResourceType.Topic, topic.Name) : ofAll;
+            var refusal = ofAll != ErrorCode.None ? ofAll
+                : context.Version >= ProduceHandler.TopicIdVersionMin && topic.Name.Length == 0
+                    ? ErrorCode.UnknownTopicId
+                : context.Check(AclResourceType.Topic, topic.Name);
             if (refusal != ErrorCode.None)
             {
                 refusals ??= new ProduceRefusals();

@@ -93,6 +93,7 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas)
         OffsetQueries.MaxTimestamp => version >= 7,
         OffsetQueries.EarliestLocal => version >= 8,
         OffsetQueries.LatestTiered => version >= 9,
+        OffsetQueries.EarliestPendingUpload => version >= 11,
         _ => false,
     };
 

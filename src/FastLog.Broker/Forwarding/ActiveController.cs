@@ -84,12 +84,20 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
                 return await channel.SendAsync(topics, timeout, stopping).ConfigureAwait(false);
             }
 
+            var controller = Metadata?.Current.Controllers
+                .FirstOrDefault(known => known.Id == Metadata.Leader?.LeaderId);
+            if (ForwardedVersions.Choose(request, version, controller) is not { } forwarded)
+            {
+                return request.ErrorResponse(ErrorCode.UnsupportedVersion, version);
+            }
+
+            var header = context.Header with { ApiVersion = forwarded };
             var envelope = Envelopes.Wrap(
-                request, context.Header, context.Principal, context.Connection.RemoteEndPoint.Address);
+                request, header, context.Principal, context.Connection.RemoteEndPoint.Address);
             var answer = await channel.SendAsync(envelope, timeout, stopping).ConfigureAwait(false);
             return answer switch
             {
-                { ErrorCode: ErrorCode.None, ResponseData: { } data } => Envelopes.Unwrap(data, context.Header),
+                { ErrorCode: ErrorCode.None, ResponseData: { } data } => Envelopes.Unwrap(data, header),
                 { ErrorCode: ErrorCode.UnsupportedVersion } => throw new ProtocolException(
                     $"the controller does not know version {version} of {request.ApiKey}"),
                 // What is wrong is wrong between the two nodes; the client did nothing that it could do otherwise.

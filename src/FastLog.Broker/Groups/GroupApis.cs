@@ -29,11 +29,11 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.OffsetCommit,
             Parts(Group(Read), Topic(Read)),
-            broker => new OffsetCommitHandler(broker.Coordinators.Groups)),
+            broker => new OffsetCommitHandler(broker.Coordinators.Groups, () => broker.View.Image)),
         Api.OfBrokers(
             ApiKey.OffsetFetch,
             Parts(Group(Describe), Topic(Describe)),
-            broker => new OffsetFetchHandler(broker.Coordinators.Groups)),
+            broker => new OffsetFetchHandler(broker.Coordinators.Groups, () => broker.View.Image)),
         Api.OfBrokers(
             ApiKey.OffsetDelete,
             Parts(Group(Delete), Topic(Read)),

@@ -31,6 +31,7 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
             return;
         }
 
+        NameTopics(request, context.Version);
         var complete = context.Access is null ? null : TakeOutRefused(context, request);
         // The shard may answer from another thread before this one has returned.
         context.Response.MarkWaiting();
@@ -50,6 +51,11 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
     /// <summary>Whether the sender may ask this of the group.</summary>
     protected virtual ErrorCode Check(in RequestContext context, TRequest request) =>
         context.Check(AclResourceType.Group, GroupOf(request));
+
+    /// <summary>Fills in the names of topics where the request has their ids.</summary>
+    protected virtual void NameTopics(TRequest request, short version)
+    {
+    }
 
     /// <summary>Takes the topics out of a request that the sender has no right to.</summary>
     /// <returns>Adds them to the answer; null when there are none.</returns>

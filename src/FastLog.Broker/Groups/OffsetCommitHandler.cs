@@ -2,6 +2,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -9,7 +10,7 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Groups;
 
 /// <summary>OffsetCommit: answered when the offsets are on disk.</summary>
-internal sealed class OffsetCommitHandler(GroupCoordinator groups)
+internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : GroupRequestHandler<OffsetCommitRequest, OffsetCommitResponse>(groups)
 {
     // A commit never waits in its group: only its answer waits, which holds nothing of the request but strings.
@@ -17,17 +18,33 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups)
 
     protected override string GroupOf(OffsetCommitRequest request) => request.GroupId;
 
+    protected override void NameTopics(OffsetCommitRequest request, short version)
+    {
+        if (OffsetTopics.AreById(version))
+        {
+            foreach (var topic in request.Topics)
+            {
+                topic.Name = OffsetTopics.NameOf(image(), topic.TopicId);
+            }
+        }
+    }
+
     protected override Action<OffsetCommitResponse>? TakeOutRefused(
         in RequestContext context, OffsetCommitRequest request)
     {
-        if (context.TakeOutRefused(AclResourceType.Topic, request.Topics, topic => topic.Name) is not { } refused)
+        var version = context.Version;
+        var refused = context.TakeOutRefused(
+            AclResourceType.Topic,
+            request.Topics,
+            topic => OffsetTopics.IsUnknownId(version, topic.Name) ? null : topic.Name);
+        if (refused is null)
         {
             return null;
         }
 
         var forbidden = new OffsetCommitRequest();
         forbidden.Topics.AddRange(refused.AsSpan());
-        var refusals = forbidden.ErrorResponse(ErrorCode.TopicAuthorizationFailed);
+        var refusals = forbidden.ErrorResponse(ErrorCode.TopicAuthorizationFailed, version);
         return response => response.Topics.AddRange(refusals.Topics.AsSpan());
     }
 

@@ -1,6 +1,7 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -9,7 +10,7 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Groups;
 
 /// <summary>OffsetFetch: committed offsets, of one group up to version 7 and of many from version 8 (KIP-709).</summary>
-internal sealed class OffsetFetchHandler(GroupCoordinator groups)
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : RequestHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
     private const short FirstVersionOfManyGroups = 8;
@@ -38,38 +39,68 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups)
 
     private Task<OffsetFetchResponse.OffsetFetchResponseGroup> FetchAsync(
         RequestContext context, OffsetFetchRequest.OffsetFetchRequestGroup group, bool mustBeStable) =>
-        context.Access is null ? FetchAsync(group, mustBeStable)
-        : context.Check(AclResourceType.Group, group.GroupId) is not ErrorCode.None and var refusal
+        context.Check(AclResourceType.Group, group.GroupId) is not ErrorCode.None and var refusal
             ? Task.FromResult(
                 new OffsetFetchResponse.OffsetFetchResponseGroup { GroupId = group.GroupId, ErrorCode = refusal })
-        : FetchAllowedAsync(context, group, mustBeStable);
+        : group.Topics is { } topics ? FetchNamedAsync(context, group, topics, mustBeStable)
+        : FetchAllAsync(context, group, mustBeStable);
 
-    /// <summary>Offsets in topics that the sender may not know of are refused if he names them, and else not shown.</summary>
-    private async Task<OffsetFetchResponse.OffsetFetchResponseGroup> FetchAllowedAsync(
+    /// <summary>Offsets in topics that the sender may not know of are not shown, nor those that the version cannot
+    /// name: an old offset may outlast its topic.</summary>
+    private async Task<OffsetFetchResponse.OffsetFetchResponseGroup> FetchAllAsync(
         RequestContext context, OffsetFetchRequest.OffsetFetchRequestGroup group, bool mustBeStable)
     {
-        var refused = group.Topics is { } topics
-            ? context.TakeOutRefused(AclResourceType.Topic, topics, topic => topic.Name)
-            : null;
         var response = await FetchAsync(group, mustBeStable).ConfigureAwait(false);
-        if (group.Topics is null)
-        {
-            response.Topics.RemoveAll(topic => !context.MaySee(AclResourceType.Topic, topic.Name));
-        }
+        response.Topics.RemoveAll(topic => !context.MaySee(AclResourceType.Topic, topic.Name)
+            || (OffsetTopics.AreById(context.Version) && topic.TopicId == Guid.Empty));
+        return response;
+    }
 
-        foreach (var topic in response.ErrorCode == ErrorCode.None ? refused ?? [] : [])
+    private async Task<OffsetFetchResponse.OffsetFetchResponseGroup> FetchNamedAsync(
+        RequestContext context,
+        OffsetFetchRequest.OffsetFetchRequestGroup group,
+        MessageList<OffsetFetchRequest.OffsetFetchRequestTopics> topics,
+        bool mustBeStable)
+    {
+        List<OffsetFetchResponse.OffsetFetchResponseTopics> refused = [];
+        topics.RemoveAll(topic =>
         {
-            var entry = response.Topics.Add();
-            entry.Name = topic.Name;
-            foreach (var index in topic.PartitionIndexes)
+            if (OffsetTopics.AreById(context.Version))
             {
-                var partition = entry.Partitions.Add();
-                (partition.PartitionIndex, partition.ErrorCode) = (index, ErrorCode.TopicAuthorizationFailed);
-                (partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.Metadata) = (-1, -1, "");
+                topic.Name = OffsetTopics.NameOf(image(), topic.TopicId);
             }
+
+            var error = OffsetTopics.IsUnknownId(context.Version, topic.Name)
+                ? ErrorCode.UnknownTopicId
+                : context.Check(AclResourceType.Topic, topic.Name);
+            if (error != ErrorCode.None)
+            {
+                refused.Add(Refusal(topic, error));
+            }
+
+            return error != ErrorCode.None;
+        });
+        var response = await FetchAsync(group, mustBeStable).ConfigureAwait(false);
+        if (response.ErrorCode == ErrorCode.None)
+        {
+            response.Topics.AddRange(refused);
         }
 
         return response;
+    }
+
+    private static OffsetFetchResponse.OffsetFetchResponseTopics Refusal(
+        OffsetFetchRequest.OffsetFetchRequestTopics topic, ErrorCode error)
+    {
+        var entry = new OffsetFetchResponse.OffsetFetchResponseTopics { Name = topic.Name, TopicId = topic.TopicId };
+        foreach (var index in topic.PartitionIndexes)
+        {
+            var partition = entry.Partitions.Add();
+            (partition.PartitionIndex, partition.ErrorCode) = (index, error);
+            (partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.Metadata) = (-1, -1, "");
+        }
+
+        return entry;
     }
 
     private async Task<OffsetFetchResponse.OffsetFetchResponseGroup> FetchAsync(

@@ -43,7 +43,7 @@ internal sealed class TopicTraffic(Func<MetadataImage> image)
     public void CountProduce(string topic, in ReadOnlySequence<byte> batch, ErrorCode error)
     {
         // A client that comes to the wrong broker is no failure: every change of leader has some.
-        if (error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition
+        if (error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId
             || Find(topic) is not { } counts)
         {
             return;

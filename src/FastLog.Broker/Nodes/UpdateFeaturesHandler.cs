@@ -1,7 +1,9 @@
 using FastLog.Broker.Requests;
 using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Raft.Quorum;
 
 namespace FastLog.Broker.Nodes;
 
@@ -15,9 +17,7 @@ internal sealed class UpdateFeaturesHandler(IBrokerView broker, Controller contr
         var updates = request.FeatureUpdates
             .Select(update => new FeatureUpdate(update.Feature, update.MaxVersionLevel, TypeOf(update, context.Version)))
             .ToList();
-        var result = await controller
-            .UpdateFeaturesAsync(broker.NodeId, updates, request.ValidateOnly, CancellationToken.None)
-            .ConfigureAwait(false);
+        var result = await UpdateAsync(updates, request.ValidateOnly).ConfigureAwait(false);
         var response = new UpdateFeaturesResponse { ErrorCode = result.Error, ErrorMessage = result.Message };
         if (result.Error == ErrorCode.None && context.Version < 2)
         {
@@ -30,6 +30,38 @@ internal sealed class UpdateFeaturesHandler(IBrokerView broker, Controller contr
         }
 
         return response;
+    }
+
+    // kraft.version stands in the quorum's own records. The quorum is asked first, so that all levels move or none.
+    private async Task<UpdateFeaturesResult> UpdateAsync(List<FeatureUpdate> updates, bool validateOnly)
+    {
+        var upgradesVoters = updates.FindLast(update => update.Name == FeatureLevels.KRaftVersion) is
+        { Level: 1, Type: FeatureUpgradeType.Upgrade };
+        if (upgradesVoters && await UpgradeVotersAsync(validateOnly: true).ConfigureAwait(false) is { } refusal)
+        {
+            return refusal;
+        }
+
+        var result = await controller
+            .UpdateFeaturesAsync(broker.NodeId, updates, validateOnly, CancellationToken.None)
+            .ConfigureAwait(false);
+        return upgradesVoters && !validateOnly && result.Error == ErrorCode.None
+            ? await UpgradeVotersAsync(validateOnly: false).ConfigureAwait(false) ?? result
+            : result;
+    }
+
+    /// <returns>Why it cannot be done; null when it can.</returns>
+    private async Task<UpdateFeaturesResult?> UpgradeVotersAsync(bool validateOnly)
+    {
+        var answer = await broker.Quorum
+            .HandleAsync(new RaftRequest.UpgradeVoters(validateOnly), CancellationToken.None).ConfigureAwait(false);
+        return answer.Error switch
+        {
+            ErrorCode.None => null,
+            ErrorCode.NotLeaderOrFollower => new UpdateFeaturesResult(ErrorCode.NotController, null),
+            _ => new UpdateFeaturesResult(
+                answer.Error, $"{FeatureLevels.KRaftVersion} cannot be raised. {answer.Message}"),
+        };
     }
 
     private static FeatureUpgradeType TypeOf(UpdateFeaturesRequest.FeatureUpdateKey update, short version) =>

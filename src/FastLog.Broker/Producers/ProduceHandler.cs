@@ -22,6 +22,10 @@ namespace FastLog.Broker.Producers;
 internal sealed partial class ProduceHandler(
     ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate) : RequestHandler
 {
+    /// <summary>From here on a request has the ids of topics. It gets their names here, and an empty one for an id that
+    /// no topic has.</summary>
+    public const short TopicIdVersionMin = 13;
+
     private const short AcksAll = -1;
     private const short ZstdVersionMin = 7;
     private const string AdminClientId = "__admin_client";
@@ -43,7 +47,8 @@ internal sealed partial class ProduceHandler(
         var request = context.State.Produce;
         var start = body.Consumed;
         request.Decode(ref body, context.Version);
-        var refusals = context.Access is null ? null : ProduceRefusals.Find(request, context);
+        var areAllKnown = context.Version < TopicIdVersionMin || NameTopics(request);
+        var refusals = context.Access is null && areAllKnown ? null : ProduceRefusals.Find(request, context);
         var admission = ProduceAdmission.Known;
         if (request.TransactionalId is not null && gate is not null)
         {
@@ -54,7 +59,8 @@ internal sealed partial class ProduceHandler(
                 context.Response.MarkWaiting();
                 var copy = new byte[body.Consumed - start];
                 body.CopyTo(start, copy);
-                _ = HandleLaterAsync(context, copy, admission, refusals);
+                _ = HandleLaterAsync(
+                    context, copy, [.. request.TopicData.Select(topic => topic.Name)], admission, refusals);
                 return;
             }
         }
@@ -62,10 +68,24 @@ internal sealed partial class ProduceHandler(
         Append(request, context, admission, refusals);
     }
 
+    /// <returns>Whether every id is that of a topic.</returns>
+    private bool NameTopics(ProduceRequest request)
+    {
+        var areAllKnown = true;
+        foreach (var topic in request.TopicData)
+        {
+            topic.Name = replicas.FindTopicName(topic.TopicId) ?? "";
+            areAllKnown &= topic.Name.Length > 0;
+        }
+
+        return areAllKnown;
+    }
+
     /// <summary>Goes on with a request when the coordinator has answered. Its frame is gone by then.</summary>
     private async Task HandleLaterAsync(
         RequestContext context,
         byte[] body,
+        string[] topics,
         ProduceAdmission admission,
         ProduceRefusals? refusals)
     {
@@ -74,7 +94,7 @@ internal sealed partial class ProduceHandler(
         {
             await gate!.AskAsync(admission, context.Version).ConfigureAwait(false);
             var request = new ProduceRequest();
-            Decode(request, body, context.Version);
+            Decode(request, body, topics, context.Version);
             Append(request, context, admission, refusals);
         }
         catch (Exception e)
@@ -84,10 +104,15 @@ internal sealed partial class ProduceHandler(
 #pragma warning restore CA1031
     }
 
-    private static void Decode(ProduceRequest request, byte[] body, short version)
+    private static void Decode(ProduceRequest request, byte[] body, string[] topics, short version)
     {
         var reader = new MessageReader(body);
         request.Decode(ref reader, version);
+        // Rights were checked for these names: a topic that has become known since then stays unknown.
+        for (var i = 0; i < topics.Length; i++)
+        {
+            request.TopicData[i].Name = topics[i];
+        }
     }
 
     private void Append(
@@ -134,7 +159,7 @@ internal sealed partial class ProduceHandler(
         foreach (var topic in request.TopicData)
         {
             var topicEntry = operation.Response.Responses.Add();
-            topicEntry.Name = topic.Name;
+            (topicEntry.Name, topicEntry.TopicId) = (topic.Name, topic.TopicId);
             var refusal = refusals?.Of(topic.Name) ?? ErrorCode.None;
             foreach (var partition in topic.PartitionData)
             {
@@ -144,7 +169,7 @@ internal sealed partial class ProduceHandler(
                 {
                     operation.Refuse(entry, refusal);
                 }
-                else if (Append(request, topic.Name, partition, context, operation, admission, entry) is { } batch)
+                else if (Append(request, topic, partition, context, operation, admission, entry) is { } batch)
                 {
                     (doubted ??= []).Add(batch);
                     continue;
@@ -161,31 +186,34 @@ internal sealed partial class ProduceHandler(
     /// <returns>The batch, if it must wait for the schema registry; else null.</returns>
     private DoubtedBatch? Append(
         ProduceRequest request,
-        string topic,
+        ProduceRequest.TopicProduceData topic,
         ProduceRequest.PartitionProduceData data,
         in RequestContext context,
         ProduceOperation operation,
         ProduceAdmission admission,
         Entry entry)
     {
-        var partition = replicas.Find(topic, data.Index);
+        // By its id, records never reach a new topic of the same name.
+        var isById = context.Version >= TopicIdVersionMin;
+        var partition = isById ? replicas.Find(topic.TopicId, data.Index) : replicas.Find(topic.Name, data.Index);
         var isBatch = RecordBatchHeader.TryRead(data.Records.Bytes, out var header);
         var refusal = request.Acks is not (0 or 1 or AcksAll) ? ErrorCode.InvalidRequiredAcks
-            : partition is null ? replicas.WhyMissing(topic, data.Index)
-            : Refuse(request, partition, isBatch ? header : null, context);
+            : partition is not null ? Refuse(request, partition, isBatch ? header : null, context)
+            : isById ? replicas.WhyMissing(topic.TopicId, data.Index)
+            : replicas.WhyMissing(topic.Name, data.Index);
         refusal = refusal == ErrorCode.None ? admission.ErrorOf(partition!) : refusal;
         if (refusal != ErrorCode.None)
         {
             operation.Refuse(entry, refusal);
             if (isBatch)
             {
-                _order.Note(context.State, topic, data.Index, header, refusal);
+                _order.Note(context.State, topic.Name, data.Index, header, refusal);
             }
 
             return null;
         }
 
-        if (partition!.Settings.SchemaValidation is { } asked && !IsKnownToPass(topic, asked, data.Records.Bytes))
+        if (partition!.Settings.SchemaValidation is { } asked && !IsKnownToPass(topic.Name, asked, data.Records.Bytes))
         {
             return new DoubtedBatch(partition, header, data.Records.Bytes.ToArray(), admission, entry);
         }

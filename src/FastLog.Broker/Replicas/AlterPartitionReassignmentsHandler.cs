@@ -14,10 +14,17 @@ internal sealed class AlterPartitionReassignmentsHandler(Controller controller)
     {
         var wanted = request.Topics
             .SelectMany(topic => topic.Partitions.Select(partition => new PartitionReassignment(
-                topic.Name, partition.PartitionIndex, partition.Replicas is { } replicas ? [.. replicas] : null)))
+                topic.Name, partition.PartitionIndex, partition.Replicas is { } replicas ? [.. replicas] : null)
+            {
+                KeepsReplicationFactor = !request.AllowReplicationFactorChange,
+            }))
             .ToList();
         var outcomes = await controller.AlterReassignmentsAsync(wanted, CancellationToken.None).ConfigureAwait(false);
-        var response = new AlterPartitionReassignmentsResponse { ErrorMessage = null };
+        var response = new AlterPartitionReassignmentsResponse
+        {
+            ErrorMessage = null,
+            AllowReplicationFactorChange = request.AllowReplicationFactorChange,
+        };
         foreach (var topic in outcomes.GroupBy(outcome => outcome.Topic))
         {
             var entry = response.Responses.Add();

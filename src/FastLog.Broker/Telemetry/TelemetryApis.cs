@@ -1,3 +1,4 @@
+using FastLog.Broker.Configs;
 using FastLog.Broker.Listeners;
 using FastLog.Protocol;
 using static FastLog.Broker.Authorization.Needs;
@@ -13,7 +14,7 @@ internal static class TelemetryApis
         Api.OfBrokers(
             ApiKey.ListClientMetricsResources,
             Whole(DescribeConfigs),
-            broker => new ListClientMetricsResourcesHandler(broker.View)),
+            broker => new ListConfigResourcesHandler(broker.View)),
         Api.OfBrokers(
             ApiKey.GetTelemetrySubscriptions,
             Nothing,

@@ -5,18 +5,26 @@ using FastLog.Coordination.Transactions;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
+using FastLog.Security.Patterns;
 
 namespace FastLog.Broker.Transactions;
 
-/// <summary>ListTransactions (KIP-664, KIP-994): the transactional ids that this broker coordinates.</summary>
+/// <summary>ListTransactions (KIP-664, KIP-994, KIP-1152): the transactional ids coordinated here.</summary>
 internal sealed class ListTransactionsHandler(TransactionService transactions)
     : RequestHandler<ListTransactionsRequest, ListTransactionsResponse>
 {
+    private const int PatternLengthMax = 4_096;
+
     private static readonly string[] States = Enum.GetNames<TransactionState>();
 
     internal override async ValueTask<ListTransactionsResponse> HandleAsync(
         RequestContext context, ListTransactionsRequest request)
     {
+        if (!TryRead(request.TransactionalIdPattern, out var pattern))
+        {
+            return request.ErrorResponse(ErrorCode.InvalidRegularExpression, context.Version);
+        }
+
         var response = new ListTransactionsResponse();
         response.UnknownStateFilters.AddRange([.. request.StateFilters.Except(States, StringComparer.Ordinal)]);
         var listings = await transactions.Coordinator.Shards
@@ -34,7 +42,8 @@ internal sealed class ListTransactionsHandler(TransactionService transactions)
 
         foreach (var transaction in listings.SelectMany(listing => listing.Transactions))
         {
-            if (!context.MaySee(AclResourceType.TransactionalId, transaction.TransactionalId))
+            if (!context.MaySee(AclResourceType.TransactionalId, transaction.TransactionalId)
+                || pattern?.Matches(transaction.TransactionalId) == false)
             {
                 continue;
             }
@@ -46,5 +55,24 @@ internal sealed class ListTransactionsHandler(TransactionService transactions)
         }
 
         return response;
+    }
+
+    // Without backtracking, as in Kafka: anybody may send one.
+    private static bool TryRead(string? text, out JavaPattern? pattern)
+    {
+        pattern = null;
+        try
+        {
+            if (text is { Length: > 0 and <= PatternLengthMax })
+            {
+                pattern = JavaPattern.ParseLinear(text);
+            }
+
+            return pattern is not null || string.IsNullOrEmpty(text);
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
     }
 }

@@ -51,6 +51,7 @@ internal sealed class MarkerSender(
         entry.ProducerEpoch = marker.ProducerEpoch;
         entry.TransactionResult = marker.IsCommitted;
         entry.CoordinatorEpoch = marker.CoordinatorEpoch;
+        entry.TransactionVersion = (sbyte)marker.TransactionVersion;
         foreach (var topic in partitions.GroupBy(p => p.Topic))
         {
             var topicEntry = entry.Topics.Add();

@@ -27,6 +27,7 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter markers)
                 asked.ProducerId, asked.ProducerEpoch, asked.TransactionResult, asked.CoordinatorEpoch)
             {
                 IsForced = !IsCoordinator(context.Header.ClientId),
+                TransactionVersion = asked.TransactionVersion,
             };
             var markerEntry = response.Markers.Add();
             markerEntry.ProducerId = asked.ProducerId;

@@ -71,6 +71,7 @@ internal static class MetadataQuorums
                 ClusterId = directories.ClusterId,
                 EndPoints = endPoints,
                 CanVote = config.IsController,
+                JoinsByItself = config.Quorum.IsAutoJoinEnabled,
                 StaticVoters = config.Quorum.IsOfOne
                     ? new VoterSet([new Voter(self, endPoints)])
                     : new VoterSet(config.Quorum.Voters.Select(voter => ToVoter(voter, config.ControllerListenerName))),

@@ -14,6 +14,8 @@ internal static class QuorumKeys
             "The voters of a static quorum: id@host:port, separated by commas.").Used(),
         ListKey("controller.quorum.bootstrap.servers", "", Any, High, ReadOnly,
             "Addresses for discovering the metadata quorum: host:port, separated by commas (KIP-853).").Used(),
+        BooleanKey("controller.quorum.auto.join.enable", "false", Low, ReadOnly,
+            "A controller that is no voter of a dynamic quorum asks to become one (KIP-853).").Used(),
         IntKey("controller.quorum.append.linger.ms", "25", Any, Medium, ReadOnly,
             "How long the leader batches metadata records before it writes them.")
             .WithoutEffect("records are written immediately"),

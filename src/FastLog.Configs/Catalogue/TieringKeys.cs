@@ -38,6 +38,8 @@ internal static class TieringKeys
             "Length of one quota sample, in seconds."),
         LongKey("remote.log.manager.task.interval.ms", "30000", AtLeast(1), Low, ReadOnly,
             "How often remote storage tasks run."),
+        IntKey("remote.log.manager.follower.thread.pool.size", "2", AtLeast(1), Medium, ClusterWide,
+            "Threads that find out for followers how far remote storage reaches."),
         IntKey("remote.log.manager.thread.pool.size", "2", AtLeast(1), Medium, ReadOnly,
             "Threads that handle leadership changes for remote storage."),
         IntKey("remote.log.metadata.custom.metadata.max.bytes", "128", AtLeast(0), Low, ReadOnly,

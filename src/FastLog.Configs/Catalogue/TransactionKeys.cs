@@ -30,6 +30,9 @@ internal static class TransactionKeys
             "Replication factor of __transaction_state, capped at the number of brokers when it is created.").Used(),
         IntKey("transaction.state.log.segment.bytes", "104857600", AtLeast(1), High, ReadOnly,
             "Segment size of __transaction_state.").Used(),
+        BooleanKey("transaction.two.phase.commit.enable", "false", Low, ReadOnly,
+            "Let producers take part in the two-phase commit of an outside coordinator (KIP-939).")
+            .WithoutEffect("no stable version of the protocol asks for it"),
         IntKey("add.partitions.to.txn.retry.backoff.ms", "20", AtLeast(1), High, ReadOnly,
             "Initial backoff between attempts to add a partition to a transaction.").Used(),
         IntKey("add.partitions.to.txn.retry.backoff.max.ms", "100", AtLeast(0), High, ReadOnly,

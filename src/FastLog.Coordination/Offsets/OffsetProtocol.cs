@@ -11,6 +11,9 @@ namespace FastLog.Coordination;
 /// <param name="undecided">Those of transactions under way.</param>
 public sealed partial class OffsetProtocol(GroupContext context, OffsetTable offsets, UndecidedOffsets undecided)
 {
+    /// <summary>From here on OffsetCommit and OffsetFetch have the ids of topics; the caller adds names.</summary>
+    public const short FirstVersionOfTopicIds = 10;
+
     private const int NoGeneration = -1;
     private const short FirstVersionOfGroupErrors = 9;
 
@@ -27,7 +30,7 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         var error = CheckCommit(turn, origin, request);
         if (error != ErrorCode.None)
         {
-            turn.Answer(reply, request.ErrorResponse(error));
+            turn.Answer(reply, request.ErrorResponse(error, origin.ApiVersion));
             return;
         }
 
@@ -36,13 +39,16 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         foreach (var topic in request.Topics)
         {
             var known = turn.Topics.Find(topic.Name);
+            var isIdUnknown = origin.ApiVersion >= FirstVersionOfTopicIds && known?.Id != topic.TopicId;
             var topicEntry = response.Topics.Add();
-            topicEntry.Name = topic.Name;
+            (topicEntry.Name, topicEntry.TopicId) = (topic.Name, topic.TopicId);
             foreach (var partition in topic.Partitions)
             {
                 var entry = topicEntry.Partitions.Add();
                 entry.PartitionIndex = partition.PartitionIndex;
-                entry.ErrorCode = CheckPartition(known, partition.PartitionIndex, partition.CommittedMetadata);
+                entry.ErrorCode = isIdUnknown
+                    ? ErrorCode.UnknownTopicId
+                    : CheckPartition(known, partition.PartitionIndex, partition.CommittedMetadata);
                 if (entry.ErrorCode == ErrorCode.None)
                 {
                     var committed = new CommittedOffset(
@@ -93,7 +99,10 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
             {
                 foreach (var topic in topics)
                 {
-                    AddOffsets(turn, response, topic.Name, topic.PartitionIndexes, found, mustBeStable);
+                    // The name may have gone to a new topic since it was looked up.
+                    var isGone = topic.TopicId != Guid.Empty && turn.Topics.Find(topic.Name)?.Id != topic.TopicId;
+                    AddOffsets(turn, response, topic.Name, topic.PartitionIndexes, isGone ? null : found, mustBeStable)
+                        .TopicId = topic.TopicId;
                 }
             }
             else if (found is not null)
@@ -104,7 +113,8 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                         [.. partitions.Where(one => !IsOfOtherTopic(turn, topic, one.Value)).Select(one => one.Key)];
                     if (present.Count > 0)
                     {
-                        AddOffsets(turn, response, topic, present, found, mustBeStable);
+                        AddOffsets(turn, response, topic, present, found, mustBeStable)
+                            .TopicId = turn.Topics.Find(topic)?.Id ?? Guid.Empty;
                     }
                 }
             }
@@ -174,7 +184,7 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                 ? ErrorCode.OffsetMetadataTooLarge
                 : ErrorCode.None;
 
-    private void AddOffsets(
+    private OffsetFetchResponse.OffsetFetchResponseTopics AddOffsets(
         Turn turn,
         OffsetFetchResponse.OffsetFetchResponseGroup response,
         string topic,
@@ -199,5 +209,7 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                     (offset.Offset, offset.LeaderEpoch, offset.Metadata);
             }
         }
+
+        return topicEntry;
     }
 }

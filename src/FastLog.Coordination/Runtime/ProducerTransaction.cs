@@ -21,6 +21,11 @@ public sealed record TransactionMarker(
     /// <summary>Whether an operator ends the transaction, whichever is open, and not its coordinator.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>The version of transactions that it was ended in; from 2 on the marker has a later epoch than the
+    /// transaction (KIP-1228).</summary>
+    public short TransactionVersion { get; init; }
+
     /// <summary>What a log is given with the marker.</summary>
-    public TransactionGuard? Guard => IsForced ? null : TransactionGuard.Marker;
+    public TransactionGuard? Guard =>
+        IsForced ? null : TransactionVersion >= 2 ? TransactionGuard.MarkerOfNextEpoch : TransactionGuard.Marker;
 }

@@ -153,7 +153,10 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     private void SendMarkers(Turn turn, string id, Transaction transaction)
     {
         var marker = new TransactionMarker(
-            transaction.ProducerId, transaction.ProducerEpoch, transaction.IsCommit, turn.LeaderEpoch);
+            transaction.ProducerId, transaction.ProducerEpoch, transaction.IsCommit, turn.LeaderEpoch)
+        {
+            TransactionVersion = transaction.ClientVersion,
+        };
         var order = new MarkerOrder(id, marker, transaction.Partitions);
         _ids[id].Order = order;
         turn.Answer(sendMarkers, order);

@@ -131,7 +131,7 @@ internal sealed class SinkProcessor(int partitionsCount, SinkGate gate) : IReque
             ApiVersionsResponse.ApiVersion entry = response.ApiKeys.Add();
             entry.ApiKey = (short)key;
             entry.MinVersion = api.MinVersion;
-            entry.MaxVersion = api.MaxVersion;
+            entry.MaxVersion = api.MaxSentVersion;
         }
 
         return response;

@@ -50,4 +50,8 @@ public sealed record PartitionOutcome(string Topic, int Partition, ErrorCode Err
 /// <param name="Topic">The topic.</param>
 /// <param name="Partition">The partition's index.</param>
 /// <param name="BrokerIds">The brokers, preferred leader first; null cancels a running reassignment.</param>
-public sealed record PartitionReassignment(string Topic, int Partition, IReadOnlyList<int>? BrokerIds);
+public sealed record PartitionReassignment(string Topic, int Partition, IReadOnlyList<int>? BrokerIds)
+{
+    /// <summary>Whether it is refused if the partition would have another number of replicas (KIP-860).</summary>
+    public bool KeepsReplicationFactor { get; init; }
+}

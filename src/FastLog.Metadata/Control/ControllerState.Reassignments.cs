@@ -47,7 +47,7 @@ public sealed partial class ControllerState
         var rules = new PartitionRules(_options, image, topic);
         var change = rules.Change(wanted.Partition);
         var refusal = wanted.BrokerIds is { } target
-            ? Begin(image, partition, target, directories, change)
+            ? Begin(image, partition, target, directories, change, wanted.KeepsReplicationFactor)
             : Cancel(wanted, partition, rules, change);
         if (refusal is null)
         {
@@ -62,12 +62,22 @@ public sealed partial class ControllerState
         PartitionImage partition,
         IReadOnlyList<int> target,
         DirectoryPlacement directories,
-        PartitionChange change)
+        PartitionChange change,
+        bool keepsReplicationFactor)
     {
         if ((ManualAssignment.Check(image, target, null)
             ?? ManualAssignment.CheckCordons(image, target.Except(partition.Replicas))) is { } invalid)
         {
             return invalid;
+        }
+
+        // While replicas move, what counts is how many there will be.
+        var factor = partition.Replicas.Length - partition.RemovingReplicas.Length;
+        if (keepsReplicationFactor && target.Count != factor)
+        {
+            return new(
+                ErrorCode.InvalidReplicationFactor,
+                $"The replication factor is changed from {factor} to {target.Count}");
         }
 
         // Who is taken away stays until the others are in sync. Who was being added before stays named as such, so that

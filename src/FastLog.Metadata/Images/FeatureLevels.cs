@@ -20,7 +20,7 @@ public static class FeatureLevels
 
     /// <summary>
     /// Name of the feature that stands for changeable voters. A quorum that has them says so in its log's control
-    /// records; as in Kafka 4.0, the level may be raised where the voters are fixed too, and they stay so.
+    /// records, and goes by no other.
     /// </summary>
     public const string KRaftVersion = "kraft.version";
 

@@ -39,6 +39,18 @@ public sealed record ApiInfo(
     /// <summary>Highest version that can be decoded and served.</summary>
     public short MaxVersion => Versions.Highest;
 
+    /// <summary>
+    /// Highest version that FastLog's clients and nodes send. Later ones mean something else for the same fields: they
+    /// drop the names of topics, or list more than was asked for.
+    /// </summary>
+    public short MaxSentVersion => Key switch
+    {
+        ApiKey.Produce => 12,
+        ApiKey.OffsetCommit or ApiKey.OffsetFetch => 9,
+        ApiKey.ListClientMetricsResources => 0,
+        _ => MaxVersion,
+    };
+
     /// <summary>Whether requests of a version are answered.</summary>
     public bool Serves(short version) => version >= MinVersion && version <= MaxVersion;
 }

@@ -45,6 +45,19 @@ internal sealed class LeaderState(long epochStartOffset, long sinceMs)
         return progress;
     }
 
+    /// <summary>The static voters are given their directories; how far they are still counts.</summary>
+    public void NameDirectories(VoterSet named)
+    {
+        foreach (var voter in named.Voters)
+        {
+            if (_replicas.TryGetValue(new ReplicaKey(voter.Id, Guid.Empty), out var progress))
+            {
+                // Under both keys, as the record that names the directories may not reach the log.
+                _replicas[voter.Key] = progress;
+            }
+        }
+    }
+
     /// <summary>When a voter last fetched; the begin of the epoch when it never did.</summary>
     public long FetchedMs(VoterSet voters, Voter voter) => Find(voters, voter.Key)?.FetchedMs ?? _sinceMs;
 

@@ -25,9 +25,12 @@ public sealed partial class RaftNode
         {
             var progress = leader.GetOrAdd(Voters, fetch.Replica);
             progress.OnFetch(fetch.LogEnd.Offset, _log.End.Offset, _nowMs);
+            progress.DirectoryId = fetch.Replica.DirectoryId;
             toldHighWatermark = progress.ToldHighWatermark;
         }
 
+        // An answer may have been lost: what the replica says is stronger than what it was told.
+        toldHighWatermark = fetch.HighWatermark ?? toldHighWatermark;
         leader.Waiting.Add(new WaitingFetch(callerId, fetch, _nowMs + fetch.WaitMsMax, toldHighWatermark));
     }
 

@@ -29,6 +29,7 @@ public sealed partial class RaftNode
         CommitFetched();
         if (!MayStand)
         {
+            AskToJoin();
             return FetchNext();
         }
 
@@ -99,7 +100,10 @@ public sealed partial class RaftNode
 
         // The first fetch does not wait, as the high watermark is news.
         var waitMs = Role == RaftRole.Follower && _contact == LeaderContact.Heard ? _options.FetchWaitMs : 0;
-        return new RaftRequest.Fetch(Self, Epoch, _log.End, waitMs, _options.FetchBytesMax);
+        return new RaftRequest.Fetch(Self, Epoch, _log.End, waitMs, _options.FetchBytesMax)
+        {
+            HighWatermark = _fetchedHighWatermark,
+        };
     }
 
     private Server? NextServer()
@@ -167,6 +171,26 @@ public sealed partial class RaftNode
             _nextUpdateMs = _nowMs + _options.FetchTimeoutMs;
             Send(_state.LeaderId, _leaderEndPoints, new RaftRequest.UpdateVoter(Epoch, AsVoter));
         }
+    }
+
+    // Only between two fetches: the answers of a connection keep their order, and a fetch may wait.
+    private void AskToJoin()
+    {
+        var mayJoin = _options is { JoinsByItself: true, CanVote: true, EndPoints.IsEmpty: false }
+            && _log.KRaftVersion > 0
+            && Standing == Standing.Whole
+            && IsCaughtUp;
+        if (!mayJoin || _contact != LeaderContact.Heard || _fetchId != 0 || _nowMs < _nextUpdateMs)
+        {
+            return;
+        }
+
+        _nextUpdateMs = _nowMs + _options.FetchTimeoutMs;
+        // A voter of this id is this node before it lost its disk, and makes room first.
+        RaftRequest change = Voters.Find(Self.Id) is { } former
+            ? new RaftRequest.RemoveVoter(former.Key)
+            : new RaftRequest.AddVoter(AsVoter, _options.RequestTimeoutMs / 2) { AckWhenCommitted = false };
+        Send(_state.LeaderId, _leaderEndPoints, change);
     }
 
     private enum LeaderContact

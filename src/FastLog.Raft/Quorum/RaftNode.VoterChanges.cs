@@ -17,6 +17,12 @@ public sealed partial class RaftNode
             return;
         }
 
+        if (request is RaftRequest.UpgradeVoters upgrade)
+        {
+            OnUpgrade(callerId, leader, upgrade);
+            return;
+        }
+
         if (Refuse(leader, request) is { } refusal)
         {
             Reply(callerId, request, refusal.Error, refusal.Message);
@@ -37,6 +43,45 @@ public sealed partial class RaftNode
         {
             // A voter that cannot read the quorum's records would follow it no further, and count all the same.
             leader.Change.VersionsRequestId = Send(add.Voter.Id, add.Voter.EndPoints, new RaftRequest.ApiVersions());
+        }
+    }
+
+    // The voters stay the same nodes, so the majorities do too. Their fetches have told their directories.
+    private void OnUpgrade(long callerId, LeaderState leader, RaftRequest.UpgradeVoters upgrade)
+    {
+        // A node without a controller listener stays alone: there is nothing to write down.
+        if (_log.KRaftVersion > 0 || _options.EndPoints.IsEmpty)
+        {
+            Reply(callerId, upgrade, ErrorCode.None);
+            return;
+        }
+
+        var named = new VoterSet(Voters.Voters.Select(voter => voter.Id == Self.Id ? AsVoter : voter with
+        {
+            Key = new ReplicaKey(voter.Id, leader.Find(Voters, voter.Key)?.DirectoryId ?? Guid.Empty),
+        }));
+        if (named.Voters.FirstOrDefault(voter => voter.Key.DirectoryId == Guid.Empty) is { } unheard)
+        {
+            var cause = $"Voter {unheard.Id} has not told this leader its directory: all voters must be running";
+            Reply(callerId, upgrade, ErrorCode.InvalidUpdateVersion, cause);
+        }
+        else if (leader.Change is not null || leader.HighWatermark < 0)
+        {
+            Reply(callerId, upgrade, ErrorCode.RequestTimedOut, "The leader has records to commit first");
+        }
+        else if (upgrade.ValidateOnly)
+        {
+            Reply(callerId, upgrade, ErrorCode.None);
+        }
+        else
+        {
+            // Answered when the voters, which follow the version in one batch, are committed.
+            leader.Change = new VoterChange(callerId, upgrade, _nowMs + _options.RequestTimeoutMs)
+            {
+                WrittenOffset = _log.End.Offset + 1,
+            };
+            leader.NameDirectories(named);
+            WriteVoters(named, kraftVersion: 1);
         }
     }
 
@@ -162,6 +207,12 @@ public sealed partial class RaftNode
         {
             change.WrittenOffset = _log.End.Offset;
             WriteVoters(voters);
+            if (change.Request is RaftRequest.AddVoter { AckWhenCommitted: false })
+            {
+                // The next change still waits until this one is committed.
+                leader.Change = null;
+                Reply(change.CallerId, change.Request, ErrorCode.None);
+            }
         }
     }
 

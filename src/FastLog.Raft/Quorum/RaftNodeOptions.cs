@@ -17,6 +17,9 @@ public sealed record RaftNodeOptions
     /// <summary>Whether this node may vote: it has the controller role.</summary>
     public bool CanVote { get; init; } = true;
 
+    /// <summary><c>controller.quorum.auto.join.enable</c>: a node that may vote asks to be made a voter.</summary>
+    public bool JoinsByItself { get; init; }
+
     /// <summary>The voters of <c>controller.quorum.voters</c>; what the log names is stronger.</summary>
     public VoterSet StaticVoters { get; init; } = VoterSet.Empty;
 

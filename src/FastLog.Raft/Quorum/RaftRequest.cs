@@ -50,7 +50,11 @@ public abstract record RaftRequest
     /// <param name="WaitMsMax">How long the leader may keep the request when there is nothing new.</param>
     /// <param name="BytesMax">Bytes of records at most, but always one batch.</param>
     public sealed record Fetch(ReplicaKey Replica, int Epoch, OffsetAndEpoch LogEnd, int WaitMsMax, int BytesMax)
-        : RaftRequest;
+        : RaftRequest
+    {
+        /// <summary>What the replica knows to be committed, or -1; null when it does not say (KIP-1166).</summary>
+        public long? HighWatermark { get; init; }
+    }
 
     /// <summary>Asks for a part of a snapshot.</summary>
     /// <param name="Replica">Who asks.</param>
@@ -64,7 +68,16 @@ public abstract record RaftRequest
     /// <summary>An operator adds a voter (KIP-853).</summary>
     /// <param name="Voter">The new voter, which follows the log already.</param>
     /// <param name="TimeoutMs">How long it may take.</param>
-    public sealed record AddVoter(Voter Voter, int TimeoutMs) : RaftRequest;
+    public sealed record AddVoter(Voter Voter, int TimeoutMs) : RaftRequest
+    {
+        /// <summary>Whether the answer waits for the commit of the change, and not only until it is written.</summary>
+        public bool AckWhenCommitted { get; init; } = true;
+    }
+
+    /// <summary>An operator raises kraft.version to 1: the static voters are written into the log. Only the leader's
+    /// own controller asks this.</summary>
+    /// <param name="ValidateOnly">Answer whether it can be done, and change nothing.</param>
+    public sealed record UpgradeVoters(bool ValidateOnly) : RaftRequest;
 
     /// <summary>An operator takes a voter away.</summary>
     /// <param name="Key">The voter.</param>

@@ -14,6 +14,9 @@ internal sealed class ReplicaProgress
     /// <summary>When it last had all that the leader had; -1 for never.</summary>
     public long CaughtUpMs { get; private set; } = -1;
 
+    /// <summary>The directory that its last fetch named; empty when it named none.</summary>
+    public Guid DirectoryId { get; set; }
+
     /// <summary>The high watermark that the last answer told.</summary>
     public long ToldHighWatermark { get; set; } = -1;
 

@@ -26,7 +26,7 @@ public static partial class RaftCodec
                 new ReplicaKey(add.VoterId, add.VoterDirectoryId),
                 EndPointsOf(add.Listeners, listener => EndPoint(listener.Name, listener.Host, listener.Port))),
             add.TimeoutMs)
-        { ClusterId = add.ClusterId },
+        { ClusterId = add.ClusterId, AckWhenCommitted = add.AckWhenCommitted },
         RemoveRaftVoterRequest remove => new RaftRequest.RemoveVoter(
             new ReplicaKey(remove.VoterId, remove.VoterDirectoryId))
         { ClusterId = remove.ClusterId },
@@ -114,7 +114,10 @@ public static partial class RaftCodec
             new OffsetAndEpoch(partition.FetchOffset, partition.LastFetchedEpoch),
             message.MaxWaitMs,
             message.MaxBytes)
-        { ClusterId = message.ClusterId };
+        {
+            ClusterId = message.ClusterId,
+            HighWatermark = partition.HighWatermark == NoHighWatermark ? null : partition.HighWatermark,
+        };
     }
 
     private static RaftRequest.FetchSnapshot Read(FetchSnapshotRequest message)

@@ -12,6 +12,9 @@ public static partial class RaftCodec
     // From here on a fetch names topics by id, and its replica in a structure (KIP-516, KIP-903).
     private const short FetchWithReplicaState = 15;
 
+    // What a fetch has that does not say how far it knows the log to be committed.
+    private const long NoHighWatermark = long.MaxValue;
+
     /// <summary>The API that a request is of.</summary>
     /// <param name="request">The request.</param>
     public static ApiKey ApiOf(RaftRequest request) => request switch
@@ -39,7 +42,7 @@ public static partial class RaftCodec
         RaftRequest.EndQuorumEpoch end => Write(end),
         RaftRequest.Fetch fetch => Write(fetch, version),
         RaftRequest.FetchSnapshot fetch => Write(fetch),
-        RaftRequest.AddVoter add => Write(add),
+        RaftRequest.AddVoter add => Write(add, version),
         RaftRequest.RemoveVoter remove => new RemoveRaftVoterRequest
         {
             ClusterId = remove.ClusterId,
@@ -137,6 +140,7 @@ public static partial class RaftCodec
         partition.FetchOffset = fetch.LogEnd.Offset;
         partition.LastFetchedEpoch = fetch.LogEnd.Epoch;
         partition.ReplicaDirectoryId = fetch.Replica.DirectoryId;
+        partition.HighWatermark = fetch.HighWatermark ?? NoHighWatermark;
         return message;
     }
 
@@ -159,7 +163,7 @@ public static partial class RaftCodec
         return message;
     }
 
-    private static AddRaftVoterRequest Write(RaftRequest.AddVoter add)
+    private static AddRaftVoterRequest Write(RaftRequest.AddVoter add, short version)
     {
         var message = new AddRaftVoterRequest
         {
@@ -167,6 +171,7 @@ public static partial class RaftCodec
             TimeoutMs = add.TimeoutMs,
             VoterId = add.Voter.Id,
             VoterDirectoryId = add.Voter.Key.DirectoryId,
+            AckWhenCommitted = add.AckWhenCommitted || version == 0,
         };
         foreach (var endPoint in add.Voter.EndPoints)
         {

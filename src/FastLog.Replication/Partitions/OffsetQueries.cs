@@ -17,4 +17,7 @@ public static class OffsetQueries
 
     /// <summary>The last record in remote storage.</summary>
     public const long LatestTiered = -5;
+
+    /// <summary>The first record that is yet to be copied to remote storage.</summary>
+    public const long EarliestPendingUpload = -6;
 }

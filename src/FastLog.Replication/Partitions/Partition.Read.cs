@@ -54,7 +54,7 @@ public sealed partial class Partition
                 OffsetQueries.Latest => new(end, -1, LeaderEpoch),
                 OffsetQueries.Earliest or OffsetQueries.EarliestLocal => new(start, -1, Log.EpochOf(start)),
                 // Nothing is ever tiered here.
-                OffsetQueries.LatestTiered => TimestampedOffset.None,
+                OffsetQueries.LatestTiered or OffsetQueries.EarliestPendingUpload => TimestampedOffset.None,
                 OffsetQueries.MaxTimestamp => IfSeen(Log.MaxTimestampOffset()),
                 _ => IfSeen(Log.OffsetForTimestamp(timestampMs)),
             };

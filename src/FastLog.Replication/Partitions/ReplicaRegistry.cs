@@ -101,6 +101,10 @@ public sealed partial class ReplicaRegistry
             ? WhyMissing(Volatile.Read(ref _image)?.FindTopic(topicId), found, partition)
             : ErrorCode.UnknownTopicId;
 
+    /// <summary>The name of the topic that has an id; null when there is none.</summary>
+    /// <param name="topicId">Id of the topic.</param>
+    public string? FindTopicName(Guid topicId) => Volatile.Read(ref _image)?.FindTopic(topicId)?.Name;
+
     /// <summary>This broker's copy, whoever leads; null when there is none, or its log could not be opened.</summary>
     internal Replica? FindReplica(TopicPartition partition) =>
         _byName.TryGetValue(partition.Topic, out var found) ? found.Find(partition.Partition) : null;

@@ -34,7 +34,7 @@ internal sealed class ApiVersionTable
             }
 
             short low = Math.Max(offered.MinVersion, known.MinVersion);
-            short high = Math.Min(offered.MaxVersion, known.MaxVersion);
+            short high = Math.Min(offered.MaxVersion, known.MaxSentVersion);
             lowest[offered.ApiKey] = low;
             highest[offered.ApiKey] = high >= low ? high : NotOffered;
         }

@@ -62,9 +62,9 @@ internal sealed partial class ProducerStateTable
         }
 
         // A copy of the marker with which this epoch began may come when the next transaction is open.
-        var isLateMarker = guard == TransactionGuard.Marker
-            && producer.EndsInLaterEpoch
-            && header.ProducerEpoch == producer.Epoch;
+        var isLateMarker = guard == TransactionGuard.MarkerOfNextEpoch
+            ? HasOpenTransaction(header.ProducerId, header.ProducerEpoch)
+            : guard == TransactionGuard.Marker && producer.EndsInLaterEpoch && header.ProducerEpoch == producer.Epoch;
         return header.ProducerEpoch < producer.Epoch ? SequenceCheck.InvalidEpoch
             : marker is { } end && end.CoordinatorEpoch < producer.CoordinatorEpoch ? SequenceCheck.FencedCoordinator
             : isLateMarker ? SequenceCheck.InvalidEpoch

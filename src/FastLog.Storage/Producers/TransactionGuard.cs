@@ -24,6 +24,9 @@ public sealed class TransactionGuard
     /// </summary>
     public static TransactionGuard Marker { get; } = new(-1, -1, long.MaxValue);
 
+    /// <summary>The same where the coordinator says that the marker has a later epoch than its transaction.</summary>
+    public static TransactionGuard MarkerOfNextEpoch { get; } = new(-1, -1, long.MaxValue);
+
     internal short Epoch { get; }
 
     /// <summary>

@@ -63,6 +63,20 @@ public sealed class SteadyStateAllocationTests
     }
 
     [Fact]
+    public async Task Producing_to_the_id_of_a_topic_allocates_nothing_per_record_or_batch()
+    {
+        await using var broker = await StartAsync(hasAuthorizer: true);
+        using var client = broker.Connect();
+        CreateTopic(client);
+        var request = ProduceRequestOf(RecordsPerBatch);
+        request.TopicData[0].TopicId = broker.Server.Image.FindTopic("steady")!.Id;
+        var frame = client.Frame(request, version: 13);
+
+        Assert.InRange(CountAllocated(() => client.SendBytes(frame)), 0, AllocatedBytesMax);
+        Assert.Equal((WarmUpRequests + (Windows * Requests)) * (long)RecordsPerBatch, EndOffset(client));
+    }
+
+    [Fact]
     public async Task Waiting_at_the_end_of_the_log_allocates_nothing_per_record_or_batch()
     {
         await using var broker = await StartAsync();

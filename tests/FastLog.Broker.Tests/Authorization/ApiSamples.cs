@@ -231,7 +231,7 @@ internal static class ApiSamples
                 break;
         }
 
-        return (request, ApiCatalog.Get(api).MaxVersion);
+        return (request, ApiCatalog.Get(api).MaxSentVersion);
     }
 
     private static (sbyte Type, string Name) ConfigsOf(Right right, string name) => right.Resource switch

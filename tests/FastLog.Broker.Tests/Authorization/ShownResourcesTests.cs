@@ -66,6 +66,36 @@ public sealed class ShownResourcesTests(GuardedBroker guarded) : IClassFixture<G
     }
 
     [Fact]
+    public void The_id_of_a_topic_gives_no_right_to_its_records_and_offsets()
+    {
+        var name = NewTopic(out var id);
+        using var user = ConnectWith(
+            On(name, AclOperation.Describe), On(name, AclOperation.Read) with { ResourceType = AclResourceType.Group });
+        var produce = RecordRequests.Produce("", -1, (0, TestBatch.Of("v")));
+        var commit = Groups.OffsetRequests.Commit(name, "", (0, 1));
+        Groups.OffsetRequests.Prepare(guarded.Admin);
+
+        (Guid, ErrorCode)[] cases =
+            [(id, ErrorCode.TopicAuthorizationFailed), (Guid.NewGuid(), ErrorCode.UnknownTopicId)];
+        foreach (var (asked, expected) in cases)
+        {
+            produce.TopicData[0].TopicId = commit.Topics[0].TopicId = asked;
+            var produced = Assert.Single(user.Send(produce, 13).Responses);
+            var committed = Assert.Single(user.Send(commit, 10).Topics);
+            Assert.Equal((asked, expected), (produced.TopicId, produced.PartitionResponses[0].ErrorCode));
+            Assert.Equal((asked, expected), (committed.TopicId, committed.Partitions[0].ErrorCode));
+        }
+
+        NewTopic(out var hidden);
+        var fetch = new OffsetFetchRequest
+        {
+            Groups = { new() { GroupId = name, Topics = [new() { TopicId = hidden, PartitionIndexes = { 0 } }] } },
+        };
+        var fetched = Assert.Single(user.Send(fetch, 10).Groups[0].Topics);
+        Assert.Equal((hidden, ErrorCode.TopicAuthorizationFailed), (fetched.TopicId, fetched.Partitions[0].ErrorCode));
+    }
+
+    [Fact]
     public void What_one_may_do_is_told_when_asked_for()
     {
         var name = NewTopic(out _);

@@ -34,7 +34,8 @@ public sealed class RetriableErrorsTests
     public async Task A_fetch_of_offsets_that_are_on_too_few_replicas_is_told_to_find_the_coordinator()
     {
         using var groups = CoordinatorOn(new UnderReplicatedLog(endOffset: 0, Task.CompletedTask));
-        await using var host = new HandlerHost(new OffsetFetchHandler(groups));
+        await using var host = new HandlerHost(
+            new OffsetFetchHandler(groups, () => Metadata.Images.MetadataImage.Empty("")));
         using var client = host.Connect();
         var ofOne = new OffsetFetchRequest { GroupId = "g" };
         var topic = ofOne.EnsureTopics().Add();

@@ -51,7 +51,7 @@ internal sealed class CommittingClient(SimulatedWorld world, SimulatedNetwork ne
                     reply(response);
                 });
             },
-            error => new OffsetCommitRequest().ErrorResponse(error),
+            error => new OffsetCommitRequest().ErrorResponse(error, version: 9),
             response =>
             {
                 if (response is { Topics.Count: > 0 })

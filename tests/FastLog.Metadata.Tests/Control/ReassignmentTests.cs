@@ -31,6 +31,24 @@ public sealed class ReassignmentTests
         Assert.Equal(ErrorCode.NoReassignmentInProgress, Alter(new PartitionReassignment("t", 0, null)).Error);
 
     [Fact]
+    public void The_replication_factor_is_kept_if_that_is_asked_for()
+    {
+        var refused = Keeping(1, 2, 3);
+        Assert.Equal(
+            (ErrorCode.InvalidReplicationFactor, "The replication factor is changed from 2 to 3"),
+            (refused.Error, refused.Message));
+        Assert.Equal([1, 2], First.Replicas);
+
+        // While it moves it has three replicas, and is to have two.
+        Assert.Equal(ErrorCode.None, Keeping(1, 3).Error);
+        Assert.Equal(ErrorCode.InvalidReplicationFactor, Keeping(1, 2, 3).Error);
+        Assert.Equal(ErrorCode.None, Keeping(2, 3).Error);
+
+        PartitionOutcome Keeping(params int[] target) =>
+            Alter(new PartitionReassignment("t", 0, target) { KeepsReplicationFactor = true });
+    }
+
+    [Fact]
     public void What_is_not_there_is_named()
     {
         Assert.Equal("Unable to find a topic named none.", Alter("none", 0, 1).Message);

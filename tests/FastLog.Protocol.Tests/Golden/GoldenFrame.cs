@@ -1,7 +1,8 @@
 namespace FastLog.Protocol.Tests.Golden;
 
-/// <summary>A request and its response as Apache Kafka 4.0.0 took and gave them, without the 4-byte sizes.</summary>
-/// <param name="Api">The API, by the name of the file.</param>
+/// <summary>A request and its response as Apache Kafka 4.0.0 or 4.2.1 took and gave them,
+/// without the 4-byte sizes.</summary>
+/// <param name="Api">The API in the request's header.</param>
 /// <param name="Version">The version in the request's header.</param>
 /// <param name="Client">Who sent the request; "generated" for one built by hand.</param>
 /// <param name="Request">Header and body.</param>
@@ -17,6 +18,7 @@ public sealed record GoldenFrame(ApiKey Api, short Version, string Client, byte[
     public static IReadOnlyList<GoldenFrame> All { get; } = Directory
         .EnumerateFiles(GoldenFile.Folder, "??-*.tsv")
         .Order(StringComparer.Ordinal)
+        .Append("kafka-4.2.1.tsv")
         .SelectMany(Load)
         .ToList();
 
@@ -24,9 +26,8 @@ public sealed record GoldenFrame(ApiKey Api, short Version, string Client, byte[
 
     private static IEnumerable<GoldenFrame> Load(string path)
     {
-        var api = Enum.Parse<ApiKey>(Path.GetFileNameWithoutExtension(path)[3..]);
         return GoldenFile.Rows(path).Select(row => new GoldenFrame(
-            api,
+            (ApiKey)Convert.ToInt16(row[2][..4], 16),
             short.Parse(row[0]),
             row[1],
             Convert.FromHexString(row[2]),

@@ -89,10 +89,9 @@ public sealed class GoldenFrameTests
         IEnumerable<(ApiKey, short)> missing =
             from info in ApiCatalog.All
             where info.Listeners != ApiListeners.None && !unrecorded.Contains(info.Key)
-            // The recorded Kafka 4.0 had share groups in their preview versions only, and no JoinGroup 0 and 1.
+            // The recorded Kafka 4.0 had share groups in their preview versions only.
             where !info.Name.Contains("Share", StringComparison.Ordinal)
             from version in Enumerable.Range(info.MinVersion, info.MaxVersion - info.MinVersion + 1)
-            where info.Key != ApiKey.JoinGroup || version >= 2
             where !recorded.Contains((info.Key, (short)version))
             select (info.Key, (short)version);
         Assert.Empty(missing);

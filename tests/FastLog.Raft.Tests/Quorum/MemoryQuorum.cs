@@ -27,7 +27,8 @@ internal sealed class MemoryQuorum
     /// <param name="observersCount">The others follow.</param>
     /// <param name="isDynamic">Whether the voters are in the log (KIP-853), so that observers may become voters; else
     /// everybody knows them from its configuration.</param>
-    public MemoryQuorum(int seed, int votersCount, int observersCount = 0, bool isDynamic = false)
+    /// <param name="joins">Whether observers ask to become voters.</param>
+    public MemoryQuorum(int seed, int votersCount, int observersCount = 0, bool isDynamic = false, bool joins = false)
     {
         _random = new Random(seed);
         var ids = Enumerable.Range(1, votersCount + observersCount).ToArray();
@@ -37,6 +38,7 @@ internal sealed class MemoryQuorum
             var options = Peers.Options(id, isDynamic ? VoterSet.Empty : voters, _random.Next) with
             {
                 CanVote = isDynamic || id <= votersCount,
+                JoinsByItself = joins,
                 BootstrapServers = isDynamic ? [.. ids[..votersCount].Select(Peers.EndPoint)] : [],
             };
             var log = new MemoryLog(_shared);
@@ -146,6 +148,13 @@ internal sealed class MemoryQuorum
         var node = _nodes[id];
         node.Log.Crash(_random.Next);
         Start(_options[id - 1], node.Log, node.Stored);
+    }
+
+    /// <summary>A node starts again on an empty directory.</summary>
+    public void ReplaceDisk(ReplicaKey key)
+    {
+        _options[key.Id - 1] = _options[key.Id - 1] with { Self = key };
+        Start(_options[key.Id - 1], new MemoryLog(_shared), QuorumState.Initial);
     }
 
     /// <summary>A node keeps only a snapshot of what is committed.</summary>

@@ -82,6 +82,78 @@ public sealed class VoterChangeTests
     }
 
     [Fact]
+    public void Who_does_not_wait_for_the_commit_is_answered_once_the_voters_are_written()
+    {
+        var node = Alone();
+        Fetch(node, 2);
+
+        node.AskToAdd(1, AddTwo with { AckWhenCommitted = false });
+
+        Assert.Equal(ErrorCode.None, Answer(node, 1).Error);
+        Assert.Equal([1, 2], VoterIds(node));
+        Assert.Equal(ErrorCode.RequestTimedOut, node.Ask(new RaftRequest.RemoveVoter(Peers.Key(2))).Error);
+    }
+
+    [Fact]
+    public void Static_voters_are_written_into_the_log_once_all_have_told_their_directories()
+    {
+        var unnamed = Peers.Voters(1, 2, 3).Voters.Select(voter => voter with { Key = new(voter.Id, Guid.Empty) });
+        var node = new MemoryNode(Peers.Options(1, new VoterSet(unnamed)));
+        node.StandAndWin(by: 2);
+        Fetch(node, 2);
+        var refusal = node.Ask(new RaftRequest.UpgradeVoters(ValidateOnly: false));
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, refusal.Error);
+        Assert.StartsWith("Voter 3 ", refusal.Message, StringComparison.Ordinal);
+        for (var round = 0; round < 5; round++)
+        {
+            node.PassTime(1000);
+            Fetch(node, 2);
+            Fetch(node, 3);
+        }
+
+        Assert.Equal(ErrorCode.None, node.Ask(new RaftRequest.UpgradeVoters(ValidateOnly: true)).Error);
+        Assert.Equal(0, node.Node.KRaftVersion);
+
+        node.Ask(1, new RaftRequest.UpgradeVoters(ValidateOnly: false));
+        Assert.DoesNotContain(node.Answers, answer => answer.CallerId == 1);
+        Fetch(node, 2);
+
+        Assert.Equal(ErrorCode.None, Answer(node, 1).Error);
+        Assert.Equal((RaftRole.Leader, 1), (node.Node.Role, node.Node.KRaftVersion));
+        Assert.Equal([Peers.Key(1), Peers.Key(2), Peers.Key(3)], node.Node.Voters.Voters.Select(voter => voter.Key));
+        Assert.Empty(node.Node.Describe(node.NowMs)!.Observers);
+    }
+
+    [Fact]
+    public void Controllers_join_by_themselves_and_one_with_a_new_disk_takes_its_own_place()
+    {
+        var quorum = new MemoryQuorum(seed: 1, votersCount: 1, observersCount: 2, isDynamic: true, joins: true);
+        Assert.True(quorum.RunUntil(() => quorum.Leader?.Node.Voters.Count == 3, 60_000), quorum.ToString());
+        quorum.RunFor(5_000);
+        var id = quorum.Leader!.Id == 3 ? 2 : 3;
+        var key = new ReplicaKey(id, Guid.NewGuid());
+
+        quorum.ReplaceDisk(key);
+
+        Assert.True(quorum.RunUntil(() => quorum.Leader?.Node.Voters.Contains(key) == true, 60_000), quorum.ToString());
+        Assert.Equal(3, quorum.Leader!.Node.Voters.Count);
+    }
+
+    [Fact]
+    public void A_fetch_waits_only_if_it_knows_the_high_watermark()
+    {
+        var node = OfThree();
+        var fetch = Peers.Fetch(2, node.Node.Epoch, node.Log.End.Offset, node.Log.End.Epoch, waitMs: 500);
+
+        // The leader has told it before, and that answer was lost.
+        node.Ask(1, fetch with { HighWatermark = -1 });
+        node.Ask(2, fetch with { HighWatermark = node.Node.HighWatermark });
+
+        Assert.Equal(node.Node.HighWatermark, Assert.IsType<RaftResponse.Fetch>(Answer(node, 1)).HighWatermark);
+        Assert.DoesNotContain(node.Answers, answer => answer.CallerId == 2);
+    }
+
+    [Fact]
     public void A_node_that_never_catches_up_times_out()
     {
         var node = Alone();

@@ -52,7 +52,7 @@ internal sealed class GroupsOnPartition(
 
     public void Commit(OffsetCommitRequest request, Action<IResponse?> answer) => Run(
         (shard, turn) => shard.OffsetProtocol.Commit(turn, default, request, answer),
-        error => answer(request.ErrorResponse(error)));
+        error => answer(request.ErrorResponse(error, version: 9)));
 
     public void Fetch(OffsetFetchRequest request, Action<IResponse?> answer)
     {

@@ -66,7 +66,7 @@ internal sealed class BrokerProcess : IBrokerNode, IControllerChannel
             new EndTxnHandler(transactions),
             new WriteTxnMarkersHandler(transactions.MarkerWriter),
             new TxnOffsetCommitHandler(this, _host.Groups, transactions.Partitions),
-            new OffsetFetchHandler(_host.Groups),
+            new OffsetFetchHandler(_host.Groups, () => Metadata.Current),
         ];
     }
 

@@ -65,7 +65,7 @@ internal sealed class BrokerWire(TransactionWorld cluster, TransactionMachine ca
         where TResponse : class, IResponse, new()
     {
         var answered = new TaskCompletionSource<TResponse?>();
-        var version = ApiCatalog.Get(request.ApiKey).MaxVersion;
+        var version = ApiCatalog.Get(request.ApiKey).MaxSentVersion;
         cluster.Network.Call<TResponse>(
             caller,
             callee,
