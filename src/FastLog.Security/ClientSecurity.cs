@@ -65,7 +65,16 @@ public sealed record ClientSecurity
     public static ClientSecurity FromProperties(IReadOnlyDictionary<string, string> properties)
     {
         ArgumentNullException.ThrowIfNull(properties);
-        var name = properties.GetValueOrDefault("security.protocol", "PLAINTEXT").Trim();
+        return Read(properties.GetValueOrDefault);
+    }
+
+    /// <summary>The same, for a caller that wants to know which keys are asked for.</summary>
+    /// <param name="find">The value of a key; null when it is not set.</param>
+    /// <exception cref="FormatException">One cannot be used; the message names it.</exception>
+    public static ClientSecurity Read(Func<string, string?> find)
+    {
+        ArgumentNullException.ThrowIfNull(find);
+        var name = (find("security.protocol") ?? "PLAINTEXT").Trim();
         var protocol = SecurityProtocols.Find(name)
             ?? throw new FormatException(
                 $"security.protocol: {Quoted.Value(name)} is not a security protocol (expected PLAINTEXT, SSL, "
@@ -73,8 +82,8 @@ public sealed record ClientSecurity
         return new ClientSecurity
         {
             Protocol = protocol,
-            Tls = protocol.UsesTls() ? TlsProperties.OfClient(key => properties.GetValueOrDefault(key)) : null,
-            Sasl = protocol.UsesSasl() ? SaslClientOptions.FromProperties(properties) : null,
+            Tls = protocol.UsesTls() ? TlsProperties.OfClient(find) : null,
+            Sasl = protocol.UsesSasl() ? SaslClientOptions.Read("sasl.mechanism", find) : null,
         };
     }
 

@@ -37,10 +37,10 @@ public sealed record ConsumedRecord
     /// <summary>A copy of a record that is only lent.</summary>
     public static ConsumedRecord From(string topic, int partition, TimestampType timestampType, in RecordView record)
     {
-        List<ConsumedHeader> headers = new(record.HeaderCount);
+        List<ConsumedHeader>? headers = null;
         foreach (RecordHeaderView header in record.Headers)
         {
-            headers.Add(new ConsumedHeader(header.KeyText, Copy(header.Value, header.ValueIsNull)));
+            (headers ??= []).Add(new ConsumedHeader(header.KeyText, Copy(header.Value, header.ValueIsNull)));
         }
 
         return new ConsumedRecord
@@ -52,7 +52,7 @@ public sealed record ConsumedRecord
             TimestampType = timestampType,
             Key = Copy(record.Key, record.KeyIsNull),
             Value = Copy(record.Value, record.ValueIsNull),
-            Headers = headers,
+            Headers = headers ?? (IReadOnlyList<ConsumedHeader>)[],
         };
     }
 

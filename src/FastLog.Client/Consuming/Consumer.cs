@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using FastLog.Client.Telemetry;
 
 namespace FastLog.Client;
 
@@ -215,6 +216,7 @@ public sealed partial class Consumer : IAsyncDisposable
             foreach (ConsumedRecord record in fetched.ToList())
             {
                 fetched.TakeUntil(record.Offset + 1);
+                ClientTelemetry.CountConsumed(record.Topic, record.Partition, Options);
                 yield return record;
             }
 
@@ -253,6 +255,23 @@ public sealed partial class Consumer : IAsyncDisposable
         }
 
         _closing.Dispose();
+    }
+
+    /// <summary>The reader comes back for more of the only records that it holds, so what it has taken of them is
+    /// processed. False when it must give them back and read anew: the group has a change, or reading was moved.</summary>
+    internal bool TryReadOn(FetchedRecords records)
+    {
+        bool mustChangeFirst = PollGroup();
+        lock (_gate)
+        {
+            if (mustChangeFirst || records.Generation != records.Assigned.Generation)
+            {
+                return false;
+            }
+
+            records.Assigned.Progress?.ConfirmUpTo(records.TakenUntil, records.LeaderEpoch);
+            return true;
+        }
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Client.Telemetry;
 using FastLog.Client.Transactions;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
@@ -241,6 +242,7 @@ internal sealed class DeliveryEngine : IAsyncDisposable
 
         try
         {
+            ClientTelemetry.CountSent(partition.Topic, partition.Index, batch.Tokens.Length, error);
             batch.Handler!.OnDelivered(new DeliveryReport
             {
                 Topic = partition.Topic,

@@ -130,7 +130,10 @@ public sealed partial class Producer
     /// <summary>Ends the append that has begun when the record is in a batch; until then the transaction does not end,
     /// also when nobody awaits this.</summary>
     private async Task<DeliveryResult> ProduceInTransactionAsync(
-        ProducerTransactions transactions, string topic, ProducerRecord record, CancellationToken cancellationToken)
+        ProducerTransactions transactions,
+        string topic,
+        ValueTask<ProducerRecord> record,
+        CancellationToken cancellationToken)
     {
         var isAppended = false;
         try

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Client.Telemetry;
 using FastLog.Client.Transactions;
 using FastLog.Records;
 
@@ -101,14 +102,7 @@ public sealed partial class Producer : IAsyncDisposable
         string topic, ProducerRecord record, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(record);
-        if (Transactions is not { } transactions)
-        {
-            return ProduceAdmittedAsync(topic, record, null, cancellationToken);
-        }
-
-        // Throws at once, so that also those hear of it who do not await the task.
-        transactions.BeginAppend();
-        return ProduceInTransactionAsync(transactions, topic, record, cancellationToken);
+        return ProduceWhenReadyAsync(topic, new ValueTask<ProducerRecord>(record), cancellationToken);
     }
 
     /// <summary>Waits until half of the buffer memory is free, at the longest delivery.timeout.ms.</summary>
@@ -164,6 +158,24 @@ public sealed partial class Producer : IAsyncDisposable
         await _engine.DisposeAsync().ConfigureAwait(false);
         Transactions?.Dispose();
         _batches.Dispose();
+    }
+
+    /// <summary>Stores a record whose serializers may still be at work. It has its place in the order from now on, and
+    /// flushes and commits wait for it.</summary>
+    /// <param name="topic">Its topic.</param>
+    /// <param name="record">May be asked for its result more than once.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    internal Task<DeliveryResult> ProduceWhenReadyAsync(
+        string topic, ValueTask<ProducerRecord> record, CancellationToken cancellationToken)
+    {
+        if (Transactions is not { } transactions)
+        {
+            return ProduceAdmittedAsync(topic, record, null, cancellationToken);
+        }
+
+        // Throws at once, so that also those hear of it who do not await the task.
+        transactions.BeginAppend();
+        return ProduceInTransactionAsync(transactions, topic, record, cancellationToken);
     }
 
     internal void ThrowIfClosed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed) != 0, this);
@@ -222,33 +234,52 @@ public sealed partial class Producer : IAsyncDisposable
     }
 
     private async Task<DeliveryResult> ProduceAdmittedAsync(
-        string topic, ProducerRecord record, Action? onAppended, CancellationToken cancellationToken)
+        string topic, ValueTask<ProducerRecord> record, Action? onAppended, CancellationToken cancellationToken)
     {
-        RecordHeader[] headers = record.Headers.Count == 0 ? [] : [.. record.Headers];
+        using MessagingOperation? send = ClientTelemetry.StartSend(topic, Options);
         Task<DeliveryResult> delivery = _awaited.Add(out long token);
+        bool isAppended = false;
         try
         {
-            if (!_topics.TryGetValue(topic, out ProducerTopic? known)
+            if (!record.IsCompletedSuccessfully
+                || !_topics.TryGetValue(topic, out ProducerTopic? known)
                 || _lines.HasLine(topic)
-                || !TryAppend(new TopicProducer(this, known, _awaited), record, headers, token))
+                || !TryAppend(new TopicProducer(this, known, _awaited), record.Result, HeadersOf(record.Result, send), token))
             {
-                await AppendInLineAsync(topic, record, headers, token, cancellationToken).ConfigureAwait(false);
+                await AppendInLineAsync(topic, record, send, token, cancellationToken).ConfigureAwait(false);
             }
+
+            isAppended = true;
+            onAppended?.Invoke();
+            DeliveryResult result = await delivery.ConfigureAwait(false);
+            send?.Describe(result.Partition, result.Offset);
+            return result;
         }
-        catch
+        catch (Exception e)
         {
-            _awaited.Remove(token);
+            if (!isAppended)
+            {
+                _awaited.Remove(token);
+            }
+
+            send?.Fail(e);
             throw;
         }
-
-        onAppended?.Invoke();
-        return await delivery.ConfigureAwait(false);
     }
 
+    private static RecordHeader[] HeadersOf(ProducerRecord record, MessagingOperation? send) =>
+        TraceHeaders.With(record.Headers, send?.Activity);
+
     private async Task AppendInLineAsync(
-        string topic, ProducerRecord record, RecordHeader[] headers, long token, CancellationToken cancellationToken)
+        string topic,
+        ValueTask<ProducerRecord> pending,
+        MessagingOperation? send,
+        long token,
+        CancellationToken cancellationToken)
     {
         using var place = _lines.Join(topic);
+        ProducerRecord record = await pending.ConfigureAwait(false);
+        RecordHeader[] headers = HeadersOf(record, send);
 
         // Before the turn, so that calls for a topic that cannot be found give up together, not one after another.
         var producer = await OpenTopicAsync(topic, _awaited, cancellationToken).ConfigureAwait(false);

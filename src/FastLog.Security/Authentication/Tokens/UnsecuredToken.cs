@@ -1,5 +1,6 @@
 using System.Buffers.Text;
-using System.Text.Json;
+using System.Text;
+using System.Text.Json.Nodes;
 
 namespace FastLog.Security.Authentication.Tokens;
 
@@ -9,15 +10,15 @@ internal static class UnsecuredToken
     /// <summary>A token for a user.</summary>
     public static string For(string subjectClaim, string name, long nowMs, long lifetimeMs)
     {
-        var claims = new Dictionary<string, object>
+        var claims = new JsonObject
         {
             [subjectClaim] = name,
             ["iat"] = nowMs / 1000.0,
             ["exp"] = (nowMs + lifetimeMs) / 1000.0,
         };
-        return $"{Encode(new Dictionary<string, object> { ["alg"] = "none" })}.{Encode(claims)}.";
+        return $"{Encode(new JsonObject { ["alg"] = "none" })}.{Encode(claims)}.";
     }
 
-    private static string Encode(Dictionary<string, object> document) =>
-        Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(document));
+    private static string Encode(JsonObject document) =>
+        Base64Url.EncodeToString(Encoding.UTF8.GetBytes(document.ToJsonString()));
 }

@@ -1,0 +1,211 @@
+using FastLog.Client.Share;
+using FastLog.Records;
+using FastLog.Security;
+using FastLog.Security.Properties;
+
+namespace FastLog.Client.Properties;
+
+/// <summary>Makes options of properties with Kafka's names, such as bootstrap.servers and linger.ms.</summary>
+/// <remarks>One set of properties can serve producers and consumers: each passes over the keys of the other. Any
+/// other key that would have no effect is an error, because it may be meant to protect something.</remarks>
+public static class KafkaProperties
+{
+    private const string JavaAssignors = "org.apache.kafka.clients.consumer.";
+
+    // They tune what this client sizes by itself, or name what it is given in code.
+    private static readonly string[] Harmless =
+    [
+        "send.buffer.bytes", "receive.buffer.bytes", "reconnect.backoff.ms", "reconnect.backoff.max.ms",
+        "connections.max.idle.ms", "socket.connection.setup.timeout.max.ms", "metadata.max.idle.ms",
+        "client.dns.lookup", "enable.metrics.push", "key.serializer", "value.serializer", "key.deserializer",
+        "value.deserializer",
+    ];
+
+    /// <summary>The options of an <see cref="AdminClient"/>.</summary>
+    /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
+    public static ClientOptions ToClientOptions(IReadOnlyDictionary<string, string> properties) =>
+        Read(properties, _ => new ClientOptions());
+
+    /// <summary>The options of a producer.</summary>
+    /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
+    public static ProducerOptions ToProducerOptions(IReadOnlyDictionary<string, string> properties) =>
+        Read(properties, OfProducer);
+
+    /// <summary>The options of a consumer.</summary>
+    /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
+    public static ConsumerOptions ToConsumerOptions(IReadOnlyDictionary<string, string> properties) =>
+        Read(properties, OfConsumer);
+
+    /// <summary>The options of a share consumer.</summary>
+    /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
+    public static ShareConsumerOptions ToShareConsumerOptions(IReadOnlyDictionary<string, string> properties) =>
+        Read(properties, reader =>
+        {
+            if (Array.Find(["isolation.level", "auto.offset.reset"], key => reader.Text(key) is not null) is { } key)
+            {
+                throw new FormatException($"{key}: a share group has it in its own configuration, as share.{key}");
+            }
+
+            return OfShareConsumer(
+                reader, reader.Text("group.id") ?? throw new FormatException("group.id: a share consumer needs one"));
+        });
+
+    private static T Read<T>(IReadOnlyDictionary<string, string> properties, Func<PropertyReader, T> read)
+        where T : ClientOptions
+    {
+        ArgumentNullException.ThrowIfNull(properties);
+        var reader = new PropertyReader(properties);
+        var options = WithConnections(reader, read(reader));
+
+        // What is left after this is a key of no client at all.
+        _ = (OfProducer(reader), OfConsumer(reader), OfShareConsumer(reader, ""));
+        return reader.Unread.Except(Harmless).FirstOrDefault() is { } key
+            ? throw new FormatException($"{Quoted.Plain(key)}: {WhyUnread(key, options.Security.Protocol)}")
+            : options;
+    }
+
+    private static string WhyUnread(string key, SecurityProtocol protocol) =>
+        key.StartsWith("ssl.", StringComparison.Ordinal) && !protocol.UsesTls()
+            ? "it is set, but connections would not be encrypted (set security.protocol to SSL or SASL_SSL)"
+        : key.StartsWith("sasl.", StringComparison.Ordinal) && !protocol.UsesSasl()
+            ? "it is set, but the client would not log in (set security.protocol to SASL_SSL or SASL_PLAINTEXT)"
+        : "this client does not know the property, or has no use for it with the others (correct or remove it)";
+
+    private static T WithConnections<T>(PropertyReader reader, T options)
+        where T : ClientOptions => options with
+        {
+            BootstrapServers = Servers(reader),
+            ClientId = reader.Text("client.id") ?? options.ClientId,
+            RequestTimeoutMs = reader.Number("request.timeout.ms", options.RequestTimeoutMs),
+            ApiTimeoutMs = reader.Number("default.api.timeout.ms", options.ApiTimeoutMs),
+            ConnectTimeoutMs = reader.Number("socket.connection.setup.timeout.ms", options.ConnectTimeoutMs, 1),
+            RetryBackoffMs = reader.Number("retry.backoff.ms", options.RetryBackoffMs),
+            RetryBackoffMsMax = reader.Number("retry.backoff.max.ms", options.RetryBackoffMsMax),
+            MetadataAgeMsMax = reader.Number("metadata.max.age.ms", options.MetadataAgeMsMax),
+            MaxInFlightRequestsPerConnection = reader.Number(
+                "max.in.flight.requests.per.connection", options.MaxInFlightRequestsPerConnection, 1),
+            Security = ClientSecurity.Read(
+                key => reader.Find(key) ?? (key == "sasl.jaas.config" ? Login(reader) : null)),
+        };
+
+    // No default: a section whose name is mistyped must not send records to a broker on this machine.
+    private static string Servers(PropertyReader reader)
+    {
+        const string key = "bootstrap.servers";
+        var servers = reader.Text(key) ?? "";
+        try
+        {
+            _ = BrokerEndpoint.ParseList(servers);
+            return servers;
+        }
+        catch (FormatException e)
+        {
+            throw new FormatException($"{key}: {e.Message}", e);
+        }
+    }
+
+    /// <summary>The login that librdkafka's two keys stand for. They let a password come from a store of secrets.
+    /// </summary>
+    private static string? Login(PropertyReader reader)
+    {
+        var module = reader.Text("sasl.mechanism")?.ToUpperInvariant() switch
+        {
+            "PLAIN" => "plain.PlainLoginModule",
+            "SCRAM-SHA-256" or "SCRAM-SHA-512" => "scram.ScramLoginModule",
+            _ => null,
+        };
+        return module is not null && reader.Find("sasl.username") is { } name
+            ? $"org.apache.kafka.common.security.{module} required username={Quote(name)} "
+                + $"password={Quote(reader.Find("sasl.password") ?? "")};"
+            : null;
+
+        static string Quote(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    }
+
+    private static ProducerOptions OfProducer(PropertyReader reader)
+    {
+        var usual = new ProducerOptions();
+        if (reader.Number("retries", int.MaxValue) != int.MaxValue)
+        {
+            throw new FormatException("retries: the producer retries until delivery.timeout.ms (set that instead)");
+        }
+
+        var acks = reader.Choice(
+            "acks", usual.Acks, ("all", Acks.All), ("-1", Acks.All), ("1", Acks.Leader), ("0", Acks.None));
+        var options = new ProducerOptions
+        {
+            Acks = acks,
+            EnableIdempotence = reader.Flag("enable.idempotence", acks == Acks.All),
+            LingerMs = reader.Number("linger.ms", usual.LingerMs),
+            BatchSizeBytes = Math.Max(1, reader.Number("batch.size", usual.BatchSizeBytes)),
+            BatchRecordsMax = reader.Number("batch.num.messages", usual.BatchRecordsMax, 1),
+            MaxRequestSizeBytes = reader.Number("max.request.size", usual.MaxRequestSizeBytes, 1),
+            CompressionType = reader.Choice(
+                "compression.type", usual.CompressionType, ("none", CompressionType.None),
+                ("gzip", CompressionType.Gzip), ("snappy", CompressionType.Snappy), ("lz4", CompressionType.Lz4),
+                ("zstd", CompressionType.Zstd)),
+            BufferMemoryBytes = reader.Number("buffer.memory", usual.BufferMemoryBytes, 1),
+            DeliveryTimeoutMs = reader.Number("delivery.timeout.ms", usual.DeliveryTimeoutMs),
+            MaxBlockMs = reader.Number("max.block.ms", usual.MaxBlockMs),
+            TransactionalId = reader.Text("transactional.id"),
+            TransactionTimeoutMs = reader.Number("transaction.timeout.ms", usual.TransactionTimeoutMs, 1),
+        };
+        return options switch
+        {
+            { EnableIdempotence: true, IsIdempotent: false } =>
+                throw new FormatException("enable.idempotence: it needs acks=all"),
+            { TransactionalId: not null, IsIdempotent: false } =>
+                throw new FormatException("transactional.id: it needs enable.idempotence=true and acks=all"),
+            _ => options,
+        };
+    }
+
+    private static ConsumerOptions OfConsumer(PropertyReader reader)
+    {
+        var usual = new ConsumerOptions();
+        return new ConsumerOptions
+        {
+            GroupId = reader.Text("group.id"),
+            GroupInstanceId = reader.Text("group.instance.id"),
+            GroupProtocol = reader.Choice(
+                "group.protocol", usual.GroupProtocol, ("classic", GroupProtocol.Classic),
+                ("consumer", GroupProtocol.Consumer)),
+            GroupRemoteAssignor = reader.Text("group.remote.assignor"),
+            AssignmentStrategies = reader.Choices(
+                "partition.assignment.strategy", usual.AssignmentStrategies, ("range", AssignmentStrategy.Range),
+                ("roundrobin", AssignmentStrategy.RoundRobin),
+                ("cooperative-sticky", AssignmentStrategy.CooperativeSticky),
+                (JavaAssignors + "RangeAssignor", AssignmentStrategy.Range),
+                (JavaAssignors + "RoundRobinAssignor", AssignmentStrategy.RoundRobin),
+                (JavaAssignors + "CooperativeStickyAssignor", AssignmentStrategy.CooperativeSticky)),
+            ClientRack = reader.Text("client.rack"),
+            SessionTimeoutMs = reader.Number("session.timeout.ms", usual.SessionTimeoutMs, 1),
+            HeartbeatIntervalMs = reader.Number("heartbeat.interval.ms", usual.HeartbeatIntervalMs, 1),
+            MaxPollIntervalMs = reader.Number("max.poll.interval.ms", usual.MaxPollIntervalMs, 1),
+            EnableAutoCommit = reader.Flag("enable.auto.commit", usual.EnableAutoCommit),
+            AutoCommitIntervalMs = reader.Number("auto.commit.interval.ms", usual.AutoCommitIntervalMs),
+            OffsetReset = reader.Choice(
+                "auto.offset.reset", usual.OffsetReset, ("earliest", OffsetReset.Earliest),
+                ("latest", OffsetReset.Latest), ("none", OffsetReset.None)),
+            IsolationLevel = reader.Choice(
+                "isolation.level", usual.IsolationLevel, ("read_uncommitted", IsolationLevel.ReadUncommitted),
+                ("read_committed", IsolationLevel.ReadCommitted)),
+            FetchMinBytes = reader.Number("fetch.min.bytes", usual.FetchMinBytes),
+            FetchMaxWaitMs = reader.Number("fetch.max.wait.ms", usual.FetchMaxWaitMs),
+            FetchMaxBytes = reader.Number("fetch.max.bytes", usual.FetchMaxBytes),
+            MaxPartitionFetchBytes = reader.Number("max.partition.fetch.bytes", usual.MaxPartitionFetchBytes),
+            CheckCrcs = reader.Flag("check.crcs", usual.CheckCrcs),
+        };
+    }
+
+    private static ShareConsumerOptions OfShareConsumer(PropertyReader reader, string groupId)
+    {
+        var usual = new ShareConsumerOptions { GroupId = groupId };
+        return usual with
+        {
+            MaxPollRecords = reader.Number("max.poll.records", usual.MaxPollRecords, 1),
+            FetchMaxWaitMs = reader.Number("fetch.max.wait.ms", usual.FetchMaxWaitMs),
+            FetchMaxBytes = reader.Number("fetch.max.bytes", usual.FetchMaxBytes),
+        };
+    }
+}

@@ -1,0 +1,150 @@
+using FastLog.Client.Serialization;
+using FastLog.Client.Telemetry;
+
+namespace FastLog.Client;
+
+/// <summary>A <see cref="Consumer"/> with deserializers for keys and values, which hands out one record at a time.
+/// </summary>
+/// <typeparam name="TKey">The type of keys.</typeparam>
+/// <typeparam name="TValue">The type of values.</typeparam>
+/// <remarks>For one thread at a time. Automatic commits and rebalances go on between any two records, so
+/// max.poll.interval.ms bounds the work on one record.</remarks>
+public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
+{
+    private readonly IDeserializer<TKey> _keys;
+    private readonly IDeserializer<TValue> _values;
+    private FetchedRecords? _fetched;
+    private IReadOnlyList<ConsumedRecord> _records = [];
+    private int _next;
+    private Outcome _last;
+
+    /// <summary>A consumer that connects when it is first used.</summary>
+    /// <exception cref="FormatException">The bootstrap servers are not HOST:PORT.</exception>
+    public Consumer(ConsumerOptions options, IDeserializer<TKey> keys, IDeserializer<TValue> values)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        ArgumentNullException.ThrowIfNull(values);
+        (Untyped, _keys, _values) = (new Consumer(options), keys, values);
+    }
+
+    private enum Outcome
+    {
+        Nothing,
+        Record,
+        Unreadable,
+    }
+
+    /// <summary>The consumer that fetches the bytes. It assigns, seeks and pauses, and gives a producer the offsets
+    /// for its transaction. Do not read from it or close it.</summary>
+    public Consumer Untyped { get; }
+
+    /// <inheritdoc/>
+    public void Subscribe(IEnumerable<string> topics, IRebalanceListener? listener = null) =>
+        Untyped.Subscribe(topics, listener);
+
+    /// <inheritdoc/>
+    public async ValueTask<ConsumedRecord<TKey, TValue>> ConsumeAsync(CancellationToken cancellationToken = default)
+    {
+        _last = Outcome.Nothing;
+        cancellationToken.ThrowIfCancellationRequested();
+        while (_next == _records.Count || !Untyped.TryReadOn(_fetched!))
+        {
+            GiveBack();
+            Take(await Untyped.ReadAsync(cancellationToken).ConfigureAwait(false));
+        }
+
+        var record = _records[_next];
+        var headers = record.Headers.Count == 0 ? [] : new RecordHeaders(record.Headers);
+        var (key, value, isAtKey) = (default(TKey), default(TValue), true);
+        try
+        {
+            if (record.Key is { } keyBytes)
+            {
+                key = await _keys.DeserializeAsync(keyBytes, new(record.Topic, true, headers), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
+            isAtKey = false;
+            if (record.Value is { } valueBytes)
+            {
+                value = await _values.DeserializeAsync(valueBytes, new(record.Topic, false, headers), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            _last = Outcome.Unreadable;
+            throw new DeserializationException(record, isAtKey, e);
+        }
+
+        MoveTo(_next + 1);
+        _last = Outcome.Record;
+        ClientTelemetry.CountConsumed(record.Topic, record.Partition, Untyped.Options);
+        return new ConsumedRecord<TKey, TValue>(key, value)
+        {
+            Topic = record.Topic,
+            Partition = record.Partition,
+            Offset = record.Offset,
+            TimestampMs = record.TimestampMs,
+            TimestampType = record.TimestampType,
+            Headers = headers,
+            Untyped = record,
+        };
+    }
+
+    /// <inheritdoc/>
+    public void PutBack()
+    {
+        TakeOutcome(Outcome.Record, "there is no record to put back");
+        MoveTo(_next - 1);
+    }
+
+    /// <inheritdoc/>
+    public void Skip()
+    {
+        TakeOutcome(Outcome.Unreadable, "there is no unreadable record to skip");
+        MoveTo(_next + 1);
+    }
+
+    /// <inheritdoc/>
+    public Task CommitAsync(CancellationToken cancellationToken = default) => Untyped.CommitAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task CloseAsync(CancellationToken cancellationToken = default)
+    {
+        GiveBack();
+        return Untyped.CloseAsync(cancellationToken);
+    }
+
+    /// <summary>Leaves the group and closes the connections. The last record does not count as processed.</summary>
+    public ValueTask DisposeAsync()
+    {
+        GiveBack();
+        return Untyped.DisposeAsync();
+    }
+
+    private void Take(FetchedRecords fetched)
+    {
+        // Damaged records are not taken either.
+        fetched.TakeUntil(fetched.WantedOffset);
+        _fetched = fetched;
+        _records = fetched.ToList();
+        MoveTo(0);
+    }
+
+    /// <summary>Takes all before a record, and with the last one also the markers behind it.</summary>
+    private void MoveTo(int next)
+    {
+        _next = next;
+        _fetched!.TakeUntil(next < _records.Count ? _records[next].Offset : _fetched.NextOffset);
+    }
+
+    private void GiveBack()
+    {
+        _fetched?.Dispose();
+        (_fetched, _records, _next, _last) = (null, [], 0, Outcome.Nothing);
+    }
+
+    private void TakeOutcome(Outcome needed, string otherwise) =>
+        _last = _last == needed ? Outcome.Nothing : throw new InvalidOperationException(otherwise);
+}
