@@ -19,7 +19,7 @@ public sealed partial class AdminClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options;
-        _cluster = new ClusterClient(options);
+        _cluster = new ClusterClient(options, leavesSilentBrokers: false);
     }
 
     /// <summary>Closes the connections.</summary>

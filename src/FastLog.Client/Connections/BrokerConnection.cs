@@ -21,6 +21,9 @@ public sealed class BrokerConnection : IAsyncDisposable
     /// <inheritdoc cref="NodeConnection.IsOpen"/>
     public bool IsOpen => _connection.IsOpen;
 
+    /// <inheritdoc cref="NodeConnection.LongestWait"/>
+    internal TimeSpan LongestWait => _connection.LongestWait;
+
     /// <summary>Connects and asks which versions the broker speaks.</summary>
     /// <param name="endpoint">Where the broker listens.</param>
     /// <param name="options">Name, bounds and timeouts.</param>

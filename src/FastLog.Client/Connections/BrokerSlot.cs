@@ -1,4 +1,5 @@
 using FastLog.Network;
+using FastLog.Protocol;
 
 namespace FastLog.Client;
 
@@ -7,10 +8,29 @@ internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, Pinne
 {
     private readonly SemaphoreSlim _opening = new(1, 1);
     private BrokerConnection? _connection;
+    private volatile Attempt? _attempt;
     private bool _isDisposed;
 
     /// <summary>The connection, if it is open.</summary>
     public BrokerConnection? Open => Volatile.Read(ref _connection) is { IsOpen: true } open ? open : null;
+
+    /// <summary>How long the broker has kept the opening of the connection, or its oldest request, waiting.</summary>
+    public TimeSpan LongestWait => _attempt is { } attempt
+        ? options.TimeProvider.GetElapsedTime(attempt.StartedAt)
+        : Open?.LongestWait ?? TimeSpan.Zero;
+
+    /// <summary>Makes all who wait for the broker fail, as if the connection was lost.</summary>
+    public async ValueTask AbandonAsync()
+    {
+        if (_attempt is { } attempt)
+        {
+            await attempt.Abandoned.CancelAsync().ConfigureAwait(false);
+        }
+        else if (Open is { } open)
+        {
+            await open.DisposeAsync().ConfigureAwait(false);
+        }
+    }
 
     public ValueTask<BrokerConnection> OpenAsync(BrokerEndpoint endpoint, CancellationToken cancellationToken) =>
         Open is { } there && there.Endpoint == endpoint
@@ -45,8 +65,7 @@ internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, Pinne
                 await old.DisposeAsync().ConfigureAwait(false);
             }
 
-            BrokerConnection opened = await BrokerConnection.OpenAsync(
-                endpoint, options, pool, use is ConnectionUse.Produce or ConnectionUse.Fetch, cancellationToken).ConfigureAwait(false);
+            BrokerConnection opened = await ConnectAsync(endpoint, cancellationToken).ConfigureAwait(false);
             Volatile.Write(ref _connection, opened);
             // The last response came on the read loop, which must be free for the next one.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -57,4 +76,26 @@ internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, Pinne
             _opening.Release();
         }
     }
+
+    private async Task<BrokerConnection> ConnectAsync(BrokerEndpoint endpoint, CancellationToken cancellationToken)
+    {
+        Attempt attempt = new(options.TimeProvider.GetTimestamp(), new CancellationTokenSource());
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(attempt.Abandoned.Token, cancellationToken);
+        _attempt = attempt;
+        try
+        {
+            return await BrokerConnection.OpenAsync(
+                endpoint, options, pool, use is ConnectionUse.Produce or ConnectionUse.Fetch, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new KafkaException(ErrorCode.NetworkException, $"cannot reach {endpoint}: it does not answer", e);
+        }
+        finally
+        {
+            _attempt = null;
+        }
+    }
+
+    private sealed record Attempt(long StartedAt, CancellationTokenSource Abandoned);
 }

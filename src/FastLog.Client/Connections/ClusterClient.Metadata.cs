@@ -32,14 +32,16 @@ internal sealed partial class ClusterClient
             }
         }
 
-        BrokerConnection connection = await AnyBrokerAsync(cancellationToken).ConfigureAwait(false);
-        ThrowIfController(connection);
-        MetadataResponse response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
-        if (response.ErrorCode != ErrorCode.None)
-        {
-            throw KafkaException.For(response.ErrorCode, connection.Endpoint.ToString());
-        }
-
+        MetadataResponse response = await AskAnyAsync(
+            async (connection, token) =>
+            {
+                ThrowIfController(connection);
+                MetadataResponse answer = await connection.RequestAsync(request, token).ConfigureAwait(false);
+                return answer.ErrorCode == ErrorCode.None
+                    ? answer
+                    : throw KafkaException.For(answer.ErrorCode, connection.Endpoint.ToString());
+            },
+            cancellationToken).ConfigureAwait(false);
         FrozenDictionary<string, ErrorCode> errors = response.Topics
             .Where(topic => topic.ErrorCode != ErrorCode.None && topic.Name is not null)
             .ToFrozenDictionary(topic => topic.Name!, topic => topic.ErrorCode, StringComparer.Ordinal);
@@ -124,6 +126,7 @@ internal sealed partial class ClusterClient
 #pragma warning disable CS0420 // The field is volatile wherever it is read without an interlocked operation.
         while (Interlocked.CompareExchange(ref _metadata, known.Merge(answer, forgotten), known) != known);
 #pragma warning restore CS0420
+        NoteReplaced(known, answer);
     }
 
     private static ClusterMetadata ToMetadata(MetadataResponse response) => new(

@@ -22,8 +22,11 @@ internal sealed partial class ClusterClient : IAsyncDisposable
     private readonly BrokerPresence _presence;
     private volatile ClusterMetadata _metadata = ClusterMetadata.Empty;
 
-    public ClusterClient(ClientOptions options)
+    /// <param name="options">Where the cluster is, and how to get in.</param>
+    /// <param name="leavesSilentBrokers">False for those who must not make a request twice, and so wait for its answer.</param>
+    public ClusterClient(ClientOptions options, bool leavesSilentBrokers = true)
     {
+        _leavesSilentBrokers = leavesSilentBrokers;
         _options = options;
         _presence = new BrokerPresence(options.Logger);
         _bootstrap = BrokerEndpoint.ParseList(options.BootstrapControllers ?? options.BootstrapServers);
@@ -91,17 +94,8 @@ internal sealed partial class ClusterClient : IAsyncDisposable
     /// <exception cref="KafkaException">None can be reached; says why the first could not.</exception>
     public async ValueTask<BrokerConnection> AnyBrokerAsync(CancellationToken cancellationToken)
     {
-        List<BrokerEndpoint> candidates = [.. _metadata.Brokers.Select(broker => broker.Endpoint), .. _bootstrap];
-        foreach (BrokerEndpoint endpoint in candidates)
-        {
-            if (_slots.TryGetValue((endpoint, ConnectionUse.Requests), out BrokerSlot? slot) && slot.Open is { } open)
-            {
-                return open;
-            }
-        }
-
         KafkaException? first = null;
-        foreach (BrokerEndpoint endpoint in candidates.Distinct())
+        foreach (BrokerEndpoint endpoint in Candidates())
         {
             try
             {
@@ -119,6 +113,7 @@ internal sealed partial class ClusterClient : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _closing.CancelAsync().ConfigureAwait(false);
         foreach (BrokerSlot slot in _slots.Values)
         {
             await slot.DisposeAsync().ConfigureAwait(false);

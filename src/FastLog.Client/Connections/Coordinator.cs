@@ -43,7 +43,7 @@ internal class Coordinator(CoordinatorType type, string id, ClusterClient cluste
     /// <exception cref="KafkaException">It is not known, or cannot be reached.</exception>
     public async Task<BrokerConnection> ConnectAsync(ConnectionUse use, CancellationToken cancellationToken)
     {
-        var endpoint = _endpoint ?? await FindAsync(cancellationToken).ConfigureAwait(false);
+        var endpoint = _endpoint ?? await cluster.AskAnyAsync(FindAsync, cancellationToken).ConfigureAwait(false);
         try
         {
             var connection = await cluster.EndpointAsync(endpoint, use, cancellationToken).ConfigureAwait(false);
@@ -107,9 +107,8 @@ internal class Coordinator(CoordinatorType type, string id, ClusterClient cluste
     private static bool Moves(ErrorCode error) => error is ErrorCode.NotCoordinator
         or ErrorCode.CoordinatorNotAvailable or ErrorCode.NetworkException or ErrorCode.RequestTimedOut;
 
-    private async Task<BrokerEndpoint> FindAsync(CancellationToken cancellationToken)
+    private async Task<BrokerEndpoint> FindAsync(BrokerConnection connection, CancellationToken cancellationToken)
     {
-        var connection = await cluster.AnyBrokerAsync(cancellationToken).ConfigureAwait(false);
         var asksForMany = connection.Supports(ApiKey.FindCoordinator, FirstVersionWithManyKeys);
         FindCoordinatorRequest request = new() { KeyType = (sbyte)type, Key = asksForMany ? "" : id };
         if (asksForMany)

@@ -61,6 +61,9 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
     /// <summary>Requests that wait to be sent or for their response.</summary>
     public int RequestsPending => _queue.Count;
 
+    /// <summary>How long the oldest request has waited for its response; zero when none waits.</summary>
+    public TimeSpan LongestWait => _queue.OldestTimestamp() is { } oldest ? _time.GetElapsedTime(oldest) : TimeSpan.Zero;
+
     /// <summary>Bytes sent so far.</summary>
     public long BytesSent => _output.BytesSent;
 

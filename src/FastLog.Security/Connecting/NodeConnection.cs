@@ -41,6 +41,9 @@ public sealed partial class NodeConnection : IAsyncDisposable
     /// <summary>Whether the connection still works, as far as is known.</summary>
     public bool IsOpen => _connection.IsOpen;
 
+    /// <inheritdoc cref="OutgoingConnection.LongestWait"/>
+    public TimeSpan LongestWait => _connection.LongestWait;
+
     private ApiVersionTable Versions =>
         _versions ?? throw new InvalidOperationException("the versions are not known yet");
 

@@ -14,6 +14,7 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
     private readonly FakeCluster _cluster;
     private readonly SocketListener _listener;
     private readonly List<(PendingResponse Response, FetchRequest Request, RequestHeader Header)> _waiting = [];
+    private readonly List<PendingResponse> _unanswered = [];
 
     public FakeBroker(int nodeId, FakeCluster cluster, PinnedBlockPool pool)
     {
@@ -26,6 +27,9 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
     public int NodeId { get; }
 
     public IPEndPoint EndPoint { get; }
+
+    /// <summary>Takes connections and requests, and answers none. Under the cluster's gate.</summary>
+    public bool IsSilent { get; set; }
 
     public void DisconnectAll()
     {
@@ -43,6 +47,12 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
         RequestHeader header = RequestHeader.Decode(ref reader);
         lock (_cluster.Gate)
         {
+            if (IsSilent)
+            {
+                _unanswered.Add(response);
+                return;
+            }
+
             _cluster.Requests.Add((ApiKey)header.ApiKey);
             if (header.ApiVersion > VersionMaxOf(ApiCatalog.Get((ApiKey)header.ApiKey)))
             {
@@ -56,7 +66,17 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync() => await _listener.StopAsync(TimeSpan.Zero);
+    public async ValueTask DisposeAsync()
+    {
+        lock (_cluster.Gate)
+        {
+            IsSilent = false;
+            _unanswered.ForEach(response => response.CompleteWithoutResponse());
+            _unanswered.Clear();
+        }
+
+        await _listener.StopAsync(TimeSpan.Zero);
+    }
 
     private void Answer(Connection connection, RequestHeader header, IRequest request, PendingResponse response)
     {
