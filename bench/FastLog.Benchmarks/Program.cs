@@ -1,12 +1,18 @@
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Diagnosers;
 using BenchmarkDotNet.Running;
+using FastLog.Benchmarks.Clients;
 using FastLog.Benchmarks.Trials;
 
 if (args is ["--smoke"])
 {
     SmokeRun.Print(Console.Out);
     return 0;
+}
+
+if (args is ["--clients"])
+{
+    return ClientComparison.Run().Reports is [_, ..] reports && reports.All(report => report.Success) ? 0 : 1;
 }
 
 // BenchmarkDotNet's own way is to generate and build a project for each run, which knows neither this repository's
@@ -16,5 +22,6 @@ string[] arguments = args.Any(arg => processChoices.Contains(arg, StringComparer
 IConfig config = ManualConfig.Create(DefaultConfig.Instance)
     .AddDiagnoser(MemoryDiagnoser.Default)
     .WithArtifactsPath(Path.Combine("artifacts", "benchmarks"));
-var summaries = BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(arguments, config);
+var summaries = BenchmarkSwitcher.FromTypes([.. BenchmarkTrial.Cases.Select(benchmark => benchmark.Descriptor.Type).Distinct()])
+    .Run(arguments, config);
 return summaries.Any(summary => summary.HasCriticalValidationErrors || summary.Reports.Any(report => !report.Success)) ? 1 : 0;

@@ -1,10 +1,11 @@
 using System.CommandLine;
 using FastLog.Load.Commands;
+using FastLog.LoadGen.Clients;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite;
 
 var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.") { SuiteCommand.Create() };
-foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()))
+foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()).Append(ClientsCommand.Create()))
 {
     root.Subcommands.Add(load);
 }
