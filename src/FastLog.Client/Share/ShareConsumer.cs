@@ -30,8 +30,8 @@ public sealed class ShareConsumer : IAsyncDisposable
     private readonly ShareFetcher _fetcher;
     private readonly HeldRecords _held;
     private readonly Task _heartbeats;
-    private bool _isPolling;
-    private bool _isClosed;
+    private int _isPolling;
+    private int _isClosed;
 
     /// <summary>Joins the group in the background. No record is acquired before the first poll.</summary>
     /// <exception cref="ArgumentException">There is no topic, or an option makes no sense.</exception>
@@ -125,7 +125,7 @@ public sealed class ShareConsumer : IAsyncDisposable
     /// delivered again. The consumer can go on.</exception>
     public async Task CommitAsync(CancellationToken cancellationToken = default)
     {
-        ObjectDisposedException.ThrowIf(_isClosed, this);
+        ObjectDisposedException.ThrowIf(_isClosed != 0, this);
         await FlushAsync(cancellationToken).ConfigureAwait(false);
         ThrowFirst([.. _fetcher.Sessions.Select(session => session.TakeFailure())]);
     }
@@ -136,7 +136,7 @@ public sealed class ShareConsumer : IAsyncDisposable
     public async Task RenewAsync(IReadOnlyList<ShareRecord> records, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(records);
-        ObjectDisposedException.ThrowIf(_isClosed, this);
+        ObjectDisposedException.ThrowIf(_isClosed != 0, this);
         ThrowFirst(await Task.WhenAll(_fetcher.Sessions.Select(session => session.RenewAsync(records)))
             .WaitAsync(cancellationToken).ConfigureAwait(false));
         _held.OnLocked(records);
@@ -147,7 +147,7 @@ public sealed class ShareConsumer : IAsyncDisposable
     /// are only logged: call <see cref="CommitAsync"/> first to learn of them.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _isClosed, true))
+        if (Interlocked.Exchange(ref _isClosed, 1) != 0)
         {
             return;
         }
@@ -173,8 +173,8 @@ public sealed class ShareConsumer : IAsyncDisposable
         int recordsMax, TimeSpan timeout, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(recordsMax);
-        ObjectDisposedException.ThrowIf(_isClosed, this);
-        if (Interlocked.Exchange(ref _isPolling, true))
+        ObjectDisposedException.ThrowIf(_isClosed != 0, this);
+        if (Interlocked.Exchange(ref _isPolling, 1) != 0)
         {
             throw new InvalidOperationException("another poll of this consumer is running");
         }
@@ -189,7 +189,7 @@ public sealed class ShareConsumer : IAsyncDisposable
         }
         finally
         {
-            Volatile.Write(ref _isPolling, false);
+            Volatile.Write(ref _isPolling, 0);
         }
     }
 

@@ -12,7 +12,7 @@ public sealed class ShareRecord
     private readonly int _keyLength;
     private readonly int _valueLength;
     private readonly int _headersCount;
-    private bool _isAcknowledged;
+    private int _isAcknowledged;
     private volatile bool _isConfirmed;
 
     internal ShareRecord(Acquisition acquisition, int deliveryCount, in RecordView record)
@@ -79,7 +79,7 @@ public sealed class ShareRecord
     /// <summary>The timestamp of when its lock began or was last renewed.</summary>
     internal long LockedAt { get; set; }
 
-    internal bool IsAcknowledged => Volatile.Read(ref _isAcknowledged);
+    internal bool IsAcknowledged => Volatile.Read(ref _isAcknowledged) != 0;
 
     /// <summary>Says what became of the record. The consumer sends it with its next poll or commit, or when it closes.
     /// Any thread may call it.</summary>
@@ -92,7 +92,7 @@ public sealed class ShareRecord
             throw new ArgumentOutOfRangeException(nameof(type));
         }
 
-        if (Interlocked.Exchange(ref _isAcknowledged, true))
+        if (Interlocked.Exchange(ref _isAcknowledged, 1) != 0)
         {
             throw new InvalidOperationException($"{this} is acknowledged already");
         }

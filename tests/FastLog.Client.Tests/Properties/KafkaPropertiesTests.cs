@@ -1,0 +1,53 @@
+using FastLog.Client.Properties;
+using FastLog.Records;
+
+namespace FastLog.Client.Tests.Properties;
+
+public sealed class KafkaPropertiesTests
+{
+    [Fact]
+    public void One_set_of_properties_serves_a_producer_and_a_consumer()
+    {
+        var properties = Of(
+            "acks=1 linger.ms=20 compression.type=ZSTD group.id=g isolation.level=read_committed send.buffer.bytes=1 "
+            + "partition.assignment.strategy=roundrobin,org.apache.kafka.clients.consumer.RangeAssignor");
+
+        var producer = KafkaProperties.ToProducerOptions(properties);
+        var consumer = KafkaProperties.ToConsumerOptions(properties);
+
+        Assert.Equal(
+            ("a:1", Acks.Leader, 20, CompressionType.Zstd),
+            (producer.BootstrapServers, producer.Acks, producer.LingerMs, producer.CompressionType));
+        Assert.Equal(("g", IsolationLevel.ReadCommitted), (consumer.GroupId, consumer.IsolationLevel));
+        Assert.Equal([AssignmentStrategy.RoundRobin, AssignmentStrategy.Range], consumer.AssignmentStrategies);
+    }
+
+    [Fact]
+    public void A_name_and_a_password_make_a_login()
+    {
+        var options = KafkaProperties.ToClientOptions(
+            Of("""security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN sasl.username=me sasl.password=a"b\"""));
+
+        Assert.EndsWith("""username="me" password="a\"b\\";""", options.Security.Sasl!.JaasConfig!.Value);
+    }
+
+    [Theory]
+    [InlineData("bootstrap.servers=", "bootstrap.servers: no bootstrap server")]
+    [InlineData("isolation.levl=read_committed", "isolation.levl: this client does not know")]
+    [InlineData("interceptor.classes=Encrypting", "interceptor.classes: this client does not know")]
+    [InlineData("security.protocol=SSL ssl.crl.location=x", "ssl.crl.location: this client does not know")]
+    [InlineData("ssl.truststore.location=x", "ssl.truststore.location: it is set, but connections would not be")]
+    [InlineData("sasl.password=secret", "sasl.password: it is set, but the client would not log in")]
+    [InlineData("enable.idempotence=true acks=1", "enable.idempotence: it needs acks=all")]
+    [InlineData("transactional.id=a acks=1", "transactional.id: it needs")]
+    [InlineData("retries=0", "retries: the producer retries until")]
+    [InlineData("linger.ms=-1", "linger.ms: '-1' cannot be used")]
+    [InlineData("acks=2", "acks: '2' cannot be used (expected all or -1 or 1 or 0)")]
+    public void What_would_not_be_honoured_is_refused(string properties, string message) => Assert.StartsWith(
+        message, Assert.Throws<FormatException>(() => KafkaProperties.ToProducerOptions(Of(properties))).Message);
+
+    private static Dictionary<string, string> Of(string text) => $"bootstrap.servers=a:1 {text}".Split(' ')
+        .Select(pair => pair.Split('='))
+        .GroupBy(pair => pair[0], pair => pair[1])
+        .ToDictionary(values => values.Key, values => values.Last());
+}

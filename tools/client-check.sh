@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# Packs FastLog.Client for .NET 8 and .NET 10, and runs the worker service of docs/client.md from those packages against
+# a broker: on the runtime of .NET 8, and as a native program, whose compiler must have no warning. Takes some minutes,
+# so it is not part of tools/test.sh. Needs gcc or clang, and a Release build of src/FastLog.Server.
+#
+#   ./tools/client-check.sh [pack] [net8] [aot]     all three by default; packages go to artifacts/client-check/feed
+set -euo pipefail
+cd "$(dirname "$0")/.."
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+readonly out=$PWD/artifacts/client-check steps=" ${*:-pack net8 aot} "
+readonly rooms=(Records Protocol Network Security Client Client.Hosting)
+
+pack() {
+  local options=(-c Release -v q -p:AllFrameworks=true -p:ArtifactsPath="$out/build" -p:Version="0.1.0-check.$(date +%s)")
+  rm -rf "$out/feed"
+  dotnet build src/FastLog.Client.Hosting "${options[@]}" -clp:NoSummary
+  for room in "${rooms[@]}"; do
+    dotnet pack "src/FastLog.$room" "${options[@]}" --no-build -o "$out/feed"
+  done
+}
+
+block() { awk -v start='```'"$1" '$0 == start { on = 1; next } on && /^```/ { exit } on' docs/client.md; }
+
+# run_worker FRAMEWORK PROPERTY
+run_worker() {
+  local folder=$scratch/$1 version package
+  mkdir "$folder"
+  block csharp >"$folder/Program.cs"
+  block json >"$folder/appsettings.json"
+  {
+    echo "<Project Sdk=\"Microsoft.NET.Sdk.Worker\"><PropertyGroup><TargetFramework>$1</TargetFramework><$2>true</$2>"
+    echo "<ImplicitUsings>enable</ImplicitUsings><InvariantGlobalization>true</InvariantGlobalization>"
+    echo "<TreatWarningsAsErrors>true</TreatWarningsAsErrors><TrimmerSingleWarn>false</TrimmerSingleWarn>"
+    echo "<RestoreAdditionalProjectSources>$out/feed</RestoreAdditionalProjectSources></PropertyGroup><ItemGroup>"
+    # Rooted, so that the compiler also looks at what the worker does not call.
+    echo '<TrimmerRootAssembly Include="FastLog.Client;FastLog.Client.Hosting" />'
+    for package in $(sed -n 's/^dotnet add package //p' docs/client.md); do
+      version=$(sed -n "s/.*\"$package\" Version=\"\[\(.*\)\]\".*/\1/p" Directory.Packages.props)
+      [ -n "$version" ] || version=$(basename "$out/feed/$package".[0-9]*.nupkg .nupkg | sed "s/^$package\.//")
+      echo "<PackageReference Include=\"$package\" Version=\"$version\" />"
+    done
+    echo "</ItemGroup></Project>"
+  } >"$folder/Worker.csproj"
+  dotnet publish "$folder" -v q --use-current-runtime -o "$folder/out"
+  (cd "$folder/out" && Kafka__bootstrap_servers=$servers Kafka__Consumer__group_id=$1 exec ./Worker) >"$folder/log" &
+  worker=$!
+  for _ in $(seq 600); do grep -q 'process orders' "$folder/log" && break || sleep 0.1; done
+  kill "$worker" && wait "$worker"
+  grep Shipping "$folder/log" || { cat "$folder/log"; exit 1; }
+  echo "$1 with $2 works: $(du -sh "$folder/out/Worker" | cut -f1) executable"
+}
+
+[[ $steps != *" pack "* ]] || pack
+[[ $steps == *" net8 "* || $steps == *" aot "* ]] || exit 0
+source tools/scratch-broker.sh
+[[ $steps != *" net8 "* ]] || run_worker net8.0 SelfContained
+[[ $steps != *" aot "* ]] || run_worker net10.0 PublishAot
