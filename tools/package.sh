@@ -29,7 +29,7 @@ readonly output=artifacts/packages$suffix program=artifacts/publish/self-contain
 readonly portable=artifacts/bin/FastLog.Server/release notices=$PWD/artifacts/publish/THIRD-PARTY-NOTICES.txt
 # Without PlatformTarget, the rooms would be compiled for this machine's processor, also for the portable tool.
 readonly options=(src/FastLog.Server -c Release -v q --disable-build-servers -p:ConsolePage=required
-  -p:PlatformTarget=AnyCPU -p:AllFrameworks=false)
+  -p:PlatformTarget=AnyCPU)
 
 rm -rf "$output" "$program"
 dotnet publish "${options[@]}" "${runtime[@]}" --self-contained -o "$program"

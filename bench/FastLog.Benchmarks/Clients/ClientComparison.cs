@@ -13,8 +13,8 @@ using FastLog.LoadGen.Clients;
 
 namespace FastLog.Benchmarks.Clients;
 
-/// <summary>The two libraries that <c>--clients</c> compares, against the broker in FASTLOG_BOOTSTRAP_SERVER. They stand
-/// apart, because the other ways to run benchmarks have no broker.</summary>
+/// <summary>The two libraries that <c>--clients</c> compares, against the broker in FASTLOG_BOOTSTRAP_SERVER.
+/// They stand apart, because the other ways to run benchmarks have no broker.</summary>
 public static class ClientComparison
 {
     private const int WindowsCount = 10;
