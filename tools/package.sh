@@ -35,7 +35,7 @@ rm -rf "$output" "$program"
 dotnet publish "${options[@]}" "${runtime[@]}" --self-contained -o "$program"
 dotnet build "${options[@]}" -clp:NoSummary
 node tools/packaging/notices.mjs "$portable/fastlog.deps.json" >"$notices"
-dotnet pack "${options[@]}" --no-restore -p:NoticesFile="$notices" -o "$output"
+dotnet pack "${options[@]}" --no-restore -p:AllFrameworks=false -p:NoticesFile="$notices" -o "$output"
 tools/packaging/assemble.sh "$program" "$output" "$architecture" dotnet "$portable/fastlog.dll"
 (cd "$output" && sha256sum -- *.deb *.tar.gz *.tgz *.nupkg >SHA256SUMS)
 du -h "$output"/*
