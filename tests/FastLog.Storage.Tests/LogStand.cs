@@ -1,3 +1,4 @@
+using FastLog.Storage.Tests.Disk;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -24,8 +25,7 @@ internal sealed class LogStand
     {
         Logs = new PartitionLog[logs];
         DirectoryOptions = options ?? Options;
-        Simulation = files is null ? new SimulatedFileSystem(seed) : files as SimulatedFileSystem;
-        Files = files ?? Simulation!;
+        Files = files ?? PortableDisks.Current?.NewDisk() ?? new SimulatedFileSystem(seed);
         Config = config ?? new LogConfig();
         RootPath = root;
         Logger = logger ?? NullLogger.Instance;
@@ -34,7 +34,7 @@ internal sealed class LogStand
 
     public IFileSystem Files { get; }
 
-    public SimulatedFileSystem? Simulation { get; }
+    public SimulatedFileSystem? Simulation => PortableDisks.SimulationOf(Files);
 
     public ManualClock Clock { get; } = new();
 
@@ -100,14 +100,17 @@ internal sealed class LogStand
     /// <summary>Kills the process; the disk keeps what was written.</summary>
     public void Kill()
     {
-        Simulation!.Kill();
+        if (!PortableDisks.TryKill(Files))
+            Simulation!.Kill();
         Start();
     }
 
     /// <summary>Cuts the power; unsynced sectors survive by chance.</summary>
     public void CutPower(double? survival = null)
     {
-        Simulation!.Crash(survival);
+        // That all survives is one of the chances.
+        if (survival < 1 || !PortableDisks.TryKill(Files))
+            Simulation!.Crash(survival);
         Start();
     }
 
