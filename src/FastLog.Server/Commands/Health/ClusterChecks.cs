@@ -9,6 +9,7 @@ internal static class ClusterChecks
 {
     private const long VoterSilenceMsMax = 10_000;
     private const int OutagesShownMax = 5;
+    private const int UsualReplicasCount = 3;
 
     /// <summary>Whether all voters follow the active controller.</summary>
     public static HealthCheck Quorum(QuorumDescription quorum)
@@ -37,6 +38,25 @@ internal static class ClusterChecks
                 $"{brokers.Count - fenced.Count} of {brokers.Count} are active; fenced: {HealthCheck.Some(fenced)}",
                 "Start them, or remove those that are gone for good with 'fastlog cluster unregister'.");
     }
+
+    /// <summary>Says that a cluster which could keep three copies of new topics keeps one. That is no warning: it may
+    /// be meant, and scripts wait until there is none.</summary>
+    /// <param name="brokersCount">How many brokers are registered.</param>
+    /// <param name="configs">Those of one broker.</param>
+    public static IEnumerable<HealthCheck> NewTopics(int brokersCount, IEnumerable<ConfigEntry> configs) =>
+        brokersCount >= UsualReplicasCount
+        && configs.Any(config => config is { Name: "default.replication.factor", Value: "1" })
+            ?
+            [
+                new HealthCheck(
+                    "new-topics",
+                    HealthStatus.Ok,
+                    $"they get one replica although there are {brokersCount} brokers: a failed broker takes them "
+                        + "offline",
+                    $"Set default.replication.factor={UsualReplicasCount} on all nodes, or create topics with "
+                        + $"--replication-factor {UsualReplicasCount}."),
+            ]
+            : [];
 
     /// <summary>Whether all partitions have leaders and replicas.</summary>
     public static IEnumerable<HealthCheck> Partitions(IReadOnlyDictionary<string, IReadOnlyList<PartitionState>> topics)

@@ -77,6 +77,7 @@ internal static class ClusterHealthCommand
         List<ReplicaTrouble> troubles = [];
         HashSet<NodeAilment> ailments = [];
         List<DamagedRecords> damage = [];
+        IReadOnlyList<ConfigEntry>? configs = null;
         foreach (var broker in brokers.Where(broker => !broker.IsFenced))
         {
             var asked = admin.DescribeLogDirsAsync(broker.NodeId, null, cancellationToken);
@@ -89,12 +90,14 @@ internal static class ClusterHealthCommand
                 ailments.UnionWith(await AskAsync("ailments", seen).ConfigureAwait(false) ?? []);
                 var described = admin.DescribeDamageAsync(broker.NodeId, cancellationToken);
                 damage.AddRange((await AskAsync("damaged-records", described).ConfigureAwait(false))?.Ranges ?? []);
+                configs ??= await ReadConfigsAsync(admin, broker.NodeId, cancellationToken).ConfigureAwait(false);
             }
         }
 
         checks.AddRange(ClusterChecks.Replicas(troubles));
         checks.AddRange(ailments.Select(ailment => AilmentCheck.Of(ailment.Kind, ailment.Text)));
         checks.AddRange(ClusterChecks.Damage(damage));
+        checks.AddRange(ClusterChecks.NewTopics(brokers.Count, configs ?? []));
         return CheckReport.Of(checks);
 
         async Task<IReadOnlyDictionary<string, IReadOnlyList<PartitionState>>> ReadPartitionsAsync()
@@ -116,6 +119,21 @@ internal static class ClusterHealthCommand
                     name, e.Message, "Check that the nodes run, and that this user may describe the cluster."));
                 return null;
             }
+        }
+    }
+
+    // A user who may describe the cluster and not its configs gets all other checks.
+    private static async Task<IReadOnlyList<ConfigEntry>> ReadConfigsAsync(
+        AdminClient admin, int brokerId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await admin.DescribeConfigsAsync(ConfigResourceType.Broker, $"{brokerId}", cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (KafkaException)
+        {
+            return [];
         }
     }
 }

@@ -35,6 +35,17 @@ public sealed class ClusterHealthTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Three_brokers_that_make_topics_of_one_replica_say_so()
+    {
+        await UntilAsync(checks => Has(checks, HealthStatus.Ok, "they get one replica although there are 3 brokers"));
+
+        Assert.Empty(ClusterChecks.NewTopics(2, [FactorOf("1")]));
+        Assert.Empty(ClusterChecks.NewTopics(3, [FactorOf("3")]));
+
+        static ConfigEntry FactorOf(string value) => new("default.replication.factor", value, default, true, false);
+    }
+
+    [Fact]
     public async Task The_events_of_a_controller_outlive_it()
     {
         await using var admin = new AdminClient(Options);
