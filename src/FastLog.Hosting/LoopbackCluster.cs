@@ -17,10 +17,11 @@ public sealed class LoopbackCluster : IDisposable
     /// <param name="clusterId">The cluster's id.</param>
     /// <param name="count">How many nodes; their ids begin at 1.</param>
     /// <param name="firstPort">Brokers, then controllers, take the ports from here on; null for free ones.</param>
-    public LoopbackCluster(string clusterId, int count, int? firstPort = null)
+    /// <param name="preferredPort">Among free ones, the first broker's unless it is in use; 0 for any.</param>
+    public LoopbackCluster(string clusterId, int count, int? firstPort = null, int preferredPort = 0)
     {
         _clusterId = clusterId;
-        _reserved = firstPort is null ? new ReservedPorts(2 * count) : null;
+        _reserved = firstPort is null ? new ReservedPorts(2 * count, preferredPort) : null;
         string[] addresses =
             [.. Enumerable.Range(0, 2 * count).Select(index => $"127.0.0.1:{firstPort + index ?? _reserved![index]}")];
         (_brokers, _controllers) = (addresses[..count], addresses[count..]);

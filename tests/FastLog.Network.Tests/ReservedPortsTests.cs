@@ -38,6 +38,21 @@ public sealed class ReservedPortsTests
         }
     }
 
+    [Fact]
+    public void A_preferred_port_is_taken_unless_somebody_listens_there()
+    {
+        using var held = new ReservedPorts(1);
+        using (var whileFree = new ReservedPorts(2, preferredPort: held[0]))
+        {
+            Assert.Equal(held[0], whileFree[0]);
+            Assert.NotEqual(held[0], whileFree[1]);
+        }
+
+        using var server = Assert.Single(BoundSockets.Listen("127.0.0.1", held[0], backlog: 1));
+        using var whileUsed = new ReservedPorts(1, preferredPort: held[0]);
+        Assert.NotEqual(held[0], whileUsed[0]);
+    }
+
     private static void Connect(int port)
     {
         using var client = new TcpClient();

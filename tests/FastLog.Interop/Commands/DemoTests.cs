@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using FastLog.Client;
 using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Commands;
@@ -21,6 +22,11 @@ public sealed partial class DemoTests : IDisposable
         var seen = await FastLogAsync("cluster", "describe", "-b", servers);
         Assert.Equal(3, Regex.Count(seen.Text, "  running$", RegexOptions.Multiline));
         await FastLogAsync("topic", "create", "t", "--partitions", "3", "-b", servers);
+        await using (var admin = new AdminClient(new ClientOptions { BootstrapServers = servers }))
+        {
+            var created = await admin.CreateTopicAsync(new NewTopic("by-default"));
+            Assert.Equal(3, created.ReplicationFactor);
+        }
 
         using (var node = Process.GetProcessById(processes[1]))
         {
@@ -33,6 +39,36 @@ public sealed partial class DemoTests : IDisposable
 
         Assert.Equal(0, await demo.TerminateAsync());
         Assert.All(processes, id => Assert.False(IsRunning(id), $"process {id} still runs"));
+        Assert.Empty(DataOfDemos());
+    }
+
+    [Fact]
+    public async Task The_sample_lives_and_what_is_suggested_works()
+    {
+        await using var demo = Start("--nodes", "1", "--sample");
+        var (servers, _) = await ReadyAsync(demo, "1 broker ready");
+        var console = (await LineAsync(demo, "Console: "))["Console: ".Length..];
+        await LineAsync(demo, "  fastlog cluster health");
+        Assert.Contains($"  export FASTLOG_BOOTSTRAP_SERVER={servers}", $"{demo.Output}", StringComparison.Ordinal);
+
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = servers });
+        var deadline = Stopwatch.StartNew();
+        while (!await HasProgressAsync(admin))
+        {
+            Assert.True(deadline.Elapsed < StepTimeMax, $"the sample does not live:\n{demo.Output}");
+            await Task.Delay(100);
+        }
+
+        foreach (var start in (string[])["  fastlog consume ", "  fastlog group ", "  fastlog share "])
+        {
+            var words = (await LineAsync(demo, start)).Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            Assert.NotEmpty((await FastLogAsync([.. words[1..], "-b", servers])).Text);
+        }
+
+        using var browser = new HttpClient();
+        var metrics = await browser.GetStringAsync(new Uri($"{console}/metrics"));
+        Assert.Contains("fastlog_", metrics, StringComparison.Ordinal);
+        Assert.Equal(0, await demo.TerminateAsync());
         Assert.Empty(DataOfDemos());
     }
 
@@ -78,6 +114,21 @@ public sealed partial class DemoTests : IDisposable
             (refused.ExitCode, refused.Errors));
     }
 
+    private static async Task<bool> HasProgressAsync(AdminClient admin)
+    {
+        if ((await admin.ListGroupsAsync()).Count < 3)
+        {
+            return false;
+        }
+
+        var committed = await admin.ListGroupOffsetsAsync(["analytics", "billing"]);
+        var queue = await admin.ListShareGroupOffsetsAsync("mailers");
+        return Done("analytics") > 0 && Done("billing") > Done("analytics")
+            && queue.Values.Any(at => at.StartOffset > 0);
+
+        long Done(string group) => committed[group].Values.Sum(offset => offset.Offset);
+    }
+
     private static Task<ProgramResult> FastLogAsync(params string[] arguments) =>
         ExternalProgram.SucceedAsync(TestRunPaths.Server, arguments);
 
@@ -121,5 +172,7 @@ public sealed partial class DemoTests : IDisposable
     private string[] DataOfDemos() => Directory.GetDirectories(_temporary.Path, "fastlog-demo-*");
 
     private RunningProgram Start(params string[] arguments) => RunningProgram.Start(
-        "env", [$"TMPDIR={_temporary.Path}", TestRunPaths.Server, "cluster", "demo", .. arguments], _ => { });
+        "env",
+        [$"TMPDIR={_temporary.Path}", TestRunPaths.Server, "cluster", "demo", "--port", "0", .. arguments],
+        _ => { });
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using FastLog.Client;
 using FastLog.Cluster;
 using FastLog.Hosting;
+using FastLog.Network;
 using FastLog.Records;
 using FastLog.Storage;
 
@@ -10,37 +11,52 @@ namespace FastLog.Server.Commands.Demo;
 /// <summary>Several nodes on this machine, each broker and controller, that end together.</summary>
 internal sealed class DemoCluster : IAsyncDisposable
 {
+    private const int UsualBrokerPort = 9092;
+    private const int UsualConsolePort = 9644;
+    private const int ReplicasCountMax = 3;
+
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PauseBetweenLooks = TimeSpan.FromMilliseconds(50);
 
     private readonly List<DemoNode> _nodes = [];
     private readonly LoopbackCluster _layout;
+    private readonly ReservedPorts _console;
     private readonly string? _removed;
 
-    private DemoCluster(LoopbackCluster layout, string? removed)
+    private DemoCluster(LoopbackCluster layout, ReservedPorts console, string? removed)
     {
         _layout = layout;
+        _console = console;
         _removed = removed;
     }
 
     /// <summary>What a client is given to connect to.</summary>
     public string BootstrapServers => _layout.BootstrapServers;
 
+    /// <summary>Whether a client that is told no address finds this cluster.</summary>
+    public bool HasUsualPort => BootstrapServers.Split(',')[0] == $"127.0.0.1:{UsualBrokerPort}";
+
+    /// <summary>Where the first node serves the console.</summary>
+    public string ConsoleAddress => $"http://127.0.0.1:{_console[0]}";
+
     /// <summary>The nodes.</summary>
     public IReadOnlyList<DemoNode> Nodes => _nodes;
 
     /// <summary>Starts the processes.</summary>
     /// <param name="count">How many.</param>
-    /// <param name="firstPort">The first of two ports for each node; null for free ones.</param>
+    /// <param name="firstPort">The first of two ports for each node; 0 for free ones, the console's too; null for
+    /// the usual port if it is free, and free ones for the rest.</param>
     /// <param name="data">Where the data lies and stays; null for a directory that is removed at the end.</param>
     /// <exception cref="IOException">The directory cannot be used, or is that of another number of nodes.</exception>
     public static DemoCluster Start(int count, int? firstPort, string? data)
     {
         var directory = data ?? Directory.CreateTempSubdirectory("fastlog-demo-").FullName;
         var clusterId = FindClusterId(directory, count) ?? UuidText.Format(StorageFormatter.NewId());
-        var layout = new LoopbackCluster(clusterId, count, firstPort);
-        var cluster = new DemoCluster(layout, data is null ? directory : null);
+        var layout = new LoopbackCluster(
+            clusterId, count, firstPort == 0 ? null : firstPort, firstPort is null ? UsualBrokerPort : 0);
+        var console = new ReservedPorts(1, WantsUsualConsolePort(firstPort, count) ? UsualConsolePort : 0);
+        var cluster = new DemoCluster(layout, console, data is null ? directory : null);
         for (var id = 1; id <= count; id++)
         {
             var home = HomeOf(directory, id);
@@ -50,7 +66,8 @@ internal sealed class DemoCluster : IAsyncDisposable
             [
                 .. layout.PropertiesOf(id),
                 $"log.dirs={Path.Combine(home, "data")}",
-                "http.listeners=",
+                $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "")}",
+                $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",
             ]);
             cluster._nodes.Add(DemoNode.Start(id, properties, Path.Combine(home, "server.log"), cluster._removed));
@@ -93,11 +110,16 @@ internal sealed class DemoCluster : IAsyncDisposable
 
         _nodes.ForEach(node => node.Dispose());
         _layout.Dispose();
+        _console.Dispose();
         if (_removed is not null && Directory.Exists(_removed))
         {
             Directory.Delete(_removed, recursive: true);
         }
     }
+
+    // Unless one of the nodes is to have it.
+    private static bool WantsUsualConsolePort(int? firstPort, int count) =>
+        firstPort != 0 && !(firstPort <= UsualConsolePort && UsualConsolePort < firstPort + (2 * count));
 
     private static string HomeOf(string directory, int id) =>
         Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{id}"));

@@ -21,7 +21,7 @@ internal static class DemoCommand
         var port = new Option<int?>("--port")
         {
             Description = "The first broker's port. The other brokers, then the controllers, take the next ports. "
-                + "Default: free ports.",
+                + "0 takes free ports. Default: 9092 if it is free, and free ports for the rest.",
             HelpName = "PORT",
         };
         var data = new Option<DirectoryInfo?>("--data")
@@ -30,37 +30,50 @@ internal static class DemoCommand
                 + "Default: a temporary directory that is deleted at the end.",
             HelpName = "DIR",
         };
+        var sample = new Option<bool>("--sample")
+        {
+            Description = "Keep a little traffic going: orders, a group that lags, and a queue with a worker.",
+        };
         var command = new Command("demo", "Run a trial cluster on this machine until Ctrl-C.")
         {
-            nodes, port, data,
+            nodes, port, data, sample,
         };
         command.SetRun((parsed, cancellationToken) =>
             RunAsync(
-                parsed.GetValue(nodes), parsed.GetValue(port), parsed.GetValue(data)?.FullName, cancellationToken));
+                parsed.GetValue(nodes),
+                parsed.GetValue(port),
+                parsed.GetValue(data)?.FullName,
+                parsed.GetValue(sample),
+                cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(int count, int? port, string? data, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        int count, int? port, string? data, bool hasSample, CancellationToken cancellationToken)
     {
         if (count is < 1 or > NodesCountMax)
         {
             throw new FormatException($"--nodes {count}: expected 1 to {NodesCountMax}");
         }
 
-        if (port is { } first && (first < 1 || first + (2 * count) - 1 > ushort.MaxValue))
+        if (port is { } first && (first < 0 || first + (2 * count) - 1 > ushort.MaxValue))
         {
             throw new FormatException(
-                $"--port {first}: expected 1 to {ushort.MaxValue - (2 * count) + 1}, since each node takes two ports");
+                $"--port {first}: expected 0 to {ushort.MaxValue - (2 * count) + 1}, since each node takes two ports");
         }
 
         var started = Stopwatch.GetTimestamp();
         await using var cluster = DemoCluster.Start(count, port, data);
         await cluster.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
         var took = Stopwatch.GetElapsedTime(started).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
+        await using var sample = hasSample
+            ? await SampleTraffic.StartAsync(cluster.BootstrapServers, cancellationToken).ConfigureAwait(false)
+            : null;
         Console.WriteLine(
             $"{(count == 1 ? "1 broker" : $"{count} brokers")} ready in {took} s: "
             + $"connect to {cluster.BootstrapServers}   "
             + $"(processes {string.Join(", ", cluster.Nodes.Select(node => node.ProcessId))}; Ctrl-C ends them)");
+        Console.WriteLine(NextSteps.Of(cluster, hasSample));
         var running = cluster.Nodes.ToDictionary(node => node.Ended);
         while (running.Count > 0)
         {

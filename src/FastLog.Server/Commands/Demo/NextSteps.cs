@@ -1,0 +1,47 @@
+using FastLog.Client;
+
+namespace FastLog.Server.Commands.Demo;
+
+/// <summary>What a demo suggests once it is ready.</summary>
+internal static class NextSteps
+{
+    private static readonly (string Command, string Why)[] WithoutSample =
+    [
+        ("fastlog topic create greetings --partitions 3", "or start the demo with --sample"),
+        ("echo hello | fastlog produce greetings", ""),
+        ("fastlog consume greetings", ""),
+    ];
+
+    private static readonly (string Command, string Why)[] WithSample =
+    [
+        ($"fastlog consume {SampleTraffic.Orders}", "add --follow to see them arrive"),
+        ($"fastlog group describe {SampleTraffic.LaggingGroup}", "a group that lags"),
+        ($"fastlog share describe {SampleTraffic.Workers}", "the workers of a queue"),
+    ];
+
+    /// <summary>The console's address, and commands that can be pasted into a shell.</summary>
+    public static string Of(DemoCluster cluster, bool hasSample)
+    {
+        List<(string Command, string Why)> steps = [.. hasSample ? WithSample : WithoutSample];
+        if (cluster.Nodes is [_, _, .., var last])
+        {
+            steps.Add(($"kill -9 {last.ProcessId}", $"node {last.Id} dies, and the others take over"));
+        }
+
+        steps.Add(("fastlog cluster health", ""));
+        var width = steps.Max(step => step.Command.Length);
+        string[] address = cluster.HasUsualPort
+            ? []
+            : [$"  export {ClientOptions.BootstrapServersVariable}={cluster.BootstrapServers}"];
+        return string.Join(
+            Environment.NewLine,
+            [
+                $"Console: {cluster.ConsoleAddress}",
+                "Try in another terminal:",
+                .. address,
+                .. steps.Select(step => step.Why.Length == 0
+                    ? $"  {step.Command}"
+                    : $"  {step.Command.PadRight(width)}  # {step.Why}"),
+            ]);
+    }
+}

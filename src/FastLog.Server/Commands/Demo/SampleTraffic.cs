@@ -1,0 +1,154 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using FastLog.Client;
+using FastLog.Client.Share;
+using FastLog.Protocol;
+
+namespace FastLog.Server.Commands.Demo;
+
+/// <summary>A little shop that keeps a demo busy: orders, a group that keeps up with them, one that lags, and a queue
+/// of mails with a worker. It goes on when nodes die.</summary>
+internal sealed class SampleTraffic : IAsyncDisposable
+{
+    public const string Orders = "orders";
+    public const string LaggingGroup = "analytics";
+    public const string Workers = "mailers";
+
+    private const string Mails = "mails";
+    private const int CommitIntervalMs = 500;
+    private const int CloseTimeoutMs = 1000;
+    private const int CatchUpSeconds = 300;
+
+    private static readonly TimeSpan OrderPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
+    private static readonly string[] Customers = ["ada", "bjarne", "grace", "ken", "leslie", "niklaus", "radia"];
+    private static readonly (string Name, int Cents)[] Items = [("tea", 450), ("kettle", 3900), ("mug", 1200)];
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly string _servers;
+    private readonly Task _running;
+    private long _lastOrder;
+
+    private SampleTraffic(string servers)
+    {
+        _servers = servers;
+        _running = Task.WhenAll(
+            RepeatAsync(OrderAsync),
+            RepeatAsync(() => ConsumeAsync("billing", lags: false)),
+            RepeatAsync(() => ConsumeAsync(LaggingGroup, lags: true)),
+            RepeatAsync(MailAsync));
+    }
+
+    /// <summary>Creates the topics unless an earlier demo has, and begins.</summary>
+    public static async Task<SampleTraffic> StartAsync(string servers, CancellationToken cancellationToken)
+    {
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = servers });
+        var configs = new Dictionary<string, string> { ["retention.ms"] = "86400000", ["segment.ms"] = "3600000" };
+        foreach (var topic in (NewTopic[])[new(Orders, 3), new(Mails, 1)])
+        {
+            try
+            {
+                await admin.CreateTopicAsync(topic with { Configs = configs }, cancellationToken: cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
+            {
+                // The demo runs on data that was kept.
+            }
+        }
+
+        return new SampleTraffic(servers);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _running.ConfigureAwait(false);
+        _stop.Dispose();
+    }
+
+    private static ProducerRecord RecordOf(string key, JsonObject value) =>
+        new() { Key = Encoding.UTF8.GetBytes(key), Value = Encoding.UTF8.GetBytes(value.ToJsonString()) };
+
+    // The user may kill any node and delete any topic: that is what a demo is for.
+    private async Task RepeatAsync(Func<Task> workAsync)
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                await workAsync().ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is KafkaException or OperationCanceledException)
+            {
+                await Task.Delay(FailurePause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private async Task OrderAsync()
+    {
+        var producer = new Producer(new ProducerOptions { BootstrapServers = _servers, ClientId = "shop" });
+        try
+        {
+            while (true)
+            {
+                var id = ++_lastOrder;
+                var customer = Customers[Random.Shared.Next(Customers.Length)];
+                var (item, cents) = Items[Random.Shared.Next(Items.Length)];
+                var order = new JsonObject { ["id"] = id, ["customer"] = customer, ["item"] = item, ["cents"] = cents };
+                var mail = new JsonObject { ["to"] = $"{customer}@example.com", ["order"] = id };
+                await producer.ProduceAsync(Orders, RecordOf(customer, order), _stop.Token)
+                    .WaitAsync(_stop.Token).ConfigureAwait(false);
+                await producer.ProduceAsync(Mails, RecordOf(customer, mail), _stop.Token)
+                    .WaitAsync(_stop.Token).ConfigureAwait(false);
+                await Task.Delay(OrderPause, _stop.Token).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await producer.AbortAsync().ConfigureAwait(false);
+        }
+    }
+
+    // One that lags takes half as many orders as come, and hurries for a moment every few minutes.
+    private async Task ConsumeAsync(string group, bool lags)
+    {
+        await using var consumer = new Consumer(new ConsumerOptions
+        {
+            BootstrapServers = _servers,
+            ClientId = group,
+            GroupId = group,
+            AutoCommitIntervalMs = CommitIntervalMs,
+            CloseTimeoutMs = CloseTimeoutMs,
+        });
+        consumer.Subscribe([Orders]);
+        var started = TimeProvider.System.GetTimestamp();
+        await foreach (var _ in consumer.RecordsAsync(_stop.Token).ConfigureAwait(false))
+        {
+            if (lags && TimeProvider.System.GetElapsedTime(started).TotalSeconds % CatchUpSeconds < CatchUpSeconds - 2)
+            {
+                await Task.Delay(2 * OrderPause, _stop.Token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    // Every tenth mail fails at its first attempt.
+    private async Task MailAsync()
+    {
+        var options = new ShareConsumerOptions
+        {
+            BootstrapServers = _servers,
+            ClientId = Workers,
+            GroupId = Workers,
+            CloseTimeoutMs = CloseTimeoutMs,
+        };
+        await using var worker = new ShareConsumer(options, [Mails]);
+        await foreach (var mail in worker.RecordsAsync(_stop.Token).ConfigureAwait(false))
+        {
+            var fails = mail.Offset % 10 == 9 && mail.DeliveryCount == 1;
+            mail.Acknowledge(fails ? AcknowledgeType.Release : AcknowledgeType.Accept);
+        }
+    }
+}
