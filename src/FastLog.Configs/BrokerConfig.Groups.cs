@@ -15,8 +15,8 @@ public sealed partial record BrokerConfig
     /// <summary><c>offsets.retention.check.interval.ms</c>: how often expired offsets are looked for.</summary>
     public required long OffsetsRetentionCheckIntervalMs { get; init; }
 
-    /// <summary><c>group.coordinator.rebalance.protocols</c>: classic, and consumer unless it is switched
-    /// off.</summary>
+    /// <summary><c>group.coordinator.rebalance.protocols</c>: classic, and consumer and streams unless they are
+    /// switched off.</summary>
     public required IReadOnlyList<string> GroupRebalanceProtocols { get; init; }
 
     /// <summary><c>group.initial.rebalance.delay.ms</c>: how long an empty classic group waits for more members at its
@@ -38,6 +38,9 @@ public sealed partial record BrokerConfig
 
     /// <summary><c>group.consumer.max.size</c>: members of a consumer group.</summary>
     public required int GroupConsumerMembersMax { get; init; }
+
+    /// <summary><c>group.streams.max.size</c>: members of a streams group.</summary>
+    public required int GroupStreamsMembersMax { get; init; }
 
     /// <summary><c>group.consumer.migration.policy</c>: which way a group with members may change its
     /// protocol.</summary>

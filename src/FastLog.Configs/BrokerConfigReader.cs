@@ -141,6 +141,7 @@ internal sealed partial class BrokerConfigReader
             GroupMembersMax = Int("group.max.size"),
             GroupConsumerAssignors = GroupKeyChecks.Assignors(_values),
             GroupConsumerMembersMax = Int("group.consumer.max.size"),
+            GroupStreamsMembersMax = Int("group.streams.max.size"),
             GroupConsumerMigrationPolicy = Enum.Parse<GroupMigrationPolicy>(
                 (string)Read("group.consumer.migration.policy"), ignoreCase: true),
             Shares = new ShareConfig(

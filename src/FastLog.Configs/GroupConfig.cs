@@ -10,6 +10,13 @@ public static class GroupConfig
     /// <summary>The key that names a share group's dead letter topic.</summary>
     public const string DeadLetterTopicKey = "fastlog.share.dead.letter.topic";
 
+    private const string StandbysKey = "streams.num.standby.replicas";
+    private const string StandbysBounds = "group.streams.{0}.standby.replicas";
+    private const string StreamsSessionKey = "streams.session.timeout.ms";
+    private const string StreamsSessionBounds = "group.streams.{0}.session.timeout.ms";
+    private const string StreamsHeartbeatKey = "streams.heartbeat.interval.ms";
+    private const string StreamsHeartbeatBounds = "group.streams.{0}.heartbeat.interval.ms";
+
     private static readonly (string Name, string Bounds)[] Bounded =
     [
         ("consumer.session.timeout.ms", "group.consumer.{0}.session.timeout.ms"),
@@ -17,10 +24,13 @@ public static class GroupConfig
         ("share.session.timeout.ms", "group.share.{0}.session.timeout.ms"),
         ("share.heartbeat.interval.ms", "group.share.{0}.heartbeat.interval.ms"),
         ("share.record.lock.duration.ms", "group.share.{0}.record.lock.duration.ms"),
+        (StreamsSessionKey, StreamsSessionBounds),
+        (StreamsHeartbeatKey, StreamsHeartbeatBounds),
+        (StandbysKey, StandbysBounds),
     ];
 
     /// <summary>Every key that a group can have, with Kafka's names and defaults.</summary>
-    public static ConfigCatalog Catalog { get; } = new(GroupLevelKeys.All);
+    public static ConfigCatalog Catalog { get; } = new([.. GroupLevelKeys.All, .. StreamsGroupKeys.OfGroup]);
 
     /// <summary>Decides whether a group may have a set of own values.</summary>
     /// <returns>Null when it may, otherwise the reason to send with INVALID_CONFIG.</returns>
@@ -47,7 +57,8 @@ public static class GroupConfig
             }
         }
 
-        return WhyTooSlow(broker, overrides, "consumer") ?? WhyTooSlow(broker, overrides, "share");
+        return WhyTooSlow(broker, overrides, "consumer") ?? WhyTooSlow(broker, overrides, "share")
+            ?? WhyTooSlow(broker, overrides, "streams");
     }
 
     /// <summary>What a group is told. A stored value that the broker's bounds no longer allow counts as the nearest
@@ -77,6 +88,15 @@ public static class GroupConfig
             (int)Number(broker, overrides, "fastlog.share.delivery.delay.ms"),
             (int)Number(broker, overrides, "fastlog.share.retry.backoff.ms"),
             (int)Number(broker, overrides, "fastlog.share.retry.backoff.max.ms"));
+
+    /// <summary>The same for a streams group.</summary>
+    public static StreamsGroupSettings StreamsSettingsOf(
+        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides) =>
+        new(
+            (int)Clamped(broker, overrides, StreamsSessionKey, StreamsSessionBounds),
+            (int)Clamped(broker, overrides, StreamsHeartbeatKey, StreamsHeartbeatBounds),
+            (int)Clamped(broker, overrides, StandbysKey, StandbysBounds),
+            (int)Number(broker, overrides, "streams.initial.rebalance.delay.ms"));
 
     private static long Clamped(
         BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides, string name, string bounds) =>
@@ -120,8 +140,9 @@ public static class GroupConfig
 
     private static long BrokerNumber(BrokerConfigValues broker, string bounds, string end)
     {
+        // Standby replicas have no key for their minimum.
         var name = NameOf(bounds, end);
-        return (long)BrokerConfigDefinitions.Catalog[name].Parse(broker.Get(name).Value!);
+        return BrokerConfigDefinitions.Catalog.TryGet(name, out var key) ? (long)key.Parse(broker.Get(name).Value!) : 0;
     }
 
     private static string NameOf(string bounds, string end) =>

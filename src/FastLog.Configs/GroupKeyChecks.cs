@@ -10,7 +10,7 @@ internal static class GroupKeyChecks
     /// <exception cref="ConfigException">It does not.</exception>
     public static void CheckBounds(BrokerConfigValues values)
     {
-        foreach (var kind in (string[])["consumer", "share"])
+        foreach (var kind in (string[])["consumer", "share", "streams"])
         {
             CheckBetween(values, kind, "heartbeat.interval.ms");
             CheckBetween(values, kind, "session.timeout.ms");
@@ -23,6 +23,11 @@ internal static class GroupKeyChecks
         }
 
         CheckBetween(values, "share", "record.lock.duration.ms");
+        if (Int(values, "group.streams.num.standby.replicas") > Int(values, "group.streams.max.standby.replicas"))
+        {
+            throw NotAllowed(
+                values, "group.streams.num.standby.replicas", "group.streams.max.standby.replicas or less");
+        }
     }
 
     /// <summary>The protocols that are offered; share, which needs no switch, is warned of.</summary>

@@ -48,6 +48,12 @@ public sealed record GroupCoordinatorOptions
     /// <summary><c>share.session.timeout.ms</c> and <c>share.heartbeat.interval.ms</c> of a share group.</summary>
     public Func<string, ConsumerGroupLimits> ShareLimitsOf { get; init; } = static _ => new(45_000, 5_000);
 
+    /// <summary><c>group.streams.max.size</c>: members of a streams group.</summary>
+    public int StreamsMembersMax { get; init; } = int.MaxValue;
+
+    /// <summary>The <c>streams.*</c> keys of a streams group.</summary>
+    public Func<string, StreamsGroupLimits> StreamsLimitsOf { get; init; } = static _ => new(45_000, 5_000, 0, 3_000);
+
     /// <summary><c>offset.metadata.max.bytes</c>: of the text that is committed with an offset.</summary>
     public int OffsetMetadataBytesMax { get; init; } = 4_096;
 
@@ -62,3 +68,11 @@ public sealed record GroupCoordinatorOptions
 /// <param name="SessionTimeoutMs">Without a heartbeat for so long a member is fenced.</param>
 /// <param name="HeartbeatIntervalMs">How often members are to send heartbeats.</param>
 public readonly record struct ConsumerGroupLimits(int SessionTimeoutMs, int HeartbeatIntervalMs);
+
+/// <summary>What is configured for a streams group.</summary>
+/// <param name="SessionTimeoutMs">Without a heartbeat for so long a member is fenced.</param>
+/// <param name="HeartbeatIntervalMs">How often members are to send heartbeats.</param>
+/// <param name="StandbyReplicas">How many other instances keep a copy of a task's state.</param>
+/// <param name="InitialRebalanceDelayMs">How long an empty group waits for more members before it assigns.</param>
+public readonly record struct StreamsGroupLimits(
+    int SessionTimeoutMs, int HeartbeatIntervalMs, int StandbyReplicas, int InitialRebalanceDelayMs);

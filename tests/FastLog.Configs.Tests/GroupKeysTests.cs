@@ -12,7 +12,7 @@ public sealed class GroupKeysTests
         Assert.Equal(new GroupSettings(45_000, 5_000), config.GroupDefaults);
         Assert.Equal(7 * 24 * 3_600_000L, config.OffsetsRetentionMs);
         Assert.Equal(["uniform", "range"], config.GroupConsumerAssignors);
-        Assert.Equal(["classic", "consumer"], config.GroupRebalanceProtocols);
+        Assert.Equal(["classic", "consumer", "streams"], config.GroupRebalanceProtocols);
         Assert.Equal(GroupMigrationPolicy.Bidirectional, config.GroupConsumerMigrationPolicy);
         Assert.Equal((4096, int.MaxValue), (config.OffsetMetadataBytesMax, config.GroupConsumerMembersMax));
     }
@@ -24,6 +24,8 @@ public sealed class GroupKeysTests
     [InlineData("group.consumer.heartbeat.interval.ms=4999", "group.consumer.heartbeat.interval.ms")]
     [InlineData("group.consumer.max.heartbeat.interval.ms=4999", "group.consumer.max.heartbeat.interval.ms")]
     [InlineData("group.share.heartbeat.interval.ms=15001", "group.share.heartbeat.interval.ms")]
+    [InlineData("group.streams.session.timeout.ms=44999", "group.streams.session.timeout.ms")]
+    [InlineData("group.streams.num.standby.replicas=3", "group.streams.num.standby.replicas")]
     [InlineData("group.consumer.assignors=range,range", "group.consumer.assignors")]
     [InlineData("group.consumer.assignors=", "group.consumer.assignors")]
     [InlineData("group.consumer.assignors=mine", "group.consumer.assignors")]
@@ -73,6 +75,19 @@ public sealed class GroupKeysTests
 
         string? Validate(string name, string value) =>
             GroupConfig.Validate(broker, new Dictionary<string, string> { [name] = value });
+    }
+
+    [Fact]
+    public void A_streams_group_has_no_more_standby_replicas_than_the_broker_allows()
+    {
+        var own = new Dictionary<string, string> { ["streams.num.standby.replicas"] = "2" };
+        var strict = Parse("group.streams.max.standby.replicas=1").Values;
+
+        Assert.Null(GroupConfig.Validate(Parse().Values, own));
+        Assert.Equal(
+            "streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas",
+            GroupConfig.Validate(strict, own));
+        Assert.Equal(new StreamsGroupSettings(45_000, 5_000, 1, 3_000), GroupConfig.StreamsSettingsOf(strict, own));
     }
 
     private static BrokerConfig Parse(params string[] overrides) =>

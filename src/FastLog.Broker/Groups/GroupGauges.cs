@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using FastLog.Coordination;
 using FastLog.Coordination.Consumer;
+using FastLog.Coordination.Streams;
 
 namespace FastLog.Broker.Groups;
 
@@ -59,7 +60,7 @@ internal sealed class GroupGauges(
     /// <summary>Committed offsets, by group and partition, whoever leads the partition.</summary>
     public IEnumerable<Measurement<long>> OffsetsByPartition() => ByPartition(ForEachOffset);
 
-    /// <summary>How many members each classic and consumer group has.</summary>
+    /// <summary>How many members each classic, consumer and streams group has.</summary>
     public List<(string Group, int Count)> MembersByGroup()
     {
         List<(string, int)> counts = [];
@@ -67,6 +68,7 @@ internal sealed class GroupGauges(
         {
             counts.AddRange(shard.Groups.All.OfType<ClassicGroup>().Select(group => (group.Id, group.Members.Count)));
             counts.AddRange(shard.Groups.All.OfType<ConsumerGroup>().Select(group => (group.Id, group.Members.Count)));
+            counts.AddRange(shard.Groups.All.OfType<StreamsGroup>().Select(group => (group.Id, group.MembersCount)));
         });
         return counts;
     }

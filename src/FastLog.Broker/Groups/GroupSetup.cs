@@ -28,6 +28,12 @@ internal static class GroupSetup
                 var settings = node.LiveConfig.ShareSettingsIn(node.Image, groupId);
                 return new ConsumerGroupLimits(settings.SessionTimeoutMs, settings.HeartbeatIntervalMs);
             },
+            StreamsLimitsOf = groupId =>
+            {
+                var (sessionMs, heartbeatMs, standbys, delayMs) =
+                    node.LiveConfig.StreamsSettingsIn(node.Image, groupId);
+                return new StreamsGroupLimits(sessionMs, heartbeatMs, standbys, delayMs);
+            },
         };
         var runnerOptions = context.RunnerOptions("groups", (CompressionType)config.OffsetsTopicCompressionCodec);
         return new GroupCoordinator(options, CurrentTopics, Guid.NewGuid, runnerOptions);
@@ -53,6 +59,7 @@ internal static class GroupSetup
         ClassicMembersMax = config.GroupMembersMax,
         ConsumerMembersMax = config.GroupConsumerMembersMax,
         ShareMembersMax = config.Shares.MembersMax,
+        StreamsMembersMax = config.GroupStreamsMembersMax,
         ConsumerAssignors = config.GroupConsumerAssignors,
         MayUpgrade = config.GroupConsumerMigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade),
         MayDowngrade = config.GroupConsumerMigrationPolicy.HasFlag(GroupMigrationPolicy.Downgrade),

@@ -48,6 +48,8 @@ internal sealed class ListGroupsHandler(GroupCoordinator groups) : RequestHandle
         return response;
     }
 
+    // Kafka's brokers know the state NotReady as not_ready, and its clients send either.
     private static bool IsWanted(MessageList<string> filter, string value) =>
-        filter.Count == 0 || filter.Contains(value, StringComparer.OrdinalIgnoreCase);
+        filter.Count == 0 || filter.Contains(value, StringComparer.OrdinalIgnoreCase)
+        || (value == "NotReady" && filter.Contains("not_ready", StringComparer.OrdinalIgnoreCase));
 }

@@ -9,6 +9,7 @@ using FastLog.Broker.Quotas;
 using FastLog.Broker.Replicas;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Shares;
+using FastLog.Broker.Streams;
 using FastLog.Broker.Telemetry;
 using FastLog.Broker.Topics;
 using FastLog.Broker.Transactions;
@@ -29,6 +30,7 @@ internal static class ApiTable
         .. GroupApis.All,
         .. TransactionApis.All,
         .. ShareApis.All,
+        .. StreamsApis.All,
         .. ConfigApis.All,
         .. QuotaApis.All,
         .. TelemetryApis.All,

@@ -7,13 +7,14 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using Failure = FastLog.Protocol.Messages.CreateTopicsResponse.CreatableTopicResult;
 using NewTopic = FastLog.Protocol.Messages.CreateTopicsRequest.CreatableTopic;
 
 namespace FastLog.Broker.Topics;
 
 /// <summary>
 /// Topics that nobody created by hand: those a client asks metadata for while <c>auto.create.topics.enable</c> is
-/// set, and the coordinators' own topics when they are first needed.
+/// set, the coordinators' own topics when they are first needed, and the internal topics of streams groups.
 /// </summary>
 internal sealed class TopicCreation(ActiveController controller, IBrokerView broker, BrokerConfig config)
 {
@@ -42,15 +43,23 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
             return Nothing;
         }
 
-        var refusals = controller.IsHere
-            ? await CreateAsync(context, wanted).ConfigureAwait(false)
-            : await CreateElsewhereAsync(context, wanted).ConfigureAwait(false);
+        var refusals = (await CreateAsync(context, wanted).ConfigureAwait(false)).ToDictionary(
+            topic => topic.Name,
+            // To whom asks for metadata it is a topic that is not there yet, and he asks again.
+            topic => topic.ErrorCode == ErrorCode.ThrottlingQuotaExceeded
+                ? ErrorCode.UnknownTopicOrPartition
+                : topic.ErrorCode);
 
         // Another broker may have shown the topic already. librdkafka would take UNKNOWN_TOPIC_OR_PARTITION for its
         // deletion and fail the records that wait.
         return wanted.ToDictionary(
             topic => topic.Name, topic => refusals.GetValueOrDefault(topic.Name, ErrorCode.LeaderNotAvailable));
     }
+
+    /// <summary>Creates topics with the client's rights. It waits only briefly for another node.</summary>
+    /// <returns>The topics that were refused. The others exist, or may have to be asked for again.</returns>
+    public Task<List<Failure>> CreateAsync(RequestContext context, List<NewTopic> topics) =>
+        controller.IsHere ? AskAsync(context, topics) : CreateElsewhereAsync(context, topics);
 
     /// <summary>Creates one of the coordinators' topics; that it exists already is fine. The broker does so itself:
     /// whoever may use a coordinator need not have the right to create topics.</summary>
@@ -63,32 +72,31 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
     public ValueTask EnsureInternalAsync(RequestContext context, string name) =>
         broker.Image.FindTopic(name) is null ? CreateInternalAsync(context, name) : ValueTask.CompletedTask;
 
-    private async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateElsewhereAsync(
-        RequestContext context, List<NewTopic> topics)
+    private async Task<List<Failure>> CreateElsewhereAsync(RequestContext context, List<NewTopic> topics)
     {
         // Thousands of clients may ask for one topic while no controller answers.
         var mine = topics.Where(topic => _underWay.TryAdd(topic.Name, 0)).ToList();
         if (mine.Count == 0)
         {
-            return Nothing;
+            return [];
         }
 
         var creation = CreateAndForgetAsync(context, mine);
         await Task.WhenAny(creation, Task.Delay(RemoteWait)).ConfigureAwait(false);
-        return creation.IsCompletedSuccessfully ? await creation.ConfigureAwait(false) : Nothing;
+        return creation.IsCompletedSuccessfully ? await creation.ConfigureAwait(false) : [];
     }
 
-    private async Task<IReadOnlyDictionary<string, ErrorCode>> CreateAndForgetAsync(
-        RequestContext context, List<NewTopic> topics)
+    private async Task<List<Failure>> CreateAndForgetAsync(RequestContext context, List<NewTopic> topics)
     {
         try
         {
-            return await CreateAsync(context, topics).ConfigureAwait(false);
+            return await AskAsync(context, topics).ConfigureAwait(false);
         }
         catch (ProtocolException)
         {
             // A controller that does not know our version of CreateTopics: the topics stay unknown.
-            return topics.ToDictionary(topic => topic.Name, _ => ErrorCode.UnknownTopicOrPartition);
+            return topics.ConvertAll(
+                topic => new Failure { Name = topic.Name, ErrorCode = ErrorCode.UnknownTopicOrPartition });
         }
         finally
         {
@@ -96,8 +104,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
         }
     }
 
-    private async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(
-        RequestContext context, List<NewTopic> topics)
+    private async Task<List<Failure>> AskAsync(RequestContext context, List<NewTopic> topics)
     {
         var request = new CreateTopicsRequest();
         request.Topics.AddRange(topics);
@@ -109,12 +116,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
         return response.Topics
             .Where(topic => topic.ErrorCode is not (
                 ErrorCode.None or ErrorCode.TopicAlreadyExists or ErrorCode.RequestTimedOut or ErrorCode.NotController))
-            .ToDictionary(
-                topic => topic.Name,
-                // To whom asks for metadata it is a topic that is not there yet, and he asks again.
-                topic => topic.ErrorCode == ErrorCode.ThrottlingQuotaExceeded
-                    ? ErrorCode.UnknownTopicOrPartition
-                    : topic.ErrorCode);
+            .ToList();
     }
 
     private bool MayCreate(string name) =>

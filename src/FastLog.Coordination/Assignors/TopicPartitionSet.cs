@@ -6,7 +6,7 @@ namespace FastLog.Coordination.Assignors;
 /// An immutable set of partitions by topic id: what a member has, owns, gives up or shall get. Two sets with the same
 /// partitions are equal; an operation that changes nothing returns the set it was called on. Safe for any number of threads.
 /// </summary>
-public sealed partial class TopicPartitionSet : IEquatable<TopicPartitionSet>
+public sealed partial class TopicPartitionSet : IAssignedSet<TopicPartitionSet>
 {
     /// <summary>No partition at all.</summary>
     public static readonly TopicPartitionSet Empty = new([]);
@@ -28,6 +28,8 @@ public sealed partial class TopicPartitionSet : IEquatable<TopicPartitionSet>
 
     /// <summary>Whether there is no partition.</summary>
     public bool IsEmpty => Topics.IsEmpty;
+
+    static TopicPartitionSet IAssignedSet<TopicPartitionSet>.Empty => Empty;
 
     /// <summary>The set of some partitions of one topic, given in any order.</summary>
     public static TopicPartitionSet Of(Guid topicId, params ReadOnlySpan<int> partitions)

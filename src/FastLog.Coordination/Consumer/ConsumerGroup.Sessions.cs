@@ -31,16 +31,7 @@ public sealed partial class ConsumerGroup
     }
 
     /// <summary>The session of one of the group's members.</summary>
-    internal MemberSession SessionOf(string memberId)
-    {
-        if (!_sessions.TryGetValue(memberId, out var session))
-        {
-            session = NewSession(memberId);
-            _sessions.Add(memberId, session);
-        }
-
-        return session;
-    }
+    internal MemberSession SessionOf(string memberId) => _sessions.Of(memberId);
 
     /// <summary>
     /// A member has sent a request: its session starts anew, and so does its time to give up partitions, if any.
@@ -58,9 +49,4 @@ public sealed partial class ConsumerGroup
             session.AwaitRevocation(member.Current, nowMs + member.Metadata.RebalanceTimeoutMs);
         }
     }
-
-    private MemberSession NewSession(string memberId) => new(
-        _protocol.Context.Deadlines,
-        turn => _protocol.Expire(turn, this, memberId),
-        turn => _protocol.Expire(turn, this, memberId));
 }

@@ -10,11 +10,8 @@ namespace FastLog.Coordination.Consumer;
 /// </summary>
 public sealed partial class ConsumerGroup : Group
 {
-    /// <summary>From this version on OffsetCommit carries member epochs.</summary>
-    private const short EpochCommitVersion = 9;
-
     private readonly ConsumerProtocol _protocol;
-    private readonly Dictionary<string, MemberSession> _sessions = new(StringComparer.Ordinal);
+    private readonly MemberSessions _sessions;
     private long _topicsVersionResolved = -1;
     private long _resolveAgainAtMs;
     private long _regexesMatchedAtMs = long.MinValue;
@@ -23,6 +20,7 @@ public sealed partial class ConsumerGroup : Group
         : base(id)
     {
         _protocol = protocol;
+        _sessions = new(protocol.Context.Deadlines, (turn, memberId) => protocol.Expire(turn, this, memberId));
         State = new GroupState(id);
     }
 
@@ -63,7 +61,7 @@ public sealed partial class ConsumerGroup : Group
             return ErrorCode.UnknownMemberId;
         }
 
-        return !who.IsTransactional && !member.IsClassic && who.ApiVersion < EpochCommitVersion
+        return !member.IsClassic && !who.KnowsMemberEpochs
             ? ErrorCode.UnsupportedVersion
             : CheckEpoch(member, who.GenerationOrEpoch);
     }
@@ -118,31 +116,17 @@ public sealed partial class ConsumerGroup : Group
     internal void Apply(in CoordinatorRecord record)
     {
         State.Apply(record);
-        if (record is { Value: null, Key: ConsumerGroupMemberMetadataKey key } && _sessions.Remove(key.MemberId, out var session))
+        if (record is { Value: null, Key: ConsumerGroupMemberMetadataKey key })
         {
-            session.Close();
+            _sessions.Close(key.MemberId);
         }
     }
 
     /// <summary>No deadline fires any more.</summary>
-    internal void Close()
-    {
-        foreach (var session in _sessions.Values)
-        {
-            session.Close();
-        }
+    internal void Close() => _sessions.Close();
 
-        _sessions.Clear();
-    }
-
-    /// <summary>
-    /// A member that is to give partitions up may commit offsets with its previous epoch too: nobody else has its
-    /// partitions yet, and the answer that tells it the new epoch may still be on its way.
-    /// </summary>
     private static ErrorCode CheckEpoch(ConsumerMember member, int epoch) =>
-        epoch == member.Epoch
-        || (member.Current is { State: MemberState.UnrevokedPartitions, IsRejoining: false }
-            && epoch == member.Current.PreviousMemberEpoch)
+        member.Current.IsInForce(epoch)
             ? ErrorCode.None
             : member.IsClassic ? ErrorCode.IllegalGeneration : ErrorCode.StaleMemberEpoch;
 }

@@ -1,10 +1,12 @@
+using FastLog.Coordination.Assignors;
+
 namespace FastLog.Coordination.Consumer;
 
 /// <summary>A member of a consumer group: what it told about itself, and how far its assignment is.</summary>
 /// <param name="Id">The member id.</param>
 /// <param name="Metadata">What it told about itself; written with key type 5.</param>
 /// <param name="Current">Its epoch and its partitions; written with key type 8.</param>
-public sealed record ConsumerMember(string Id, MemberMetadata Metadata, CurrentAssignment Current)
+public sealed record ConsumerMember(string Id, MemberMetadata Metadata, CurrentAssignment<TopicPartitionSet> Current)
 {
     /// <summary>The epoch of a static member that has left for a while and is to return.</summary>
     public const int AwayEpoch = -2;
@@ -23,5 +25,6 @@ public sealed record ConsumerMember(string Id, MemberMetadata Metadata, CurrentA
     public bool IsReconciledTo(int targetEpoch) => Current.State == MemberState.Stable && Epoch == targetEpoch;
 
     /// <summary>A member that joins.</summary>
-    internal static ConsumerMember Joining(string id) => new(id, MemberMetadata.None, CurrentAssignment.None);
+    internal static ConsumerMember Joining(string id) =>
+        new(id, MemberMetadata.None, CurrentAssignment<TopicPartitionSet>.None);
 }

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Assignors;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 
@@ -83,9 +84,10 @@ public sealed partial class ConsumerProtocol
         }
 
         draft.Write(ConsumerRecords.Member(draft.GroupId, memberId, old.Metadata));
-        draft.Write(ConsumerRecords.Target(draft.GroupId, memberId, target ?? Assignors.TopicPartitionSet.Empty));
+        draft.Write(ConsumerRecords.Target(draft.GroupId, memberId, target ?? TopicPartitionSet.Empty));
+        var none = CurrentAssignment<TopicPartitionSet>.None;
         draft.Write(ConsumerRecords.Current(
-            draft.GroupId, memberId, CurrentAssignment.None with { PreviousMemberEpoch = 0, Assigned = old.Current.Assigned }));
+            draft.GroupId, memberId, none with { PreviousMemberEpoch = 0, Assigned = old.Current.Assigned }));
     }
 
     /// <summary>

@@ -45,7 +45,7 @@ public sealed partial class ConsumerProtocol
         // Most heartbeats say nothing new. For them the group is not copied, and only the member's next step is looked
         // for.
         var needsEpoch = identity.Standing == Standing.Rejoining
-            && Reconciliation.NeedsEpochToRejoin(known!.Current, state.GroupEpoch);
+            && Reconciliation<TopicPartitionSet>.NeedsEpochToRejoin(known!.Current, state.GroupEpoch);
         if (draft is not null || known is null || identity.Standing == Standing.Returning || needsEpoch
             || !metadata.Equals(known.Metadata) || state.GroupEpoch > state.AssignmentEpoch || TopicsChanged(turn, group!))
         {
@@ -107,21 +107,15 @@ public sealed partial class ConsumerProtocol
         TopicPartitionSet? owned,
         Standing standing)
     {
-        var reconciliation = new Reconciliation(
+        var reconciliation = new Reconciliation<TopicPartitionSet>(
             state.AssignmentEpoch,
             state.TargetOf(member.Id) ?? TopicPartitionSet.Empty,
             owned,
             IsOwnedFinal: standing == Standing.Returning);
-        if (group is not null && standing == Standing.Current && reconciliation.RevokesUnknown(member.Current))
+        if (group is not null && standing == Standing.Current && reconciliation.RevokesUnknown(member.Current)
+            && group.SessionOf(member.Id).TryRetell(state.AssignmentEpoch))
         {
-            // Only once for each target: a client that cannot take its partitions must then give them up like any
-            // other.
-            var session = group.SessionOf(member.Id);
-            if (session.RetoldEpoch != state.AssignmentEpoch)
-            {
-                session.RetoldEpoch = state.AssignmentEpoch;
-                return new ReconciledMember(member, IsTold: true);
-            }
+            return new ReconciledMember(member, IsTold: true);
         }
 
         var next = standing == Standing.Rejoining

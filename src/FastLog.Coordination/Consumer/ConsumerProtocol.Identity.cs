@@ -84,20 +84,9 @@ public sealed partial class ConsumerProtocol
     private static Refusal? CheckEpoch(ConsumerMember member, int epoch, TopicPartitionSet? owned, out Identity identity)
     {
         identity = new Identity(member, epoch == member.Epoch ? Standing.Current : Standing.Previous);
-        if (epoch == member.Epoch)
-        {
-            return null;
-        }
-
-        var current = member.Current;
-        return epoch < member.Epoch && epoch == current.PreviousMemberEpoch && owned is not null
-            && current.Held.ContainsAll(owned)
+        return epoch == member.Epoch || member.Current.IsOneAnswerBehind(epoch, owned)
             ? null
-            : new Refusal(
-                ErrorCode.FencedMemberEpoch,
-                $"The consumer group member has a {(epoch > member.Epoch ? "greater" : "smaller")} member epoch ({epoch}) "
-                + $"than the one known by the group coordinator ({member.Epoch}). The member must abandon all its "
-                + "partitions and rejoin.");
+            : Refusal.FencedEpoch("consumer", epoch, member.Epoch);
     }
 
     /// <summary>Who a heartbeat comes from.</summary>

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Assignors;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Records;
@@ -62,7 +63,7 @@ public sealed partial class ConsumerProtocol
         draft.Write(ConsumerRecords.TargetEpoch(groupId, classic.Generation));
         foreach (var (memberId, partitions) in assigned)
         {
-            draft.Write(ConsumerRecords.Current(groupId, memberId, new CurrentAssignment(
+            draft.Write(ConsumerRecords.Current(groupId, memberId, new CurrentAssignment<TopicPartitionSet>(
                 classic.Generation,
                 classic.Generation,
                 MemberState.Stable,

@@ -38,7 +38,8 @@ internal static class ConsumerRecords
         return CoordinatorRecord.Of(key, value);
     }
 
-    public static CoordinatorRecord Current(string groupId, string memberId, CurrentAssignment? current)
+    public static CoordinatorRecord Current(
+        string groupId, string memberId, CurrentAssignment<TopicPartitionSet>? current)
     {
         var key = new ConsumerGroupCurrentMemberAssignmentKey { GroupId = groupId, MemberId = memberId };
         if (current is null)

@@ -21,16 +21,17 @@ public enum MemberState
 /// <param name="State">How far it is.</param>
 /// <param name="Assigned">The partitions it may consume.</param>
 /// <param name="PendingRevocation">The partitions it is to give up and may still hold.</param>
-public sealed record CurrentAssignment(
+/// <typeparam name="TSet">Partitions, or the tasks of a streams group.</typeparam>
+public sealed record CurrentAssignment<TSet>(
     int MemberEpoch,
     int PreviousMemberEpoch,
     MemberState State,
-    TopicPartitionSet Assigned,
-    TopicPartitionSet PendingRevocation)
+    TSet Assigned,
+    TSet PendingRevocation)
+    where TSet : class, IAssignedSet<TSet>
 {
     /// <summary>That of a member that has only just joined.</summary>
-    public static readonly CurrentAssignment None =
-        new(0, NoEpoch, MemberState.Stable, TopicPartitionSet.Empty, TopicPartitionSet.Empty);
+    public static readonly CurrentAssignment<TSet> None = new(0, NoEpoch, MemberState.Stable, TSet.Empty, TSet.Empty);
 
     /// <summary>The epoch before, where no request may carry one.</summary>
     public const int NoEpoch = -1;
@@ -42,5 +43,29 @@ public sealed record CurrentAssignment(
     public bool IsRejoining => State == MemberState.UnrevokedPartitions && PreviousMemberEpoch == NoEpoch;
 
     /// <summary>All that nobody else may be given yet.</summary>
-    public TopicPartitionSet Held => Assigned.Union(PendingRevocation);
+    public TSet Held => Assigned.Union(PendingRevocation);
+
+    /// <summary>
+    /// Whether offsets may be committed and fetched with this epoch. A member that is to give partitions up may use its
+    /// previous one too: nobody else has its partitions yet, and the answer with the new epoch may still be on its way.
+    /// </summary>
+    public bool IsInForce(int epoch) => epoch == MemberEpoch
+        || (State == MemberState.UnrevokedPartitions && !IsRejoining && epoch == PreviousMemberEpoch);
+
+    /// <summary>
+    /// Whether a heartbeat only shows that the last answer was lost: it has the epoch before, and says that the member
+    /// owns no more than it may still have. With any other old epoch the member has missed something for good.
+    /// </summary>
+    public bool IsOneAnswerBehind(int epoch, TSet? owned) =>
+        epoch < MemberEpoch && epoch == PreviousMemberEpoch && owned is not null && Held.ContainsAll(owned);
+}
+
+/// <summary>States as records keep them.</summary>
+internal static class MemberStates
+{
+    /// <summary>A state that a later version wrote is taken for the nearest one known, and worked off.</summary>
+    public static MemberState Read(int stored, bool hasPendingRevocation) =>
+        Enum.IsDefined((MemberState)stored) ? (MemberState)stored
+        : hasPendingRevocation ? MemberState.UnrevokedPartitions
+        : MemberState.UnreleasedPartitions;
 }

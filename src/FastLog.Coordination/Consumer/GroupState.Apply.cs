@@ -73,26 +73,19 @@ internal sealed partial class GroupState
         {
             // The member's own record may stand behind this one in a log that was compacted.
             var pending = StoredPartitions.Read(value.PartitionsPendingRevocation);
-            var current = new CurrentAssignment(
+            var current = new CurrentAssignment<TopicPartitionSet>(
                 value.MemberEpoch,
                 value.PreviousMemberEpoch,
-                StateOf(value.State, pending),
+                MemberStates.Read(value.State, !pending.IsEmpty),
                 StoredPartitions.Read(value.AssignedPartitions),
                 pending);
             Put(before, (before ?? ConsumerMember.Joining(key.MemberId)) with { Current = current });
         }
         else if (before is not null)
         {
-            Put(before, before with { Current = CurrentAssignment.None });
+            Put(before, before with { Current = CurrentAssignment<TopicPartitionSet>.None });
         }
     }
-
-    /// <summary>A state that a later version wrote is taken for the nearest one known, and worked off from there.</summary>
-    private static MemberState StateOf(sbyte stored, TopicPartitionSet pending) => (MemberState)stored switch
-    {
-        MemberState.Stable or MemberState.UnrevokedPartitions or MemberState.UnreleasedPartitions => (MemberState)stored,
-        _ => pending.IsEmpty ? MemberState.UnreleasedPartitions : MemberState.UnrevokedPartitions,
-    };
 
     private void Apply(ConsumerGroupRegularExpressionKey key, ConsumerGroupRegularExpressionValue? value)
     {
@@ -109,7 +102,8 @@ internal sealed partial class GroupState
 
     private void Put(ConsumerMember? before, ConsumerMember? after)
     {
-        Holders.Replace(before?.Current ?? CurrentAssignment.None, after?.Current ?? CurrentAssignment.None);
+        var none = CurrentAssignment<TopicPartitionSet>.None;
+        Holders.Replace(before?.Current ?? none, after?.Current ?? none);
         ClassicCount += (after?.IsClassic == true ? 1 : 0) - (before?.IsClassic == true ? 1 : 0);
         if (!ReferenceEquals(before?.Metadata, after?.Metadata))
         {

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Assignors;
 using FastLog.Coordination.Runtime;
 
 namespace FastLog.Coordination.Consumer;
@@ -13,9 +14,7 @@ internal sealed class MemberSession(DeadlineQueue deadlines, Action<Turn> onSile
     private readonly Deadline _alive = new(deadlines, onSilent);
     private readonly Deadline _rebalanced = new(deadlines, onSlow);
     private int? _revocationEpoch;
-
-    /// <summary>The target epoch for which the member was told again of partitions that it did not know it had.</summary>
-    public int? RetoldEpoch { get; set; }
+    private int? _retoldEpoch;
 
     /// <summary>When the session ends unless the member sends a request before.</summary>
     public long? SilentAtMs => _alive.AtMs;
@@ -42,7 +41,8 @@ internal sealed class MemberSession(DeadlineQueue deadlines, Action<Turn> onSile
     /// <summary>
     /// Sets until when the member must have given partitions up: once for each time that it is told to.
     /// </summary>
-    public void AwaitRevocation(CurrentAssignment current, long untilMs)
+    public void AwaitRevocation<TSet>(CurrentAssignment<TSet> current, long untilMs)
+        where TSet : class, IAssignedSet<TSet>
     {
         if (current.State != MemberState.UnrevokedPartitions)
         {
@@ -53,6 +53,17 @@ internal sealed class MemberSession(DeadlineQueue deadlines, Action<Turn> onSile
             _revocationEpoch = current.MemberEpoch;
             _rebalanced.Set(untilMs);
         }
+    }
+
+    /// <summary>
+    /// Whether the member may be told again of partitions that it does not know it has. That is so only once for each
+    /// target: a client that cannot take its partitions must then give them up like any other.
+    /// </summary>
+    public bool TryRetell(int targetEpoch)
+    {
+        var isFirst = _retoldEpoch != targetEpoch;
+        _retoldEpoch = targetEpoch;
+        return isFirst;
     }
 
     public void Close()

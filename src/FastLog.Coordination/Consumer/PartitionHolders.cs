@@ -7,7 +7,7 @@ namespace FastLog.Coordination.Consumer;
 /// How many members hold each partition: it is assigned to them, or they are to give it up. That is one at most,
 /// except in groups that were classic groups before, whose leaders may have assigned a partition twice.
 /// </summary>
-internal sealed class PartitionHolders
+internal sealed class PartitionHolders : IHolders<TopicPartitionSet>
 {
     private readonly Dictionary<(Guid TopicId, int Partition), int> _holders;
 
@@ -18,7 +18,7 @@ internal sealed class PartitionHolders
     public PartitionHolders Clone() => new(this);
 
     /// <summary>A member holds other partitions than before.</summary>
-    public void Replace(CurrentAssignment before, CurrentAssignment after)
+    public void Replace(CurrentAssignment<TopicPartitionSet> before, CurrentAssignment<TopicPartitionSet> after)
     {
         Add(before.Assigned, -1);
         Add(before.PendingRevocation, -1);

@@ -19,13 +19,14 @@ namespace FastLog.Coordination.Consumer;
 /// Whether <paramref name="Owned"/> holds whatever the coordinator has told before: the client is new, or joins as
 /// classic clients do, who drop first and ask then.
 /// </param>
-internal readonly record struct Reconciliation(
-    int TargetEpoch, TopicPartitionSet Target, TopicPartitionSet? Owned, bool IsOwnedFinal)
+/// <typeparam name="TSet">Partitions, or the tasks of a streams group, which take the same steps.</typeparam>
+internal readonly record struct Reconciliation<TSet>(int TargetEpoch, TSet Target, TSet? Owned, bool IsOwnedFinal)
+    where TSet : class, IAssignedSet<TSet>
 {
     /// <summary>What the member has after the step; the very same object when there is nothing to do.</summary>
     /// <param name="current">What it has now.</param>
     /// <param name="holders">Who holds partitions.</param>
-    public CurrentAssignment Next(CurrentAssignment current, PartitionHolders holders) => current.State switch
+    public CurrentAssignment<TSet> Next(CurrentAssignment<TSet> current, IHolders<TSet> holders) => current.State switch
     {
         MemberState.Stable when current.MemberEpoch == TargetEpoch => current,
         MemberState.UnrevokedPartitions
@@ -40,7 +41,7 @@ internal readonly record struct Reconciliation(
     /// </summary>
     /// <param name="current">What it has now.</param>
     /// <param name="holders">Who holds partitions.</param>
-    public CurrentAssignment Rejoin(CurrentAssignment current, PartitionHolders holders)
+    public CurrentAssignment<TSet> Rejoin(CurrentAssignment<TSet> current, IHolders<TSet> holders)
     {
         if (current.IsRejoining)
         {
@@ -50,9 +51,9 @@ internal readonly record struct Reconciliation(
         var held = current.Held;
         if (!Target.ContainsAll(held))
         {
-            return new CurrentAssignment(
+            return new CurrentAssignment<TSet>(
                 current.MemberEpoch + 1,
-                CurrentAssignment.NoEpoch,
+                CurrentAssignment<TSet>.NoEpoch,
                 MemberState.UnrevokedPartitions,
                 held.Intersect(Target),
                 held.Except(Target));
@@ -60,7 +61,7 @@ internal readonly record struct Reconciliation(
 
         return current.PendingRevocation.IsEmpty
             ? Next(current, holders)
-            : Step(current with { Assigned = held, PendingRevocation = TopicPartitionSet.Empty }, holders);
+            : Step(current with { Assigned = held, PendingRevocation = TSet.Empty }, holders);
     }
 
     /// <summary>
@@ -68,35 +69,35 @@ internal readonly record struct Reconciliation(
     /// </summary>
     /// <param name="current">What the member has now.</param>
     /// <param name="groupEpoch">The group's epoch.</param>
-    public static bool NeedsEpochToRejoin(CurrentAssignment current, int groupEpoch) =>
+    public static bool NeedsEpochToRejoin(CurrentAssignment<TSet> current, int groupEpoch) =>
         current is { State: MemberState.UnrevokedPartitions, IsRejoining: false } && current.MemberEpoch == groupEpoch;
 
     /// <summary>
     /// Whether the step would take partitions away that the client says it does not have: it has not got the answer yet
     /// that gave them. It is better told of them again than asked to give up what it does not know.
     /// </summary>
-    public bool RevokesUnknown(CurrentAssignment current) =>
+    public bool RevokesUnknown(CurrentAssignment<TSet> current) =>
         !IsOwnedFinal && Owned is not null && current.State != MemberState.UnrevokedPartitions
         && current.MemberEpoch != TargetEpoch && !Owned.ContainsAll(current.Assigned.Except(Target));
 
-    private CurrentAssignment Step(CurrentAssignment current, PartitionHolders holders)
+    private CurrentAssignment<TSet> Step(CurrentAssignment<TSet> current, IHolders<TSet> holders)
     {
         var kept = current.Assigned.Intersect(Target);
         var revoked = current.Assigned.Except(Target);
         if (!revoked.IsEmpty && !(IsOwnedFinal && Owned is not null && !Owned.Overlaps(revoked)))
         {
-            return new CurrentAssignment(
+            return new CurrentAssignment<TSet>(
                 current.MemberEpoch + 1, current.MemberEpoch, MemberState.UnrevokedPartitions, kept, revoked);
         }
 
         var wanted = Target.Except(kept);
         var free = holders.FreeOf(wanted);
-        var next = new CurrentAssignment(
+        var next = new CurrentAssignment<TSet>(
             TargetEpoch,
             current.MemberEpoch,
             free.Count == wanted.Count ? MemberState.Stable : MemberState.UnreleasedPartitions,
             kept.Union(free),
-            TopicPartitionSet.Empty);
+            TSet.Empty);
         return next.MemberEpoch == current.MemberEpoch && next.State == current.State && free.IsEmpty
             && next.Assigned.Equals(current.Assigned)
             ? current

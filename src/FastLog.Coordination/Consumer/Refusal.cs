@@ -18,8 +18,13 @@ internal sealed record Refusal(ErrorCode Error, string Message)
         ErrorCode.FencedInstanceId,
         $"Static member {memberId} with instance id {instanceId} was fenced by member {ownerId}.");
 
-    public static Refusal Full(int membersMax) => new(
-        ErrorCode.GroupMaxSizeReached, $"The consumer group has reached its maximum capacity of {membersMax} members.");
+    public static Refusal FencedEpoch(string kind, int epoch, int knownEpoch) => new(
+        ErrorCode.FencedMemberEpoch,
+        $"The {kind} group member has a {(epoch > knownEpoch ? "greater" : "smaller")} member epoch ({epoch}) than the "
+        + $"one known by the group coordinator ({knownEpoch}). The member must abandon all its partitions and rejoin.");
+
+    public static Refusal Full(int membersMax, string kind = "consumer") => new(
+        ErrorCode.GroupMaxSizeReached, $"The {kind} group has reached its maximum capacity of {membersMax} members.");
 
     public static Refusal NotConsumerGroup(string groupId) =>
         new(ErrorCode.GroupIdNotFound, $"Group {groupId} is not a consumer group.");

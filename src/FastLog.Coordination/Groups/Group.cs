@@ -4,8 +4,8 @@ using FastLog.Protocol;
 namespace FastLog.Coordination;
 
 /// <summary>
-/// A group: a classic one, a consumer group (KIP-848) or a share group (KIP-932). Its committed offsets are kept
-/// apart from it (<see cref="OffsetTable"/>), as they outlive its members and its kind.
+/// A group: a classic one, a consumer group (KIP-848), a share group (KIP-932) or a streams group (KIP-1071). Its
+/// committed offsets are kept apart from it (<see cref="OffsetTable"/>), as they outlive its members and its kind.
 /// </summary>
 /// <param name="id">The group's id.</param>
 public abstract class Group(string id)
@@ -32,6 +32,12 @@ public abstract class Group(string id)
     /// <param name="turn">The turn.</param>
     /// <param name="who">Who wants to commit.</param>
     public abstract ErrorCode CheckOffsetCommit(Turn turn, in OffsetCommitter who);
+
+    /// <summary>Whether one who may commit may do so for this partition; if not, the commit is stale.</summary>
+    /// <param name="who">Who wants to commit.</param>
+    /// <param name="topic">Name of a topic.</param>
+    /// <param name="partition">One of its partitions.</param>
+    public virtual bool MayCommit(in OffsetCommitter who, string topic, int partition) => true;
 
     /// <summary>Whether a member may fetch offsets: UNKNOWN_MEMBER_ID or STALE_MEMBER_EPOCH if not.</summary>
     /// <param name="memberId">The member; null or empty for anybody.</param>
@@ -84,6 +90,9 @@ public enum GroupType
 
     /// <summary>ShareGroupHeartbeat: members share partitions, and acknowledge single records (KIP-932).</summary>
     Share,
+
+    /// <summary>StreamsGroupHeartbeat: the coordinator assigns the tasks of Kafka Streams (KIP-1071).</summary>
+    Streams,
 }
 
 /// <summary>Who wants to commit offsets.</summary>
@@ -99,6 +108,9 @@ public readonly record struct OffsetCommitter(
     /// that has members takes their offsets too; and a rebalance does not hold them up.
     /// </summary>
     public bool IsTransactional { get; init; }
+
+    /// <summary>Whether the request can carry a member epoch, as OffsetCommit does from version 9 on.</summary>
+    public bool KnowsMemberEpochs => IsTransactional || ApiVersion >= 9;
 
     /// <summary>Whether nothing is said of a member.</summary>
     public bool IsNobody => GenerationOrEpoch < 0 && MemberId.Length == 0 && InstanceId is null;

@@ -21,6 +21,12 @@ public sealed partial class GroupShard
         7 => (new ConsumerGroupTargetAssignmentMemberKey(), new ConsumerGroupTargetAssignmentMemberValue()),
         8 => (new ConsumerGroupCurrentMemberAssignmentKey(), new ConsumerGroupCurrentMemberAssignmentValue()),
         16 => (new ConsumerGroupRegularExpressionKey(), new ConsumerGroupRegularExpressionValue()),
+        17 => (new StreamsGroupMetadataKey(), new StreamsGroupMetadataValue()),
+        19 => (new StreamsGroupMemberMetadataKey(), new StreamsGroupMemberMetadataValue()),
+        20 => (new StreamsGroupTargetAssignmentMetadataKey(), new StreamsGroupTargetAssignmentMetadataValue()),
+        21 => (new StreamsGroupTargetAssignmentMemberKey(), new StreamsGroupTargetAssignmentMemberValue()),
+        22 => (new StreamsGroupCurrentMemberAssignmentKey(), new StreamsGroupCurrentMemberAssignmentValue()),
+        23 => (new StreamsGroupTopologyKey(), new StreamsGroupTopologyValue()),
         20000 => (new StoredShareGroupKey(), new StoredShareGroupValue()),
         20001 => (new StoredShareMemberKey(), new ShareGroupMemberMetadataValue()),
         _ => null,
@@ -75,7 +81,7 @@ public sealed partial class GroupShard
                 ShareProtocol.Replay(key, (ShareGroupMemberMetadataValue?)record.Value);
                 break;
             default:
-                ConsumerProtocol.Replay(record);
+                _ = ConsumerProtocol.Replay(record) || StreamsProtocol.Replay(record);
                 break;
         }
     }

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using FastLog.Coordination.Consumer;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
+using FastLog.Coordination.Streams;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -32,6 +33,7 @@ public sealed partial class GroupShard : IShard
         _classic = new ClassicProtocol(_context);
         ConsumerProtocol = new ConsumerProtocol(_context, _classic);
         ShareProtocol = new ShareProtocol(_context);
+        StreamsProtocol = new StreamsProtocol(_context);
         OffsetProtocol = new OffsetProtocol(_context, _offsets, _undecided);
     }
 
@@ -46,6 +48,9 @@ public sealed partial class GroupShard : IShard
 
     /// <summary>Answers members of share groups.</summary>
     public ShareProtocol ShareProtocol { get; }
+
+    /// <summary>Answers members of streams groups.</summary>
+    public StreamsProtocol StreamsProtocol { get; }
 
     /// <summary>Answers requests about committed offsets, deletes groups, and lets offsets expire.</summary>
     public OffsetProtocol OffsetProtocol { get; }

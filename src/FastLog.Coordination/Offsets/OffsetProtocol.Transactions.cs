@@ -79,6 +79,17 @@ public sealed partial class OffsetProtocol
             IsTransactional = true,
         };
         var error = group.CheckOffsetCommit(turn, who);
+        foreach (var topic in request.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                if (error == ErrorCode.None && !group.MayCommit(who, topic.Name, partition.PartitionIndex))
+                {
+                    error = ErrorCode.StaleMemberEpoch;
+                }
+            }
+        }
+
         // Producers know the generations of classic groups only.
         return error == ErrorCode.StaleMemberEpoch ? ErrorCode.IllegalGeneration : error;
     }

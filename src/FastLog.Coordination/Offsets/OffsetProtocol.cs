@@ -167,8 +167,20 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         var generation = request.GenerationIdOrMemberEpoch;
         if (context.Groups.Find(request.GroupId) is { } group)
         {
-            return group.CheckOffsetCommit(
-                turn, new OffsetCommitter(request.MemberId, request.GroupInstanceId, generation, origin.ApiVersion));
+            var who = new OffsetCommitter(request.MemberId, request.GroupInstanceId, generation, origin.ApiVersion);
+            var error = group.CheckOffsetCommit(turn, who);
+            foreach (var topic in request.Topics)
+            {
+                foreach (var partition in topic.Partitions)
+                {
+                    if (error == ErrorCode.None && !group.MayCommit(who, topic.Name, partition.PartitionIndex))
+                    {
+                        error = ErrorCode.StaleMemberEpoch;
+                    }
+                }
+            }
+
+            return error;
         }
 
         // An administrator, or a consumer that assigns partitions to itself, makes a group by committing to it.

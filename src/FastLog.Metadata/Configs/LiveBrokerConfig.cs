@@ -94,6 +94,11 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         GroupConfig.ShareSettingsOf(
             In(image).Values, image.FindConfigs(new ConfigResource(ConfigResourceType.Group, groupId)));
 
+    /// <summary>What holds for a streams group.</summary>
+    public StreamsGroupSettings StreamsSettingsIn(MetadataImage image, string groupId) =>
+        GroupConfig.StreamsSettingsOf(
+            In(image).Values, image.FindConfigs(new ConfigResource(ConfigResourceType.Group, groupId)));
+
     /// <summary>Why values in the metadata are left out, one line each.</summary>
     public IReadOnlyList<string> FaultsIn(MetadataImage image)
     {

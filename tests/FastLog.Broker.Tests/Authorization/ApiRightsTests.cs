@@ -21,6 +21,7 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
         (ApiKey.ListTransactions, AclResourceType.TransactionalId),
         (ApiKey.DescribeTransactions, AclResourceType.Topic),
         (ApiKey.ConsumerGroupDescribe, AclResourceType.Topic),
+        (ApiKey.StreamsGroupDescribe, AclResourceType.Topic),
     ];
 
     // What they need depends on whose tokens they are: see TokenRightsTests.

@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Tests.Harness;
+using FastLog.Broker.Tests.Streams;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authorization;
@@ -190,6 +191,10 @@ internal static class ApiSamples
                 var groups = new ConsumerGroupDescribeRequest { IncludeAuthorizedOperations = true };
                 groups.GroupIds.Add(group);
                 return (groups, 1);
+            case ApiKey.StreamsGroupHeartbeat:
+                return (StreamsRequests.Join(group, "m", topic), 0);
+            case ApiKey.StreamsGroupDescribe:
+                return (new StreamsGroupDescribeRequest { GroupIds = { group } }, 0);
             case ApiKey.DescribeTopicPartitions:
                 var partitions = new DescribeTopicPartitionsRequest();
                 partitions.Topics.Add().Name = topic;

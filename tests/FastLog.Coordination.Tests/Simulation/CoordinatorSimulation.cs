@@ -24,6 +24,8 @@ internal sealed class CoordinatorSimulation
             ConsumerAssignors = _world.Random.Next(2) == 0 ? ["uniform", "range"] : ["range", "uniform"],
             ConsumerLimitsOf = static _ =>
                 new ConsumerGroupLimits(ModernConsumer.SessionTimeoutMs, ModernConsumer.HeartbeatIntervalMs),
+            StreamsLimitsOf = _ => new StreamsGroupLimits(
+                ModernConsumer.SessionTimeoutMs, ModernConsumer.HeartbeatIntervalMs, seed & 3, (seed & 4) * 750),
         };
         _coordinator = new SimulatedCoordinator(_world, options) { OnLoaded = OnLoaded };
         var network = new SimulatedNetwork(_world, _coordinator);

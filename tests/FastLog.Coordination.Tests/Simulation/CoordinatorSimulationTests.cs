@@ -16,6 +16,7 @@ public sealed class CoordinatorSimulationTests(ITestOutputHelper output)
     [InlineData(25, SimulatedGroup.GroupKind.Cooperative)]
     [InlineData(25, SimulatedGroup.GroupKind.Modern)]
     [InlineData(25, SimulatedGroup.GroupKind.Mixed)]
+    [InlineData(25, SimulatedGroup.GroupKind.Streams)]
     internal void Groups_keep_their_promises_and_become_complete(int histories, SimulatedGroup.GroupKind kind)
     {
         histories = Setting("FASTLOG_FUZZ_OPERATIONS", histories);

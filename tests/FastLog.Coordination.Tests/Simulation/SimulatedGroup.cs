@@ -1,4 +1,5 @@
 using FastLog.Coordination.Consumer;
+using FastLog.Coordination.Streams;
 
 namespace FastLog.Coordination.Tests.Simulation;
 
@@ -28,6 +29,7 @@ internal sealed class SimulatedGroup
         Cooperative,
         Modern,
         Mixed,
+        Streams,
     }
 
     public string Id { get; }
@@ -57,10 +59,12 @@ internal sealed class SimulatedGroup
             topics,
             _isCooperative,
             IsOld: instanceId is null && Kind != GroupKind.Mixed && _world.Random.Next(4) == 0);
-        ISimulatedConsumer consumer = isModern
-            ? new ModernConsumer(_world, _network, _commits, _watch, settings)
+        ISimulatedConsumer consumer =
+            Kind == GroupKind.Streams ? new StreamsThread(_world, _network, _commits, _watch, settings)
+            : isModern ? new ModernConsumer(_world, _network, _commits, _watch, settings)
             : new ClassicConsumer(_world, _network, _commits, _watch, settings);
-        _world.Note($"{consumer.Name} starts ({(isModern ? "modern" : "classic")} {instanceId}): {string.Join(' ', topics)}");
+        _world.Note(
+            $"{consumer.Name} starts ({consumer.GetType().Name} {consumer.InstanceId}): {string.Join(' ', topics)}");
         _consumers[consumer.Name] = consumer;
         consumer.Start();
     }
@@ -70,6 +74,11 @@ internal sealed class SimulatedGroup
         foreach (var modern in Alive.OfType<ModernConsumer>())
         {
             modern.Reconnect();
+        }
+
+        foreach (var thread in Alive.OfType<StreamsThread>())
+        {
+            thread.Reconnect();
         }
     }
 
@@ -91,10 +100,21 @@ internal sealed class SimulatedGroup
                 {
                     modern.IsFenced = true;
                 }
+
+                if (consumer is StreamsThread { Tasks.IsEmpty: false } thread
+                    && (group as StreamsGroup)?.State.Find(thread.MemberId) is null)
+                {
+                    thread.IsFenced = true;
+                }
             }
         }
 
-        if (Kind == GroupKind.Modern)
+        if (Kind == GroupKind.Streams)
+        {
+            CheckTasks(
+                [.. _consumers.Values.OfType<StreamsThread>().Where(thread => thread.IsAlive && !thread.IsFenced)]);
+        }
+        else if (Kind == GroupKind.Modern)
         {
             CheckOwners(_consumers.Values.Where(consumer => consumer is ModernConsumer { IsAlive: true, IsFenced: false }));
         }
@@ -114,6 +134,7 @@ internal sealed class SimulatedGroup
             {
                 ClassicGroup classic => classic.Generation,
                 ConsumerGroup consumer => consumer.GroupEpoch,
+                StreamsGroup streams => streams.State.GroupEpoch,
                 _ => -1,
             });
         }
@@ -142,6 +163,7 @@ internal sealed class SimulatedGroup
         var members = group switch
         {
             ClassicGroup classic => classic.Members.Select(member => member.Id),
+            StreamsGroup streams => streams.State.Members.Keys,
             _ => ((ConsumerGroup)group).Members.Keys,
         };
         if (!members.Order(StringComparer.Ordinal).SequenceEqual(alive.Select(consumer => consumer.MemberId).Order(StringComparer.Ordinal)))
@@ -169,6 +191,21 @@ internal sealed class SimulatedGroup
         $", epoch {group.GroupEpoch}, assigned {group.AssignmentEpoch}: " + string.Join("; ", group.Members.Values.Select(member =>
             $"{member.Metadata.ClientId} {member.Id} {member.Current.State} {member.Epoch} owns {member.Current.Assigned}"
             + $" until {group.SessionOf(member.Id).SilentAtMs - ManualClock.StartMs}"));
+
+    /// <summary>Two threads of one instance cannot have a task in any roles: they would share its directory.</summary>
+    private static void CheckTasks(List<StreamsThread> threads)
+    {
+        CheckOwners(threads);
+        HashSet<(string Process, StreamsTask Task)> open = [];
+        foreach (var thread in threads)
+        {
+            foreach (var task in thread.Tasks.Tasks)
+            {
+                SimulationFailure.Unless(
+                    open.Add((thread.ProcessId, task.AsActive)), () => $"{thread.ProcessId} has {task} twice");
+            }
+        }
+    }
 
     private static void CheckOwners(IEnumerable<ISimulatedConsumer> consumers)
     {

@@ -57,6 +57,7 @@ public sealed class ErrorResponseTests
         new(ApiKey.DescribeTransactions, "TransactionalIds", "TransactionStates:TransactionalId"),
         new(ApiKey.ConsumerGroupDescribe, "GroupIds", "Groups:GroupId"),
         new(ApiKey.DescribeTopicPartitions, "Topics:Name", "Topics:Name"),
+        new(ApiKey.StreamsGroupDescribe, "GroupIds", "Groups:GroupId"),
         new(ApiKey.ShareGroupDescribe, "GroupIds", "Groups:GroupId"),
         new(ApiKey.InitializeShareGroupState, "Topics" + States, "Results" + States),
         new(ApiKey.ReadShareGroupState, "Topics" + States, "Results" + States),
