@@ -11,7 +11,7 @@ public sealed partial class AdminClient
 
     /// <summary>All groups, sorted by id.</summary>
     /// <param name="states">Only groups in one of these states (KIP-518); null or none for all.</param>
-    /// <param name="types">Only groups of one of these types, classic, consumer or share; null or none for all.</param>
+    /// <param name="types">Only groups of these types: classic, consumer, share, streams; null or none for all.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="KafkaException">No broker can be reached, one does not answer, or it knows no such filter.</exception>
     public async Task<IReadOnlyList<GroupListing>> ListGroupsAsync(
@@ -41,6 +41,7 @@ public sealed partial class AdminClient
             async connection =>
                 await DescribeConsumerGroupAsync(connection, groupId, cancellationToken).ConfigureAwait(false)
                 ?? await DescribeShareGroupAsync(connection, groupId, cancellationToken).ConfigureAwait(false)
+                ?? await DescribeStreamsGroupAsync(connection, groupId, cancellationToken).ConfigureAwait(false)
                 ?? await DescribeClassicGroupAsync(connection, groupId, cancellationToken).ConfigureAwait(false),
             cancellationToken);
 

@@ -4,7 +4,7 @@ namespace FastLog.Client;
 /// <param name="GroupId">Its id.</param>
 /// <param name="ProtocolType">What it is used for: consumer for consumers, empty for offsets without members.</param>
 /// <param name="State">Its state, or empty when the broker does not say.</param>
-/// <param name="Type">classic, consumer or share, or empty when the broker does not say.</param>
+/// <param name="Type">classic, consumer, share or streams, or empty when the broker does not say.</param>
 public sealed record GroupListing(string GroupId, string ProtocolType, string State, string Type);
 
 /// <summary>A member of a group.</summary>
@@ -22,11 +22,23 @@ public sealed record GroupMemberDescription(
     string Host,
     int Epoch,
     IReadOnlyList<TopicAndPartition> Assignment,
-    IReadOnlyList<TopicAndPartition> TargetAssignment);
+    IReadOnlyList<TopicAndPartition> TargetAssignment)
+{
+    /// <summary>What a member of a streams group has beside the partitions of its active tasks; else null.</summary>
+    public StreamsMemberDescription? Streams { get; init; }
+}
+
+/// <summary>A thread of a Kafka Streams application.</summary>
+/// <param name="ProcessId">The instance that it belongs to.</param>
+/// <param name="Endpoint">Where the instance answers interactive queries, as host:port, or null.</param>
+/// <param name="ActiveTasks">The tasks that it runs, named as in the application's log: 0_2.</param>
+/// <param name="StandbyTasks">The tasks whose state it keeps a copy of.</param>
+public sealed record StreamsMemberDescription(
+    string ProcessId, string? Endpoint, IReadOnlyList<string> ActiveTasks, IReadOnlyList<string> StandbyTasks);
 
 /// <summary>A group with its members.</summary>
 /// <param name="GroupId">Its id.</param>
-/// <param name="Type">classic, consumer or share.</param>
+/// <param name="Type">classic, consumer, share or streams.</param>
 /// <param name="ProtocolType">What it is used for: consumer for consumers.</param>
 /// <param name="State">Its state: Empty, Stable, PreparingRebalance, Reconciling, ...</param>
 /// <param name="Assignor">How partitions are assigned; empty when nobody has.</param>

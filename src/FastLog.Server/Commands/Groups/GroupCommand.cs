@@ -32,7 +32,7 @@ internal static class GroupCommand
         var types = new Option<string[]>("--type")
         {
             Description = "Only groups of this type; may be repeated.",
-            HelpName = "classic|consumer",
+            HelpName = "classic|consumer|streams",
             DefaultValueFactory = _ => [],
         };
         var (server, json) = (ClientCommand.BootstrapServer(), ClientCommand.Json());

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Operations.Groups;
 using FastLog.Server.Commands.Output;
@@ -47,6 +48,9 @@ internal static class GroupOutput
             {
                 case GroupView.Lag:
                     WriteLag(document, to);
+                    break;
+                case GroupView.Members when document.Type == "streams":
+                    WriteTasks(document, to);
                     break;
                 case GroupView.Members:
                     WriteMembers(document, to);
@@ -102,6 +106,21 @@ internal static class GroupOutput
         table.WriteTo(to, indent: "  ");
     }
 
+    private static void WriteTasks(GroupDocument document, TextWriter to)
+    {
+        var table = new TextTable().Text("MEMBER").Text("PROCESS").Text("CLIENT").Text("HOST").Text("ENDPOINT")
+            .Number("EPOCH").Text("ACTIVE").Text("STANDBY");
+        foreach (var member in document.Members)
+        {
+            var (process, endpoint, active, standby) = member.Streams!;
+            table.Row(
+                member.MemberId, process, member.ClientId, member.Host, endpoint, member.Epoch,
+                string.Join(',', active), string.Join(',', standby));
+        }
+
+        table.WriteTo(to, indent: "  ");
+    }
+
     private static string Or(string text) => text.Length == 0 ? "-" : ShownText.Of(text);
 
     private static GroupDocument ToDocument(GroupLag lag) => new(
@@ -120,7 +139,8 @@ internal static class GroupOutput
             member.Host,
             Known(member.Epoch),
             member.Assignment,
-            member.TargetAssignment))],
+            member.TargetAssignment,
+            member.Streams))],
         [.. lag.Partitions.Select(item => new LagDocument(
             item.Partition.Topic,
             item.Partition.Partition,
@@ -152,7 +172,8 @@ internal static class GroupOutput
         string Host,
         int? Epoch,
         IReadOnlyList<TopicAndPartition> Assignment,
-        IReadOnlyList<TopicAndPartition> TargetAssignment);
+        IReadOnlyList<TopicAndPartition> TargetAssignment,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] StreamsMemberDescription? Streams);
 
     private sealed record LagDocument(
         string Topic,

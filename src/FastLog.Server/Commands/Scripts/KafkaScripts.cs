@@ -56,6 +56,7 @@ internal static partial class KafkaScripts
         new("kafka-replica-verification", "fastlog log verify"),
         new("kafka-share-consumer-perf-test", "fastlog bench queue"),
         new("kafka-share-groups", "fastlog share"),
+        new("kafka-streams-groups", "fastlog group"),
         new("kafka-transactions", "fastlog transaction"),
     ];
 

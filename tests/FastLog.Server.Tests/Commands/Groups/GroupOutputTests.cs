@@ -40,6 +40,21 @@ public class GroupOutputTests
         "m-1     -         app     /10.0.0.1      4           2  orders:0,2", Shown(GroupView.Members), StringComparison.Ordinal);
 
     [Fact]
+    public void Members_of_a_streams_group_are_shown_with_their_tasks()
+    {
+        var thread = Member with { Streams = new("p-1", "host:7070", ["0_0", "0_2"], ["0_1"]) };
+        var lag = Lag with { Group = Lag.Group with { Type = "streams", Members = [thread] } };
+        var shown = new StringWriter();
+
+        GroupOutput.Describe(lag, GroupView.Members, isJson: false, shown);
+
+        Assert.Contains(
+            "m-1     p-1      app     /10.0.0.1  host:7070      4  0_0,0_2  0_1",
+            shown.ToString(),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_state_is_one_line() => Assert.Single(Shown(GroupView.State).TrimEnd().Split('\n'));
 
     [Fact]
