@@ -25,7 +25,9 @@ public abstract class ParsedSchema
     /// <summary>Avro's full name, the full name of Protobuf's first message, or JSON Schema's title.</summary>
     public abstract string? Name { get; }
 
-    /// <summary>The text that a registry stores: parsed and printed again, so that whitespace does not matter.</summary>
+    /// <summary>
+    /// The text that a registry stores: parsed and printed again, so that whitespace does not matter.
+    /// </summary>
     public abstract string Canonical { get; }
 
     /// <summary>The canonical text, with whatever has no order sorted and Protobuf's type names qualified.</summary>

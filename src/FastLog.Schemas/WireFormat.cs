@@ -25,7 +25,9 @@ public static class WireFormat
         return hasId;
     }
 
-    /// <summary>Reads the schema's GUID from the value of <see cref="KeyHeader"/> or <see cref="ValueHeader"/>.</summary>
+    /// <summary>
+    /// Reads the schema's GUID from the value of <see cref="KeyHeader"/> or <see cref="ValueHeader"/>.
+    /// </summary>
     public static bool TryReadGuid(ReadOnlySpan<byte> header, out Guid schemaGuid)
     {
         var hasGuid = header.Length >= GuidHeaderSize && header[0] == 1;

@@ -32,7 +32,8 @@ internal sealed class AvroComparison
         var missing = string.Join(", ", writer.Symbols.Keys.Except(reader.Symbols.Keys).Take(10));
         if (missing != "" && reader.Json.FindText("default") is null)
         {
-            yield return new("MISSING_ENUM_SYMBOLS", path, $"the reader's {reader} lacks {missing}, and has no default");
+            yield return new(
+                "MISSING_ENUM_SYMBOLS", path, $"the reader's {reader} lacks {missing}, and has no default");
         }
     }
 

@@ -45,7 +45,8 @@ internal static class AvroDecimal
             digits * BigInteger.Pow(10, Math.Max(shift, 0)), BigInteger.Pow(10, Math.Max(-shift, 0)));
         var bytes = unscaled.ToByteArray(isBigEndian: true);
         var padding = type.Kind == "fixed" ? type.Size - bytes.Length : 0;
-        return !lost.IsZero || BigInteger.Abs(unscaled) >= BigInteger.Pow(10, precision) || padding is < 0 or > DigitsMax
+        return !lost.IsZero || BigInteger.Abs(unscaled) >= BigInteger.Pow(10, precision)
+            || padding is < 0 or > DigitsMax
             ? null
             : [.. Enumerable.Repeat((byte)(unscaled.Sign < 0 ? 0xFF : 0), padding), .. bytes];
     }

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace FastLog.Schemas.AvroSchemas;
 
-/// <summary>Turns one Avro record into JSON. A union shows the value of its branch, without the branch's name.</summary>
+/// <summary>
+/// Turns one Avro record into JSON. A union shows the value of its branch, without the branch's name.
+/// </summary>
 internal sealed class AvroDecoder(ReadOnlyMemory<byte> body)
 {
     private readonly ByteReader _reader = new(body);

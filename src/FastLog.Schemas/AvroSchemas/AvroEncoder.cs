@@ -60,7 +60,8 @@ internal sealed class AvroEncoder(int jsonChars)
                 when json.TryGetInt64(out var whole) && (type.Kind == "long" || whole == (int)whole):
                 _bytes.AddZigzag(whole);
                 return true;
-            case ("float", _) when json.AsFloating() is { } real && float.IsFinite((float)real) == double.IsFinite(real):
+            case ("float", _)
+                when json.AsFloating() is { } real && float.IsFinite((float)real) == double.IsFinite(real):
                 _bytes.AddLittleEndian(BitConverter.SingleToUInt32Bits((float)real), 4);
                 return true;
             case ("double", _) when json.AsFloating() is { } real:
@@ -197,7 +198,9 @@ internal sealed class AvroEncoder(int jsonChars)
         }
     }
 
-    /// <summary>Most misfits are only a branch that was tried, so the reason is put in words when it is shown.</summary>
+    /// <summary>
+    /// Most misfits are only a branch that was tried, so the reason is put in words when it is shown.
+    /// </summary>
     private sealed record Misfit(string Path, Func<string> Reason)
     {
         public Misfit Under(string step) => this with { Path = step + Path };

@@ -102,7 +102,8 @@ internal sealed class JsonComparison(bool lenient)
         if (reader.Lists.TryGetValue("oneOf", out var one) && !reader.Lists.ContainsKey("anyOf")
             && writer.Lists.TryGetValue("anyOf", out var any) && any.Count > 1 && Overlap(one))
         {
-            found.Add(new("COMBINED_TYPE_CHANGED", reader.Path, "oneOf refuses a value that fits two of the writer's anyOf"));
+            found.Add(new(
+                "COMBINED_TYPE_CHANGED", reader.Path, "oneOf refuses a value that fits two of the writer's anyOf"));
         }
 
         return found
@@ -114,7 +115,9 @@ internal sealed class JsonComparison(bool lenient)
     private static bool Overlap(List<Subschema> choices) =>
         SingleTypes.Any(type => choices.Count(choice => (choice.Types & type) != 0) > 1);
 
-    /// <summary>A rule holds for a writer if it does for its keywords, for one of its allOf, or for all choices.</summary>
+    /// <summary>
+    /// A rule holds for a writer if it does for its keywords, for one of its allOf, or for all choices.
+    /// </summary>
     private Found Prove(Subschema writer, JsonTypes types, Func<Subschema, JsonTypes, Found> rule)
     {
         Budget.Spend();

@@ -212,7 +212,7 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
                     sources[0] is { HasOwnRules: false, Lists.Count: 0 },
                     "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
                     "PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
-                    "only the reader has this property, and the writer's additionalProperties allow other values for it",
+                    "only the reader has this property, and the writer's additionalProperties allow other values",
                     path);
             }
             else
@@ -239,13 +239,15 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
     {
         CompareCounts("Properties");
         CompareUnnamedProperties();
-        _found.AddRange(comparison.Compare(reader.Single("propertyNames"), writer.Single("propertyNames"), JsonTypes.String));
+        _found.AddRange(
+            comparison.Compare(reader.Single("propertyNames"), writer.Single("propertyNames"), JsonTypes.String));
         foreach (var quoted in Texts(reader.Value("required")).Except(Texts(writer.Value("required"))))
         {
             var name = JsonText.Parse(quoted).ToString();
             if (reader.Map("properties").GetValueOrDefault(name)?.HasDefault != true)
             {
-                var isNew = !writer.Map("properties").ContainsKey(name) && writer.Single("additionalProperties").HasOwnRules;
+                var isNew = !writer.Map("properties").ContainsKey(name)
+                    && writer.Single("additionalProperties").HasOwnRules;
                 Add(
                     isNew ? "REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL" : "REQUIRED_ATTRIBUTE_ADDED",
                     "the reader requires this property and has no default for it, but the writer may leave it out",

@@ -30,7 +30,9 @@ internal sealed class JsonSchema : ParsedSchema
     private protected override IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient) =>
         new JsonComparison(lenient).Compare(_root, ((JsonSchema)writer)._root);
 
-    /// <summary>A record that breaks its schema is still shown, as other serializers do not validate by default.</summary>
+    /// <summary>
+    /// A record that breaks its schema is still shown, as other serializers do not validate by default.
+    /// </summary>
     private protected override string Decode(ReadOnlyMemory<byte> body) =>
         JsonText.Compact(JsonText.Parse(ByteReader.Text(body)));
 

@@ -59,7 +59,8 @@ internal sealed class JsonValidator
         var place = results.InstanceLocation.ToString() is { Length: > 0 } pointer ? pointer : "the record";
         return inner.Count > 0
             ? inner
-            : [.. (results.Errors ?? []).Select(error => $"{place}: {(error.Key == "" ? "is not allowed" : error.Value)}")];
+            : [.. (results.Errors ?? []).Select(
+                error => $"{place}: {(error.Key == "" ? "is not allowed" : error.Value)}")];
     }
 
     private static LibrarySchema Build(JsonElement json)

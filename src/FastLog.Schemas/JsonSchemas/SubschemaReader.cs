@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace FastLog.Schemas.JsonSchemas;
 
-/// <summary>Reads a JSON Schema of draft 4 to 2020-12. A <c>$ref</c> may point only into it and its references.</summary>
+/// <summary>
+/// Reads a JSON Schema of draft 4 to 2020-12. A <c>$ref</c> may point only into it and its references.
+/// </summary>
 internal sealed class SubschemaReader
 {
     private const int PatternCharsMax = 10_000;
@@ -218,11 +220,12 @@ internal sealed class SubschemaReader
                 schema.Lists[name == "prefixItems" ? "items" : name] =
                     [.. items.Select((item, index) => Child(item, $"{name}/{index}"))];
                 break;
-            case "items" or "additionalItems" or "additionalProperties" or "contains" or "propertyNames" or "not" or "if"
-                or "then" or "else" or "unevaluatedItems" or "unevaluatedProperties":
+            case "items" or "additionalItems" or "additionalProperties" or "contains" or "propertyNames" or "not"
+                or "if" or "then" or "else" or "unevaluatedItems" or "unevaluatedProperties":
                 schema.Singles[hasPrefix ? "additionalItems" : name] = Child(keyword.Value, name);
                 break;
-            case "properties" or "patternProperties" or "dependentSchemas" or "dependencies" or "definitions" or "$defs":
+            case "properties" or "patternProperties" or "dependentSchemas" or "dependencies"
+                or "definitions" or "$defs":
                 Dictionary<string, Subschema> map = [];
                 List<string> required = [];
                 foreach (var entry in Expect(keyword, JsonValueKind.Object, schema).EnumerateObject())

@@ -79,7 +79,8 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
     {
         try
         {
-            return new ProtobufDecoder(descriptor.Length, isPlain: true).Decode(Type("FileDescriptorProto"), descriptor);
+            return new ProtobufDecoder(descriptor.Length, isPlain: true)
+                .Decode(Type("FileDescriptorProto"), descriptor);
         }
         catch (SchemaException e) when (e is not SchemaTooLargeException)
         {

@@ -39,9 +39,13 @@ internal sealed class ProtoMessage(string fullName) : ProtoType(fullName)
 
     public bool IsMapEntry { get; init; }
 
-    /// <summary>The name of a type in google.protobuf, many of which have a JSON of their own; otherwise null.</summary>
+    /// <summary>
+    /// The name of a type in google.protobuf, many of which have a JSON of their own; otherwise null.
+    /// </summary>
     public string? WellKnown { get; } =
-        fullName.StartsWith("google.protobuf.", StringComparison.Ordinal) ? fullName["google.protobuf.".Length..] : null;
+        fullName.StartsWith("google.protobuf.", StringComparison.Ordinal)
+            ? fullName["google.protobuf.".Length..]
+            : null;
 
     /// <summary>Whether its JSON is that of its only field.</summary>
     public bool IsWrapper => Fields.ContainsKey(1) && WellKnown

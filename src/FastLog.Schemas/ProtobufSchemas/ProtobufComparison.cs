@@ -118,10 +118,12 @@ internal sealed class ProtobufComparison
     private void CompareOneofs(ProtoMessage reader, ProtoMessage writer)
     {
         var written = writer.Fields.Values.Where(field => field.Oneof is not null).ToLookup(field => field.Oneof);
-        foreach (var oneof in reader.Fields.Values.Where(field => field.Oneof is not null).GroupBy(field => field.Oneof))
+        var read = reader.Fields.Values.Where(field => field.Oneof is not null).GroupBy(field => field.Oneof);
+        foreach (var oneof in read)
         {
             var name = oneof.Key;
-            foreach (var field in written[name].Where(old => reader.Fields.GetValueOrDefault(old.Number)?.Oneof != name))
+            var lost = written[name].Where(old => reader.Fields.GetValueOrDefault(old.Number)?.Oneof != name);
+            foreach (var field in lost)
             {
                 Add("ONEOF_FIELD_REMOVED", writer, field, $"the reader's oneof {name} does not have this field");
             }

@@ -60,7 +60,8 @@ internal static class ProtobufEncoder
             var field = message.Named.GetValueOrDefault(property.Name)
                 ?? throw new SchemaException($"{message.FullName} has no field {property.Name}");
             if (property.Value.ValueKind == JsonValueKind.Null
-                && (field.IsRepeated || field.Type?.FullName is not ("google.protobuf.Value" or WellKnownText.NullValue)))
+                && (field.IsRepeated
+                    || field.Type?.FullName is not ("google.protobuf.Value" or WellKnownText.NullValue)))
             {
                 continue;
             }
@@ -147,7 +148,8 @@ internal static class ProtobufEncoder
                 WriteTag(bytes, field, WireType.GroupEnd);
                 break;
             case FieldType.TypeString:
-                WriteSized(bytes, Encoding.UTF8.GetBytes(Expect(json, JsonValueKind.String, owner, field).GetString()!));
+                WriteSized(
+                    bytes, Encoding.UTF8.GetBytes(Expect(json, JsonValueKind.String, owner, field).GetString()!));
                 break;
             case FieldType.TypeBytes:
                 var base64 = Expect(json, JsonValueKind.String, owner, field).GetString()!;
@@ -165,7 +167,8 @@ internal static class ProtobufEncoder
 
     private static ulong? Bits(ProtoField field, JsonElement json) => (field.Kind, json.ValueKind) switch
     {
-        (FieldType.TypeBool, _) => json.ValueKind switch { JsonValueKind.True => 1UL, JsonValueKind.False => 0, _ => null },
+        (FieldType.TypeBool, _) =>
+            json.ValueKind switch { JsonValueKind.True => 1UL, JsonValueKind.False => 0, _ => null },
         (FieldType.TypeDouble, _) => Real(json) is { } real ? BitConverter.DoubleToUInt64Bits(real) : null,
         (FieldType.TypeFloat, _) => Real(json) is { } real && float.IsFinite((float)real) == double.IsFinite(real)
             ? BitConverter.SingleToUInt32Bits((float)real)

@@ -55,7 +55,9 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     private protected override byte[] Encode(string json, string? message)
     {
-        var type = (message is null ? _file.Messages.FirstOrDefault() : _types.Resolve(message, _file.Descriptor.Package))
+        var type = (message is null
+            ? _file.Messages.FirstOrDefault()
+            : _types.Resolve(message, _file.Descriptor.Package))
             as ProtoMessage;
         var indexes = IndexesOf(type, _file.Messages)
             ?? throw new SchemaException($"the schema has no message {message}".TrimEnd());

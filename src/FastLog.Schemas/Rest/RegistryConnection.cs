@@ -16,7 +16,8 @@ internal sealed class RegistryConnection : IDisposable
 
     public RegistryConnection(SchemaRegistryOptions options)
     {
-        if (options.Urls.Count == 0 || options.Urls.Any(url => !url.IsAbsoluteUri || url.Scheme is not ("http" or "https")))
+        if (options.Urls.Count == 0
+            || options.Urls.Any(url => !url.IsAbsoluteUri || url.Scheme is not ("http" or "https")))
         {
             throw new ArgumentException("a schema registry's URL must start with http:// or https://");
         }
@@ -70,7 +71,8 @@ internal sealed class RegistryConnection : IDisposable
                     json.Find("error_code")?.GetInt32() ?? status,
                     json.FindText("message") ?? $"the schema registry at {address} answered with status {status}");
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
+        catch (Exception e)
+            when (e is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
             var cause = status is 401 or 403 ? "refused the login" : "did not answer as a schema registry does";
             throw new SchemaRegistryException(status, status, $"{address} {cause} (HTTP status {status})", e);
@@ -78,7 +80,12 @@ internal sealed class RegistryConnection : IDisposable
     }
 
     private async Task<T> SendAsync<T>(
-        Uri url, HttpMethod method, string path, string? body, Func<JsonElement, T> read, CancellationToken cancellation)
+        Uri url,
+        HttpMethod method,
+        string path,
+        string? body,
+        Func<JsonElement, T> read,
+        CancellationToken cancellation)
     {
         // The login is left out, since the address is shown in messages.
         var address = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)

@@ -26,7 +26,8 @@ public sealed partial class SchemaRegistryClient
         {
             if (!found.ContainsKey(next))
             {
-                var target = await GetVersionAsync(next.Subject, next.Version, next.Version != Latest, cancellationToken)
+                var target =
+                    await GetVersionAsync(next.Subject, next.Version, next.Version != Latest, cancellationToken)
                     .ConfigureAwait(false);
                 found[next] = target.Source;
                 chars += target.Source.Text.Length;
@@ -47,7 +48,9 @@ public sealed partial class SchemaRegistryClient
     /// <param name="idHeader">Its <see cref="WireFormat.KeyHeader"/> or <see cref="WireFormat.ValueHeader"/>.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public async ValueTask<RecordBody?> OpenAsync(
-        ReadOnlyMemory<byte> data, ReadOnlyMemory<byte> idHeader = default, CancellationToken cancellationToken = default)
+        ReadOnlyMemory<byte> data,
+        ReadOnlyMemory<byte> idHeader = default,
+        CancellationToken cancellationToken = default)
     {
         if (WireFormat.TryReadGuid(idHeader.Span, out var guid))
         {
@@ -67,7 +70,9 @@ public sealed partial class SchemaRegistryClient
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="SchemaException">It does not fit its schema.</exception>
     public async ValueTask<DecodedRecord?> DecodeAsync(
-        ReadOnlyMemory<byte> data, ReadOnlyMemory<byte> idHeader = default, CancellationToken cancellationToken = default) =>
+        ReadOnlyMemory<byte> data,
+        ReadOnlyMemory<byte> idHeader = default,
+        CancellationToken cancellationToken = default) =>
         await OpenAsync(data, idHeader, cancellationToken).ConfigureAwait(false) is { } record
             ? new(record.SchemaId, record.Schema.Type, record.Schema.Name, record.Schema.ToJson(record.Body))
             : null;

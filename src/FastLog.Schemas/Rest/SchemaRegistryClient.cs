@@ -21,7 +21,8 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
     /// <summary>The names of the subjects, with <paramref name="deleted"/> also of the soft-deleted ones.</summary>
     public Task<IReadOnlyList<string>> ListSubjectsAsync(
         string? prefix = null, bool deleted = false, CancellationToken cancellationToken = default) =>
-        GetAsync($"subjects?deleted={Flag(deleted)}{Prefix(prefix)}", Each(name => name.GetString()!), cancellationToken);
+        GetAsync(
+            $"subjects?deleted={Flag(deleted)}{Prefix(prefix)}", Each(name => name.GetString()!), cancellationToken);
 
     /// <summary>The latest version of each subject.</summary>
     public Task<IReadOnlyList<RegisteredSchema>> ListLatestAsync(
@@ -141,7 +142,9 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
         new(json.GetProperty("subject").ToString(), json.GetProperty("version").GetInt32());
 
     private static SchemaSource ReadSource(JsonElement json) => new(
-        SchemaTypes.TryParse(json.FindText("schemaType"), out var type) ? type : throw new FormatException("schemaType"),
+        SchemaTypes.TryParse(json.FindText("schemaType"), out var type)
+            ? type
+            : throw new FormatException("schemaType"),
         json.GetProperty("schema").ToString(),
         Items(json, "references", item => new SchemaReference(
             item.GetProperty("name").ToString(), ReadVersion(item).Subject, ReadVersion(item).Version)));
@@ -163,7 +166,8 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
             .AppendKey("references").Append('[');
         foreach (var (name, subject, version) in source.References)
         {
-            body.AppendComma().Append('{').AppendKey("name").AppendQuoted(name).AppendKey("subject").AppendQuoted(subject)
+            body.AppendComma().Append('{').AppendKey("name").AppendQuoted(name)
+                .AppendKey("subject").AppendQuoted(subject)
                 .AppendKey("version").AppendNumber(version).Append('}');
         }
 

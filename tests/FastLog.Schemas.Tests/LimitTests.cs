@@ -1,0 +1,100 @@
+using FastLog.Testing;
+using Xunit.Abstractions;
+using static FastLog.Schemas.Tests.Sample;
+
+namespace FastLog.Schemas.Tests;
+
+/// <summary>A schema or a record that would take all stack, memory or time is refused.</summary>
+public sealed class LimitTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void Deep_or_long_schemas_are_refused()
+    {
+        Refusal(() => Sample.Avro(Repeat("{'type':'array','items':", 20_000) + "'int'" + Repeat("}", 20_000)));
+        Refusal(() => JsonSchema(Repeat("{'not':", 20_000) + "{}" + Repeat("}", 20_000)));
+        TooLarge(() => Proto3(Repeat("message A {", 9000) + Repeat("}", 9000)));
+        TooLarge(() => Proto3("option (a) = " + Repeat("{ a ", 9000) + Repeat("}", 9000) + ";"));
+        TooLarge(() => Sample.Avro(Repeat(" ", SchemaLimits.TextCharsMax) + "'int'"));
+        Refusal(() => Proto(Repeat("message A { optional group ; }", 9000)));
+    }
+
+    [Fact]
+    public void An_Avro_schema_may_be_deeper_than_Apaches_parser_goes() =>
+        Assert.Equal(
+            "[]", Sample.Avro(Repeat("{'type':'array','items':", 90) + "'int'" + Repeat("}", 90)).ToJson(new byte[1]));
+
+    [Fact]
+    public void References_and_imports_may_form_a_cycle()
+    {
+        SchemaSource File(string name, string other) => new(
+            SchemaType.Protobuf, $"import public \"{other}\"; message {name} {{}}", [new(other, other, 1)]);
+        Assert.Equal(
+            "A", ParsedSchema.Parse(File("A", "b"), wanted => File(wanted.Name.ToUpperInvariant() + "2", "b")).Name);
+        TooLarge(() => ParsedSchema.Parse(File("A", "b"), wanted => File("B", wanted.Name + "x")));
+    }
+
+    [Fact]
+    public void A_few_bytes_cannot_stand_for_a_huge_or_deep_record()
+    {
+        byte[] huge = [0xFE, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F];
+        TooLarge(() => Sample.Avro("{'type':'array','items':'null'}").ToJson(huge));
+        Assert.Contains("ends too early", Refusal(() => Sample.Avro("'bytes'").ToJson(huge)));
+        TooLarge(() => Sample.Avro(Record("{'name':'self','type':'R'}")).ToJson(new byte[1]));
+        TooLarge(() => Proto3("message A {}").ToJson((byte[])[0, .. Enumerable.Repeat((byte)0x0B, 100_000)]));
+    }
+
+    [Fact]
+    public void A_search_through_unions_ends()
+    {
+        var schema = Sample.Avro(
+            "{'type':'record','name':'A','fields':[{'name':'n','type':['A',"
+            + "{'type':'record','name':'B','fields':[{'name':'n','type':['A','B']}]}]}]}");
+        TooLarge(() => schema.FromJson(Json(Repeat("{'n':", 60) + "1" + Repeat("}", 60))));
+    }
+
+    [Fact]
+    public void Validation_ends_however_a_schema_refers_to_itself()
+    {
+        static string Chain(int count, Func<string, string> link) =>
+            "{'$ref':'#/definitions/0','definitions':{"
+            + string.Concat(Enumerable.Range(0, count)
+                .Select(i => $"'{i}':{link($"{{'$ref':'#/definitions/{i + 1}'}}")},"))
+            + $"'{count}':{{}}}}}}";
+        TooLarge(() => JsonSchema("{'anyOf':[{'$ref':'#'}]}").FromJson("1"));
+        TooLarge(() => JsonSchema(Chain(60, next => $"{{'allOf':[{next},{next}]}}")).FromJson("1"));
+        TooLarge(() => JsonSchema(Chain(5000, next => next)).FromJson("1"));
+    }
+
+    [Theory]
+    [Trait("Speed", "Slow")]
+    [InlineData("{'pattern':'^(a+)+\\\\1$'}", "'TEXT'")]
+    [InlineData("{'additionalProperties':false,'patternProperties':{'^(a+)+\\\\1$':{}}}", "{'TEXT':1}")]
+    public void A_pattern_that_backtracks_is_stopped(string text, string record) =>
+        TooLarge(() => JsonSchema(text).FromJson(Json(record).Replace("TEXT", Repeat("a", 80) + "!")));
+
+    [Fact]
+    public void Damaged_records_and_descriptors_give_nothing_but_a_SchemaException()
+    {
+        var random = TestSeed.Begin(output);
+        var proto = Proto3("message A { map<string, A> m = 1; repeated sint64 n = 2; oneof o { string s = 3; } }");
+        var avro = Sample.Avro(Record("{'name':'m','type':{'type':'map','values':['string','R']}}"));
+        (byte[] Bytes, Action<byte[]> Read)[] cases =
+        [
+            (proto.FromJson(Json("{'m':{'k':{'n':[1,-2],'s':'x'}}}")), bytes => JsonNodeOf(proto.ToJson(bytes))),
+            (avro.FromJson(Json("{'m':{'k':{'m':{'j':'x'}}}}")), bytes => JsonNodeOf(avro.ToJson(bytes))),
+            (Convert.FromBase64String(proto.Format("serialized")), bytes => Proto(Convert.ToBase64String(bytes))),
+        ];
+        for (var i = 0; i < 1000; i++)
+        {
+            var (original, read) = cases[i % 20 == 0 ? 2 : i % 2];
+            var bytes = original.ToArray();
+            bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            var thrown = Xunit.Record.Exception(() => read(bytes));
+            Assert.True(thrown is null or SchemaException, thrown?.ToString());
+        }
+    }
+
+    private static void JsonNodeOf(string json) => System.Text.Json.JsonDocument.Parse(json).Dispose();
+
+    private static void TooLarge(Action action) => Assert.Throws<SchemaTooLargeException>(action);
+}
