@@ -52,12 +52,14 @@ function* textsOf({ name, folder }, mitTerms) {
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|third-?party-?notices)/i.test(file));
   if (!files.some((file) => /^licen/i.test(file))) {
     const licence = field("license") ?? linkedLicences[name] ?? field("licenseUrl");
-    if (licence !== "MIT") {
+    const holder = field("copyright") ?? field("authors");
+    if (licence === "MIT") {
+      yield `MIT License\n\n${/^(copyright|©)/i.test(holder) ? "" : "Copyright (c) "}${holder}\n\n${mitTerms}`;
+    } else if (licence === "Apache-2.0") {
+      yield `By ${field("authors")}. ${holder}\n\n${read("/usr/share/common-licenses/Apache-2.0")}`;
+    } else {
       fail(`${name} has no licence file, and its licence is ${licence}: add what that asks for to this script`);
     }
-
-    const holder = field("copyright") ?? field("authors");
-    yield `MIT License\n\n${/^(copyright|©)/i.test(holder) ? "" : "Copyright (c) "}${holder}\n\n${mitTerms}`;
   }
 
   yield* files.sort().map((file) => read(folder, file));
