@@ -38,6 +38,18 @@ public sealed class TlsClientChannels : IChannelBuilder
     public TransportLayer Build(Socket socket, string? peerHost) => new TlsTransportLayer(
         socket, (stream, cancellationToken) => AuthenticateAsync(stream, peerHost ?? "", cancellationToken));
 
+    /// <summary>How an HTTP client is to shake hands with the stores of these options.</summary>
+    /// <exception cref="FormatException">The stores cannot be used.</exception>
+    public static SslClientAuthenticationOptions ForHttps(TlsClientOptions options)
+    {
+        var (own, trusted) = Certificates.Read(options);
+        var check = new PeerCheck("the server", options.ChecksHostName ? "its host" : null, isRequired: true, trusted);
+        var handshake = OptionsOf(options, own, check);
+        handshake.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+            check.IsGood(sender, certificate, chain, errors) ? true : throw new AuthenticationException(check.Refusal);
+        return handshake;
+    }
+
     /// <summary>How the runtime is to shake hands, with whichever host.</summary>
     internal static SslClientAuthenticationOptions OptionsOf(
         TlsClientOptions options, SslStreamCertificateContext? own, PeerCheck check) => new()

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using FastLog.Configs;
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
 using FastLog.Server.Commands.Output;
 using FastLog.Server.Commands.Profiles;
 
@@ -87,6 +89,7 @@ internal static class CommandLine
     /// <summary>The exit code for an error whose message tells the user enough; null for any other.</summary>
     public static int? ExitCodeOf(Exception error) => error switch
     {
+        SchemaException or SchemaRegistryException => FailedExitCode,
         FormatException or ArgumentException => UsageExitCode,
         ConfigException or IOException or UnauthorizedAccessException or InvalidDataException => FailedExitCode,
         _ => null,

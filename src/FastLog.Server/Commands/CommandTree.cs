@@ -5,6 +5,7 @@ using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Output;
 using FastLog.Server.Commands.Profiles;
 using FastLog.Server.Commands.Quotas;
+using FastLog.Server.Commands.Schemas;
 using FastLog.Server.Commands.Scripts;
 using FastLog.Server.Commands.Serving;
 using FastLog.Server.Commands.Share;
@@ -41,6 +42,7 @@ internal static class CommandTree
         root.Add(QuotaCommand.Create());
         root.Add(ProduceCommand.Create());
         root.Add(ConsumeCommand.Create());
+        root.Add(SchemaCommand.Create());
         root.Add(GroupCommand.Create());
         root.Add(ShareCommand.Create());
         root.Add(TransactionCommand.Create());

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Schemas;
 using FastLog.Server.Commands.Topics;
 
 namespace FastLog.Server.Commands;
@@ -67,6 +68,7 @@ internal static class ConsumeCommand
         {
             topics, regex, from, until, last, count, format, partitions, follow, committed, server, json,
         };
+        RecordDecoder.AddOptionsTo(command);
         var group = new ConsumeGroupOptions();
         foreach (var option in group.All)
         {
@@ -115,7 +117,9 @@ internal static class ConsumeCommand
             var start = beforeEnd is null ? ConsumeStart.Parse(parsed.GetValue(from)!) : StartPosition.Latest;
             var pattern = parsed.GetValue(regex) ? new TopicPattern(parsed.GetRequiredValue(topics)) : null;
             using var output = new StandardOutput();
-            using var printer = new RecordPrinter(output, RecordFormat.Parse(parsed.GetValue(format)!), parsed.GetValue(json));
+            using var decoder = RecordDecoder.Of(parsed, cancellationToken);
+            var shape = RecordFormat.Parse(parsed.GetValue(format)!);
+            using var printer = new RecordPrinter(output, shape, parsed.GetValue(json)) { Decoder = decoder };
             // On a terminal the records themselves are the progress.
             using var progress = ProgressLine.Start(
                 rate => $"{printer.Count:N0} records read, {rate:N0}/s", () => printer.Count, isWanted: Console.IsOutputRedirected);

@@ -50,6 +50,13 @@ internal sealed class JsonRecord
                     record.Value = Bytes(ref reader, name);
                     hasValue = true;
                     break;
+                case "keyJson":
+                    record.Key = Raw(ref reader, line);
+                    break;
+                case "valueJson":
+                    record.Value = Raw(ref reader, line);
+                    hasValue = true;
+                    break;
                 case "headers":
                     record.Headers = HeadersIn(ref reader);
                     break;
@@ -113,6 +120,13 @@ internal sealed class JsonRecord
         return isNumber && reader.TryGetInt64(out var number) && number >= -1 && number <= max
             ? number
             : throw new JsonException($"{name} must be an integer, 0 or more");
+    }
+
+    private static byte[] Raw(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)
+    {
+        var start = (int)reader.TokenStartIndex;
+        reader.Skip();
+        return line[start..(int)reader.BytesConsumed].ToArray();
     }
 
     private static byte[]? Bytes(ref Utf8JsonReader reader, string name)

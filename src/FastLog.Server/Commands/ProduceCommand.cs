@@ -3,6 +3,7 @@ using System.Text;
 using FastLog.Client;
 using FastLog.Records;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Schemas;
 
 namespace FastLog.Server.Commands;
 
@@ -103,6 +104,7 @@ internal static class ProduceCommand
             topic, file, raw, separator, emptyIsNull, headers, acks, compression, partition, lingerMs, batchSize,
             transactionalId, transactionLines, transactionTimeoutMs, server, json,
         };
+        RecordEncoder.AddOptionsTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetResult(transactionLines) is { Implicit: false }
@@ -126,8 +128,12 @@ internal static class ProduceCommand
                 TransactionTimeoutMs = parsed.GetValue(transactionTimeoutMs),
                 Logger = new Notices(),
             };
+            var encoders = await RecordEncoder.OfAsync(parsed, parsed.GetRequiredValue(topic), cancellationToken)
+                .ConfigureAwait(false);
             var run = new ProduceRun(options)
             {
+                KeyEncoder = encoders.Key,
+                ValueEncoder = encoders.Value,
                 KeySeparator = Encoding.UTF8.GetBytes(TextEscapes.Resolve(parsed.GetValue(separator)!)),
                 EmptyIsNull = parsed.GetValue(emptyIsNull),
                 Headers = HeadersOf(parsed.GetValue(headers)!),

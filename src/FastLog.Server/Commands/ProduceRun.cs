@@ -5,6 +5,7 @@ using FastLog.Client;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Schemas;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Server.Commands;
@@ -25,6 +26,12 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
     private bool? _takesRecords;
 
     public ReadOnlyMemory<byte> KeySeparator { get; init; }
+
+    /// <summary>Stores keys in a schema, or null.</summary>
+    public RecordEncoder? KeyEncoder { get; init; }
+
+    /// <summary>Stores values in a schema, or null.</summary>
+    public RecordEncoder? ValueEncoder { get; init; }
 
     public bool EmptyIsNull { get; init; }
 
@@ -100,6 +107,10 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
             null);
     }
 
+    private static ReadOnlySpan<byte> Encoded(
+        RecordEncoder? encoder, ReadOnlySpan<byte> text, bool isNull, long line) =>
+        encoder is null || isNull ? text : encoder.Encode(text, line);
+
     private async Task SendAllAsync(
         Producer producer, TopicProducer target, Stream input, CancellationToken cancellationToken)
     {
@@ -155,7 +166,8 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         while (_linesLeft > 0 && lines.TryTake(out var text))
         {
             _takesRecords ??= Json && !Raw && IsRecord(text);
-            if (!(_takesRecords.Value ? TrySendRecord(target, text, lines.LineNumber) : TrySendText(target, text)))
+            var number = lines.LineNumber;
+            if (!(_takesRecords.Value ? TrySendRecord(target, text, number) : TrySendText(target, text, number)))
             {
                 lines.PutBack();
                 return false;
@@ -167,10 +179,12 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         return _linesLeft > 0;
     }
 
-    private bool TrySendText(TopicProducer target, ReadOnlySpan<byte> text)
+    private bool TrySendText(TopicProducer target, ReadOnlySpan<byte> text, long lineNumber)
     {
         var line = RecordLine.Split(text, KeySeparator.Span, EmptyIsNull);
-        return target.TryAppend(Partition, TopicProducer.Now, line.Key, line.KeyIsNull, line.Value, line.ValueIsNull, Headers);
+        var key = Encoded(KeyEncoder, line.Key, line.KeyIsNull, lineNumber);
+        var value = Encoded(ValueEncoder, line.Value, line.ValueIsNull, lineNumber);
+        return target.TryAppend(Partition, TopicProducer.Now, key, line.KeyIsNull, value, line.ValueIsNull, Headers);
     }
 
     private bool TrySendRecord(TopicProducer target, ReadOnlySpan<byte> text, long lineNumber)
@@ -193,9 +207,9 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         return target.TryAppend(
             Partition == TopicProducer.AnyPartition ? record.Partition : Partition,
             record.TimestampMs,
-            record.Key,
+            Encoded(KeyEncoder, record.Key, record.Key is null, lineNumber),
             record.Key is null,
-            record.Value,
+            Encoded(ValueEncoder, record.Value, record.Value is null, lineNumber),
             record.Value is null,
             Headers.Length == 0 ? record.Headers : [.. record.Headers, .. Headers]);
     }

@@ -22,8 +22,9 @@ internal sealed class RecordJson : IDisposable
 
     public void Dispose() => _writer.Dispose();
 
-    /// <summary>Prints one record.</summary>
-    public void Write(string topic, int partition, in RecordView record)
+    /// <summary>Prints one record. What was decoded stands as it is, under keyJson or valueJson.</summary>
+    public void Write(
+        string topic, int partition, in RecordView record, bool keyIsJson = false, bool valueIsJson = false)
     {
         _writer.Reset();
         _writer.WriteStartObject();
@@ -31,8 +32,8 @@ internal sealed class RecordJson : IDisposable
         _writer.WriteNumber("partition", partition);
         _writer.WriteNumber("offset", record.Offset);
         _writer.WriteNumber("timestampMs", record.TimestampMs);
-        WriteBytes("key", "keyBase64", record.Key, record.KeyIsNull);
-        WriteBytes("value", "valueBase64", record.Value, record.ValueIsNull);
+        WriteBytes("key", "keyBase64", record.Key, record.KeyIsNull, keyIsJson);
+        WriteBytes("value", "valueBase64", record.Value, record.ValueIsNull, valueIsJson);
         if (record.HeaderCount > 0)
         {
             _writer.WriteStartArray("headers");
@@ -58,11 +59,16 @@ internal sealed class RecordJson : IDisposable
         _output.Write("\n"u8);
     }
 
-    private void WriteBytes(string name, string base64Name, ReadOnlySpan<byte> bytes, bool isNull)
+    private void WriteBytes(string name, string base64Name, ReadOnlySpan<byte> bytes, bool isNull, bool isJson = false)
     {
         if (isNull)
         {
             _writer.WriteNull(name);
+        }
+        else if (isJson)
+        {
+            _writer.WritePropertyName(name + "Json");
+            _writer.WriteRawValue(bytes, skipInputValidation: true);
         }
         else if (Utf8.IsValid(bytes))
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Client.Share;
 using FastLog.Server.Commands.Output;
+using FastLog.Server.Commands.Schemas;
 
 namespace FastLog.Server.Commands.Share;
 
@@ -49,6 +50,7 @@ internal static class ShareConsumeCommand
         {
             topics, group, exec, from, count, timeout, format, server, json,
         };
+        RecordDecoder.AddOptionsTo(command);
         command.SetRun(async (parsed, cancellationToken) =>
         {
             var line = parsed.GetValue(exec);
@@ -72,17 +74,18 @@ internal static class ShareConsumeCommand
                 IdleTimeMax = TimeSpan.FromMilliseconds(parsed.GetValue(timeout) ?? Timeout.Infinite),
             };
             var shape = RecordFormat.Parse(parsed.GetValue(format)!);
+            using var decoder = RecordDecoder.Of(parsed, cancellationToken);
             using var stopping =
                 CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, StandardOutput.ReaderGone);
             if (line is null)
             {
                 using var output = new StandardOutput();
-                using var printer = new RecordPrinter(output, shape, parsed.GetValue(json));
+                using var printer = new RecordPrinter(output, shape, parsed.GetValue(json)) { Decoder = decoder };
                 await run.RunAsync(records => Print(records, printer), stopping.Token).ConfigureAwait(false);
             }
             else
             {
-                using var job = new ShellJob(line, shape, parsed.GetValue(json), options.Logger);
+                using var job = new ShellJob(line, shape, parsed.GetValue(json), options.Logger, decoder);
                 await run.RunAsync(records => records.ForEach(job.Run), stopping.Token).ConfigureAwait(false);
             }
         });

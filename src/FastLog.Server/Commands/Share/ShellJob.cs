@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using FastLog.Client.Share;
+using FastLog.Server.Commands.Schemas;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Server.Commands.Share;
@@ -21,11 +22,11 @@ internal sealed class ShellJob : IDisposable
     private readonly string _line;
     private readonly ILogger _logger;
 
-    public ShellJob(string line, RecordFormat format, bool isJson, ILogger logger)
+    public ShellJob(string line, RecordFormat format, bool isJson, ILogger logger, RecordDecoder? decoder = null)
     {
         _line = line;
         _logger = logger;
-        _printer = new RecordPrinter(_input, format, isJson);
+        _printer = new RecordPrinter(_input, format, isJson) { Decoder = decoder };
     }
 
     /// <exception cref="IOException">The shell cannot run the command.</exception>

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using FastLog.Client;
+using FastLog.Schemas.Rest;
 using FastLog.Security;
 using FastLog.Server.Commands.Profiles;
+using FastLog.Server.Commands.Schemas;
 
 namespace FastLog.Server.Commands.Shell;
 
@@ -118,13 +120,20 @@ internal static class CompletionCommand
         deadline.CancelAfter(LookupTimeMax);
         try
         {
+            if (kind == NameKind.Subject)
+            {
+                using var registry =
+                    RegistryOption.Connect(begun, servers ?? ClientOptions.BootstrapServersOfEnvironment, file);
+                return await registry.ListSubjectsAsync(cancellationToken: deadline.Token).ConfigureAwait(false);
+            }
+
             return kind == NameKind.Topic
                 ? (await admin.ListTopicsAsync(deadline.Token).ConfigureAwait(false))
                     .Where(topic => !topic.IsInternal).Select(topic => topic.Name)
                 : (await admin.ListGroupsAsync(cancellationToken: deadline.Token).ConfigureAwait(false))
                     .Select(group => group.GroupId);
         }
-        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        catch (Exception e) when (e is KafkaException or SchemaRegistryException or OperationCanceledException)
         {
             return [];
         }

@@ -12,6 +12,7 @@ internal enum NameKind
     Topic,
     Group,
     Profile,
+    Subject,
 }
 
 /// <summary>What may stand at the end of a command line.</summary>
@@ -72,6 +73,7 @@ internal sealed record Completions(IEnumerable<(string Word, string? Description
         {
             (_, _, "topic" or "--topic") or ("topic", not "create", "name") => new([], NameKind.Topic),
             (_, _, "group" or "--group") => new([], NameKind.Group),
+            ("schema", _, "subject") or (_, _, "--key-schema" or "--value-schema") => new([], NameKind.Subject),
             (_, _, "profile" or ProfileOption.Name) => new([], NameKind.Profile),
             ("topic", _, "--config") => OfWords(TopicConfigDefinitions.Catalog.All.Select(key => $"{key.Name}=")),
             ("topic", _, "--delete-config") => OfWords(TopicConfigDefinitions.Catalog.All.Select(key => key.Name)),

@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Globalization;
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
+
+namespace FastLog.Server.Commands.Schemas;
+
+/// <summary>The arguments that name a schema in a file, with its type and its references.</summary>
+internal sealed class SchemaFile
+{
+    private readonly Argument<string> _file = new("file")
+    {
+        Description = "The file with the schema, or - for stdin.",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string> _type = new Option<string>("--type")
+    {
+        Description = "The schema's language. Default: by the file's ending, .avsc, .proto or .schema.json.",
+    }.AcceptOnlyFromAmong("avro", "protobuf", "json");
+
+    private readonly Option<string[]> _references = new("--reference")
+    {
+        Description = "A schema that this one uses; may be repeated. NAME is Avro's type name, Protobuf's import "
+            + "path or JSON Schema's $ref. Without a version, the latest.",
+        HelpName = "NAME=SUBJECT[@VERSION]",
+        DefaultValueFactory = _ => [],
+    };
+
+    /// <summary>Fetches what SUBJECT or SUBJECT@VERSION names.</summary>
+    public static Task<RegisteredSchema> FetchAsync(
+        SchemaRegistryClient registry, string name, CancellationToken cancellationToken)
+    {
+        var at = name.LastIndexOf('@');
+        return at > 0 && int.TryParse(name[(at + 1)..], CultureInfo.InvariantCulture, out var version)
+            ? registry.GetVersionAsync(name[..at], version, cancellationToken: cancellationToken)
+            : registry.GetVersionAsync(name, cancellationToken: cancellationToken);
+    }
+
+    public void AddTo(Command command)
+    {
+        command.Add(_file);
+        command.Add(_type);
+        command.Add(_references);
+    }
+
+    public async Task<SchemaSource> ReadAsync(
+        ParseResult parsed, SchemaRegistryClient registry, CancellationToken cancellationToken)
+    {
+        var path = parsed.GetRequiredValue(_file);
+        SchemaTypes.TryParse(parsed.GetValue(_type) ?? TypeOf(path), out var type);
+        var text = await (path == "-"
+            ? Console.In.ReadToEndAsync(cancellationToken)
+            : File.ReadAllTextAsync(path, cancellationToken)).ConfigureAwait(false);
+        List<SchemaReference> references = [];
+        foreach (var given in parsed.GetValue(_references)!)
+        {
+            var (name, target) = KeyValueText.Parse(given, "--reference");
+            var found = await FetchAsync(registry, target, cancellationToken).ConfigureAwait(false);
+            references.Add(new(name, found.Subject, found.Version));
+        }
+
+        return new(type, text, references);
+    }
+
+    /// <summary>Avro schemas end in .json too, so that ending says nothing.</summary>
+    private static string TypeOf(string path) => Path.GetExtension(path) switch
+    {
+        ".avsc" => "avro",
+        ".proto" => "protobuf",
+        _ when path.EndsWith(".schema.json", StringComparison.Ordinal) => "json",
+        _ => throw new FormatException(
+            $"the name {path} does not tell the schema's type: add --type avro, protobuf or json"),
+    };
+}

@@ -1,0 +1,127 @@
+using FastLog.Hosting;
+
+namespace FastLog.Server.Tests.Commands.Schemas;
+
+[Trait("Speed", "Slow")]
+public sealed class SchemaCommandTests : IAsyncLifetime
+{
+    private const string Order = """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""";
+
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+    private NodeHost _node = null!;
+    private Executable _shell = null!;
+
+    public async Task InitializeAsync()
+    {
+        _node = await NodeHost.StartAsync(
+            Path.Combine(_scratch.Path, "data"), ["schema.registry.listeners=http://127.0.0.1:0"]);
+        _shell = new Executable(_scratch.Path);
+        _shell.Variables["FASTLOG_BOOTSTRAP_SERVER"] = _node.BootstrapServers;
+        _shell.Variables["FASTLOG_SCHEMA_REGISTRY"] = _node.SchemaRegistryUrl!.ToString();
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _node.DisposeAsync();
+        _scratch.Dispose();
+    }
+
+    [Fact]
+    public async Task A_schema_is_registered_checked_shown_and_deleted()
+    {
+        Save("1.avsc", Order);
+        Save("2.avsc", Order.Replace("\"id\"", "\"number\""));
+        Assert.Equal(
+            "o has the schema as version 1, id 1\n", await _shell.SucceedAsync("fastlog schema register o 1.avsc"));
+
+        var (exitCode, output, _) = await _shell.RunAsync("fastlog schema check o 2.avsc");
+        Assert.Equal(1, exitCode);
+        Assert.Contains("Order.number: the writer does not have this field", output);
+
+        Assert.Equal("NONE\n", await _shell.SucceedAsync("fastlog schema compatibility o --set NONE"));
+        await _shell.SucceedAsync("fastlog schema register o 2.avsc");
+        Assert.Contains("\"name\": \"id\"", await _shell.SucceedAsync("fastlog schema show o -v 1"));
+        Assert.Equal(
+            "deleted version 2 of o permanently\n",
+            await _shell.SucceedAsync("fastlog schema delete o -v 2 --permanent"));
+        Assert.Matches(@"\no +1 +1 +AVRO\n$", await _shell.SucceedAsync("fastlog schema list"));
+        Assert.Equal(1, (await _shell.RunAsync("fastlog schema show --id 2")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Keys_and_values_are_encoded_and_decoded_and_others_stay_as_they_are()
+    {
+        Save("key.avsc", Order);
+        Save("item.proto", "syntax = \"proto3\"; message Item { string name = 1; }");
+        Save(
+            "cart.proto",
+            "syntax = \"proto3\"; import \"item.proto\"; message A {} message Cart { repeated Item items = 1; }");
+        await _shell.SucceedAsync("fastlog schema register t-key key.avsc");
+        await _shell.SucceedAsync("fastlog schema register item item.proto");
+        await _shell.SucceedAsync("fastlog schema register t-value cart.proto --reference item.proto=item");
+        const string Line = """{"id":7}|{"items":[{"name":"tea"}]}""";
+        const string Produce = "fastlog produce t --key-schema latest --value-schema t-value@1 --value-message Cart";
+        Save("lines", Line + "\n{\"id\":true}|{}\n");
+        Save("plain", "k|text\nk|\0\0\0\0x\n");
+
+        var (exitCode, _, errors) = await _shell.RunAsync(Produce + " -K | --file lines");
+        Assert.Equal(1, exitCode);
+        Assert.Contains("line 2: the key does not fit schema 1: Order.id: expected long, found true", errors);
+
+        var json = await _shell.SucceedAsync("fastlog consume t --decode --json");
+        Assert.EndsWith("\"keyJson\":{\"id\":7},\"valueJson\":{\"items\":[{\"name\":\"tea\"}]}}\n", json);
+        Save("copy", json);
+        await _shell.SucceedAsync(Produce + " --json --file copy");
+        await _shell.SucceedAsync("fastlog produce t -K | --file plain");
+
+        (exitCode, var output, errors) = await _shell.RunAsync(@"fastlog consume t --decode -f %k|%s\n");
+        Assert.Equal((0, $"{Line}\n{Line}\nk|text\nk|\0\0\0\0x\n"), (exitCode, output));
+        Assert.Contains("the value of t-0 at offset 3 is printed as it is stored", errors);
+    }
+
+    [Fact]
+    public async Task A_registry_with_TLS_is_trusted_by_the_client_properties()
+    {
+        await _shell.SucceedAsync("fastlog tls dev keys");
+        await using var secured = await NodeHost.StartAsync(
+            Path.Combine(_scratch.Path, "secured"),
+            [
+                "schema.registry.listeners=https://127.0.0.1:0",
+                "ssl.keystore.type=PEM",
+                $"ssl.keystore.location={_scratch.Path}/keys/broker.pem",
+            ]);
+        var line = $"fastlog schema compatibility --schema-registry {secured.SchemaRegistryUrl}";
+
+        Assert.Equal("BACKWARD\n", await _shell.SucceedAsync(line + " --command-config keys/client.properties"));
+        Assert.Contains("is not trusted", (await _shell.RunAsync(line)).Errors);
+    }
+
+    [Fact]
+    public async Task A_broker_and_a_command_without_schemas_load_none_of_their_libraries()
+    {
+        Save("one", "hello\n");
+        await _shell.SucceedAsync("fastlog produce t --file one");
+        foreach (var line in (string[])["consume t --follow", "server --override listeners=PLAINTEXT://127.0.0.1:0 "
+            + "--override log.dirs=own --override http.listeners="])
+        {
+            using var process = _shell.Start("fastlog " + line);
+            try
+            {
+                _ = process.StandardError.ReadToEndAsync();
+
+                // The record, or the line that says that the broker is ready.
+                Assert.NotNull(await process.StandardOutput.ReadLineAsync().WaitAsync(4 * Wait.Limit));
+                var mapped = await File.ReadAllTextAsync($"/proc/{process.Id}/maps");
+                Assert.Contains("fastlog.dll", mapped);
+                Assert.DoesNotMatch(@"/(Avro|protobuf-net[.\w]*|JsonSchema\.Net|Newtonsoft\.Json)\.dll", mapped);
+            }
+            finally
+            {
+                process.Kill();
+                await process.WaitForExitAsync();
+            }
+        }
+    }
+
+    private void Save(string name, string text) => File.WriteAllText(Path.Combine(_scratch.Path, name), text);
+}
