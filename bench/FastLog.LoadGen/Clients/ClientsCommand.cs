@@ -26,6 +26,7 @@ internal static class ClientsCommand
     {
         await using var own = await MeasuredClient.StartAsync(MeasuredClient.Own, servers, WindowsCount);
         await using var other = await MeasuredClient.StartAsync(MeasuredClient.Other, servers, WindowsCount);
+        Console.WriteLine($"librdkafka {Confluent.Kafka.Library.VersionString}");
         Console.WriteLine($"Records per CPU second (and bytes allocated per record), medians of {Rounds} rounds");
         Console.WriteLine($"{"",-14}{MeasuredClient.Own,24}{MeasuredClient.Other,24}{"ratio",8}");
         foreach (var work in Enum.GetValues<ClientWork>())
