@@ -56,7 +56,7 @@ install_clients() {
       </dev/null >/dev/null || give_up "apt-get install failed for:" $packages
   fi
   local folder
-  for folder in tests/FastLog.Interop/{kafkajs,platformatic} tests/FastLog.Console.Tests/browser src/FastLog.Console/Page; do
+  for folder in tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/FastLog.Console.Tests/browser src/FastLog.Console/Page; do
     # A build installs only a part of the page's packages, and removes this copy when it does.
     cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock.json" && continue
     (cd "$folder" && npm ci --silent </dev/null && cp package-lock.json node_modules/.installed-lock.json) ||
@@ -77,6 +77,19 @@ unpack() {
     </dev/null 2>/dev/null && dpkg-deb -x "$package"_*.deb . && rm "$package"_*.deb) || give_up "$package could not be unpacked"
 }
 
+# Debian's Python has no fastavro, and a confluent-kafka that knows no references. Without another, one test is skipped.
+install_python() {
+  [ -n "${FASTLOG_TEST_PYTHON:-}" ] || [ -x artifacts/python/bin/python ] && return
+  if command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$PWD/artifacts/python" -c conda-forge python=3.12 python-confluent-kafka=2.14.0 fastavro \
+      jsonschema protobuf googleapis-common-protos httpx authlib cachetools attrs orjson </dev/null >/dev/null ||
+      { rm -rf artifacts/python && give_up "micromamba could not install Confluent's serializers for Python"; }
+  else
+    echo "Confluent's serializers for Python are not tested. Install micromamba, or set FASTLOG_TEST_PYTHON to the path of"
+    echo "a Python that has them: pip install 'confluent-kafka[avro,json,protobuf]==2.14.0'"
+  fi
+}
+
 # MSBuild and the compiler are done before profiling and recompiling most of their own code would pay.
 build() {
   say "build"
@@ -88,6 +101,7 @@ build() {
 build_and_check() {
   say "clients for the interop tests"
   install_clients
+  install_python
   unpack prometheus prometheus promtool
   unpack krb5-kdc krb5kdc kdb5_util
   unpack krb5-admin-server kadmin.local

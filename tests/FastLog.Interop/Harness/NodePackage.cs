@@ -13,6 +13,9 @@ internal sealed class NodePackage(string path)
     /// <summary>The scripts that stand on @platformatic/kafka.</summary>
     public static NodePackage Platformatic { get; } = new(TestRunPaths.Platformatic);
 
+    /// <summary>The scripts that stand on the schema registry clients of Confluent and kafkajs.</summary>
+    public static NodePackage Serializers { get; } = new(TestRunPaths.Serializers);
+
     /// <summary>
     /// The scripts that stand on @confluentinc/kafka-javascript. Its native part takes minutes to compile, so it is not
     /// installed here: <c>tools/build-confluent.sh</c> does that.

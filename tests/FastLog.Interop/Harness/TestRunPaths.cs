@@ -33,6 +33,9 @@ internal static class TestRunPaths
     /// <summary>The folder of the scripts for Debian's Python.</summary>
     public static string Python { get; } = Metadata("PythonPath");
 
+    /// <summary>The folder of the scripts for schema registry clients, with their node_modules.</summary>
+    public static string Serializers { get; } = Path.Combine(Repository, "tests", "FastLog.Interop", "serializers");
+
     /// <summary>A folder with many lines of English: the reference pages that come with every .NET SDK.</summary>
     public static string Text { get; } = Metadata("TextPath");
 
