@@ -68,6 +68,8 @@ public sealed partial class DemoTests : IDisposable
         using var browser = new HttpClient();
         var metrics = await browser.GetStringAsync(new Uri($"{console}/metrics"));
         Assert.Contains("fastlog_", metrics, StringComparison.Ordinal);
+        var registry = (await LineAsync(demo, "Schema registry: "))["Schema registry: ".Length..];
+        Assert.Equal("[]", await browser.GetStringAsync(new Uri($"{registry}/subjects")));
         Assert.Equal(0, await demo.TerminateAsync());
         Assert.Empty(DataOfDemos());
     }

@@ -13,6 +13,7 @@ internal sealed class DemoCluster : IAsyncDisposable
 {
     private const int UsualBrokerPort = 9092;
     private const int UsualConsolePort = 9644;
+    private const int UsualRegistryPort = 8081;
     private const int ReplicasCountMax = 3;
 
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(60);
@@ -22,12 +23,14 @@ internal sealed class DemoCluster : IAsyncDisposable
     private readonly List<DemoNode> _nodes = [];
     private readonly LoopbackCluster _layout;
     private readonly ReservedPorts _console;
+    private readonly ReservedPorts _registry;
     private readonly string? _removed;
 
-    private DemoCluster(LoopbackCluster layout, ReservedPorts console, string? removed)
+    private DemoCluster(LoopbackCluster layout, ReservedPorts console, ReservedPorts registry, string? removed)
     {
         _layout = layout;
         _console = console;
+        _registry = registry;
         _removed = removed;
     }
 
@@ -39,6 +42,9 @@ internal sealed class DemoCluster : IAsyncDisposable
 
     /// <summary>Where the first node serves the console.</summary>
     public string ConsoleAddress => $"http://127.0.0.1:{_console[0]}";
+
+    /// <summary>Where the first node serves the schema registry.</summary>
+    public string RegistryAddress => $"http://127.0.0.1:{_registry[0]}";
 
     /// <summary>The nodes.</summary>
     public IReadOnlyList<DemoNode> Nodes => _nodes;
@@ -55,8 +61,11 @@ internal sealed class DemoCluster : IAsyncDisposable
         var clusterId = FindClusterId(directory, count) ?? UuidText.Format(StorageFormatter.NewId());
         var layout = new LoopbackCluster(
             clusterId, count, firstPort == 0 ? null : firstPort, firstPort is null ? UsualBrokerPort : 0);
-        var console = new ReservedPorts(1, WantsUsualConsolePort(firstPort, count) ? UsualConsolePort : 0);
-        var cluster = new DemoCluster(layout, console, data is null ? directory : null);
+        var cluster = new DemoCluster(
+            layout,
+            Reserve(UsualConsolePort, firstPort, count),
+            Reserve(UsualRegistryPort, firstPort, count),
+            data is null ? directory : null);
         for (var id = 1; id <= count; id++)
         {
             var home = HomeOf(directory, id);
@@ -67,6 +76,7 @@ internal sealed class DemoCluster : IAsyncDisposable
                 .. layout.PropertiesOf(id),
                 $"log.dirs={Path.Combine(home, "data")}",
                 $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "")}",
+                $"schema.registry.listeners={(id == 1 ? cluster.RegistryAddress : "")}",
                 $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",
             ]);
@@ -111,15 +121,16 @@ internal sealed class DemoCluster : IAsyncDisposable
         _nodes.ForEach(node => node.Dispose());
         _layout.Dispose();
         _console.Dispose();
+        _registry.Dispose();
         if (_removed is not null && Directory.Exists(_removed))
         {
             Directory.Delete(_removed, recursive: true);
         }
     }
 
-    // Unless one of the nodes is to have it.
-    private static bool WantsUsualConsolePort(int? firstPort, int count) =>
-        firstPort != 0 && !(firstPort <= UsualConsolePort && UsualConsolePort < firstPort + (2 * count));
+    // The usual port, unless one of the nodes is to have it.
+    private static ReservedPorts Reserve(int usualPort, int? firstPort, int count) =>
+        new(1, firstPort == 0 || (firstPort <= usualPort && usualPort < firstPort + (2 * count)) ? 0 : usualPort);
 
     private static string HomeOf(string directory, int id) =>
         Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{id}"));

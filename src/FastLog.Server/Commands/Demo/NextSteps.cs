@@ -37,6 +37,7 @@ internal static class NextSteps
             Environment.NewLine,
             [
                 $"Console: {cluster.ConsoleAddress}",
+                $"Schema registry: {cluster.RegistryAddress}",
                 "Try in another terminal:",
                 .. address,
                 .. steps.Select(step => step.Why.Length == 0
