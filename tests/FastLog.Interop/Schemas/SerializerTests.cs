@@ -128,7 +128,8 @@ public sealed class SerializerTests(SerializerTests.Registry registry) : IClassF
         }
     }
 
-    private static SerializationContext ContextOf(string topic) => new(MessageComponentType.Value, topic, new Headers());
+    private static SerializationContext ContextOf(string topic) =>
+        new(MessageComponentType.Value, topic, new Headers());
 
     private static Task<T> ReadAsync<T>(IAsyncDeserializer<T> deserializer, Sent sent) =>
         deserializer.DeserializeAsync(Convert.FromHexString(sent.Hex), isNull: false, ContextOf(sent.Topic));
