@@ -2,6 +2,7 @@ using System.Net;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Forwarding;
+using FastLog.Broker.History;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Requests;
@@ -94,6 +95,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     /// <summary>The node inside, for what runs beside it.</summary>
     public ClusterNode Node => _node;
+
+    /// <summary>The last hour, for the console; null on a node that is only a controller.</summary>
+    public BrokerHistory? History => _clients?.History;
 
     /// <summary>The partitions led here; for tests.</summary>
     internal ReplicaRegistry Replicas => _node.Replicas;

@@ -5,6 +5,7 @@ using FastLog.Broker.Coordinators;
 using FastLog.Broker.Delayed;
 using FastLog.Broker.Fetching;
 using FastLog.Broker.Forwarding;
+using FastLog.Broker.History;
 using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Loggers;
 using FastLog.Broker.Producers;
@@ -72,6 +73,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
         Coordinators = new CoordinatorHost(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time);
+        History = new BrokerHistory(node, Coordinators, time);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));
         var quotas = new ClientQuotas(config.Quotas, time);
         node.Metadata.Published += delta => quotas.Follow(Quotas.In(delta.After));
@@ -138,6 +140,9 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
 
     /// <summary>The coordinators of groups, transactions and share partitions.</summary>
     public CoordinatorHost Coordinators { get; }
+
+    /// <summary>The last hour, for the console.</summary>
+    public BrokerHistory History { get; }
 
     /// <summary>What was done with requests.</summary>
     public RequestCounts Counts { get; }

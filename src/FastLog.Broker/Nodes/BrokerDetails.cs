@@ -9,8 +9,9 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Nodes;
 
 /// <summary>
-/// What a broker adds to DescribeCluster for those who ask: its connections and its last log lines. Tagged fields carry
-/// both, which Kafka and older releases pass over. Anybody may ask DescribeCluster, so these have rights of their own.
+/// What a broker adds to DescribeCluster for those who ask: its connections, its last log lines and its history. Tagged
+/// fields carry them, which Kafka and older releases pass over. Anybody may ask DescribeCluster, so these have rights
+/// of their own.
 /// </summary>
 internal sealed class BrokerDetails(ClientService broker)
 {
@@ -18,7 +19,8 @@ internal sealed class BrokerDetails(ClientService broker)
     public void AddTo(DescribeClusterResponse response, DescribeClusterRequest request, in RequestContext context)
     {
         if ((request.IncludeConnections && !Has(context, AclOperation.Describe, response))
-            || (request.IncludeLogLines && !Has(context, AclOperation.DescribeConfigs, response)))
+            || (request.IncludeLogLines && !Has(context, AclOperation.DescribeConfigs, response))
+            || (request.HistoryOfBroker >= 0 && !context.MayBeNode() && !Has(context, AclOperation.Describe, response)))
         {
             return;
         }
@@ -31,6 +33,18 @@ internal sealed class BrokerDetails(ClientService broker)
         foreach (var line in request.IncludeLogLines ? broker.Loggers.Recent?.ToArray() ?? [] : [])
         {
             response.LogLines.Add(line);
+        }
+
+        if (request.HistoryOfBroker >= 0)
+        {
+            var (traffic, disks) = broker.History.Of(request.HistoryOfBroker);
+            response.Traffic.AddRange(traffic.Where(point => point.AtMs > request.HistoryAfterMs));
+            response.Disks.AddRange(disks.AsSpan());
+        }
+
+        if (request.ActivityOfGroup is { } groupId)
+        {
+            AddActivity(response, groupId, context);
         }
     }
 
@@ -59,5 +73,35 @@ internal sealed class BrokerDetails(ClientService broker)
             (entry.ClientId, entry.RequestsCount) = (state.ClientId, state.RequestsCount);
             (entry.SoftwareName, entry.SoftwareVersion) = (state.SoftwareName, state.SoftwareVersion);
         }
+    }
+
+    private void AddActivity(DescribeClusterResponse response, string groupId, RequestContext context)
+    {
+        if (!context.Allows(AclOperation.Describe, AclResourceType.Group, groupId))
+        {
+            response.ErrorCode = ErrorCode.GroupAuthorizationFailed;
+            return;
+        }
+
+        var lags = broker.History.LagOf(groupId);
+        var seen = lags.Select(at => at.Known.Topics).Distinct().Where(all => all.Split(',').All(MaySee)).ToHashSet();
+        foreach (var (atMs, known) in lags.Where(at => seen.Contains(at.Known.Topics)))
+        {
+            response.Lags.Add(new() { AtMs = atMs, Lag = known.Lag, PartitionsCount = known.PartitionsCount });
+        }
+
+        foreach (var led in broker.Coordinators.Shares.Partitions.All.Where(led => led.Key.GroupId == groupId))
+        {
+            if (led.Measure() is { } figures && MaySee(figures.Topic))
+            {
+                var entry = response.Queues.Add();
+                (entry.Topic, entry.PartitionIndex) = (figures.Topic, led.Key.Partition);
+                (entry.InFlight, entry.DeadLettersWaiting) = (figures.AcquiredCount, figures.ArchivingCount);
+                (entry.Accepted, entry.Redelivered) = (figures.Counts.Accepted, figures.Counts.Redelivered);
+                entry.Archived = figures.Counts.Archived;
+            }
+        }
+
+        bool MaySee(string topic) => context.Allows(AclOperation.Describe, AclResourceType.Topic, topic);
     }
 }
