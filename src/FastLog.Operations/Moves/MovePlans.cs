@@ -84,6 +84,43 @@ public static class MovePlans
             : throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"there is no partition {partition}");
     }
 
+    /// <summary>Spreads a whole topic evenly over some brokers.</summary>
+    /// <param name="layout">The cluster.</param>
+    /// <param name="topic">The topic.</param>
+    /// <param name="brokerIds">The brokers; none for all that run and are not cordoned.</param>
+    /// <param name="replicasCount">Replicas of each partition; null for as many as it has.</param>
+    /// <exception cref="KafkaException">There is no such topic, or it cannot lie there.</exception>
+    public static Reassignment Spread(
+        ClusterLayout layout, string topic, IReadOnlyCollection<int> brokerIds, int? replicasCount)
+    {
+        var partitions = layout.Placed().Where(placed => placed.Partition.Topic == topic).ToList();
+        if (partitions.Count == 0)
+        {
+            throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"there is no topic {topic}");
+        }
+
+        var open = layout.Brokers.Where(broker => broker.IsOpen).ToList();
+        if (brokerIds.Except(open.Select(broker => broker.Id)).ToList() is [var refused, ..])
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidReplicaAssignment,
+                $"broker {refused} is unknown, down or cordoned: choose from "
+                + string.Join(", ", open.Select(broker => broker.Id)));
+        }
+
+        var brokers = open.Where(broker => brokerIds.Count == 0 || brokerIds.Contains(broker.Id)).ToList();
+        var needed = replicasCount ?? partitions.Max(placed => placed.Replicas.Count);
+        if (needed < 1 || needed > brokers.Count)
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidReplicationFactor,
+                $"a partition cannot have {needed} replicas on {brokers.Count} broker(s)");
+        }
+
+        var wanted = TopicPlanner.Plan(brokers, partitions, replicasCount);
+        return To(layout, wanted.ToDictionary(placed => placed.Partition, placed => placed.Replicas));
+    }
+
     private static Reassignment To(ClusterLayout layout, Dictionary<TopicAndPartition, IReadOnlyList<int>> wanted) =>
         new(false, [.. layout.Partitions
             .Where(item => wanted.ContainsKey(item.Partition))

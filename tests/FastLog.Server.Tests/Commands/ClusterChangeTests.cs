@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Hosting;
+using FastLog.Operations;
 using FastLog.Operations.Groups;
 using FastLog.Operations.Moves;
 using FastLog.Protocol;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;

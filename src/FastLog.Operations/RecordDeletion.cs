@@ -1,7 +1,6 @@
 using FastLog.Client;
-using FastLog.Operations;
 
-namespace FastLog.Server.Commands;
+namespace FastLog.Operations;
 
 /// <summary>One partition of which records are to go.</summary>
 /// <param name="Topic">The topic.</param>
@@ -10,13 +9,13 @@ namespace FastLog.Server.Commands;
 /// <param name="EndOffset">The one behind its last record.</param>
 /// <param name="NewStartOffset">Its first offset afterwards.</param>
 /// <param name="Error">Why it was not done, or null.</param>
-internal sealed record PartitionDeletion(
+public sealed record PartitionDeletion(
     string Topic, int Partition, long StartOffset, long EndOffset, long NewStartOffset, string? Error);
 
 /// <summary>Which records at the start of partitions are to go.</summary>
 /// <param name="Executed">Whether it was tried.</param>
 /// <param name="Partitions">The partitions.</param>
-internal sealed record RecordDeletion(bool Executed, IReadOnlyList<PartitionDeletion> Partitions)
+public sealed record RecordDeletion(bool Executed, IReadOnlyList<PartitionDeletion> Partitions)
 {
     /// <summary>Looks at the logs and works out what would go.</summary>
     /// <param name="admin">Whom to ask.</param>
