@@ -1,4 +1,5 @@
 using System.Net;
+using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Http;
 using FastLog.Security.Authorization;
@@ -16,6 +17,10 @@ public sealed record ConsoleNode(
 {
     /// <summary>Whether neither the page nor the API is served.</summary>
     public bool IsOff => Config.HttpConsoleMode == "off";
+
+    /// <summary>Takes the samples of the node's traffic, so that the consoles of other nodes can ask for them.
+    /// </summary>
+    public Action<TrafficSample>? OnTraffic { get; init; }
 
     internal bool IsReadOnly => Config.HttpConsoleMode == "read-only";
 

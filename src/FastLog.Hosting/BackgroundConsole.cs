@@ -71,6 +71,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         var node = new ConsoleNode(_config, server.EndPoints, () => AclImage.Of(server.Image).All)
         {
             SchemaRegistry = registry.OwnClient,
+            OnTraffic = sample => server.History?.AddTraffic(sample.AtMs, sample.ToFigures()),
         };
         foreach (var endPoint in EndPoints)
         {
@@ -128,6 +129,8 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         {
             await Task.Delay(delay, _stop.Token).ConfigureAwait(false);
             var metrics = server.AttachMetrics();
+            // Its end is not waited for: a sample may hang on a disk that does.
+            _ = node.IsOff ? null : server.History?.RunAsync(_log, _stop.Token);
             return await HttpConsole.StartAsync(sockets, metrics, _log, GuardOf(server), node, ProbesOf(metrics))
                 .ConfigureAwait(false);
         }

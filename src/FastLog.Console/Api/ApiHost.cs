@@ -50,12 +50,14 @@ internal sealed class ApiHost : IAsyncDisposable
             new ProducesResponseTypeMetadata(StatusCodes.Status400BadRequest, typeof(ApiError), ["application/json"]));
         SessionApi.Map(api);
         ClusterApi.Map(api);
+        BrokerApi.Map(api);
         ConfigApi.Map(api);
         TopicApi.Map(api);
         RecordApi.Map(api);
         MoveApi.Map(api);
         BalanceApi.Map(api);
         GroupApi.Map(api);
+        QueueApi.Map(api);
         SecurityApi.Map(api);
     }
 

@@ -94,7 +94,7 @@ internal static class ClusterApi
         session.Admin.ListConfigResourcesAsync(cancellationToken);
 
     // Metrics do not come through Kafka's protocol, so the broker is asked something that takes the same right.
-    private static Task CheckMayDescribeAsync(Session session, ConsoleNode node) => node.Config.Authorization.IsEnabled
+    public static Task CheckMayDescribeAsync(Session session, ConsoleNode node) => node.Config.Authorization.IsEnabled
         ? session.Admin.DescribeAclsAsync(new() { Principal = "User:" }, session.Ended)
         : Task.CompletedTask;
 }

@@ -17,7 +17,7 @@ internal sealed record GroupRow(
     string Id, string Type, string State, int? Members, IReadOnlyList<string> Topics, long? Lag, int Missing = 0);
 
 /// <summary>How far a group is in a partition. 'behindMs' is the age of the first record it has not read.
-/// 'problem' says why the end is not known.</summary>
+/// 'problem' says why the end is not known. 'inFlight' counts the records that a share group's members hold.</summary>
 internal sealed record LagRow(
     string Topic,
     int Partition,
@@ -26,10 +26,17 @@ internal sealed record LagRow(
     long? Lag,
     long? BehindMs,
     string? ClientId,
-    string? Problem);
+    string? Problem,
+    long? InFlight);
 
-/// <summary>A group with a page of its partitions, and its lag since it was first asked for.</summary>
-internal sealed record GroupState(GroupRow Group, Paged<LagRow> Partitions, IReadOnlyList<LagSample> History);
+/// <summary>What a share group does. The totals count from when each leader began to serve its partition.</summary>
+internal sealed record QueueState(
+    long InFlight, long DeadLettersWaiting, long Accepted, long Redelivered, long Archived);
+
+/// <summary>A group with a page of its partitions, and its lag in the last hour. The samples from before it was
+/// first asked for name no partitions. 'queue' is null unless a FastLog broker serves it as a share group.</summary>
+internal sealed record GroupState(
+    GroupRow Group, Paged<LagRow> Partitions, IReadOnlyList<LagSample> History, QueueState? Queue);
 
 /// <summary>Where a group's offsets are to go.</summary>
 internal sealed record ResetQuery(
@@ -59,17 +66,28 @@ internal static class GroupApi
         api.MapPost("/group/reset", ResetAsync);
     }
 
-    /// <summary>Lists groups with their lag.</summary>
+    /// <summary>Lists groups with their lag. 'sort' is name or lag.</summary>
     public static async Task<Paged<GroupRow>> ListAsync(
-        Session session, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+        Session session,
+        [AsParameters] PageQuery query,
+        string sort = "name",
+        CancellationToken cancellationToken = default)
     {
-        var page = query.Cut(await session.GroupsAsync(), group => group.GroupId);
-        return page.With(await Task.WhenAll(page.Items.Select(async group =>
+        var groups = sort switch
+        {
+            "name" => await session.GroupsAsync(),
+            "lag" => (await session.LagsAsync()).OrderByDescending(one => one.Lag).Select(one => one.Group),
+            _ => throw new FormatException("'sort' must be name or lag."),
+        };
+        var page = query.Cut(groups, group => group.GroupId);
+        var rows = await Task.WhenAll(page.Items.Select(async group =>
             await Optional.ReadAsync(
                 token => GroupLag.ReadAsync(session.Admin, group.GroupId, token), cancellationToken)
                 is { } lag
                 ? RowOf(lag)
-                : new GroupRow(group.GroupId, group.Type, group.State, null, [], null))));
+                : new GroupRow(group.GroupId, group.Type, group.State, null, [], null)));
+        // The page's own figures are newer than those that chose it.
+        return page.With(sort == "lag" ? rows.OrderByDescending(row => row.Lag) : rows.AsEnumerable());
     }
 
     /// <summary>Describes a group's lag: by partition, as time, and its samples after 'afterMs'.</summary>
@@ -81,6 +99,10 @@ internal static class GroupApi
         CancellationToken cancellationToken = default)
     {
         var lag = await GroupLag.ReadAsync(session.Admin, id, cancellationToken);
+        // The past is asked for once, and records in flight each time.
+        var asking = afterMs == 0 || lag.Group.Type == "share"
+            ? ReadActivityAsync(session.Admin, id, cancellationToken)
+            : Task.FromResult<List<GroupActivity>>([]);
         var page = query.Cut(lag.Partitions, partition => partition.Partition.ToString());
         var unread = page.Items.Where(item => item is { Lag: > 0, Committed: >= 0, End: not null })
             .ToDictionary(item => item.Partition, item => (item.Committed!.Value, item.End!.Value));
@@ -88,6 +110,10 @@ internal static class GroupApi
         var heads = await Optional.ReadAsync(
             token => RecordRanges.HeadsAsync(options, unread, 1, token), cancellationToken);
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var told = await asking;
+        var queues = told.SelectMany(activity => activity.Queues).DistinctBy(queue => queue.Partition)
+            .ToDictionary(queue => queue.Partition);
+        var history = LagHistory.Join(lag, told.SelectMany(activity => activity.Lags), session.Lags.Watch(lag, nowMs));
         return new(
             RowOf(lag),
             page.With(page.Items.Select(item => new LagRow(
@@ -98,8 +124,15 @@ internal static class GroupApi
                 item.Lag,
                 BehindMs(item),
                 item.Owner?.ClientId,
-                item.Problem))),
-            [.. session.Lags.Watch(lag, nowMs).Where(sample => sample.AtMs > afterMs)]);
+                item.Problem,
+                queues.GetValueOrDefault(item.Partition)?.InFlight))),
+            [.. history.Where(sample => sample.AtMs > afterMs)],
+            queues.Count == 0 ? null : new(
+                queues.Values.Sum(queue => queue.InFlight),
+                queues.Values.Sum(queue => queue.DeadLettersWaiting),
+                queues.Values.Sum(queue => queue.Accepted),
+                queues.Values.Sum(queue => queue.Redelivered),
+                queues.Values.Sum(queue => queue.Archived)));
 
         long? BehindMs(PartitionLag item) => item.Lag == 0 ? 0 : heads?.GetValueOrDefault(item.Partition) switch
         {
@@ -158,6 +191,13 @@ internal static class GroupApi
         await reset.ExecuteAsync(session.Admin, session.Ended);
         return TypedResults.NoContent();
     }
+
+    // Every broker may have a part: coordinators move, and a share group's partitions have several leaders.
+    private static async Task<List<GroupActivity>> ReadActivityAsync(
+        AdminClient admin, string id, CancellationToken cancellationToken) => await Optional.FromBrokersAsync(
+        (await admin.DescribeClusterAsync(cancellationToken)).Brokers.Select(broker => broker.NodeId),
+        (broker, token) => admin.DescribeGroupActivityAsync(id, broker, token),
+        cancellationToken);
 
     private static GroupRow RowOf(GroupLag lag) => new(
         lag.Group.GroupId,

@@ -13,13 +13,17 @@ namespace FastLog.WebConsole.Api;
 
 /// <summary>What is to be planned.</summary>
 internal sealed record PlanQuery(
-    [property: Description("balance, drain (a broker), leaders (the preferred ones), partition, or undo.")]
+    [property: Description("balance, drain (a broker), leaders (the preferred ones), partition, topic, or undo.")]
     string Plan,
     int? Broker = null,
     string? Topic = null,
     int? Partition = null,
     [property: Description("The partition's brokers, separated by commas. The first one will lead.")]
-    string Replicas = "");
+    string Replicas = "",
+    [property: Description("The brokers to spread the topic over, separated by commas; otherwise all.")]
+    string Brokers = "",
+    [property: Description("The topic's new replication factor; otherwise it stays.")]
+    int? Factor = null);
 
 /// <summary>What would move, and what each broker would hold afterwards.</summary>
 internal sealed record MovePlan(IReadOnlyList<PartitionMove> Partitions, IReadOnlyList<BrokerShare> Brokers);
@@ -36,8 +40,9 @@ internal sealed record MoveRequest(
 /// <summary>The reassignment that this session began last, with the first reason why a part of it failed.</summary>
 internal sealed record LastMove(bool Running, int Partitions, int Failed, long CopyBytes, string? Error);
 
-/// <summary>The partitions that are moving, whoever moves them, and what they still have to copy.</summary>
-internal sealed record MovesState(Paged<PartitionMove> Moving, long CopyBytes, LastMove? Last);
+/// <summary>The partitions that are moving, whoever moves them, and what they still have to copy. The forecast comes
+/// from the requests of the last 30 seconds, and is null until they have seen progress.</summary>
+internal sealed record MovesState(Paged<PartitionMove> Moving, long CopyBytes, LastMove? Last, CopyForecast? Forecast);
 
 /// <summary>Moving replicas and leaders. A request that lists all topics has a client of its own.</summary>
 internal static class MoveApi
@@ -63,12 +68,14 @@ internal static class MoveApi
         }
 
         var failed = last?.Moves.Partitions.Where(move => move.Error is not null).ToList() ?? [];
-        return new(query.Cut(moving.Partitions, move => move.Topic), BytesOf(moving), last is null ? null : new(
+        var lastMove = last is null ? null : new LastMove(
             last.Running,
             last.Moves.Partitions.Count,
             failed.Count,
             BytesOf(last.Moves),
-            last.Error ?? failed.Select(move => $"{move.Topic}-{move.Partition}: {move.Error}").FirstOrDefault()));
+            last.Error ?? failed.Select(move => $"{move.Topic}-{move.Partition}: {move.Error}").FirstOrDefault());
+        var forecast = session.CopyRate.Add(Environment.TickCount64, BytesOf(moving));
+        return new(query.Cut(moving.Partitions, move => move.Topic), BytesOf(moving), lastMove, forecast);
 
         static long BytesOf(Reassignment moves) => moves.Partitions.Sum(move => Math.Max(0, move.CopyBytes));
     }
@@ -86,14 +93,20 @@ internal static class MoveApi
             { Plan: "undo" } => MovePlans.Undo(layout, session.Move.Last?.Moves.Partitions ?? []),
             { Plan: "partition", Topic: { } topic, Partition: { } partition } =>
                 MovePlans.Place(layout, new(topic, partition), [.. query.Replicas.Split(',').Select(BrokerOf)]),
+            { Plan: "topic", Topic: { } topic } => MovePlans.Spread(
+                layout,
+                topic,
+                [.. query.Brokers.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(BrokerOf)],
+                query.Factor),
             _ => throw new FormatException(
-                "'plan' must be balance, leaders, undo, drain with a broker, or partition with topic and partition."),
+                "'plan' must be balance, leaders, undo, drain with a broker, topic with a topic, or partition with "
+                + "topic and partition."),
         };
         return new(plan.Partitions, layout.SharesAfter(plan.Partitions));
 
         static int BrokerOf(string text) => int.TryParse(text, out var id)
             ? id
-            : throw new FormatException("Replicas are broker ids, separated by commas.");
+            : throw new FormatException("Replicas and brokers are broker ids, separated by commas.");
     }
 
     /// <summary>Begins the moves of a plan. It is refused if one of its partitions has moved since.</summary>

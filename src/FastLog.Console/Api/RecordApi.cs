@@ -23,7 +23,8 @@ internal sealed record RecordRequest(
 internal static class RecordApi
 {
     private const int ReadersMax = 16;
-    private const string JsonLines = "application/x-ndjson";
+    private const int ExportRecordsMax = 100_000;
+    private const string JsonLines = RecordExport.JsonLines;
     private const string Bytes = "application/octet-stream";
 
     private static readonly SemaphoreSlim Readers = new(ReadersMax);
@@ -33,6 +34,7 @@ internal static class RecordApi
         api.MapPost("/topics/{topic}/records", ProduceAsync);
         var reading = api.MapGroup("/topics/{topic}/records").AddEndpointFilter(BoundAsync);
         reading.MapGet("", ReadAsync).Produces<ScanStep>(contentType: JsonLines);
+        reading.MapGet("/export", ExportAsync).Produces<ShownRecord>(contentType: JsonLines);
         reading.MapGet("/{partition}/{offset}/{part}", DownloadAsync).Produces<Stream>(contentType: Bytes);
     }
 
@@ -60,32 +62,55 @@ internal static class RecordApi
         }
     }
 
+    /// <summary>Gives all records that a query finds, uncut, as 'jsonl' or 'csv': each partition from its oldest on,
+    /// and at most 100,000. If records are missing, the last lines say why.</summary>
+    public static async Task ExportAsync(
+        Session session, [AsParameters] RecordQuery query, HttpContext context, string format = "jsonl")
+    {
+        query.Check();
+        ApiException.Require(query.From != "tail", "A tail has no end, so it cannot be downloaded.");
+        var (export, response) = (RecordExport.Of(format), context.Response);
+        var all = query with { From = query.GoesBack() ? "oldest" : query.From ?? "oldest", Limit = ExportRecordsMax };
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.Ended);
+        var last = new ScanStep([]);
+        try
+        {
+            await new RecordScan(session, all, WriteAsync, isDownload: true).RunAsync(stop.Token);
+        }
+        catch (KafkaException e) when (response.HasStarted)
+        {
+            last = last with { Error = e.Message };
+        }
+
+        var ending = last.Error ?? (last.Next is null ? null : $"a download has at most {ExportRecordsMax} records");
+        foreach (var note in (last.Missing ?? []).Append(ending).OfType<string>())
+        {
+            await response.WriteAsync(export.Note(note), stop.Token);
+        }
+
+        async Task WriteAsync(ScanStep step)
+        {
+            if (!response.HasStarted)
+            {
+                // The topic exists by now, so its name has only letters, digits, dots, dashes and underscores.
+                response.Headers.ContentDisposition = $"attachment; filename=\"{query.Topic}.{format}\"";
+                response.ContentType = export.ContentType;
+                await response.WriteAsync(export.Head, stop.Token);
+            }
+
+            last = step;
+            await response.WriteAsync(string.Concat(step.Records.Select(export.Line)), stop.Token);
+        }
+    }
+
     /// <summary>Gives all bytes of a record's 'key' or 'value'.</summary>
     public static async Task<IResult> DownloadAsync(
         Session session, string topic, int partition, long offset, string part, CancellationToken cancellationToken)
     {
         ApiException.Require(part is "key" or "value", "A record's 'key' or 'value' can be downloaded.");
-        var query = new RecordQuery(topic, "offset", offset, Partition: partition);
-        query.Check();
-        var (ranges, survey) = await RecordRanges.FindAsync(
-            session.Admin, query, IsolationLevel.ReadUncommitted, goesBack: false, cancellationToken);
-        survey.RequireAll();
-        await using var reader = new RangeReader(session.Options, ranges);
-        byte[]? bytes = null;
-        while (!reader.IsDone)
-        {
-            await reader.ReadAsync(
-                (_, record) =>
-                {
-                    bytes = record.Offset == offset ? (part == "key" ? record.Key : record.Value).ToArray() : null;
-                    return false;
-                },
-                cancellationToken);
-        }
-
-        return bytes is null
-            ? throw new ApiException(StatusCodes.Status404NotFound, $"{topic}-{partition} has no record at {offset}.")
-            : Results.File(bytes, Bytes, $"{topic}-{partition}-{offset}.{part}");
+        var record = await FindAsync(session, topic, partition, offset, cancellationToken);
+        var bytes = (part == "key" ? record.Key : record.Value)?.ToArray() ?? [];
+        return Results.File(bytes, Bytes, $"{topic}-{partition}-{offset}.{part}");
     }
 
     /// <summary>Writes one record, and answers when all in-sync replicas have it.</summary>
@@ -95,17 +120,7 @@ internal static class RecordApi
         // A producer would create a topic that is not there.
         await PartitionLookup.FindAsync(
             session.Admin, [(topic, record.Partition is { } only ? [only] : [])], session.Ended);
-        var options = session.Options;
-        await using var producer = new Producer(new ProducerOptions
-        {
-            BootstrapServers = options.BootstrapServers,
-            ClientId = options.ClientId,
-            Security = options.Security,
-            LingerMs = 0,
-            RequestTimeoutMs = options.RequestTimeoutMs,
-            DeliveryTimeoutMs = options.RequestTimeoutMs,
-            MaxBlockMs = options.RequestTimeoutMs,
-        });
+        await using var producer = session.NewProducer();
         return await producer.ProduceAsync(
             topic,
             new ProducerRecord
@@ -118,14 +133,33 @@ internal static class RecordApi
             session.Ended);
     }
 
-    private static ReadOnlyMemory<byte>? BytesOf(string? text, bool isHex) => text is null
-        ? default(ReadOnlyMemory<byte>?)
-        : isHex ? Convert.FromHexString(string.Concat(text.Split())) : Encoding.UTF8.GetBytes(text);
+    /// <summary>One record, whole.</summary>
+    public static async Task<ConsumedRecord> FindAsync(
+        Session session, string topic, int partition, long offset, CancellationToken cancellationToken)
+    {
+        var query = new RecordQuery(topic, "offset", offset, Partition: partition);
+        query.Check();
+        var (ranges, survey) = await RecordRanges.FindAsync(
+            session.Admin, query, IsolationLevel.ReadUncommitted, goesBack: false, cancellationToken);
+        survey.RequireAll();
+        await using var reader = new RangeReader(session.Options, ranges);
+        ConsumedRecord? found = null;
+        while (!reader.IsDone)
+        {
+            await reader.ReadAsync(
+                (_, record) =>
+                {
+                    found = record.Offset == offset ? ConsumedRecord.From(topic, partition, default, record) : null;
+                    return false;
+                },
+                cancellationToken);
+        }
 
-    private static RecordHeader HeaderOf(string key, string? value) =>
-        new(Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));
+        return found
+            ?? throw new ApiException(StatusCodes.Status404NotFound, $"{topic}-{partition} has no record at {offset}.");
+    }
 
-    private static async ValueTask<object?> BoundAsync(
+    public static async ValueTask<object?> BoundAsync(
         EndpointFilterInvocationContext call, EndpointFilterDelegate next)
     {
         if (!await Readers.WaitAsync(0))
@@ -143,4 +177,11 @@ internal static class RecordApi
             Readers.Release();
         }
     }
+
+    private static ReadOnlyMemory<byte>? BytesOf(string? text, bool isHex) => text is null
+        ? default(ReadOnlyMemory<byte>?)
+        : isHex ? Convert.FromHexString(string.Concat(text.Split())) : Encoding.UTF8.GetBytes(text);
+
+    private static RecordHeader HeaderOf(string key, string? value) =>
+        new(Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));
 }

@@ -30,6 +30,9 @@ internal sealed record PartitionRow(
 /// <summary>A topic with a page of its partitions.</summary>
 internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions);
 
+/// <summary>A group that reads a topic, and its lag in that topic; null when it is not known.</summary>
+internal sealed record ConsumerRow(string Id, string Type, string State, long? Lag);
+
 /// <summary>Topics and their partitions.</summary>
 internal static class TopicApi
 {
@@ -42,10 +45,12 @@ internal static class TopicApi
         api.MapGet("/topics/{topic}", DescribeAsync);
         api.MapDelete("/topics/{topic}", DeleteAsync);
         api.MapPost("/topics/{topic}/partitions", AddPartitionsAsync);
+        api.MapGet("/topics/{topic}/consumers", ConsumersAsync);
+        api.MapDelete("/topics/{topic}/records", EmptyAsync);
     }
 
-    /// <summary>Lists topics. 'show' is user, all, under-replicated or offline; 'sort' is name, size or partitions.
-    /// </summary>
+    /// <summary>Lists topics. 'show' is user, all, under-replicated or offline; 'sort' is name, size, partitions,
+    /// records or rate. A rate is that since the list was read before, so the first answer has none.</summary>
     public static async Task<Paged<TopicRow>> ListAsync(
         Session session, [AsParameters] PageQuery query, string show = "user", string sort = "name")
     {
@@ -57,13 +62,16 @@ internal static class TopicApi
             "offline" => topic => topic.Offline > 0,
             _ => throw new FormatException("'show' must be user, all, under-replicated or offline."),
         };
-        var topics = (await session.ClusterAsync()).Topics.Where(isShown);
+        var view = await session.ClusterAsync();
+        var topics = view.Topics.Where(isShown).Select((await session.ActivityAsync()).AddTo);
         var sorted = sort switch
         {
             "name" => topics,
             "size" => topics.OrderByDescending(topic => topic.SizeBytes),
             "partitions" => topics.OrderByDescending(topic => topic.Partitions),
-            _ => throw new FormatException("'sort' must be name, size or partitions."),
+            "records" => topics.OrderByDescending(topic => topic.Records),
+            "rate" => topics.OrderByDescending(topic => topic.RecordsPerSecond),
+            _ => throw new FormatException("'sort' must be name, size, partitions, records or rate."),
         };
         return query.Cut(sorted, topic => topic.Name);
     }
@@ -104,6 +112,29 @@ internal static class TopicApi
         InternalTopics.Protect(topic, force, Force);
         await session.Admin.DeleteTopicAsync(topic, session.Ended);
         return TypedResults.NoContent();
+    }
+
+    /// <summary>Lists the groups that read a topic or have offsets in it, the most lag first.</summary>
+    public static async Task<Paged<ConsumerRow>> ConsumersAsync(
+        Session session, string topic, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+    {
+        await session.Admin.DescribeTopicAsync(topic, cancellationToken);
+        return query.Cut(
+            from surveyed in await session.LagsAsync()
+            where surveyed.Topics.ContainsKey(topic)
+            let listed = surveyed.Group
+            orderby surveyed.Topics[topic] descending
+            select new ConsumerRow(listed.GroupId, listed.Type, listed.State, surveyed.Topics[topic]),
+            row => row.Id);
+    }
+
+    /// <summary>Deletes all records of a topic and keeps the topic; of an internal one only with 'force'. A partition
+    /// that fails says so in its 'error'. Nothing is deleted while a partition is offline.</summary>
+    public static async Task<RecordDeletion> EmptyAsync(Session session, string topic, bool force = false)
+    {
+        InternalTopics.Protect(topic, force, Force);
+        var plan = await RecordDeletion.PlanAsync(session.Admin, (topic, []), StartPosition.Latest, session.Ended);
+        return await plan.ExecuteAsync(session.Admin, session.Ended);
     }
 
     /// <summary>Adds partitions to a topic; to an internal one only with 'force'.</summary>

@@ -7,15 +7,22 @@ namespace FastLog.WebConsole.Browsing;
 /// <summary>Which records of a topic are asked for.</summary>
 internal sealed record RecordQuery(
     string Topic,
-    [property: Description("newest, oldest, offset, time, or tail for what is written from now on.")]
-    string From = "newest",
+    [property: Description(
+        "newest, oldest, offset, time, or tail for what is written from now on. Unless it is given, a search begins "
+        + "at the oldest record, and a page at the newest.")]
+    string? From = null,
     [property: Description("The offset, or the time in ms since 1970, to begin at.")]
     long At = 0,
+    [property: Description("The time in ms since 1970 before which records are left out.")]
+    long? Since = null,
     [property: Description("The time in ms since 1970 to end before.")]
     long? Until = null,
     int? Partition = null,
-    [property: Description("Text that a record must contain; case-sensitive.")]
+    [property: Description("Text that a record must contain, or with 'field' the value that the field must have.")]
     string? Search = null,
+    [property: Description("A path in JSON, as customer.id, or a header's name. Alone it finds records that have it.")]
+    string? Field = null,
+    bool IgnoreCase = false,
     [property: Description("Where to search: any, key, value or header.")]
     string In = "any",
     [property: Description("Whether open and aborted transactions are left out.")]
@@ -29,15 +36,20 @@ internal sealed record RecordQuery(
     public static string? CursorOf(IEnumerable<(int Partition, long Offset)> positions) =>
         string.Join('_', positions.Select(at => $"{at.Partition}.{at.Offset}")) is { Length: > 0 } text ? text : null;
 
+    public bool Searches() => !string.IsNullOrEmpty(Search) || !string.IsNullOrEmpty(Field);
+
+    public bool GoesBack() => From == "newest" || (From is null && !Searches());
+
     public void Check()
     {
         ApiException.Require(
-            From is "newest" or "oldest" or "offset" or "time" or "tail",
+            From is null or "newest" or "oldest" or "offset" or "time" or "tail",
             "'from' must be newest, oldest, offset, time or tail.");
         ApiException.Require(In is "any" or "key" or "value" or "header", "'in' must be any, key, value or header.");
         ApiException.Require(Limit is > 0 and <= LimitMax, $"'limit' must be from 1 to {LimitMax}.");
         ApiException.Require(
-            At >= 0 && Until is not < 0 && Partition is not < 0, "Offsets, times and partitions cannot be below 0.");
+            At >= 0 && Since is not < 0 && Until is not < 0 && Partition is not < 0,
+            "Offsets, times and partitions cannot be below 0.");
     }
 
     /// <summary>Where each partition goes on; one that is not named has no more records.</summary>

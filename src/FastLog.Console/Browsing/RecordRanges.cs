@@ -21,8 +21,8 @@ internal static class RecordRanges
             .Select(found => found.Partition)
             .Where(partition => cursor?.ContainsKey(partition.Partition) ?? true);
         var survey = new OffsetSurvey(admin, partitions, isolation);
-        var firsts = await AskAsync(
-            query.From == "time" ? StartPosition.AtTimestamp(query.At) : StartPosition.Earliest);
+        var sinceMs = query.From == "time" ? Math.Max(query.At, query.Since ?? 0) : query.Since;
+        var firsts = await AskAsync(sinceMs is { } since ? StartPosition.AtTimestamp(since) : StartPosition.Earliest);
         var ends = await AskAsync(StartPosition.Latest);
         var untils = query.Until is { } until ? await AskAsync(StartPosition.AtTimestamp(until)) : ends;
         return (survey.Available.ToDictionary(partition => partition, RangeOf), survey);

@@ -1,6 +1,4 @@
-using System.Text;
 using FastLog.Client;
-using FastLog.Records;
 using FastLog.WebConsole.Sessions;
 
 namespace FastLog.WebConsole.Browsing;
@@ -22,25 +20,36 @@ internal sealed record ScanStep(
     string? Error = null,
     IReadOnlyList<string>? Missing = null);
 
-/// <summary>Answers a query for records step by step: a page, a search or a tail.</summary>
-internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanStep, Task> send)
+/// <summary>Answers a query for records step by step: a page, a search, a tail or a download.</summary>
+internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanStep, Task> send, bool isDownload = false)
 {
     private const int ProgressPeriodMs = 200;
     private const int TailPeriodMs = 1_000;
+    private const int SearchMsMax = 60_000;
+    private const int WindowOffsetsMin = 256;
+    private const int WindowOffsetsMax = 1 << 20;
+    private const int QuickWindowMs = 500;
 
-    private readonly byte[] _search = Encoding.UTF8.GetBytes(query.Search ?? "");
+    private readonly long _startedAtMs = Environment.TickCount64;
+    private readonly RecordPicker _picker = new(query, isDownload);
     private readonly ConsumerOptions _options = session.Options with
     {
         IsolationLevel = query.Committed ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted,
     };
 
-    public Task RunAsync(CancellationToken cancellationToken) =>
-        query.From == "tail" ? TailAsync(cancellationToken) : PageAsync(cancellationToken);
+    private long _sentAtMs;
+
+    // A download has no cursor to go on from, and ends with its limit or when the browser hangs up.
+    private bool HasTime => isDownload || Environment.TickCount64 - _startedAtMs < SearchMsMax;
+
+    public Task RunAsync(CancellationToken cancellationToken) => query.From == "tail" ? TailAsync(cancellationToken)
+        : query.Searches() && query.GoesBack() ? SearchBackAsync(cancellationToken)
+        : PageAsync(cancellationToken);
 
     private async Task PageAsync(CancellationToken cancellationToken)
     {
-        var searches = _search.Length > 0;
-        var goesBack = query.From == "newest" && !searches;
+        var searches = query.Searches() || isDownload;
+        var goesBack = query.GoesBack();
         var (all, missing) = await FindRangesAsync(goesBack, cancellationToken);
         var ranges = searches ? all
             : goesBack ? await RecordRanges.NewestAsync(_options, all, query.Limit, cancellationToken)
@@ -48,24 +57,56 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
         var total = ranges.Values.Sum(range => range.End - range.First);
         await using var reader = new RangeReader(_options, ranges);
         var left = query.Limit;
-        for (var sentAtMs = 0L; left > 0 && !reader.IsDone;)
+        while (left > 0 && !reader.IsDone && (HasTime || !searches))
         {
-            var found = await FindAsync(reader, left, cancellationToken);
+            var found = await _picker.PickAsync(reader, left, cancellationToken);
             left -= found.Count;
-            if (found.Count > 0 || Environment.TickCount64 - sentAtMs >= ProgressPeriodMs)
+            if (IsWorthSending(found))
             {
                 await send(new(found, reader.OffsetsRead, total, searches ? Next() : null, Missing: missing));
-                sentAtMs = Environment.TickCount64;
             }
         }
 
-        await send(new([], reader.OffsetsRead, total, left == 0 ? Next() : null, Missing: missing));
+        await send(new([], reader.OffsetsRead, total, left == 0 || searches ? Next() : null, Missing: missing));
 
         string? Next() => RecordQuery.CursorOf(
             from range in all
             let offset = goesBack ? ranges[range.Key].First : reader.Positions[range.Key]
             where goesBack ? offset > range.Value.First : offset < range.Value.End
             select (range.Key.Partition, offset));
+    }
+
+    private async Task SearchBackAsync(CancellationToken cancellationToken)
+    {
+        var (all, missing) = await FindRangesAsync(goesBack: true, cancellationToken);
+        var total = all.Values.Sum(range => range.End - range.First);
+        var search = new BackwardSearch(
+            all.Select(range => (range.Key.Partition, range.Value.First, range.Value.End)), query.Limit);
+        _picker.OnRead = search.See;
+        var step = new ScanStep([], 0, total, RecordQuery.CursorOf(search.Cursor), Missing: missing);
+        for (var size = WindowOffsetsMin; HasTime && search.NextWindows(size) is { Count: > 0 } windows;)
+        {
+            var startedAtMs = Environment.TickCount64;
+            await using var reader = new RangeReader(_options, windows.ToDictionary(
+                window => new TopicAndPartition(query.Topic, window.Partition), window => (window.First, window.End)));
+            while (!reader.IsDone)
+            {
+                (await _picker.PickAsync(reader, int.MaxValue, cancellationToken)).ForEach(search.Add);
+                if (IsWorthSending([]))
+                {
+                    await send(step with { Scanned = step.Scanned + reader.OffsetsRead });
+                }
+            }
+
+            var found = search.Take();
+            var next = RecordQuery.CursorOf(search.Cursor);
+            step = step with { Scanned = step.Scanned + reader.OffsetsRead, Next = next };
+            await send(step with { Records = found });
+            // Large windows waste less of a fetch, and small ones show a match sooner.
+            size = Environment.TickCount64 - startedAtMs < QuickWindowMs ? Math.Min(4 * size, WindowOffsetsMax) : size;
+        }
+
+        await send(step);
     }
 
     // Nobody reads more than a page a second. Beyond that the tail pauses and starts again at the end, so that watching
@@ -80,7 +121,7 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
             {
                 for (var (count, sinceMs) = (0, 0L); count < query.Limit;)
                 {
-                    var found = await FindAsync(reader, query.Limit, cancellationToken);
+                    var found = await _picker.PickAsync(reader, query.Limit, cancellationToken);
                     if (Environment.TickCount64 - sinceMs >= TailPeriodMs)
                     {
                         (count, sinceMs) = (0, Environment.TickCount64);
@@ -111,36 +152,10 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
         return (ranges, [.. survey.Missing.Select(partition => partition.Message!)]);
     }
 
-    private async Task<List<ShownRecord>> FindAsync(RangeReader reader, int count, CancellationToken cancellationToken)
+    private bool IsWorthSending(List<ShownRecord> found)
     {
-        List<ShownRecord> found = [];
-        await reader.ReadAsync(
-            (partition, record) =>
-            {
-                if (_search.Length == 0 || Matches(record))
-                {
-                    found.Add(ShownRecord.Of(partition.Partition, record));
-                }
-
-                return found.Count < count;
-            },
-            cancellationToken);
-        return found;
+        var isDue = found.Count > 0 || Environment.TickCount64 - _sentAtMs >= ProgressPeriodMs;
+        _sentAtMs = isDue ? Environment.TickCount64 : _sentAtMs;
+        return isDue;
     }
-
-    private bool Matches(in RecordView record)
-    {
-        foreach (var header in record.Headers)
-        {
-            if (Matches("header", header.Key) || Matches("header", header.Value))
-            {
-                return true;
-            }
-        }
-
-        return Matches("key", record.Key) || Matches("value", record.Value);
-    }
-
-    private bool Matches(string part, ReadOnlySpan<byte> bytes) =>
-        (query.In == "any" || query.In == part) && bytes.IndexOf(_search) >= 0;
 }

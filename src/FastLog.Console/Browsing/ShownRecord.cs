@@ -37,22 +37,24 @@ internal sealed record ShownRecord(
     private const int HeaderBytesMax = 1024;
     private const int HeadersMax = 100;
 
-    public static ShownRecord Of(int partition, in RecordView record)
+    public static ShownRecord Of(int partition, in RecordView record, bool isWhole)
     {
+        var (bytesMax, headerBytesMax, headersMax) =
+            isWhole ? (int.MaxValue, int.MaxValue, int.MaxValue) : (BytesMax, HeaderBytesMax, HeadersMax);
         List<ShownHeader> headers = [];
-        for (var all = record.Headers; headers.Count < HeadersMax && all.MoveNext();)
+        for (var all = record.Headers; headers.Count < headersMax && all.MoveNext();)
         {
             headers.Add(new(
-                ShownBytes.Of(all.Current.Key, HeaderBytesMax),
-                all.Current.ValueIsNull ? null : ShownBytes.Of(all.Current.Value, HeaderBytesMax)));
+                ShownBytes.Of(all.Current.Key, headerBytesMax),
+                all.Current.ValueIsNull ? null : ShownBytes.Of(all.Current.Value, headerBytesMax)));
         }
 
         return new(
             partition,
             record.Offset,
             record.TimestampMs,
-            record.KeyIsNull ? null : ShownBytes.Of(record.Key, BytesMax),
-            record.ValueIsNull ? null : ShownBytes.Of(record.Value, BytesMax),
+            record.KeyIsNull ? null : ShownBytes.Of(record.Key, bytesMax),
+            record.ValueIsNull ? null : ShownBytes.Of(record.Value, bytesMax),
             record.HeaderCount,
             headers);
     }

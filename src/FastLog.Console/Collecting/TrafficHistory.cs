@@ -1,19 +1,8 @@
+using FastLog.Client;
 using FastLog.WebConsole.Exposition;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.WebConsole.Collecting;
-
-/// <summary>What the node did in the seconds before a moment. A latency is null when nothing was measured.</summary>
-internal sealed record TrafficSample(
-    long AtMs,
-    double ReceivedBytesPerSecond,
-    double SentBytesPerSecond,
-    double ProducesPerSecond,
-    double CommitsPerSecond,
-    double? ProduceMsP50,
-    double? ProduceMsP99,
-    double? CommitMsP50,
-    double? CommitMsP99);
 
 /// <summary>The node's last hour. A sample costs the same however many topics and groups there are.</summary>
 internal sealed class TrafficHistory : IAsyncDisposable
@@ -39,6 +28,9 @@ internal sealed class TrafficHistory : IAsyncDisposable
         _before = Read();
         _timer = time.CreateTimer(_ => Sample(), null, Period, Period);
     }
+
+    /// <summary>Hears of each sample.</summary>
+    public Action<TrafficSample>? OnSample { get; init; }
 
     public IReadOnlyList<TrafficSample> After(long atMs)
     {
@@ -87,7 +79,7 @@ internal sealed class TrafficHistory : IAsyncDisposable
             var seconds = Math.Max(1, _time.GetElapsedTime(_before.Timestamp, now.Timestamp).TotalSeconds);
             var produces = Add(now.Produces, _before.Produces, -1);
             var commits = Add(now.Commits, _before.Commits, -1);
-            _samples.Enqueue(new(
+            var sample = new TrafficSample(
                 _time.GetUtcNow().ToUnixTimeMilliseconds(),
                 Math.Round((now.ReceivedBytes - _before.ReceivedBytes) / seconds),
                 Math.Round((now.SentBytes - _before.SentBytes) / seconds),
@@ -96,7 +88,9 @@ internal sealed class TrafficHistory : IAsyncDisposable
                 QuantileMs(produces, 0.5),
                 QuantileMs(produces, 0.99),
                 QuantileMs(commits, 0.5),
-                QuantileMs(commits, 0.99)));
+                QuantileMs(commits, 0.99));
+            _samples.Enqueue(sample);
+            OnSample?.Invoke(sample);
             _before = now;
             if (_samples.Count > SamplesMax)
             {

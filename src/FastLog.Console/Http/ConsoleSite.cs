@@ -17,7 +17,7 @@ internal sealed class ConsoleSite : IAsyncDisposable
 
     public ConsoleSite(ConsoleNode node, MetricsCollector collector, object scope, ILogger logger)
     {
-        _history = new TrafficHistory(collector, scope, logger, TimeProvider.System);
+        _history = new TrafficHistory(collector, scope, logger, TimeProvider.System) { OnSample = node.OnTraffic };
         _api = new(() => Task.Run(() => ApiHost.StartAsync(node, collector, _history, logger)));
     }
 

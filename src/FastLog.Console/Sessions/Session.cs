@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using FastLog.Client;
+using FastLog.Operations.Groups;
+using FastLog.Operations.Moves;
 using FastLog.WebConsole.Api;
 using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Http;
@@ -15,10 +17,14 @@ internal sealed class Session(string? user, ConsumerOptions options)
 {
     private readonly Cached<ClusterView> _cluster = new(view => view.PartitionsCount);
     private readonly Cached<IReadOnlyList<GroupListing>> _groups = new(groups => groups.Count);
+    private readonly Cached<IReadOnlyList<SurveyedGroup>> _lags = new(groups => groups.Count);
+    private readonly Cached<TopicActivity> _activity = new(activity => activity.Cost);
 
     // A client remembers the topics that it has listed, which would slow down every later request of Admin.
     private readonly AdminClient _listing = new(options);
+    private readonly AdminClient _surveying = new(options);
     private readonly CancellationTokenSource _ended = new();
+    private TopicActivity? _lastActivity;
 
     public string? User => user;
 
@@ -31,6 +37,8 @@ internal sealed class Session(string? user, ConsumerOptions options)
     public LagHistory Lags { get; } = new();
 
     public BackgroundMove Move { get; } = new(options);
+
+    public CopyRate CopyRate { get; } = new();
 
     public CancellationToken Ended => _ended.Token;
 
@@ -46,11 +54,31 @@ internal sealed class Session(string? user, ConsumerOptions options)
     public Task<IReadOnlyList<GroupListing>> GroupsAsync() =>
         _groups.GetAsync(() => Admin.ListGroupsAsync(cancellationToken: Ended));
 
+    public Task<IReadOnlyList<SurveyedGroup>> LagsAsync() =>
+        _lags.GetAsync(() => GroupSurvey.ReadAsync(_surveying, Ended));
+
+    public Task<TopicActivity> ActivityAsync() => _activity.GetAsync(async () => _lastActivity =
+        await TopicActivity.ReadAsync(_surveying, (await ClusterAsync()).Metadata, _lastActivity, Ended));
+
+    /// <summary>A producer that answers within the time of a request.</summary>
+    public Producer NewProducer() => new(new ProducerOptions
+    {
+        BootstrapServers = options.BootstrapServers,
+        ClientId = options.ClientId,
+        Security = options.Security,
+        LingerMs = 0,
+        RequestTimeoutMs = options.RequestTimeoutMs,
+        DeliveryTimeoutMs = options.RequestTimeoutMs,
+        MaxBlockMs = options.RequestTimeoutMs,
+    });
+
     /// <summary>Has the lists read again, since the user has changed something.</summary>
     public void Expire()
     {
         _cluster.Expire();
         _groups.Expire();
+        _lags.Expire();
+        _activity.Expire();
     }
 
     public async ValueTask DisposeAsync()
@@ -58,5 +86,6 @@ internal sealed class Session(string? user, ConsumerOptions options)
         await _ended.CancelAsync();
         await Admin.DisposeAsync();
         await _listing.DisposeAsync();
+        await _surveying.DisposeAsync();
     }
 }

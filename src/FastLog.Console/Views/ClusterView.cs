@@ -3,9 +3,18 @@ using FastLog.Operations.Moves;
 
 namespace FastLog.WebConsole.Views;
 
-/// <summary>A topic in the list. Its size counts one replica of each partition, and is null when unknown.</summary>
+/// <summary>A topic in the list. Its size counts one replica of each partition. Its records are counted by their
+/// offsets, so compaction and transactions make them look more. What is not known is null.</summary>
 internal sealed record TopicRow(
-    string Name, bool Internal, int Partitions, int Replicas, int UnderReplicated, int Offline, long? SizeBytes);
+    string Name,
+    bool Internal,
+    int Partitions,
+    int Replicas,
+    int UnderReplicated,
+    int Offline,
+    long? SizeBytes,
+    long? Records = null,
+    double? RecordsPerSecond = null);
 
 /// <summary>A broker, and what it holds of the topics that the user may see.</summary>
 internal sealed record BrokerRow(
@@ -14,8 +23,9 @@ internal sealed record BrokerRow(
 /// <summary>A log directory and its file system.</summary>
 internal sealed record DiskRow(int Broker, string Path, bool Online, long LogBytes, long TotalBytes, long FreeBytes);
 
-/// <summary>A voter of the metadata quorum, and how many records it is behind.</summary>
-internal sealed record ControllerRow(int Id, bool Leader, long? Lag);
+/// <summary>A voter of the metadata quorum, and how many records it is behind. It is offline when the leader has
+/// not heard from it for some seconds.</summary>
+internal sealed record ControllerRow(int Id, bool Leader, long? Lag, bool Offline);
 
 /// <summary>The whole cluster as one user sees it. Disks and controllers take the right to describe it.</summary>
 internal sealed record ClusterView(
@@ -24,18 +34,28 @@ internal sealed record ClusterView(
     IReadOnlyList<ControllerRow> Controllers,
     IReadOnlyList<DiskRow> Disks,
     IReadOnlyList<TopicRow> Topics,
-    int PartitionsCount)
+    IReadOnlyList<TopicMetadata> Metadata,
+    ReplicaSizes Sizes,
+    IReadOnlyDictionary<int, long> HeardAtMs)
 {
+    /// <summary>A follower of the quorum fetches twice a second.</summary>
+    private const long SilenceMsMax = 5_000;
+
+    public int PartitionsCount { get; } = Topics.Sum(topic => topic.Partitions);
+
+    public IEnumerable<int> Running => Brokers.Where(broker => !broker.Fenced).Select(broker => broker.Id);
+
     public static async Task<ClusterView> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
     {
         var topics = await admin.ListTopicsAsync(cancellationToken);
         var cluster = await admin.DescribeClusterAsync(cancellationToken);
         var brokers = await admin.DescribeBrokersAsync(cancellationToken);
-        var quorum = Optional.ReadAsync(admin.DescribeQuorumAsync, cancellationToken);
+        var askingQuorum = Optional.ReadAsync(admin.DescribeQuorumAsync, cancellationToken);
         var directories = await ReadDirectoriesAsync(
             admin, cluster.Brokers.Select(broker => broker.NodeId), null, cancellationToken);
         var sizes = new ReplicaSizes(directories);
         var partitions = topics.SelectMany(topic => topic.Partitions).ToList();
+        var quorum = await askingQuorum;
         return new(
             cluster.ClusterId,
             [
@@ -48,18 +68,22 @@ internal sealed record ClusterView(
                     partitions.Count(partition => partition.LeaderId == broker.NodeId),
                     partitions.Count(partition => partition.Replicas.Contains(broker.NodeId)))),
             ],
-            await quorum is { } known ? [.. known.Voters.Select(voter => RowOf(voter, known))] : [],
+            [.. quorum?.Voters.Select(voter => RowOf(voter, quorum)) ?? []],
             [.. directories.Select(RowOf)],
             [.. topics.Select(topic => RowOf(topic, sizes))],
-            partitions.Count);
+            topics,
+            sizes,
+            (quorum?.Voters.Concat(quorum.Observers) ?? []).Where(node => node.LastFetchMs >= 0)
+                .GroupBy(node => node.NodeId, node => node.LastFetchMs)
+                .ToDictionary(node => node.Key, node => node.Max()));
     }
 
     public static async Task<IReadOnlyList<LogDirectoryDescription>> ReadDirectoriesAsync(
         AdminClient admin, IEnumerable<int> brokers, string[]? topics, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(brokers.Select(broker =>
-            Optional.ReadAsync(token => admin.DescribeLogDirsAsync(broker, topics, token), cancellationToken)));
-        return [.. answers.SelectMany(directories => directories ?? [])];
+        var answers = await Optional.FromBrokersAsync(
+            brokers, (broker, token) => admin.DescribeLogDirsAsync(broker, topics, token), cancellationToken);
+        return [.. answers.SelectMany(directories => directories)];
     }
 
     public static TopicRow RowOf(TopicMetadata topic, ReplicaSizes sizes) => new(
@@ -77,7 +101,8 @@ internal sealed record ClusterView(
     private static ControllerRow RowOf(QuorumReplica voter, QuorumDescription quorum) => new(
         voter.NodeId,
         voter.NodeId == quorum.LeaderId,
-        voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset));
+        voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset),
+        quorum.Voters.Max(other => other.LastFetchMs) - voter.LastFetchMs > SilenceMsMax);
 
     private static DiskRow RowOf(LogDirectoryDescription directory) => new(
         directory.BrokerId,

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using FastLog.Client;
 using FastLog.Operations.Groups;
 
@@ -16,6 +17,24 @@ internal sealed class LagHistory
 
     private readonly Lock _gate = new();
     private readonly OrderedDictionary<string, List<LagSample>> _groups = [];
+
+    /// <summary>Puts the totals that brokers have kept before the samples of a session. A share group's total is
+    /// the sum of its leaders' parts, and counts only when none is missing.</summary>
+    public static IEnumerable<LagSample> Join(GroupLag lag, IEnumerable<PastLag> past, IReadOnlyList<LagSample> own)
+    {
+        var isShared = lag.Group.Type == "share";
+        var totals =
+            from part in past
+            where own.Count == 0 || part.AtMs < own[0].AtMs
+            group part by part.AtMs into parts
+            where !isShared || parts.Sum(part => part.PartitionsCount) >= lag.Partitions.Count(one => one.Lag >= 0)
+            orderby parts.Key
+            select new LagSample(
+                parts.Key,
+                isShared ? parts.Sum(part => part.Lag) : parts.Max(part => part.Lag),
+                ReadOnlyDictionary<string, long>.Empty);
+        return totals.Concat(own);
+    }
 
     /// <summary>Notes that somebody looks at a group, and returns its samples.</summary>
     public IReadOnlyList<LagSample> Watch(GroupLag lag, long nowMs)

@@ -26,6 +26,15 @@ internal static class Optional
         }
     }
 
+    /// <summary>The answers of those brokers that give one soon.</summary>
+    public static async Task<List<T>> FromBrokersAsync<T>(
+        IEnumerable<int> brokers, Func<int, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+        where T : class =>
+    [
+        .. (await Task.WhenAll(brokers.Select(broker => ReadAsync(token => ask(broker, token), cancellationToken))))
+            .OfType<T>(),
+    ];
+
     /// <summary>The offsets of partitions at a position; without those that cannot be read.</summary>
     public static async Task<Dictionary<TopicAndPartition, long?>> OffsetsAsync(
         OffsetSurvey survey, StartPosition position, CancellationToken cancellationToken) =>

@@ -32,6 +32,15 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
     [InlineData("GET topics/t/records", null, 404, "UNKNOWN_TOPIC")]
     [InlineData("GET reassignments/plan?plan=drain&broker=9", null, 400, "no broker 9")]
     [InlineData("GET reassignments/plan?plan=partition&topic=t&partition=0&replicas=1,1", null, 400, "different")]
+    [InlineData("GET reassignments/plan?plan=topic&topic=t", null, 404, "no topic t")]
+    [InlineData("GET topics/t/records/export?format=xls", null, 400, "csv")]
+    [InlineData("GET topics/t/records/export?from=tail", null, 400, "no end")]
+    [InlineData("GET topics/t/records/export", null, 404, "UNKNOWN_TOPIC")]
+    [InlineData("GET topics/t/consumers", null, 404, "UNKNOWN_TOPIC")]
+    [InlineData("GET groups?sort=age", null, 400, "lag")]
+    [InlineData("GET brokers/9", null, 404, "no broker 9")]
+    [InlineData("POST group/dead-letters?id=g", "[null]", 400, "partition and offset")]
+    [InlineData("POST group/dead-letters?id=g", "[{'partition':0,'offset':0}]", 400, "no dead letter topic")]
     [InlineData("POST topics", "{}", 400, "name")]
     [InlineData("POST topics", "{'name':null}", 400, "name")]
     [InlineData("POST topics", "{'name':'a b'}", 400, "INVALID_TOPIC")]
@@ -58,6 +67,9 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
     [InlineData("from=time&at=5000", 0, 0)]
     [InlineData("search=value-3", 30, 10)]
     [InlineData("search=value-3&in=key", 0, 0)]
+    [InlineData("from=newest&search=VALUE-3", 0, 0)]
+    [InlineData("from=newest&search=VALUE-&ignoreCase=true", 0, 100)]
+    [InlineData("from=newest&search=value&since=1020&until=1075", 20, 55)]
     public async Task Pages_bring_every_record_once(string query, int first, int count)
     {
         var topic = Guid.NewGuid().ToString();
@@ -66,6 +78,7 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
         await producer.ProduceAsync(topic, RecordOf(0));
         await Task.WhenAll(Enumerable.Range(1, 99).Select(number => producer.ProduceAsync(topic, RecordOf(number))));
 
+        var goesBack = query.StartsWith("from=newest", StringComparison.Ordinal);
         List<int> read = [];
         for (var cursor = ""; cursor is not null;)
         {
@@ -74,12 +87,13 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
                 .Select(line => JsonSerializer.Deserialize<ScanStep>(line, JsonSerializerOptions.Web)!).ToList();
             var page = steps.SelectMany(step => step.Records).Select(record => (int)record.TimestampMs - 1000).ToList();
             Assert.InRange(page.Count, 0, 7);
-            read.InsertRange(query == "from=newest" ? 0 : read.Count, page.Order());
+            read.InsertRange(goesBack ? 0 : read.Count, page.Order());
             cursor = steps[^1].Next is { } next ? $"&cursor={next}" : null;
         }
 
-        // Only a search brings records as it finds them; other pages follow each other in time.
-        Assert.Equal(Enumerable.Range(first, count), query.Contains("search") ? [.. read.Order()] : read);
+        // Only a search forwards brings records as it finds them; other pages follow each other in time.
+        var isAsFound = query.Contains("search") && !goesBack;
+        Assert.Equal(Enumerable.Range(first, count), isAsFound ? [.. read.Order()] : read);
 
         static ProducerRecord RecordOf(int number) => new()
         {

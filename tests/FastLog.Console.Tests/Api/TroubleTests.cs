@@ -38,11 +38,15 @@ public sealed class TroubleTests
 
         var records = await console.SendAsync("GET topics/t/records");
         var download = await console.SendAsync("GET topics/t/records/1/0/value");
+        var export = await console.SendAsync("GET topics/t/records/export");
+        var emptying = await console.SendAsync("DELETE topics/t/records");
         var group = await console.GetAsync("group?id=g");
 
         Assert.Equal((200, 503), (records.Status, download.Status));
         Assert.Contains("\"offset\":0", records.Text, StringComparison.Ordinal);
         Assert.Contains($"\"missing\":[\"{Why}", records.Text, StringComparison.Ordinal);
+        Assert.Contains($"}}\n{{\"error\":\"{Why}", export.Text, StringComparison.Ordinal);
+        Assert.Equal(503, emptying.Status);
         Assert.Equal((1, 1), ((int)group["group"]!["lag"]!, (int)group["group"]!["missing"]!));
         Assert.StartsWith(Why, (string?)group["partitions"]!["items"]![1]!["problem"], StringComparison.Ordinal);
     }
@@ -55,6 +59,7 @@ public sealed class TroubleTests
 
         Assert.Equal(400, (await console.SendAsync("DELETE topics/__consumer_offsets")).Status);
         Assert.Equal(400, (await console.SendAsync("POST topics/__consumer_offsets/partitions", "{'count':2}")).Status);
+        Assert.Equal(400, (await console.SendAsync("DELETE topics/__consumer_offsets/records")).Status);
         Assert.Equal(204, (await console.SendAsync("DELETE topics/__consumer_offsets?force=true")).Status);
     }
 }

@@ -18,7 +18,7 @@ test("a topic is created by keyboard, grown, configured and deleted", async ({ p
   const loaded = await page.evaluate(() =>
     performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0),
   );
-  expect(loaded).toBeLessThan(300_000);
+  expect(loaded).toBeLessThan(150_000);
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   await expect(user.dialog.getByLabel("Name")).toBeFocused();
@@ -56,14 +56,62 @@ test("records are browsed and searched, at addresses that can be sent", async ({
   await user.click("Older");
   await expect(rows.first()).toContainText("order-1549");
   const time = (await rows.first().locator("td").nth(2).textContent()).replace(" ", "T").replace(/:00$/, "");
-  await show({ "Start at": "Time range", From: time });
+  await show({ "Start at": "Oldest", From: time });
   await expect(rows.last()).toContainText("order-1598");
-  await show({ "Start at": "Offset", Offset: 198, Partition: 1 });
+  await show({ "Start at": "Offset", Offset: 198, Partition: 1, From: "" });
   await expect(rows).toHaveText([/order-1595/, /order-1598/]);
   await show({ "Start at": "Oldest", Partition: "", "Search for": "span-1234", "Search in": "Headers" });
   await user.sees("1 record found in 600 of 600 offsets");
   await page.reload();
   await expect(rows).toHaveText([/order-1234/]);
+});
+
+test("a search goes back from the newest record, by a field, and what it finds is downloaded", async ({
+  page,
+  user,
+}) => {
+  await page.goto(`${broker.url}#/topics?id=orders`);
+  const rows = user.rows("Records");
+  await user.fill({ Field: "status", "Search for": "PAID" });
+  await user.click("Show");
+  await user.sees("50 records found");
+  await expect(rows.first()).toContainText("order-1597");
+  await expect(rows.first().locator(".json-text")).toHaveText(['"paid"', '"EUR"']);
+  await user.click("Continue search");
+  await expect(rows.first()).toContainText("order-1397");
+  await user.click("Download");
+  await user.inspect("download");
+  const [download] = await Promise.all([page.waitForEvent("download"), user.click("CSV")]);
+  expect(readFileSync(await download.path(), "utf8").match(/""paid""/g)).toHaveLength(150);
+  await user.fill({ "Match case": true });
+  await user.click("Show");
+  await user.sees("0 records found in 600 of 600 offsets");
+});
+
+test("a topic shows its records and consumers, groups are sorted by lag, and the topic is emptied", async ({
+  page,
+  user,
+}) => {
+  await broker.api("POST", "topics", { name: "clicks", partitions: 3 });
+  await broker.produce("clicks", orders(30));
+  const commit = (id, newOffset) =>
+    broker.api("POST", `group/reset?id=${id}`, [{ topic: "clicks", partition: 0, newOffset }]);
+  await Promise.all([commit("ahead", 9), commit("behind", 2)]);
+  await page.goto(`${broker.url}#/groups`);
+  await expect(user.rows("groups")).toHaveText([/behind.*8$/, /ahead.*1$/]);
+  await user.click("Topics");
+  await user.fill({ Sort: "Most records first" });
+  await expect(user.rows("topics").last().locator("td")).toHaveText(["clicks", "In sync", "3", "1", "30", "0", /KiB/]);
+  await user.inspect("topics");
+  await user.click("clicks");
+  await user.click("Consumers");
+  await expect(user.rows("consumers")).toHaveText([/behind.*8$/, /ahead.*1$/]);
+  await user.inspect("consumers");
+  await user.click("Records");
+  await expect(user.rows("Records")).toHaveCount(30);
+  await user.act("Empty", { confirm: "clicks" });
+  await user.sees("No records here");
+  await Promise.all(["ahead", "behind"].map((id) => broker.api("DELETE", `group?id=${id}`)));
 });
 
 test("the tail shows what is produced, and text stays text", async ({ page, user }) => {
@@ -131,6 +179,29 @@ test("a share group shows members, start offsets and lag, and is reset", async (
   await user.click("Members");
   await expect(user.rows("members")).toHaveText([/orders-2/]);
   await user.sees("lag 0");
+  worker.kill("SIGKILL");
+});
+
+test("a queue shows what is in flight and its dead letters, which are sent again", async ({ page, user }) => {
+  await Promise.all(["mails", "mails-dead"].map((name) => broker.api("POST", "topics", { name })));
+  await broker.api("PATCH", "configs/group?name=mailer", { "fastlog.share.dead.letter.topic": "mails-dead" });
+  await broker.produce("mails", [{ value: "<b>first</b>" }, { value: "second" }]);
+  const work = (job, ...more) =>
+    broker.client("share", "consume", "mails", "--group", "mailer", "--from", "start", "--exec", job, ...more);
+  await work("exit 65", "--count", "2").ended;
+  await expect.poll(async () => (await broker.api("GET", "topics/mails-dead")).partitions.items[0].endOffset).toBe(2);
+  await page.goto(`${broker.url}#/groups?id=mailer`);
+  await user.click("Dead letters");
+  await expect(user.rows("Dead letters")).toHaveText([/mails-0 at 1rejected1second/, /<b>first<\/b>/]);
+  await user.act("Send again");
+  await expect(user.rows("Dead letters")).toHaveText([/Sent again$/, /Send again$/]);
+  await user.inspect("dead-letters");
+
+  // The job holds its record for as long as its worker lives.
+  const worker = work("while kill -0 $PPID 2>/dev/null; do sleep 0.2; done");
+  await user.click("Lag");
+  await user.sees(/In flight 1.*Given up 2/);
+  await user.inspect("queue");
   worker.kill("SIGKILL");
 });
 

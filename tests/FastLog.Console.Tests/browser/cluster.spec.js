@@ -31,6 +31,13 @@ test("the overview shows nodes, disks, charts and configuration", async ({ page,
     await eventually(async () => expect((await first.api("GET", "traffic")).some((at) => at[figure] > 0)).toBe(true));
   }
   await user.click("Broker 2");
+  await expect(page.getByRole("img", { name: "Chart: Disk sync latency" })).toBeVisible();
+  await expect(user.rows("Disks")).toHaveText([/data-2/]);
+  await user.inspect("broker");
+  await user.click("Clients");
+  await expect(user.rows("clients").filter({ hasText: "fastlog-console" })).toHaveText([/ANONYMOUS127.0.0.1/]);
+  await user.inspect("broker-clients");
+  await user.click("Configuration");
   await expect(user.rows("configs").filter({ hasText: "auto.leader.rebalance.enable" })).toHaveText([
     /false.*Default: true.*Properties file/,
   ]);
@@ -74,6 +81,30 @@ test("a throttled move shows progress and is cancelled; a balance evens out", as
   );
 });
 
+test("a whole topic moves, with a rate and the time that is left", async ({ page, user }) => {
+  await finish(first.client("topic", "create", "videos", "--replica-assignment", "1,1"));
+  await first.produce(
+    "videos",
+    Array.from({ length: 300 }, (_, at) => ({ partition: at % 2, value: "x".repeat(100_000) })),
+  );
+  await page.goto(`${first.url}#/topics?id=videos&tab=partitions`);
+  await user.click("Reassign topic");
+  await user.dialog.getByLabel("Broker 3").uncheck();
+  await user.inspect("reassign-topic");
+  await user.submit({ "Replicas of each partition": 3 });
+  await user.sees("cannot have 3 replicas on 2 broker");
+  await page.goBack();
+  await user.click("Reassign topic");
+  await user.dialog.getByLabel("Broker 3").uncheck();
+  await user.submit({ "Replicas of each partition": 2 });
+  await expect(user.rows("Planned moves")).toHaveCount(2);
+  await user.act("Start", { "Throttle in MiB/s": 0.5 });
+  await user.sees(/iB\/s, about .* to go/);
+  await user.act("Cancel moves");
+  await user.sees("moved 0 of 2 partitions");
+  await first.api("DELETE", "topics/videos");
+});
+
 test("a broker is cordoned, automatic balancing is turned on and off, and events tell of it", async ({
   page,
   user,
@@ -102,7 +133,17 @@ test("a lost broker leads from the overview to its partitions", async ({ page, u
   await nodes[2].child.ended;
   await page.goto(first.url);
   await user.sees(/Brokers online 2 of 3.*Offline partitions 1/);
+  await expect(user.rows("Controllers").last()).toContainText("Offline");
   await user.inspect("trouble");
+  await user.click("Broker 3");
+  await user.sees(/Broker 3 is down.*1 partition cannot be read.*Controller Offline/);
+  await user.inspect("dead-broker");
+  await user.click("Partitions");
+  await expect(user.rows("partitions").first()).toHaveText(/archive-\dOffline/);
+  await user.inspect("broker-partitions");
+  await user.click("Configuration");
+  await user.sees("Only a broker that runs");
+  await user.click("Cluster");
   await user.click(/Under-replicated/);
   await user.click("orders");
   await expect(user.rows("Partitions")).toHaveText(Array(3).fill(/3 \(out of sync\)/));

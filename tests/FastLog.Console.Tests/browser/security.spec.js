@@ -53,7 +53,17 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await user.click("Delete");
   await user.submit({ confirm: "orders" });
   await user.sees("Your ACLs do not allow this");
-  for (const path of ["topics/salaries/records", "traffic", "client-metrics", "users", "configs/broker?name=1"]) {
+  for (const path of [
+    "topics/salaries/records",
+    "topics/salaries/records/export",
+    "topics/salaries/consumers",
+    "traffic",
+    "brokers/1/traffic",
+    "brokers/1/clients",
+    "client-metrics",
+    "users",
+    "configs/broker?name=1",
+  ]) {
     expect((await page.request.get(`${broker.url}api/v1/${path}`)).status(), path).toBe(403);
   }
   expect(broker.child.output).toContain("PUT /api/v1/users by admin");

@@ -61,9 +61,11 @@ export function Field({ label, initial, hint, options, rows, type, onValue, ...r
   );
 }
 
-export const Check = ({ name, label, initial }: { name: string; label: string; initial?: boolean }) => (
+type CheckProps = { name: string; label: string; initial?: boolean; disabled?: boolean };
+
+export const Check = ({ label, initial, ...rest }: CheckProps) => (
   <label class="check">
-    <input type="checkbox" name={name} value="true" defaultChecked={initial} /> {label}
+    <input type="checkbox" value="true" defaultChecked={initial} {...rest} /> {label}
   </label>
 );
 

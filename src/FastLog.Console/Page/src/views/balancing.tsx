@@ -37,18 +37,15 @@ export function Balancing() {
   );
 }
 
-export function Cordon({ id }: { id: number }) {
-  const { data } = useApi<{ brokers: { id: number; cordoned: boolean }[] }>("cluster");
-  const broker = data?.brokers.find((broker) => broker.id === id);
-  if (!broker) return null;
+export function Cordon({ id, cordoned }: { id: number; cordoned: boolean }) {
   const run = async () => {
-    await send("PUT", "cordons", { broker: id, cordoned: !broker.cordoned });
-    return `Broker ${id} is ${broker.cordoned ? "no longer " : ""}cordoned.`;
+    await send("PUT", "cordons", { broker: id, cordoned: !cordoned });
+    return `Broker ${id} is ${cordoned ? "no longer " : ""}cordoned.`;
   };
   return (
-    <Action label={broker.cordoned ? "Uncordon" : "Cordon"} run={run}>
+    <Action label={cordoned ? "Uncordon" : "Cordon"} run={run}>
       <p>
-        {broker.cordoned
+        {cordoned
           ? `Broker ${id} can get new replicas again.`
           : `Broker ${id} keeps its replicas, and gets no new ones.`}
       </p>

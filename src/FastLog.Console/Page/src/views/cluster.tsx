@@ -1,33 +1,38 @@
 import { useContext } from "preact/hooks";
-import { get, lastHour, SessionContext, useApi, usePolled } from "../api";
-import { bytes, compact, count, duration } from "../format";
-import { Chart } from "../parts/chart";
+import { SessionContext, useApi } from "../api";
+import { bytes, count } from "../format";
 import { Badge, Bar, Card, Heading, Loaded, Stat } from "../parts/layout";
 import { LongTable, Table } from "../parts/tables";
 import { link } from "../route";
-import { Cordon } from "./balancing";
-import { Configs } from "./configs";
+import { Traffic } from "./traffic";
 
-type Disk = { broker: number; path: string; online: boolean; logBytes: number; totalBytes: number; freeBytes: number };
-type BrokerRow = Record<"id" | "leaders" | "replicas", number> &
+export type Disk = {
+  broker: number;
+  path: string;
+  online: boolean;
+  logBytes: number;
+  totalBytes: number;
+  freeBytes: number;
+};
+export type BrokerRow = Record<"id" | "leaders" | "replicas", number> &
   Record<"fenced" | "cordoned", boolean> & { address: string; rack: string | null };
-type ClusterState = {
+export type Controller = { id: number; leader: boolean; lag: number | null; offline: boolean };
+export type ClusterState = {
   id: string;
   topics: number;
   partitions: number;
   underReplicated: number;
   offline: number;
   brokers: BrokerRow[];
-  controllers: { id: number; leader: boolean; lag: number | null }[];
+  controllers: Controller[];
   disks: Disk[];
 };
-type Sample = Record<"atMs" | `${"receivedBytes" | "sentBytes" | "produces" | "commits"}PerSecond`, number> &
-  Record<`${"produce" | "commit"}Ms${"P50" | "P99"}`, number | null>;
 
 const notKnown = "Not known: this takes the right to describe the cluster, and nodes that answer.";
 
 export function Cluster() {
   const answer = useApi<ClusterState>("cluster");
+  const { node } = useContext(SessionContext);
   return (
     <>
       <Heading title="Cluster" about={answer.data?.id} />
@@ -36,7 +41,11 @@ export function Cluster() {
           <>
             <Figures {...cluster} />
             <Nodes {...cluster} />
-            <Traffic />
+            <h2>
+              <a href={link("cluster", { id: node })}>Broker {node}</a>{" "}
+              <span class="muted">· live, up to an hour back</span>
+            </h2>
+            <Traffic path="traffic" empty="The first sample comes in a few seconds." />
             <Disks disks={cluster.disks} />
           </>
         )}
@@ -72,12 +81,14 @@ function Figures({ brokers, topics, partitions, underReplicated, offline }: Clus
   );
 }
 
-const State = ({ fenced, cordoned }: BrokerRow) => (
+export const State = ({ fenced, cordoned }: BrokerRow) => (
   <>
     {fenced ? <Badge tone="bad">Fenced</Badge> : <Badge tone="good">Online</Badge>}
     {cordoned && <Badge tone="warn">Cordoned</Badge>}
   </>
 );
+
+export const roleOf = (node: Controller) => (node.leader ? "Leader" : node.offline ? "Offline" : "Follower");
 
 const Nodes = ({ brokers, controllers }: ClusterState) => (
   <div class="columns uneven">
@@ -102,62 +113,16 @@ const Nodes = ({ brokers, controllers }: ClusterState) => (
         empty={notKnown}
         columns={[
           ["Node", (node) => node.id],
-          ["Role", (node) => (node.leader ? <Badge tone="good">Leader</Badge> : <Badge>Follower</Badge>)],
+          [
+            "Role",
+            (node) => <Badge tone={node.leader ? "good" : node.offline ? "bad" : undefined}>{roleOf(node)}</Badge>,
+          ],
           ["Lag", (node) => count(node.lag), "number"],
         ]}
       />
     </Card>
   </div>
 );
-
-function Traffic() {
-  const { node } = useContext(SessionContext);
-  const answer = usePolled<Sample[]>("traffic", async (signal, last = []) =>
-    lastHour([...last, ...(await get<Sample[]>("traffic", { afterMs: last.at(-1)?.atMs }, signal))]),
-  );
-  return (
-    <>
-      <h2>
-        Broker {node} <span class="muted">· live, up to an hour back</span>
-      </h2>
-      <Loaded answer={answer}>
-        {(samples) =>
-          !samples.length ? (
-            <p class="card empty">The first sample comes in a few seconds.</p>
-          ) : (
-            <div class="columns">
-              <Chart
-                title="Traffic per second"
-                samples={samples}
-                format={bytes}
-                binary
-                series={{ In: (at) => at.receivedBytesPerSecond, Out: (at) => at.sentBytesPerSecond }}
-              />
-              <Chart
-                title="Produce latency"
-                samples={samples}
-                format={duration}
-                series={{ Median: (at) => at.produceMsP50, p99: (at) => at.produceMsP99 }}
-              />
-              <Chart
-                title="Writes per second"
-                samples={samples}
-                format={compact}
-                series={{ Produces: (at) => at.producesPerSecond, "Group commits": (at) => at.commitsPerSecond }}
-              />
-              <Chart
-                title="Group commit latency"
-                samples={samples}
-                format={duration}
-                series={{ Median: (at) => at.commitMsP50, p99: (at) => at.commitMsP99 }}
-              />
-            </div>
-          )
-        }
-      </Loaded>
-    </>
-  );
-}
 
 function Usage({ online, freeBytes, totalBytes }: Disk) {
   const share = 1 - freeBytes / totalBytes;
@@ -170,7 +135,7 @@ function Usage({ online, freeBytes, totalBytes }: Disk) {
   );
 }
 
-const Disks = ({ disks }: { disks: Disk[] }) => (
+export const Disks = ({ disks }: { disks: Disk[] }) => (
   <Card title="Disks">
     <LongTable
       label="Disks"
@@ -184,16 +149,4 @@ const Disks = ({ disks }: { disks: Disk[] }) => (
       ]}
     />
   </Card>
-);
-
-export const Broker = ({ id }: { id: string }) => (
-  <>
-    <Heading parent="Cluster" title={`Broker ${id}`} about="Its configuration, and where each value comes from.">
-      <Cordon id={+id} />
-      <a class="button" href={link("reassignments", { plan: "drain", broker: id })}>
-        Plan a drain
-      </a>
-    </Heading>
-    <Configs type="broker" name={id} />
-  </>
 );

@@ -3,9 +3,10 @@ import { compact, count, duration, plural } from "../format";
 import { Chart } from "../parts/chart";
 import { Action } from "../parts/forms";
 import { Badge, Bar, Heading, Loaded, Missing, Tabs } from "../parts/layout";
-import { List, PagedTable } from "../parts/tables";
+import { type Column, Filter, List, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { Configs } from "./configs";
+import { DeadLetters, type Queue, QueueFigures } from "./queue";
 import { Reset } from "./reset";
 
 type GroupRow = {
@@ -19,10 +20,10 @@ type GroupRow = {
 };
 export type TopicPartition = { topic: string; partition: number };
 type LagRow = TopicPartition &
-  Record<"committed" | "end" | "lag" | "behindMs", number | null> &
+  Record<"committed" | "end" | "lag" | "behindMs" | "inFlight", number | null> &
   Record<"clientId" | "problem", string | null>;
 type Sample = { atMs: number; total: number; partitions: Record<string, number> };
-type GroupState = { group: GroupRow; partitions: Paged<LagRow>; history: Sample[] };
+type GroupDetails = { group: GroupRow; partitions: Paged<LagRow>; history: Sample[]; queue: Queue | null };
 type Member = {
   memberId: string;
   instanceId: string | null;
@@ -40,7 +41,7 @@ export const partitionNames = (partitions: TopicPartition[]) =>
     30,
   );
 
-const State = ({ state }: GroupRow) => (
+export const GroupState = ({ state }: { state: string }) => (
   <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{state}</Badge>
 );
 
@@ -53,6 +54,8 @@ export const Groups = () => (
     <List<GroupRow>
       label="groups"
       path="groups"
+      query={{ sort: route().query.sort ?? "lag" }}
+      tools={<Filter name="sort" label="Sort" options={{ "": "Most lag first", name: "By name" }} />}
       periodMs={10_000}
       empty={
         <>
@@ -61,7 +64,7 @@ export const Groups = () => (
       }
       columns={[
         ["Group", ({ id }) => <a href={link("groups", { id })}>{id}</a>, "wrap"],
-        ["State", State],
+        ["State", GroupState],
         ["Type", (group) => group.type],
         ["Topics", (group) => some(group.topics, 3), "wrap"],
         ["Members", (group) => count(group.members), "number"],
@@ -73,8 +76,8 @@ export const Groups = () => (
 
 export function Group({ id }: { id: string }) {
   const { page } = route().query;
-  const answer = usePolled<GroupState>(`${page}`, async (signal, last) => {
-    const state = await get<GroupState>("group", { id, page, afterMs: last?.history.at(-1)?.atMs }, signal);
+  const answer = usePolled<GroupDetails>(`${page}`, async (signal, last) => {
+    const state = await get<GroupDetails>("group", { id, page, afterMs: last?.history.at(-1)?.atMs }, signal);
     return { ...state, history: lastHour([...(last?.history ?? []), ...state.history]) };
   });
   const group = answer.data?.group;
@@ -91,7 +94,7 @@ export function Group({ id }: { id: string }) {
         about={
           group && (
             <>
-              <State {...group} /> {group.type} group · {plural(group.members ?? 0, "member")} · lag {lagOf(group)}
+              <GroupState {...group} /> {group.type} group · {plural(group.members ?? 0, "member")} · lag {lagOf(group)}
             </>
           )
         }
@@ -109,6 +112,7 @@ export function Group({ id }: { id: string }) {
             tabs={{
               Lag: <Lag {...state} />,
               Members: <Members id={id} />,
+              ...(state.group.type === "share" && { "Dead letters": <DeadLetters id={id} /> }),
               "Reset offsets": <Reset id={id} topics={state.group.topics} />,
               Configuration: <Configs type="group" name={id} />,
             }}
@@ -119,7 +123,9 @@ export function Group({ id }: { id: string }) {
   );
 }
 
-function Lag({ group, partitions, history }: GroupState) {
+const inFlight: Column<LagRow> = ["In flight", (row) => count(row.inFlight), "number"];
+
+function Lag({ group, partitions, history, queue }: GroupDetails) {
   const furthest = Object.keys(history.at(-1)?.partitions ?? {})
     .slice(0, 6)
     .sort();
@@ -130,12 +136,13 @@ function Lag({ group, partitions, history }: GroupState) {
         title="The lag of some partitions is not known."
         reasons={partitions.items.flatMap((row) => row.problem ?? [])}
       />
+      {queue && <QueueFigures {...queue} />}
       {history.length > 0 && (
         <div class="columns">
           <Chart title="Total lag" samples={history} format={compact} series={{ Records: (at) => at.total }} />
           <Chart
             title="Partitions furthest behind"
-            samples={history}
+            samples={history.filter((at) => Object.keys(at.partitions).length > 0)}
             format={compact}
             series={Object.fromEntries(furthest.map((name) => [name, (at: Sample) => at.partitions[name] ?? null]))}
           />
@@ -155,7 +162,7 @@ function Lag({ group, partitions, history }: GroupState) {
                 </a>
               ),
             ],
-            ["Consumer", (row) => row.clientId ?? "–"],
+            group.type === "share" ? inFlight : ["Consumer", (row) => row.clientId ?? "–"],
             [group.type === "share" ? "Start offset" : "Committed", (row) => count(row.committed), "number"],
             ["End offset", (row) => count(row.end), "number"],
             [

@@ -1,5 +1,5 @@
 import { type Paged, send, useApi } from "../api";
-import { bytes, count, plural, sum } from "../format";
+import { bytes, count, duration, plural, sum } from "../format";
 import { Action, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Replicas } from "../parts/layout";
 import { type Column, LongTable, PagedTable } from "../parts/tables";
@@ -21,6 +21,7 @@ type Share = Record<
   number
 >;
 type LastMove = { running: boolean; partitions: number; failed: number; copyBytes: number; error: string | null };
+type Forecast = { bytesPerSecond: number; leftMs: number };
 
 const change = (before: string, after: string) =>
   before === after ? (
@@ -131,7 +132,7 @@ function Start({ partitions }: { partitions: Move[] }) {
 }
 
 function Progress() {
-  const answer = useApi<{ moving: Paged<Move>; copyBytes: number; last: LastMove | null }>(
+  const answer = useApi<{ moving: Paged<Move>; copyBytes: number; last: LastMove | null; forecast: Forecast | null }>(
     "reassignments",
     { page: route().query.page },
     2000,
@@ -142,7 +143,7 @@ function Progress() {
   }
   return (
     <Loaded answer={answer}>
-      {({ moving, copyBytes, last }) => (
+      {({ moving, copyBytes, last, forecast }) => (
         <>
           {last && !last.running && (
             <div class={last.error ? "notice warn" : "notice good"}>
@@ -170,7 +171,10 @@ function Progress() {
                     />
                   )}
                   <span class="muted">
-                    {plural(moving.total, "partition")}, {bytes(copyBytes)} left
+                    {plural(moving.total, "partition")}, {bytes(copyBytes)} left ·{" "}
+                    {forecast
+                      ? `${bytes(forecast.bytesPerSecond)}/s, about ${duration(forecast.leftMs)} to go`
+                      : "no progress seen lately"}
                   </span>
                   <Action label="Cancel moves" run={cancel}>
                     <p>All partitions that are still moving go back to their old replicas.</p>
@@ -186,7 +190,7 @@ function Progress() {
               empty={
                 last?.running
                   ? "Finishing…"
-                  : "Nothing is moving. Plan a balance here, drain a broker from its page, or reassign a partition from its topic."
+                  : "Nothing is moving. Plan a balance here, drain a broker from its page, or reassign a topic from its partitions."
               }
             />
           </Card>

@@ -2,20 +2,11 @@ import { useRef, useState } from "preact/hooks";
 import { apiUrl } from "../api";
 import { bytes, hexDump, prettyJson, spacedHex, time } from "../format";
 import { Dialog } from "../parts/forms";
+import { Json } from "../parts/json";
 import { Badge } from "../parts/layout";
 import { LongTable } from "../parts/tables";
 import { link } from "../route";
-
-type Data = { size: number; cut: boolean; text: string | null; hex: string | null };
-export type ShownRecord = {
-  partition: number;
-  offset: number;
-  timestampMs: number;
-  key: Data | null;
-  value: Data | null;
-  headersCount: number;
-  headers: { key: Data; value: Data | null }[];
-};
+import type { Data, ShownRecord } from "../scan";
 
 export function Excerpt({ data, length = 1024 }: { data: Data | null; length?: number }) {
   if (!data?.size) return <i class="muted">{data ? "empty" : "null"}</i>;
@@ -24,7 +15,7 @@ export function Excerpt({ data, length = 1024 }: { data: Data | null; length?: n
     <>
       {data.hex && <Badge>hex</Badge>}
       <code>
-        {text.slice(0, length)}
+        <Json text={text.slice(0, length)} />
         {(data.cut || text.length > length) && "…"}
       </code>
     </>
@@ -64,7 +55,7 @@ function Part({ title, data, url }: { title: string; data: Data | null; url: str
         </a>
       </div>
       <pre ref={shown} tabIndex={0} class={asHex ? "" : "wrap"}>
-        {asHex ? hexDump(content) : prettyJson(content)}
+        {asHex ? hexDump(content) : <Json text={prettyJson(content)} />}
       </pre>
       {data.cut && <small>This is only the beginning. Download it to see all.</small>}
     </section>

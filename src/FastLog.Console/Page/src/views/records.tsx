@@ -1,64 +1,12 @@
-import { useEffect, useRef, useState } from "preact/hooks";
-import { apiUrl, type Failure, send, stream } from "../api";
+import { useState } from "preact/hooks";
+import { apiUrl, send } from "../api";
 import { count, optionalNumber, pairs, plural, time } from "../format";
-import { Action, Check, Field, type Values, valuesOf } from "../parts/forms";
+import { Action, Check, Dialog, Field, type Values, valuesOf } from "../parts/forms";
 import { Badge, Missing, Problem } from "../parts/layout";
 import { Table } from "../parts/tables";
-import { go, here, route } from "../route";
-import { Excerpt, RecordDialog, type ShownRecord } from "./record";
-
-type Step = {
-  records: ShownRecord[];
-  scanned?: number;
-  total?: number;
-  next?: string;
-  skipped?: boolean;
-  error?: string;
-  missing?: string[];
-};
-type Scan = Step & { state: "starting" | "reading" | "done"; failure?: Failure };
-
-const tailRecordsMax = 200;
-
-const rescan = () => dispatchEvent(new Event("rescan"));
-
-function useScan(url: string, isTail: boolean) {
-  const [scan, setScan] = useState<Scan>({ records: [], state: "starting" });
-  const reading = useRef(new AbortController());
-  function stop(failure?: Failure) {
-    reading.current.abort();
-    setScan((scan) => ({ ...scan, state: "done", failure }));
-  }
-  async function start() {
-    reading.current.abort();
-    const { signal } = (reading.current = new AbortController());
-    setScan({ records: [], state: "starting" });
-    try {
-      for await (const step of stream<Step>(url, signal)) {
-        if (step.error) throw new Error(step.error);
-        setScan((scan) => ({
-          ...step,
-          state: "reading",
-          skipped: scan.skipped || step.skipped,
-          records: [...scan.records, ...step.records].slice(-tailRecordsMax),
-        }));
-      }
-      stop();
-    } catch (failure) {
-      if (!signal.aborted) stop(failure as Failure);
-    }
-  }
-  useEffect(() => {
-    const restart = () => (!isTail || reading.current.signal.aborted) && start();
-    start();
-    addEventListener("rescan", restart);
-    return () => {
-      reading.current.abort();
-      removeEventListener("rescan", restart);
-    };
-  }, [url]);
-  return [scan, stop] as const;
-}
+import { go, here, type Query, route } from "../route";
+import { rescan, type ShownRecord, useScan } from "../scan";
+import { Excerpt, RecordDialog } from "./record";
 
 function download(name: string, records: ShownRecord[]) {
   const href = URL.createObjectURL(new Blob([JSON.stringify(records, null, 2)], { type: "application/json" }));
@@ -66,11 +14,51 @@ function download(name: string, records: ShownRecord[]) {
   URL.revokeObjectURL(href);
 }
 
+function Download({ topic, path, query, rows }: { topic: string; path: string; query: Query; rows: ShownRecord[] }) {
+  const [open, setOpen] = useState(false);
+  const all = (format: string) => apiUrl(`${path}/export`, { ...query, cursor: null, limit: null, format });
+  return (
+    <>
+      <button onClick={() => setOpen(true)}>Download</button>
+      {open && (
+        <Dialog title="Download records" onClose={() => setOpen(false)}>
+          {(close) => (
+            <div class="stack">
+              {query.from !== "tail" && (
+                <>
+                  <p>All records that match the filter, uncut, from the oldest on and at most 100,000.</p>
+                  <div class="row">
+                    <a class="button" href={all("jsonl")} download onClick={close}>
+                      JSON lines
+                    </a>
+                    <a class="button" href={all("csv")} download onClick={close}>
+                      CSV
+                    </a>
+                  </div>
+                </>
+              )}
+              <p>The {plural(rows.length, "record")} on this page, as shown.</p>
+              <div class="row">
+                <button onClick={() => download(`${topic}.json`, rows)}>JSON</button>
+              </div>
+              <div class="row end">
+                <button onClick={close}>Close</button>
+              </div>
+            </div>
+          )}
+        </Dialog>
+      )}
+    </>
+  );
+}
+
 export function Records({ topic, path }: { topic: string; path: string }) {
-  const { id: _id, tab: _tab, ...query } = route().query;
+  const { id: _id, tab: _tab, ...given } = route().query;
+  const query: typeof given = { from: "newest", ...given };
+  const searches = query.search || query.field;
   const url = apiUrl(path, query);
   const isTail = query.from === "tail";
-  const goesBack = (query.from ?? "newest") === "newest" && !query.search;
+  const goesBack = query.from === "newest";
   const [scan, stop] = useScan(url, isTail);
   const [opened, open] = useState<ShownRecord | null>(null);
   const rows = scan.records.toSorted(
@@ -87,7 +75,7 @@ export function Records({ topic, path }: { topic: string; path: string }) {
             {isTail && scan.state === "reading" && <Badge tone="good">Live</Badge>}
             <span>
               {plural(rows.length, "record")}
-              {query.search && scan.total != null && ` found in ${count(scan.scanned)} of ${count(scan.total)} offsets`}
+              {searches && scan.total != null && ` found in ${count(scan.scanned)} of ${count(scan.total)} offsets`}
             </span>
             {running && !isTail && (
               <progress aria-label="Read so far" value={scan.scanned ?? 0} max={scan.total || 1} />
@@ -96,10 +84,10 @@ export function Records({ topic, path }: { topic: string; path: string }) {
           </div>
           <div class="row">
             {running && <button onClick={() => stop()}>Stop</button>}
-            {rows.length > 0 && <button onClick={() => download(`${topic}.json`, rows)}>Download</button>}
+            {rows.length > 0 && <Download topic={topic} path={path} query={query} rows={rows} />}
             {!running && scan.next && (
               <a class="button" href={here({ cursor: scan.next })}>
-                {query.search ? "Continue search" : goesBack ? "Older" : "Newer"}
+                {searches ? "Continue search" : goesBack ? "Older" : "Newer"}
               </a>
             )}
           </div>
@@ -115,7 +103,10 @@ export function Records({ topic, path }: { topic: string; path: string }) {
               ? isTail
                 ? "Waiting for new records…"
                 : "Reading…"
-              : !scan.failure && "No records here. Widen the range, or produce one."
+              : !scan.failure &&
+                (searches
+                  ? "No record matches. Change the search, or widen the range."
+                  : "No records here. Widen the range, or produce one.")
           }
           columns={[
             [
@@ -141,57 +132,81 @@ export function Records({ topic, path }: { topic: string; path: string }) {
 function RecordFilter({ topic }: { topic: string }) {
   function onSubmit(event: Event) {
     event.preventDefault();
-    const { since, until, ...values } = valuesOf(event.target as HTMLFormElement);
+    const { since, until, matchCase, ...values } = valuesOf(event.target as HTMLFormElement);
     const before = location.hash;
-    // A search reads forwards.
-    const from = values.search && values.from === "newest" ? "oldest" : values.from;
     go("topics", {
       id: topic,
       ...values,
-      from,
-      at: since ? Date.parse(since) : values.at,
+      since: since && Date.parse(since),
       until: until && Date.parse(until),
+      ignoreCase: (values.search || values.field) && !matchCase,
     });
     if (location.hash === before) rescan();
   }
   return (
-    <form class="filters" onSubmit={onSubmit}>
+    <form class="stack tight" onSubmit={onSubmit}>
       <FilterFields key={location.hash} />
-      <button>Show</button>
     </form>
   );
 }
 
 function FilterFields() {
   const { query } = route();
-  const [from, setFrom] = useState(query.from ?? "newest");
-  const at = from === query.from ? query.at : undefined;
+  // The API's from=time is the oldest record since a time.
+  const since = query.from === "time" ? query.at : query.since;
+  const [from, setFrom] = useState(query.from === "time" ? "oldest" : (query.from ?? "newest"));
+  const [field, setField] = useState(query.field);
   const local = (ms?: string) => ms && time(+ms).replace(" ", "T");
   return (
     <>
-      <Field
-        label="Start at"
-        name="from"
-        initial={from}
-        onValue={setFrom}
-        options={{ newest: "Newest", oldest: "Oldest", offset: "Offset", time: "Time range", tail: "Live tail" }}
-      />
-      {from === "offset" && <Field label="Offset" name="at" type="number" min={0} initial={at} required />}
-      {from === "time" && (
-        <>
-          <Field label="From" name="since" type="datetime-local" step={1} initial={local(at)} required />
-          <Field label="Until" name="until" type="datetime-local" step={1} initial={local(query.until)} />
-        </>
-      )}
-      <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={query.partition} />
-      <Field label="Search for" name="search" placeholder="Exact text" initial={query.search} />
-      <Field
-        label="Search in"
-        name="in"
-        initial={query.in}
-        options={{ "": "Everything", key: "Key", value: "Value", header: "Headers" }}
-      />
-      <Check label="Committed only" name="committed" initial={!!query.committed} />
+      <div class="filters">
+        <Field
+          label="Start at"
+          name="from"
+          initial={from}
+          onValue={setFrom}
+          options={{ newest: "Newest", oldest: "Oldest", offset: "Offset", tail: "Live tail" }}
+        />
+        {from === "offset" && (
+          <Field
+            label="Offset"
+            name="at"
+            type="number"
+            min={0}
+            initial={from === query.from ? query.at : ""}
+            required
+          />
+        )}
+        <Field label="Partition" name="partition" type="number" min={0} placeholder="All" initial={query.partition} />
+        {from !== "tail" && (
+          <>
+            <Field label="From" name="since" type="datetime-local" step={1} initial={local(since)} />
+            <Field label="Until" name="until" type="datetime-local" step={1} initial={local(query.until)} />
+          </>
+        )}
+        <Check label="Committed only" name="committed" initial={!!query.committed} />
+      </div>
+      <div class="filters">
+        <Field
+          label="Search in"
+          name="in"
+          initial={query.in}
+          options={{ "": "Everything", key: "Key", value: "Value", header: "Headers" }}
+        />
+        <Field label="Field" name="field" placeholder="Such as customer.id" initial={field} onValue={setField} />
+        <Field
+          label="Search for"
+          name="search"
+          placeholder={field ? "The field's whole value" : "Any text"}
+          initial={query.search}
+        />
+        <Check
+          label="Match case"
+          name="matchCase"
+          initial={!!(query.search || query.field) && query.ignoreCase !== "true"}
+        />
+        <button>Show</button>
+      </div>
     </>
   );
 }

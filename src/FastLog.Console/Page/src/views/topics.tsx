@@ -1,10 +1,13 @@
 import { type Paged, send, useApi } from "../api";
-import { bytes, count, optionalNumber, pairs, plural } from "../format";
-import { Action, Field, type Values } from "../parts/forms";
-import { Badge, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
+import { bytes, compact, count, optionalNumber, pairs, plural } from "../format";
+import { Action, Check, Field, type Values } from "../parts/forms";
+import { Badge, Card, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
 import { Filter, List, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
+import { rescan } from "../scan";
+import type { ClusterState } from "./cluster";
 import { Configs } from "./configs";
+import { GroupState } from "./groups";
 import { Produce, Records } from "./records";
 
 type TopicRow = {
@@ -15,7 +18,10 @@ type TopicRow = {
   underReplicated: number;
   offline: number;
   sizeBytes: number | null;
+  records: number | null;
+  recordsPerSecond: number | null;
 };
+type Consumer = { id: string; type: string; state: string; lag: number | null };
 type Partition = {
   partition: number;
   leader: number;
@@ -63,7 +69,13 @@ export function Topics() {
             <Filter
               name="sort"
               label="Sort"
-              options={{ "": "By name", size: "Largest first", partitions: "Most partitions first" }}
+              options={{
+                "": "By name",
+                size: "Largest first",
+                partitions: "Most partitions first",
+                records: "Most records first",
+                rate: "Busiest first",
+              }}
             />
           </>
         }
@@ -81,6 +93,12 @@ export function Topics() {
           ["State", Health],
           ["Partitions", (topic) => count(topic.partitions), "number"],
           ["Replicas", (topic) => topic.replicas, "number"],
+          ["Records", (topic) => count(topic.records), "number"],
+          [
+            "Records/s",
+            ({ recordsPerSecond: rate }) => <span class={rate ? "" : "muted"}>{compact(rate)}</span>,
+            "number",
+          ],
           ["Size", (topic) => bytes(topic.sizeBytes), "number"],
         ]}
       />
@@ -136,6 +154,14 @@ export function Topic({ id }: { id: string }) {
     await send("POST", `${path}/partitions`, { count: +values.count });
     return `${id} has ${values.count} partitions now.`;
   }
+  async function empty() {
+    const { partitions } = await send<{ partitions: { error: string | null }[] }>("DELETE", `${path}/records`);
+    rescan();
+    const errors = partitions.flatMap(({ error }) => error ?? []);
+    if (errors.length)
+      throw new Error(`${count(errors.length)} of ${plural(partitions.length, "partition")} failed: ${errors[0]}`);
+    return `Emptied ${id}.`;
+  }
   async function remove() {
     await send("DELETE", path);
     go("topics");
@@ -160,6 +186,12 @@ export function Topic({ id }: { id: string }) {
             <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
               <p>All its records are deleted on every broker. This cannot be undone.</p>
             </Action>
+            <Action label="Empty" title={`Empty ${id}`} confirm={id} run={empty}>
+              <p>
+                All its records are deleted. The topic, its configuration and its groups' offsets stay. This cannot be
+                undone.
+              </p>
+            </Action>
             <Action label="Add partitions" run={grow}>
               <Field
                 label="Partitions in all"
@@ -176,12 +208,13 @@ export function Topic({ id }: { id: string }) {
         )}
       </Heading>
       <Loaded answer={answer}>
-        {({ partitions }) => (
+        {({ topic, partitions }) => (
           <Tabs
             keep={{ id }}
             tabs={{
               Records: <Records topic={id} path={`${path}/records`} />,
-              Partitions: <Partitions topic={id} paged={partitions} />,
+              Partitions: <Partitions topic={topic} paged={partitions} />,
+              Consumers: <Consumers path={path} />,
               Configuration: <Configs type="topic" name={id} />,
             }}
           />
@@ -191,24 +224,87 @@ export function Topic({ id }: { id: string }) {
   );
 }
 
-const Partitions = ({ topic, paged }: { topic: string; paged: Paged<Partition> }) => (
-  <section class="card">
+const Consumers = ({ path }: { path: string }) => (
+  <List<Consumer>
+    label="consumers"
+    path={`${path}/consumers`}
+    empty="No group reads this topic, or has offsets in it."
+    columns={[
+      ["Group", ({ id }) => <a href={link("groups", { id })}>{id}</a>, "wrap"],
+      ["State", GroupState],
+      ["Type", (group) => group.type],
+      ["Lag in this topic", (group) => <b>{count(group.lag)}</b>, "number"],
+    ]}
+  />
+);
+
+function BrokerChoice() {
+  const answer = useApi<ClusterState>("cluster", {}, 0);
+  return (
+    <Loaded answer={answer}>
+      {({ brokers }) => (
+        <fieldset>
+          <legend>Brokers</legend>
+          {brokers.map(({ id, rack, fenced, cordoned }) => {
+            const note = fenced ? "down" : cordoned ? "cordoned" : rack;
+            const isOpen = !fenced && !cordoned;
+            return (
+              <Check
+                name={`${id}`}
+                label={`Broker ${id}${note ? ` (${note})` : ""}`}
+                initial={isOpen}
+                disabled={!isOpen}
+              />
+            );
+          })}
+        </fieldset>
+      )}
+    </Loaded>
+  );
+}
+
+function MoveTopic({ name, replicas }: TopicRow) {
+  function run({ factor, ...chosen }: Values) {
+    const brokers = Object.keys(chosen).join();
+    if (!brokers) throw new Error("Choose at least one broker.");
+    go("reassignments", { plan: "topic", topic: name, brokers, factor });
+  }
+  return (
+    <Action label="Reassign topic" title={`Reassign ${name}`} submit="Preview" run={run}>
+      <p>Its replicas and leaders are spread evenly over these brokers and their racks.</p>
+      <Field
+        label="Replicas of each partition"
+        name="factor"
+        type="number"
+        min={1}
+        placeholder={`${replicas}, as now`}
+      />
+      <BrokerChoice />
+    </Action>
+  );
+}
+
+const Partitions = ({ topic, paged }: { topic: TopicRow; paged: Paged<Partition> }) => (
+  <Card title={plural(topic.partitions, "partition")} tools={<MoveTopic {...topic} />}>
     <PagedTable
       label="Partitions"
       paged={paged}
       keyOf={(row) => row.partition}
       columns={[
-        ["Partition", ({ partition }) => <a href={link("topics", { id: topic, partition })}>Partition {partition}</a>],
+        [
+          "Partition",
+          ({ partition }) => <a href={link("topics", { id: topic.name, partition })}>Partition {partition}</a>,
+        ],
         ["Leader", (row) => (row.leader < 0 ? <Badge tone="bad">Offline</Badge> : `Broker ${row.leader}`)],
         ["Replicas", (row) => <Replicas ids={row.replicas} isr={row.isr} />],
         ["In sync", (row) => `${row.isr.length} of ${row.replicas.length}`],
         ["First offset", (row) => count(row.startOffset), "number"],
         ["End offset", (row) => count(row.endOffset), "number"],
         ["Size", (row) => bytes(row.sizeBytes), "number"],
-        ["Actions", (row) => <MovePartition topic={topic} {...row} />, "actions"],
+        ["Actions", (row) => <MovePartition topic={topic.name} {...row} />, "actions"],
       ]}
     />
-  </section>
+  </Card>
 );
 
 function MovePartition({ topic, partition, leader, replicas, isr }: Partition & { topic: string }) {

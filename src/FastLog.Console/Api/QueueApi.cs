@@ -1,0 +1,73 @@
+using FastLog.Client;
+using FastLog.Configs;
+using FastLog.Operations;
+using FastLog.Operations.Groups;
+using FastLog.WebConsole.Browsing;
+using FastLog.WebConsole.Sessions;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace FastLog.WebConsole.Api;
+
+/// <summary>A share group's dead letter topic; null when it has none.</summary>
+internal sealed record DeadLetterSettings(string? Topic);
+
+/// <summary>A record of the dead letter topic.</summary>
+internal sealed record LetterRequest(int Partition, long Offset);
+
+/// <summary>Where a dead letter was written to again, or why it was not.</summary>
+internal sealed record LetterOutcome(int Partition, long Offset, DeliveryResult? Sent, string? Error);
+
+/// <summary>The dead letters of share groups. They are read as the records of their topic.</summary>
+internal static class QueueApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/group/dead-letters", DescribeAsync);
+        api.MapPost("/group/dead-letters", SendAgainAsync).AddEndpointFilter(RecordApi.BoundAsync);
+    }
+
+    /// <summary>Names a share group's dead letter topic.</summary>
+    public static async Task<DeadLetterSettings> DescribeAsync(Session session, string id)
+    {
+        var configs = await session.Admin.DescribeConfigsAsync(ConfigResourceType.Group, id, session.Ended);
+        var topic = configs.FirstOrDefault(entry => entry.Name == GroupConfig.DeadLetterTopicKey)?.Value;
+        return new(string.IsNullOrEmpty(topic) ? null : topic);
+    }
+
+    /// <summary>Writes dead letters to the partitions that they came from, in the order given. They stay in the dead
+    /// letter topic too, and every group that reads those partitions gets them.</summary>
+    public static async Task<List<LetterOutcome>> SendAgainAsync(
+        Session session, string id, List<LetterRequest> letters)
+    {
+        ApiException.Require(
+            letters is { Count: > 0 and <= RecordQuery.LimitMax }
+                && letters.All(letter => letter is { Partition: >= 0, Offset: >= 0 }),
+            $"From 1 to {RecordQuery.LimitMax} dead letters are sent at once, each named by partition and offset.");
+        var topic = (await DescribeAsync(session, id)).Topic;
+        ApiException.Require(topic is not null, $"Group {id} has no dead letter topic.");
+        var group = await GroupLag.ReadAsync(session.Admin, id, session.Ended);
+        await using var producer = session.NewProducer();
+        List<LetterOutcome> outcomes = [];
+        foreach (var (partition, offset) in letters.Distinct())
+        {
+            try
+            {
+                var letter = await RecordApi.FindAsync(session, topic, partition, offset, session.Ended);
+                var (source, record) = DeadLetters.Restore(letter, group);
+                // A producer would create a topic that is not there.
+                await PartitionLookup.FindAsync(session.Admin, [(source, [record.Partition])], session.Ended);
+                outcomes.Add(new(partition, offset, await producer.ProduceAsync(source, record, session.Ended), null));
+            }
+            catch (Exception e) when (e is KafkaException or ApiException && outcomes.Count > 0)
+            {
+                // The caller must learn which ones were sent before it, or would send them twice.
+                outcomes.Add(new(partition, offset, null, e.Message));
+                break;
+            }
+        }
+
+        return outcomes;
+    }
+}

@@ -1,0 +1,44 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace FastLog.WebConsole.Browsing;
+
+/// <summary>A form in which records are downloaded.</summary>
+/// <param name="ContentType">Never one that a browser would run.</param>
+/// <param name="Head">What stands before the records.</param>
+/// <param name="Line">Writes a record.</param>
+/// <param name="Note">Writes why the file lacks records.</param>
+internal sealed record RecordExport(
+    string ContentType, string Head, Func<ShownRecord, string> Line, Func<string, string> Note)
+{
+    public const string JsonLines = "application/x-ndjson";
+
+    public static RecordExport Of(string format) => format switch
+    {
+        "jsonl" => new(JsonLines, "", Json, note => Json(new { Error = note })),
+        "csv" => new(
+            "text/csv; charset=utf-8",
+            "partition,offset,timestampMs,key,value,headers\r\n",
+            CsvOf,
+            note => $"{Cell($"Incomplete: {note}")},,,,,\r\n"),
+        _ => throw new FormatException("'format' must be jsonl or csv."),
+    };
+
+    private static string Json<T>(T line) => JsonSerializer.Serialize(line, JsonSerializerOptions.Web) + "\n";
+
+    private static string CsvOf(ShownRecord record)
+    {
+        var headers = string.Join('\n', record.Headers.Select(one => $"{TextOf(one.Key)}={TextOf(one.Value)}"));
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{record.Partition},{record.Offset},{record.TimestampMs},"
+            + $"{Cell(TextOf(record.Key))},{Cell(TextOf(record.Value))},{Cell(headers)}\r\n");
+    }
+
+    private static string? TextOf(ShownBytes? bytes) => bytes is null ? null : bytes.Text ?? $"0x{bytes.Hex}";
+
+    // A spreadsheet would run a cell that begins like a formula; an apostrophe makes it text.
+    private static string Cell(string? text) => text is null
+        ? ""
+        : $"\"{(text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "")}{text.Replace("\"", "\"\"")}\"";
+}

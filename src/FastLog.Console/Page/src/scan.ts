@@ -1,0 +1,66 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import { type Failure, stream } from "./api";
+
+export type Data = { size: number; cut: boolean; text: string | null; hex: string | null };
+export type ShownRecord = {
+  partition: number;
+  offset: number;
+  timestampMs: number;
+  key: Data | null;
+  value: Data | null;
+  headersCount: number;
+  headers: { key: Data; value: Data | null }[];
+};
+type Step = {
+  records: ShownRecord[];
+  scanned?: number;
+  total?: number;
+  next?: string;
+  skipped?: boolean;
+  error?: string;
+  missing?: string[];
+};
+type Scan = Step & { state: "starting" | "reading" | "done"; failure?: Failure };
+
+const tailRecordsMax = 200;
+
+export const rescan = () => dispatchEvent(new Event("rescan"));
+
+/** Reads a stream of records until it ends, is stopped, or the view is left. */
+export function useScan(url: string, isTail: boolean) {
+  const [scan, setScan] = useState<Scan>({ records: [], state: "starting" });
+  const reading = useRef(new AbortController());
+  function stop(failure?: Failure) {
+    reading.current.abort();
+    setScan((scan) => ({ ...scan, state: "done", failure }));
+  }
+  async function start() {
+    reading.current.abort();
+    const { signal } = (reading.current = new AbortController());
+    setScan({ records: [], state: "starting" });
+    try {
+      for await (const step of stream<Step>(url, signal)) {
+        if (step.error) throw new Error(step.error);
+        setScan((scan) => ({
+          ...step,
+          state: "reading",
+          skipped: scan.skipped || step.skipped,
+          records: [...scan.records, ...step.records].slice(isTail ? -tailRecordsMax : 0),
+        }));
+      }
+      stop();
+    } catch (failure) {
+      if (!signal.aborted) stop(failure as Failure);
+    }
+  }
+  useEffect(() => {
+    const restart = () => (!isTail || reading.current.signal.aborted) && start();
+    start();
+    addEventListener("rescan", restart);
+    return () => {
+      reading.current.abort();
+      removeEventListener("rescan", restart);
+    };
+  }, [url]);
+  return [scan, stop] as const;
+}

@@ -1,0 +1,181 @@
+import { useApi } from "../api";
+import { bytes, count, plural, time } from "../format";
+import { Badge, Heading, Loaded, Replicas, Stat, Tabs } from "../parts/layout";
+import { List } from "../parts/tables";
+import { link } from "../route";
+import { Cordon } from "./balancing";
+import { type BrokerRow, type Controller, type Disk, Disks, roleOf, State } from "./cluster";
+import { Configs } from "./configs";
+import { Traffic } from "./traffic";
+
+type BrokerState = {
+  broker: BrokerRow;
+  controller: Controller | null;
+  heardAtMs: number | null;
+  underReplicated: number;
+  offline: number;
+  disks: Disk[];
+};
+type Replica = {
+  topic: string;
+  partition: number;
+  leader: number;
+  replicas: number[];
+  isr: number[];
+  sizeBytes: number | null;
+};
+type Client = Record<"clientId" | "principal" | "software", string | null> &
+  Record<"connections" | "requests" | "receivedBytes" | "sentBytes", number> & { host: string };
+
+export function Broker({ id }: { id: string }) {
+  const path = `brokers/${encodeURIComponent(id)}`;
+  const answer = useApi<BrokerState>(path);
+  const broker = answer.data?.broker;
+  return (
+    <>
+      <Heading
+        parent="Cluster"
+        title={`Broker ${id}`}
+        about={
+          broker && (
+            <>
+              <State {...broker} /> {broker.address}
+              {broker.rack && ` · rack ${broker.rack}`}
+            </>
+          )
+        }
+      >
+        {broker && (
+          <>
+            <Cordon {...broker} />
+            <a class="button" href={link("reassignments", { plan: "drain", broker: id })}>
+              Plan a drain
+            </a>
+          </>
+        )}
+      </Heading>
+      <Loaded answer={answer}>
+        {(state) => (
+          <>
+            {state.broker.fenced && <Fenced {...state} />}
+            <Tabs
+              keep={{ id }}
+              tabs={{
+                Overview: <Overview path={path} {...state} />,
+                Partitions: <Partitions path={path} />,
+                Clients: <Clients path={path} {...state.broker} />,
+                Configuration: state.broker.fenced ? (
+                  <p class="card empty">Only a broker that runs can tell its configuration.</p>
+                ) : (
+                  <Configs type="broker" name={id} />
+                ),
+              }}
+            />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+const Fenced = ({ broker, heardAtMs, offline }: BrokerState) => (
+  <div class="notice bad" role="status">
+    <div>
+      <p>
+        Broker {broker.id} is down, or has not caught up yet.
+        {heardAtMs && ` It was last heard at ${time(heardAtMs)}.`}
+      </p>
+      <p>
+        {offline > 0
+          ? `Start it again: ${plural(offline, "partition")} cannot be read or written without it.`
+          : "Start it again, or drain it if it is gone for good."}
+      </p>
+    </div>
+    <a class="button" href={link("events", { search: `broker ${broker.id}` })}>
+      Its events
+    </a>
+  </div>
+);
+
+function Overview({ path, broker, controller, underReplicated, offline, disks }: BrokerState & { path: string }) {
+  const href = link("cluster", { id: broker.id, tab: "partitions" });
+  return (
+    <>
+      <div class="stats">
+        <Stat label="Leaders">{count(broker.leaders)}</Stat>
+        <Stat label="Replicas" href={href}>
+          {count(broker.replicas)}
+        </Stat>
+        <Stat label="Under-replicated" tone={underReplicated ? "warn" : undefined} href={href}>
+          {count(underReplicated)}
+        </Stat>
+        <Stat label="Offline partitions" tone={offline ? "bad" : undefined} href={href}>
+          {count(offline)}
+        </Stat>
+        {controller && (
+          <Stat label="Controller" tone={controller.offline ? "bad" : undefined}>
+            {roleOf(controller)}
+          </Stat>
+        )}
+      </div>
+      {broker.fenced && <h2>Before it went down</h2>}
+      <Traffic
+        path={`${path}/traffic`}
+        empty={
+          broker.fenced
+            ? "No other broker has a copy of its charts."
+            : "No samples yet. A FastLog broker takes one every five seconds, unless its console is off."
+        }
+      />
+      <Disks disks={disks} />
+    </>
+  );
+}
+
+const Partitions = ({ path }: { path: string }) => (
+  <List<Replica>
+    label="partitions"
+    path={`${path}/partitions`}
+    empty="This broker has no replicas."
+    columns={[
+      [
+        "Partition",
+        ({ topic, partition }) => (
+          <a href={link("topics", { id: topic, tab: "partitions" })}>
+            {topic}-{partition}
+          </a>
+        ),
+        "wrap",
+      ],
+      ["Leader", (row) => (row.leader < 0 ? <Badge tone="bad">Offline</Badge> : `Broker ${row.leader}`)],
+      ["Replicas", (row) => <Replicas ids={row.replicas} isr={row.isr} />],
+      ["Size", (row) => bytes(row.sizeBytes), "number"],
+    ]}
+  />
+);
+
+const Clients = ({ path, fenced }: BrokerRow & { path: string }) => (
+  <List<Client>
+    label="clients"
+    path={`${path}/clients`}
+    empty={fenced ? "A broker that is down has no clients." : "This broker does not tell its clients."}
+    columns={[
+      [
+        "Client",
+        (client) => (
+          <>
+            <b>{client.clientId || "–"}</b>
+            <small>{client.software}</small>
+          </>
+        ),
+        "wrap",
+      ],
+      ["User", (client) => client.principal ?? "–"],
+      ["Host", (client) => client.host],
+      ["Connections", (client) => count(client.connections), "number"],
+      ["Requests", (client) => count(client.requests), "number"],
+      ["In", (client) => bytes(client.receivedBytes), "number"],
+      ["Out", (client) => bytes(client.sentBytes), "number"],
+    ]}
+  />
+);
