@@ -2,6 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Protocol;
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
 using Microsoft.AspNetCore.Http;
 
 namespace FastLog.WebConsole.Api;
@@ -29,11 +31,20 @@ internal sealed class ApiException(int status, string message) : Exception(messa
     {
         ApiException e => (e.Status, new(e.Message)),
         KafkaException e => (StatusOf(e.ErrorCode), new(e.Message, e.ErrorCode.Name())),
+        SchemaRegistryException e => (StatusOf(e), new(e.Message)),
         BadHttpRequestException { InnerException: JsonException json } e => (e.StatusCode, new(json.Message)),
         BadHttpRequestException e => (e.StatusCode, new(e.Message)),
-        FormatException or InvalidDataException or ArgumentException or ProtocolException =>
+        FormatException or InvalidDataException or ArgumentException or ProtocolException or SchemaException =>
             (StatusCodes.Status400BadRequest, new(failure.Message)),
         _ => (StatusCodes.Status500InternalServerError, new("The console failed. The broker's log says why.")),
+    };
+
+    // A 401 would tell the page that its own session has ended.
+    private static int StatusOf(SchemaRegistryException refusal) => refusal.Status switch
+    {
+        StatusCodes.Status401Unauthorized => StatusCodes.Status403Forbidden,
+        >= StatusCodes.Status400BadRequest and < StatusCodes.Status500InternalServerError => refusal.Status,
+        _ => StatusCodes.Status503ServiceUnavailable,
     };
 
     private static int StatusOf(ErrorCode error) => error switch

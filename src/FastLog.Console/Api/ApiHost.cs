@@ -58,6 +58,7 @@ internal sealed class ApiHost : IAsyncDisposable
         BalanceApi.Map(api);
         GroupApi.Map(api);
         QueueApi.Map(api);
+        SchemaApi.Map(api);
         SecurityApi.Map(api);
     }
 

@@ -11,13 +11,16 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>A record to write. With 'hex', key and value are bytes in hex. A null value is a tombstone.</summary>
+/// <summary>A record to write. With 'hex', key and value are bytes in hex. A null value is a tombstone.
+/// With 'valueSubject' or 'keySubject', that part is JSON, which the subject's latest schema encodes.</summary>
 internal sealed record RecordRequest(
     string? Value,
     string? Key = null,
     Dictionary<string, string?>? Headers = null,
     int? Partition = null,
-    bool Hex = false);
+    bool Hex = false,
+    string? KeySubject = null,
+    string? ValueSubject = null);
 
 /// <summary>Reading and writing records.</summary>
 internal static class RecordApi
@@ -125,12 +128,17 @@ internal static class RecordApi
             topic,
             new ProducerRecord
             {
-                Key = BytesOf(record.Key, record.Hex),
-                Value = BytesOf(record.Value, record.Hex),
+                Key = await BytesOfAsync(record.Key, record.KeySubject),
+                Value = await BytesOfAsync(record.Value, record.ValueSubject),
                 Headers = [.. (record.Headers ?? []).Select(header => HeaderOf(header.Key, header.Value))],
                 Partition = record.Partition ?? TopicProducer.AnyPartition,
             },
             session.Ended);
+
+        async Task<byte[]?> BytesOfAsync(string? text, string? subject) => text is null ? null
+            : subject is not null ? await SchemaApi.EncodeAsync(session, subject, text)
+            : record.Hex ? Convert.FromHexString(string.Concat(text.Split()))
+            : Encoding.UTF8.GetBytes(text);
     }
 
     /// <summary>One record, whole.</summary>
@@ -152,6 +160,7 @@ internal static class RecordApi
                     found = record.Offset == offset ? ConsumedRecord.From(topic, partition, default, record) : null;
                     return false;
                 },
+                decoder: null,
                 cancellationToken);
         }
 
@@ -177,10 +186,6 @@ internal static class RecordApi
             Readers.Release();
         }
     }
-
-    private static ReadOnlyMemory<byte>? BytesOf(string? text, bool isHex) => text is null
-        ? default(ReadOnlyMemory<byte>?)
-        : isHex ? Convert.FromHexString(string.Concat(text.Split())) : Encoding.UTF8.GetBytes(text);
 
     private static RecordHeader HeaderOf(string key, string? value) =>
         new(Encoding.UTF8.GetBytes(key), value is null ? null : Encoding.UTF8.GetBytes(value));

@@ -6,8 +6,9 @@ using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>Who uses the console. The token is null until he has logged in, the user also where nobody must.</summary>
-internal sealed record SessionState(string? User, string? Token, bool ReadOnly, int Node);
+/// <summary>Who uses the console. The token is null until he has logged in, the user also where nobody must.
+/// 'schemas' says whether the node has a schema registry.</summary>
+internal sealed record SessionState(string? User, string? Token, bool ReadOnly, int Node, bool Schemas);
 
 /// <summary>A user of the broker. This is no record, whose text would show the password.</summary>
 internal sealed class Credentials
@@ -67,5 +68,5 @@ internal static class SessionApi
     private static string CookieName(HttpContext context) => $"fastlog-session{context.Request.Host.Port}";
 
     private static SessionState StateOf(Session? session, ConsoleNode node) =>
-        new(session?.User, session?.Token, node.IsReadOnly, node.Config.NodeId);
+        new(session?.User, session?.Token, node.IsReadOnly, node.Config.NodeId, node.SchemaRegistry is not null);
 }

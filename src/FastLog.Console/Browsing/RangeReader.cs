@@ -31,10 +31,14 @@ internal sealed class RangeReader : IAsyncDisposable
     public bool IsDone => _ends.Count == 0;
 
     /// <summary>Hands over the records of one fetch. When <paramref name="take"/> returns false, that record was the
-    /// last one of its partition.</summary>
-    public async Task ReadAsync(Func<TopicAndPartition, RecordView, bool> take, CancellationToken cancellationToken)
+    /// last one of its partition. A decoder gets to load their schemas first.</summary>
+    public async Task ReadAsync(
+        Func<TopicAndPartition, RecordView, bool> take,
+        RecordDecoder? decoder,
+        CancellationToken cancellationToken)
     {
         using var fetched = await _consumer.ReadAsync(cancellationToken);
+        await (decoder?.LoadAsync(fetched, cancellationToken) ?? Task.CompletedTask);
         var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
         var end = _ends[partition];
         foreach (var record in fetched)

@@ -35,7 +35,8 @@ internal sealed record RecordExport(
             + $"{Cell(TextOf(record.Key))},{Cell(TextOf(record.Value))},{Cell(headers)}\r\n");
     }
 
-    private static string? TextOf(ShownBytes? bytes) => bytes is null ? null : bytes.Text ?? $"0x{bytes.Hex}";
+    private static string? TextOf(ShownBytes? bytes) =>
+        bytes is null ? null : bytes.Decoded?.Json ?? bytes.Text ?? $"0x{bytes.Hex}";
 
     // A spreadsheet would run a cell that begins like a formula; an apostrophe makes it text.
     private static string Cell(string? text) => text is null

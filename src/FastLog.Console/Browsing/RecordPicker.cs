@@ -1,11 +1,13 @@
+using System.Text;
 using FastLog.Records;
 
 namespace FastLog.WebConsole.Browsing;
 
 /// <summary>Picks the records that a query asks for, in the form in which they are shown.</summary>
 /// <param name="query">What is asked for.</param>
+/// <param name="decoder">Null when the node has no schema registry.</param>
 /// <param name="isWhole">Whether long keys, values and headers stay uncut, as in a download.</param>
-internal sealed class RecordPicker(RecordQuery query, bool isWhole = false)
+internal sealed class RecordPicker(RecordQuery query, RecordDecoder? decoder, bool isWhole)
 {
     private readonly RecordFilter _filter = new(query);
 
@@ -27,10 +29,19 @@ internal sealed class RecordPicker(RecordQuery query, bool isWhole = false)
 
                 return found.Count < count;
             },
+            decoder,
             cancellationToken);
         return found;
     }
 
-    private ShownRecord? Pick(int partition, in RecordView record) =>
-        _filter.Matches(record.Key, record.Value, record.Headers) ? ShownRecord.Of(partition, record, isWhole) : null;
+    private static ReadOnlySpan<byte> Readable(ReadOnlySpan<byte> bytes, DecodedPart? decoded) =>
+        decoded?.Json is { } json ? Encoding.UTF8.GetBytes(json) : bytes;
+
+    private ShownRecord? Pick(int partition, in RecordView record)
+    {
+        var (key, value) = (decoder?.Decode(record, isKey: true), decoder?.Decode(record, isKey: false));
+        return _filter.Matches(Readable(record.Key, key), Readable(record.Value, value), record.Headers)
+            ? ShownRecord.Of(partition, record, key, value, isWhole)
+            : null;
+    }
 }

@@ -79,6 +79,7 @@ internal static class RecordRanges
                     heads[partition].Add((record.Offset, record.TimestampMs));
                     return heads[partition].Count < count;
                 },
+                decoder: null,
                 cancellationToken);
         }
 

@@ -31,7 +31,8 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
     private const int QuickWindowMs = 500;
 
     private readonly long _startedAtMs = Environment.TickCount64;
-    private readonly RecordPicker _picker = new(query, isDownload);
+    private readonly RecordPicker _picker =
+        new(query, session.Registry is { } registry ? new(registry) : null, isDownload);
     private readonly ConsumerOptions _options = session.Options with
     {
         IsolationLevel = query.Committed ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted,

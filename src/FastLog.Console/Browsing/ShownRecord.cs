@@ -6,17 +6,20 @@ using FastLog.Records;
 namespace FastLog.WebConsole.Browsing;
 
 /// <summary>Bytes as text where they are readable UTF-8, and as hex otherwise. Long ones are cut.</summary>
-internal sealed record ShownBytes(int Size, bool Cut, string? Text, string? Hex)
+internal sealed record ShownBytes(int Size, bool Cut, string? Text, string? Hex, DecodedPart? Decoded = null)
 {
     private static readonly SearchValues<byte> Unreadable = SearchValues.Create(
         [.. Enumerable.Range(0, ' ').Where(code => code is not ('\t' or '\n' or '\r')).Select(code => (byte)code)]);
 
-    public static ShownBytes Of(ReadOnlySpan<byte> bytes, int bytesMax)
+    public static ShownBytes Of(ReadOnlySpan<byte> bytes, int bytesMax, DecodedPart? decoded = null)
     {
+        decoded = decoded?.Json?.Length > bytesMax
+            ? decoded with { Json = decoded.Json[..bytesMax], Cut = true }
+            : decoded;
         var shown = bytes[..Math.Min(bytes.Length, bytesMax)];
         return Utf8.IsValid(bytes) && !bytes.ContainsAny(Unreadable)
-            ? new(bytes.Length, bytes.Length > bytesMax, Encoding.UTF8.GetString(shown), null)
-            : new(bytes.Length, bytes.Length > bytesMax, null, Convert.ToHexStringLower(shown));
+            ? new(bytes.Length, bytes.Length > bytesMax, Encoding.UTF8.GetString(shown), null, decoded)
+            : new(bytes.Length, bytes.Length > bytesMax, null, Convert.ToHexStringLower(shown), decoded);
     }
 }
 
@@ -37,7 +40,8 @@ internal sealed record ShownRecord(
     private const int HeaderBytesMax = 1024;
     private const int HeadersMax = 100;
 
-    public static ShownRecord Of(int partition, in RecordView record, bool isWhole)
+    public static ShownRecord Of(
+        int partition, in RecordView record, DecodedPart? key, DecodedPart? value, bool isWhole)
     {
         var (bytesMax, headerBytesMax, headersMax) =
             isWhole ? (int.MaxValue, int.MaxValue, int.MaxValue) : (BytesMax, HeaderBytesMax, HeadersMax);
@@ -53,8 +57,8 @@ internal sealed record ShownRecord(
             partition,
             record.Offset,
             record.TimestampMs,
-            record.KeyIsNull ? null : ShownBytes.Of(record.Key, bytesMax),
-            record.ValueIsNull ? null : ShownBytes.Of(record.Value, bytesMax),
+            record.KeyIsNull ? null : ShownBytes.Of(record.Key, bytesMax, key),
+            record.ValueIsNull ? null : ShownBytes.Of(record.Value, bytesMax, value),
             record.HeaderCount,
             headers);
     }

@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Configs;
+using FastLog.Schemas.Rest;
 using FastLog.Security;
 using FastLog.Security.Authentication;
 using FastLog.Security.Tls;
@@ -51,6 +52,17 @@ internal sealed class BrokerAccess(ConsoleNode node)
             Mechanism = login.Mechanism,
             JaasConfig = new Password(JaasLogin.TextOf(login.Mechanism, user, password)),
         });
+
+    /// <summary>A client of the node's own schema registry; null when it has none.</summary>
+    public SchemaRegistryClient? Registry(string? user, string? password) => node.SchemaRegistry is var (url, handler)
+        ? new(new()
+        {
+            Urls = [url],
+            Handler = handler,
+            BasicUserInfo = user is null ? null : $"{user}:{password}",
+            Timeout = TimeSpan.FromMilliseconds(RequestTimeoutMs),
+        })
+        : null;
 
     private IEnumerable<(Listener Listener, string Mechanism)> PasswordLogins() =>
         from listener in node.Config.Listeners

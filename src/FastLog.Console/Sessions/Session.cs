@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using FastLog.Client;
 using FastLog.Operations.Groups;
 using FastLog.Operations.Moves;
+using FastLog.Schemas.Rest;
 using FastLog.WebConsole.Api;
 using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Http;
@@ -33,6 +34,9 @@ internal sealed class Session(string? user, ConsumerOptions options)
     public string Token { get; } = NewSecret();
 
     public AdminClient Admin { get; } = new(options);
+
+    /// <summary>The schema registry, asked as the same user; null when the node has none.</summary>
+    public SchemaRegistryClient? Registry { get; init; }
 
     public LagHistory Lags { get; } = new();
 
@@ -87,5 +91,6 @@ internal sealed class Session(string? user, ConsumerOptions options)
         await Admin.DisposeAsync();
         await _listing.DisposeAsync();
         await _surveying.DisposeAsync();
+        Registry?.Dispose();
     }
 }

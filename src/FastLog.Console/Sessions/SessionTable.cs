@@ -24,7 +24,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     {
         var session = access.NeedsLogin()
             ? id is null ? null : _sessions.GetValueOrDefault(id)
-            : _sessions.GetOrAdd(AnonymousId, _ => Begin(null, access.Anonymous()));
+            : _sessions.GetOrAdd(AnonymousId, _ => Begin(null, null, access.Anonymous()));
         session?.UsedAt = time.GetTimestamp();
         return session;
     }
@@ -39,7 +39,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
             if (failure is null)
             {
                 var id = Session.NewSecret();
-                _sessions[id] = Begin(user, options);
+                _sessions[id] = Begin(user, password, options);
                 await MakeRoomAsync();
                 return id;
             }
@@ -115,7 +115,8 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
         }
     }
 
-    private Session Begin(string? user, ConsumerOptions options) => new(user, options) { UsedAt = time.GetTimestamp() };
+    private Session Begin(string? user, string? password, ConsumerOptions options) =>
+        new(user, options) { UsedAt = time.GetTimestamp(), Registry = access.Registry(user, password) };
 
     // The user with the most sessions loses one, so that a script that logs in again and again ends only its own.
     private async Task MakeRoomAsync()

@@ -38,6 +38,8 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
     [InlineData("GET topics/t/records/export", null, 404, "UNKNOWN_TOPIC")]
     [InlineData("GET topics/t/consumers", null, 404, "UNKNOWN_TOPIC")]
     [InlineData("GET groups?sort=age", null, 400, "lag")]
+    [InlineData("GET subjects", null, 501, "schema.registry.listeners")]
+    [InlineData("POST subject?name=s", "{'type':'XML','text':''}", 400, "PROTOBUF")]
     [InlineData("GET brokers/9", null, 404, "no broker 9")]
     [InlineData("POST group/dead-letters?id=g", "[null]", 400, "partition and offset")]
     [InlineData("POST group/dead-letters?id=g", "[{'partition':0,'offset':0}]", 400, "no dead letter topic")]

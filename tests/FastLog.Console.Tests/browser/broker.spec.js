@@ -6,7 +6,7 @@ import { test } from "./user.js";
 let broker;
 
 test.beforeAll(async () => {
-  broker = await startBroker();
+  broker = await startBroker("schema.registry.listeners=http://127.0.0.1:0");
   await broker.api("POST", "topics", { name: "orders", partitions: 3 });
   await broker.produce("orders", orders(600));
 });
@@ -137,6 +137,52 @@ test("the tail shows what is produced, and text stays text", async ({ page, user
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(value);
   const [download] = await Promise.all([page.waitForEvent("download"), user.click("Download", shown)]);
   expect(readFileSync(await download.path(), "utf8")).toBe(value);
+});
+
+test("schemas are registered and compared, and decode records", async ({ page, user }) => {
+  const avro = (...fields) =>
+    JSON.stringify({
+      type: "record",
+      name: "Payment",
+      doc: "<img src=x>",
+      fields: [{ name: "payer", type: "string" }, ...fields],
+    });
+  await page.goto(`${broker.url}#/schemas`);
+  await user.act("Register schema", { Subject: "payments-value", Schema: avro({ name: "note", type: "string" }) });
+  await user.click("New version");
+  await user.submit({ Schema: avro({ name: "cents", type: "long" }) });
+  await expect(user.dialog.getByRole("alert")).toContainText("cents");
+  await user.submit({ Schema: avro({ name: "cents", type: "long", default: 0 }) });
+  await user.sees("changes from version 1");
+  await expect(page.locator("del")).toHaveText([/"note"/, /"string"/]);
+  await expect(page.locator("ins")).toHaveText([/"cents"/, /"long"/, /"default"/]);
+  await expect(page.locator("main img")).toHaveCount(0);
+  await user.act("Compatibility", { Level: "FULL" });
+  await user.sees("compatibility FULL");
+  await user.inspect("schema");
+
+  const proto = 'syntax = "proto3"; message Payer { string name = 1; }';
+  await broker.api("POST", "subject?name=payments-key", { type: "PROTOBUF", text: proto });
+  await broker.api("POST", "topics", { name: "payments" });
+  await broker.api("POST", "topics/payments/records", { value: "00 00000063 01", hex: true });
+  await page.goto(`${broker.url}#/topics?id=payments`);
+  const encoded = { "Encode key by its schema": true, "Encode value by its schema": true };
+  await user.act("Produce", { Key: '{"name":"Ada"}', Value: '{"payer":"Ada","cents":1250}', ...encoded });
+  await expect(user.rows("Records")).toHaveText([/Protobuf{"name":"Ada"}Avro{"payer":"Ada","cents":1250}/, /hex00 00/]);
+  await user.click("0");
+  await user.sees("Schema 99 · not decoded");
+  await user.click("Close");
+  await user.fill({ Field: "cents", "Search for": "1250" });
+  await user.click("Show");
+  await user.sees("1 record found in 2 of 2 offsets");
+  await user.click("1");
+  await user.inspect("decoded");
+  await user.click("Schema 2");
+  await expect(user.rows("subjects")).toHaveText([/payments-valueAvro22/]);
+  await user.inspect("schemas");
+  await user.click("payments-value");
+  await user.act("Delete", { confirm: "payments-value" });
+  await user.sees("1 version");
 });
 
 test("a group shows members and lag, is reset and deleted", async ({ page, user }) => {

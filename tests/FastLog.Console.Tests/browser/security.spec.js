@@ -9,6 +9,7 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   // The open listener makes its clients super users, as one for brokers would. The console must not use it.
   const broker = await startBroker(
     "listeners=PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0",
+    "schema.registry.listeners=http://127.0.0.1:0",
     "ssl.keystore.location=keys/broker.pem",
     "sasl.enabled.mechanisms=SCRAM-SHA-512",
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -45,8 +46,16 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
   await expect(user.rows("topics")).toHaveCount(2);
   expect((await page.request.get(`${broker.url}api/v1/traffic`)).status()).toBe(200);
 
+  for (const Subject of ["orders-value", "salaries-value"]) {
+    await user.click("Schemas");
+    await user.act("Register schema", { Subject, Schema: '"string"' });
+  }
+  await user.click("Schemas");
+
   await user.click("Log out admin");
   await logIn("reader", "reader-secret");
+  await expect(user.rows("subjects")).toHaveText([/orders-value/]);
+  await user.click("Topics");
   await expect(user.rows("topics")).toHaveText([/orders/]);
   await user.click("orders");
   await user.sees("an order");
@@ -57,6 +66,7 @@ test("people log in, and see and do what their ACLs allow", async ({ page, user 
     "topics/salaries/records",
     "topics/salaries/records/export",
     "topics/salaries/consumers",
+    "subject?name=salaries-value",
     "traffic",
     "brokers/1/traffic",
     "brokers/1/clients",

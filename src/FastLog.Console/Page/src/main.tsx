@@ -14,6 +14,7 @@ import { Cluster } from "./views/cluster";
 import { Events } from "./views/events";
 import { Group, Groups } from "./views/groups";
 import { Reassignments } from "./views/reassignments";
+import { Schemas, Subject } from "./views/schemas";
 import { Security } from "./views/security";
 import { Topic, Topics } from "./views/topics";
 
@@ -28,6 +29,7 @@ const sections: Section[] = [
     All: Groups,
     One: Group,
   },
+  { title: "Schemas", icon: "M7 3C3 3 6 10 3 10c3 0 0 7 4 7M13 3c4 0 1 7 4 7-3 0 0 7-4 7", All: Schemas, One: Subject },
   { title: "Reassignments", icon: "M3 6h14l-3-3M17 14H3l3 3", All: Reassignments },
   { title: "Events", icon: "M10 3a7 7 0 100 14 7 7 0 000-14M10 6v4l3 2", All: Events },
   { title: "Transactions", icon: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4", All: Transactions },

@@ -7,13 +7,15 @@ import { Badge } from "../parts/layout";
 import { LongTable } from "../parts/tables";
 import { link } from "../route";
 import type { Data, ShownRecord } from "../scan";
+import { schemaTypes } from "./schemas";
 
 export function Excerpt({ data, length = 1024 }: { data: Data | null; length?: number }) {
-  if (!data?.size) return <i class="muted">{data ? "empty" : "null"}</i>;
-  const text = data.text ?? spacedHex(data.hex!.slice(0, length));
+  if (!data || !(data.size || data.decoded)) return <i class="muted">{data ? "empty" : "null"}</i>;
+  const json = data.decoded?.json;
+  const text = json ?? data.text ?? spacedHex(data.hex!.slice(0, length));
   return (
     <>
-      {data.hex && <Badge>hex</Badge>}
+      {json ? <Badge tone="good">{schemaTypes[data.decoded!.type!]}</Badge> : data.hex && <Badge>hex</Badge>}
       <code>
         <Json text={text.slice(0, length)} />
         {(data.cut || text.length > length) && "…"}
@@ -26,16 +28,19 @@ const hexOf = (text: string) =>
   Array.from(new TextEncoder().encode(text), (byte) => byte.toString(16).padStart(2, "0")).join("");
 
 function Part({ title, data, url }: { title: string; data: Data | null; url: string }) {
-  const [asHex, setAsHex] = useState(data?.text == null);
+  const decoded = data?.decoded;
+  const text = decoded?.json ?? data?.text;
+  const [asHex, setAsHex] = useState(text == null);
   const [copied, setCopied] = useState(false);
   const shown = useRef<HTMLPreElement>(null);
-  if (!data?.size)
+  if (!data || !(data.size || decoded))
     return (
       <h3>
         {title} <Excerpt data={data} />
       </h3>
     );
-  const content = asHex ? (data.hex ?? hexOf(data.text!)) : data.text!;
+  const content = asHex ? (data.hex ?? hexOf(data.text!)) : text!;
+  const isCut = decoded?.json && !asHex ? decoded.cut : data.cut;
   function copy() {
     if (navigator.clipboard) return navigator.clipboard.writeText(content).then(() => setCopied(true));
     // Browsers offer the clipboard only to localhost and HTTPS.
@@ -48,16 +53,27 @@ function Part({ title, data, url }: { title: string; data: Data | null; url: str
         <h3>
           {title} <span class="muted">{bytes(data.size)}</span>
         </h3>
-        {data.text && <button onClick={() => setAsHex(!asHex)}>{asHex ? "Text" : "Hex"}</button>}
-        {!data.cut && <button onClick={copy}>{copied ? "Copied" : "Copy"}</button>}
+        {text && <button onClick={() => setAsHex(!asHex)}>{asHex ? "Text" : "Hex"}</button>}
+        {!isCut && <button onClick={copy}>{copied ? "Copied" : "Copy"}</button>}
         <a class="button" href={url} download>
           Download
         </a>
       </div>
+      {decoded && (
+        <p class="muted">
+          {decoded.type && `${schemaTypes[decoded.type]} ${decoded.name ?? ""} · `}
+          {decoded.schemaId && decoded.type ? (
+            <a href={link("schemas", { schemaId: decoded.schemaId })}>Schema {decoded.schemaId}</a>
+          ) : (
+            `Schema ${decoded.schemaId ?? "named by a header"}`
+          )}
+          {decoded.error && ` · not decoded: ${decoded.error}`}
+        </p>
+      )}
       <pre ref={shown} tabIndex={0} class={asHex ? "" : "wrap"}>
         {asHex ? hexDump(content) : <Json text={prettyJson(content)} />}
       </pre>
-      {data.cut && <small>This is only the beginning. Download it to see all.</small>}
+      {isCut && <small>This is only the beginning. Download it to see all.</small>}
     </section>
   );
 }

@@ -1,5 +1,5 @@
-import { useState } from "preact/hooks";
-import { apiUrl, send } from "../api";
+import { useContext, useState } from "preact/hooks";
+import { apiUrl, send, SessionContext } from "../api";
 import { count, optionalNumber, pairs, plural, time } from "../format";
 import { Action, Check, Dialog, Field, type Values, valuesOf } from "../parts/forms";
 import { Badge, Missing, Problem } from "../parts/layout";
@@ -211,14 +211,17 @@ function FilterFields() {
   );
 }
 
-export function Produce({ path }: { path: string }) {
-  async function run({ key, value, headers, partition, hex, tombstone }: Values) {
+export function Produce({ topic, path }: { topic: string; path: string }) {
+  const { schemas } = useContext(SessionContext);
+  async function run({ key, value, headers, partition, hex, tombstone, keySubject, valueSubject }: Values) {
     const stored = await send<{ partition: number; offset: number }>("POST", path, {
       key: key || null,
       value: tombstone ? null : value,
       headers: pairs(headers),
       partition: optionalNumber(partition),
       hex: !!hex,
+      keySubject: keySubject && `${topic}-key`,
+      valueSubject: valueSubject && `${topic}-value`,
     });
     rescan();
     return `Written to partition ${stored.partition} at offset ${stored.offset}.`;
@@ -234,6 +237,12 @@ export function Produce({ path }: { path: string }) {
       <div class="pair">
         <Check name="hex" label="Key and value are hex" />
         <Check name="tombstone" label="Tombstone (null value)" />
+        {schemas && (
+          <>
+            <Check name="keySubject" label="Encode key by its schema" />
+            <Check name="valueSubject" label="Encode value by its schema" />
+          </>
+        )}
       </div>
     </Action>
   );

@@ -203,7 +203,7 @@ export function Topic({ id }: { id: string }) {
                 hint="Keys will map to other partitions than before, and partitions cannot be removed again."
               />
             </Action>
-            <Produce path={`${path}/records`} />
+            <Produce topic={id} path={`${path}/records`} />
           </>
         )}
       </Heading>
