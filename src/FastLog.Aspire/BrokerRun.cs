@@ -1,16 +1,18 @@
 using Aspire.Hosting.ApplicationModel;
 using FastLog.Embedded;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Aspire;
 
 /// <summary>Runs the broker of a resource, and tells the app host how it does.</summary>
-internal sealed class BrokerRun(FastLogResource resource, EmbeddedBrokerOptions options) : IAsyncDisposable
+internal sealed class BrokerRun(FastLogResource resource, EmbeddedBrokerOptions options)
+    : IHostedLifecycleService, IAsyncDisposable
 {
     private Task<EmbeddedBroker>? _starting;
 
-    public async Task StartAsync(InitializeResourceEvent told, CancellationToken cancellationToken)
+    public async Task InitializeAsync(InitializeResourceEvent told, CancellationToken cancellationToken)
     {
         if (options.Loggers is NullLoggerFactory)
         {
@@ -43,6 +45,19 @@ internal sealed class BrokerRun(FastLogResource resource, EmbeddedBrokerOptions 
         Task ShowAsync(string state) => told.Notifications.PublishUpdateAsync(
             resource, shown => shown with { State = state, StartTimeStamp = shown.StartTimeStamp ?? DateTime.UtcNow });
     }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // The programs that use the broker have stopped by now.
+    public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync()
     {

@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using FastLog.Embedded;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace FastLog.Aspire;
 
@@ -20,8 +21,9 @@ public static class FastLogBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var resource = new FastLogResource(name);
 
-        // As a service, so that the app host disposes it after the programs that use the broker have stopped.
+        // As a service, so that it ends with the app host, whether that is stopped or disposed.
         builder.Services.AddKeyedSingleton(resource, (_, _) => new BrokerRun(resource, options ?? new()));
+        builder.Services.AddSingleton<IHostedService>(RunIn);
         return builder.AddResource(resource)
             .WithInitialState(new CustomResourceSnapshot
             {
@@ -31,6 +33,8 @@ public static class FastLogBuilderExtensions
             })
             .ExcludeFromManifest()
             .OnInitializeResource((_, told, cancellationToken) =>
-                told.Services.GetRequiredKeyedService<BrokerRun>(resource).StartAsync(told, cancellationToken));
+                RunIn(told.Services).InitializeAsync(told, cancellationToken));
+
+        BrokerRun RunIn(IServiceProvider services) => services.GetRequiredKeyedService<BrokerRun>(resource);
     }
 }
