@@ -35,7 +35,8 @@ public sealed class BrokerDecisionTests
     [InlineData(FeatureLevels.MetadataVersion, 30)]
     [InlineData(FeatureLevels.MetadataVersion, 6)]
     [InlineData(FeatureLevels.ShareVersion, 2)]
-    [InlineData("streams.version", 1)]
+    [InlineData("streams.version", 2)]
+    [InlineData("unknown.version", 1)]
     public void Features_that_cannot_be_used_are_refused(string name, short level)
     {
         var refusal = Assert.Throws<RaftException>(() => FeatureLevels.Check(new Dictionary<string, short> { [name] = level }));

@@ -12,7 +12,9 @@ namespace FastLog.Security.Authentication.Tokens;
 /// </summary>
 internal sealed record TokenAssertion
 {
-    private const string Prefix = "sasl.oauthbearer.assertion.";
+    private const string FileKey = "sasl.oauthbearer.assertion.file";
+    private const string KeyFileKey = "sasl.oauthbearer.assertion.private.key.file";
+    private const string AlgorithmKey = "sasl.oauthbearer.assertion.algorithm";
 
     private string? ReadyFile { get; init; }
 
@@ -41,24 +43,24 @@ internal sealed record TokenAssertion
     {
         var assertion = new TokenAssertion
         {
-            ReadyFile = Given(find, Prefix + "file"),
-            KeyFile = Given(find, Prefix + "private.key.file"),
-            Passphrase = Password.Of(Given(find, Prefix + "private.key.passphrase")),
-            TemplateFile = Given(find, Prefix + "template.file"),
-            Algorithm = Given(find, Prefix + "algorithm")?.ToUpperInvariant() ?? "RS256",
-            Issuer = Given(find, Prefix + "claim.iss"),
-            Subject = Given(find, Prefix + "claim.sub"),
-            Audience = Given(find, Prefix + "claim.aud"),
-            SecondsBefore = SaslKeys.Number(find, Prefix + "claim.nbf.seconds", 60),
-            SecondsAfter = SaslKeys.Number(find, Prefix + "claim.exp.seconds", 300),
-            HasId = SaslKeys.IsOn(find, Prefix + "claim.jti.include"),
+            ReadyFile = Given(find, FileKey),
+            KeyFile = Given(find, KeyFileKey),
+            Passphrase = Password.Of(Given(find, "sasl.oauthbearer.assertion.private.key.passphrase")),
+            TemplateFile = Given(find, "sasl.oauthbearer.assertion.template.file"),
+            Algorithm = Given(find, AlgorithmKey)?.ToUpperInvariant() ?? "RS256",
+            Issuer = Given(find, "sasl.oauthbearer.assertion.claim.iss"),
+            Subject = Given(find, "sasl.oauthbearer.assertion.claim.sub"),
+            Audience = Given(find, "sasl.oauthbearer.assertion.claim.aud"),
+            SecondsBefore = SaslKeys.Number(find, "sasl.oauthbearer.assertion.claim.nbf.seconds", 60),
+            SecondsAfter = SaslKeys.Number(find, "sasl.oauthbearer.assertion.claim.exp.seconds", 300),
+            HasId = SaslKeys.IsOn(find, "sasl.oauthbearer.assertion.claim.jti.include"),
         };
         return assertion switch
         {
             { ReadyFile: null, KeyFile: null } => throw new FormatException(
-                $"{TokenGrant.RetrieverKey}: an assertion needs {Prefix}file or {Prefix}private.key.file"),
+                $"{TokenGrant.RetrieverKey}: an assertion needs {FileKey} or {KeyFileKey}"),
             { Algorithm: not ("RS256" or "ES256") } => throw new FormatException(
-                $"{Prefix}algorithm: {assertion.Algorithm} is not supported (expected RS256 or ES256)"),
+                $"{AlgorithmKey}: {assertion.Algorithm} is not supported (expected RS256 or ES256)"),
             _ => assertion,
         };
     }

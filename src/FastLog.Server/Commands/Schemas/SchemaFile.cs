@@ -48,7 +48,9 @@ internal sealed class SchemaFile
         ParseResult parsed, SchemaRegistryClient registry, CancellationToken cancellationToken)
     {
         var path = parsed.GetRequiredValue(_file);
-        SchemaTypes.TryParse(parsed.GetValue(_type) ?? TypeOf(path), out var type);
+        var type = SchemaTypes.TryParse(parsed.GetValue(_type) ?? TypeOf(path), out var known)
+            ? known
+            : throw new FormatException("--type must be avro, protobuf or json");
         var text = await (path == "-"
             ? Console.In.ReadToEndAsync(cancellationToken)
             : File.ReadAllTextAsync(path, cancellationToken)).ConfigureAwait(false);
