@@ -80,7 +80,7 @@ internal static class BrokerApi
         var view = await session.ClusterAsync();
         return query.Cut(
             ReplicasOf(view, Find(view, id).Id)
-                .OrderBy(row => (row.Leader >= 0, row.Isr.Count == row.Replicas.Count, -row.SizeBytes)),
+                .OrderBy(row => (row.Leader >= 0, row.Isr.Count == row.Replicas.Count, -(row.SizeBytes ?? 0))),
             row => $"{row.Topic}-{row.Partition}");
     }
 

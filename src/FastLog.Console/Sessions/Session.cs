@@ -17,6 +17,7 @@ internal sealed class Session(string? user, ConsumerOptions options)
     : IAsyncDisposable, IBindableFromHttpContext<Session>
 {
     private readonly Cached<ClusterView> _cluster = new(view => view.PartitionsCount);
+    private readonly Cached<IReadOnlyList<BrokerDescription>> _brokers = new(brokers => brokers.Count);
     private readonly Cached<IReadOnlyList<GroupListing>> _groups = new(groups => groups.Count);
     private readonly Cached<IReadOnlyList<SurveyedGroup>> _lags = new(groups => groups.Count);
     private readonly Cached<TopicActivity> _activity = new(activity => activity.Cost);
@@ -53,7 +54,21 @@ internal sealed class Session(string? user, ConsumerOptions options)
     public static ValueTask<Session?> BindAsync(HttpContext context, System.Reflection.ParameterInfo parameter) =>
         new(context.Features.Get<Session>() ?? throw ApiException.NoLogin());
 
-    public Task<ClusterView> ClusterAsync() => _cluster.GetAsync(() => ClusterView.ReadAsync(_listing, Ended));
+    /// <summary>A large cluster's view is kept for long, but not beyond a broker's death or return.</summary>
+    public async Task<ClusterView> ClusterAsync()
+    {
+        var view = await ReadAsync();
+        var brokers = await _brokers.GetAsync(() => Admin.DescribeBrokersAsync(Ended));
+        if (brokers.Where(one => !one.IsFenced).Select(one => one.NodeId).ToHashSet().SetEquals(view.Running))
+        {
+            return view;
+        }
+
+        _cluster.Expire();
+        return await ReadAsync();
+
+        Task<ClusterView> ReadAsync() => _cluster.GetAsync(() => ClusterView.ReadAsync(_listing, Ended));
+    }
 
     public Task<IReadOnlyList<GroupListing>> GroupsAsync() =>
         _groups.GetAsync(() => Admin.ListGroupsAsync(cancellationToken: Ended));

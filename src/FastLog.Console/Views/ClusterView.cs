@@ -47,9 +47,10 @@ internal sealed record ClusterView(
 
     public static async Task<ClusterView> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
     {
+        // Brokers first: one that is fenced meanwhile then has the view read again.
+        var brokers = await admin.DescribeBrokersAsync(cancellationToken);
         var topics = await admin.ListTopicsAsync(cancellationToken);
         var cluster = await admin.DescribeClusterAsync(cancellationToken);
-        var brokers = await admin.DescribeBrokersAsync(cancellationToken);
         var askingQuorum = Optional.ReadAsync(admin.DescribeQuorumAsync, cancellationToken);
         var directories = await ReadDirectoriesAsync(
             admin, cluster.Brokers.Select(broker => broker.NodeId), null, cancellationToken);

@@ -97,7 +97,8 @@ public sealed class DailyWorkTests(RunningConsole console) : IClassFixture<Runni
             new ShareConsumer(new() { BootstrapServers = console.BootstrapServers, GroupId = "workers" }, ["jobs"]);
         await using var jobs = worker.RecordsAsync(Wait.Timeout()).GetAsyncEnumerator();
         await jobs.MoveNextAsync();
-        Assert.Equal(1, (int)(await console.GetAsync("group?id=workers"))["queue"]!["inFlight"]!);
+        await Wait.UntilAsync(async () =>
+            (int?)(await console.GetAsync("group?id=workers"))["queue"]?["inFlight"] == 1);
         jobs.Current.Acknowledge(AcknowledgeType.Reject);
         await worker.CommitAsync();
         await Wait.UntilAsync(async () =>

@@ -18,6 +18,12 @@ type Props<T> = {
   binary?: boolean;
 };
 
+/** Where points are too many to draw, those without neighbors still are: no line shows them. */
+function lonely({ data }: uPlot, series: number, showsAll: boolean) {
+  const has = (at: number) => data[series][at] != null;
+  return showsAll ? null : [...data[0].keys()].filter((at) => has(at) && !has(at - 1) && !has(at + 1));
+}
+
 export function Chart<T extends { atMs: number }>({ title, samples, series, format, binary }: Props<T>) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
@@ -65,7 +71,7 @@ export function Chart<T extends { atMs: number }>({ title, samples, series, form
             stroke: colors[at],
             width: 2,
             fill: at ? undefined : `${colors[0]}1c`,
-            points: { size: 4, fill: colors[at] },
+            points: { size: 4, fill: colors[at], filter: lonely },
           })),
         ],
         hooks: { setCursor: [({ cursor }) => setPointed(cursor.idx ?? null)] },
