@@ -24,6 +24,7 @@ internal sealed class BatchOrder(TimerWheel clock)
             return ErrorCode.None;
         }
 
+        connection.Refused?.Name(partition.Replica.TopicId, partition.Topic, partition.Index, batch);
         if (connection.Refused is { } refused
             && refused.Has(partition.Topic, partition.Index, batch, clock.ElapsedMs()))
         {
@@ -58,6 +59,15 @@ internal sealed class BatchOrder(TimerWheel clock)
         else if (RefusedBatches.IsPassing(error))
         {
             (connection.Refused ??= new RefusedBatches()).Add(topic, partition, batch, error, clock.ElapsedMs());
+        }
+    }
+
+    /// <summary>Notes a batch for an id that is unknown here: its topic may be known by the next batch.</summary>
+    public void NoteUnknown(ConnectionState connection, Guid topicId, int partition, in RecordBatchHeader batch)
+    {
+        if (batch.HasProducerId)
+        {
+            (connection.Refused ??= new RefusedBatches()).AddUnknown(topicId, partition, batch, clock.ElapsedMs());
         }
     }
 }

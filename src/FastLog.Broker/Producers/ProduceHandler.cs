@@ -168,6 +168,11 @@ internal sealed partial class ProduceHandler(
                 if (refusal != ErrorCode.None)
                 {
                     operation.Refuse(entry, refusal);
+                    if (refusal == ErrorCode.UnknownTopicId
+                        && RecordBatchHeader.TryRead(partition.Records.Bytes, out var header))
+                    {
+                        _order.NoteUnknown(context.State, topic.TopicId, partition.Index, header);
+                    }
                 }
                 else if (Append(request, topic, partition, context, operation, admission, entry) is { } batch)
                 {

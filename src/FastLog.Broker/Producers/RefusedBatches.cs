@@ -23,14 +23,20 @@ internal sealed class RefusedBatches
     public static bool IsPassing(ErrorCode error) => error.IsRetriable() && error != ErrorCode.CorruptMessage;
 
     /// <summary>Notes a batch that was refused for a passing reason.</summary>
-    public void Add(string topic, int partition, in RecordBatchHeader batch, ErrorCode error, long nowMs)
-    {
-        if (_refusals.Count == CountMax)
-        {
-            _refusals.Clear();
-        }
+    public void Add(string topic, int partition, in RecordBatchHeader batch, ErrorCode error, long nowMs) =>
+        Add(KeyOf(topic, partition, batch), new Refusal(batch.LastSequence, error, nowMs));
 
-        _refusals[KeyOf(topic, partition, batch)] = new Refusal(batch.LastSequence, error, nowMs);
+    /// <summary>Notes a batch that was refused because this broker knows no topic of its id.</summary>
+    public void AddUnknown(Guid topicId, int partition, in RecordBatchHeader batch, long nowMs) =>
+        Add(KeyOf(topicId, partition, batch), new Refusal(batch.LastSequence, ErrorCode.UnknownTopicId, nowMs));
+
+    /// <summary>A topic is known now: what was refused under its id counts under its name.</summary>
+    public void Name(Guid topicId, string topic, int partition, in RecordBatchHeader batch)
+    {
+        if (_refusals.Count > 0 && _refusals.Remove(KeyOf(topicId, partition, batch), out var refusal))
+        {
+            _refusals.TryAdd(KeyOf(topic, partition, batch), refusal);
+        }
     }
 
     /// <summary>Forgets a producer's refusals in a partition, which has taken a batch of it.</summary>
@@ -66,6 +72,19 @@ internal sealed class RefusedBatches
     // Names of unknown topics may have any length, so only their hash is kept.
     private static Key KeyOf(string topic, int partition, in RecordBatchHeader batch) =>
         new(topic.GetHashCode(StringComparison.Ordinal), partition, batch.ProducerId, batch.ProducerEpoch);
+
+    private static Key KeyOf(Guid topicId, int partition, in RecordBatchHeader batch) =>
+        new(topicId.GetHashCode(), partition, batch.ProducerId, batch.ProducerEpoch);
+
+    private void Add(Key key, Refusal refusal)
+    {
+        if (_refusals.Count == CountMax)
+        {
+            _refusals.Clear();
+        }
+
+        _refusals[key] = refusal;
+    }
 
     private readonly record struct Key(int TopicHash, int Partition, long ProducerId, short ProducerEpoch);
 

@@ -50,6 +50,26 @@ public sealed class BatchOrderTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_topic_whose_id_became_known_between_two_batches_does_not_begin_with_the_second()
+    {
+        var id = Guid.NewGuid();
+        Assert.Equal(ErrorCode.UnknownTopicId, SendById(0));
+
+        _controller.Create(id, "t", [1]);
+
+        Assert.Equal(ErrorCode.UnknownTopicId, SendById(1));
+        Assert.Equal([ErrorCode.None, ErrorCode.None], new[] { SendById(0), SendById(1) });
+        AssertStored(_first, 2);
+
+        ErrorCode SendById(int sequence)
+        {
+            var request = RecordRequests.Produce("", -1, (0, Batch(sequence)));
+            request.TopicData[0].TopicId = id;
+            return _first.Send(request, 13).Responses[0].PartitionResponses[0].ErrorCode;
+        }
+    }
+
+    [Fact]
     public void A_broker_that_began_to_lead_between_two_batches_refuses_both_alike()
     {
         _controller.Create("t", [1, 2]);

@@ -60,11 +60,14 @@ internal sealed class TestController : IControllerChannel
         }
     }
 
-    public Guid Create(string topic, int[] replicas, params (string Name, string Value)[] configs)
+    public Guid Create(string topic, int[] replicas, params (string Name, string Value)[] configs) =>
+        Create(Guid.NewGuid(), topic, replicas, configs);
+
+    /// <summary>The same with an id that the test has chosen.</summary>
+    public Guid Create(Guid id, string topic, int[] replicas, params (string Name, string Value)[] configs)
     {
         lock (_lock)
         {
-            var id = Guid.NewGuid();
             var record = new PartitionRecord
             {
                 TopicId = id,
