@@ -35,8 +35,15 @@ internal sealed class UpdateFeaturesHandler(IBrokerView broker, Controller contr
     // kraft.version stands in the quorum's own records. The quorum is asked first, so that all levels move or none.
     private async Task<UpdateFeaturesResult> UpdateAsync(List<FeatureUpdate> updates, bool validateOnly)
     {
-        var upgradesVoters = updates.FindLast(update => update.Name == FeatureLevels.KRaftVersion) is
-        { Level: 1, Type: FeatureUpgradeType.Upgrade };
+        var ofQuorum = updates.FindLast(update => update.Name == FeatureLevels.KRaftVersion);
+        if (ofQuorum is { Name: FeatureLevels.KRaftVersion, Level: 0 } && broker.Quorum.KRaftVersion > 0)
+        {
+            return new UpdateFeaturesResult(
+                ErrorCode.InvalidUpdateVersion,
+                $"{FeatureLevels.KRaftVersion} cannot be lowered: the voters are in the metadata log, and stay there.");
+        }
+
+        var upgradesVoters = ofQuorum is { Level: 1, Type: FeatureUpgradeType.Upgrade };
         if (upgradesVoters && await UpgradeVotersAsync(validateOnly: true).ConfigureAwait(false) is { } refusal)
         {
             return refusal;

@@ -50,7 +50,7 @@ public sealed class ControllerListenerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_votes_by_the_log_has_kraft_version_1()
+    public async Task Who_votes_by_the_log_has_kraft_version_1_for_good()
     {
         string[] Properties(int port) =>
         [
@@ -74,7 +74,17 @@ public sealed class ControllerListenerTests : IAsyncLifetime
             return Properties(0);
         });
         using var client = broker.Connect();
+        var lower = new UpdateFeaturesRequest
+        {
+            FeatureUpdates = { new() { Feature = "kraft.version", MaxVersionLevel = 0, UpgradeType = 2 } },
+        };
+        var other = new UpdateFeaturesRequest
+        {
+            FeatureUpdates = { new() { Feature = "group.version", MaxVersionLevel = 0, UpgradeType = 2 } },
+        };
 
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, client.Send(lower, 2).ErrorCode);
+        Assert.Equal(ErrorCode.None, client.Send(other, 2).ErrorCode);
         Assert.Equal((short?)1, KRaftVersionOf(client));
         Assert.Null(KRaftVersionOf(_client));
     }
