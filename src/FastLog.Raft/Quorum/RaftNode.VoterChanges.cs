@@ -58,11 +58,11 @@ public sealed partial class RaftNode
 
         var named = new VoterSet(Voters.Voters.Select(voter => voter.Id == Self.Id ? AsVoter : voter with
         {
-            Key = new ReplicaKey(voter.Id, leader.Find(Voters, voter.Key)?.DirectoryId ?? Guid.Empty),
+            Key = new ReplicaKey(voter.Id, DirectoryOf(leader, voter)),
         }));
         if (named.Voters.FirstOrDefault(voter => voter.Key.DirectoryId == Guid.Empty) is { } unheard)
         {
-            var cause = $"Voter {unheard.Id} has not told this leader its directory: all voters must be running";
+            var cause = $"Voter {unheard.Id} does not tell this leader its directory: all voters must be running";
             Reply(callerId, upgrade, ErrorCode.InvalidUpdateVersion, cause);
         }
         else if (leader.Change is not null || leader.HighWatermark < 0)
@@ -84,6 +84,12 @@ public sealed partial class RaftNode
             WriteVoters(named, kraftVersion: 1);
         }
     }
+
+    // A voter that has fallen silent may come back with another disk, and would have no vote then.
+    private Guid DirectoryOf(LeaderState leader, Voter voter) =>
+        leader.Find(Voters, voter.Key) is { } progress && _nowMs - progress.FetchedMs < _options.FetchTimeoutMs
+            ? progress.DirectoryId
+            : Guid.Empty;
 
     private void OnVersionsAnswered(long requestId, RaftResponse.ApiVersions? response)
     {

@@ -125,6 +125,25 @@ public sealed class VoterChangeTests
     }
 
     [Fact]
+    public void Static_voters_are_not_written_into_the_log_while_one_has_fallen_silent()
+    {
+        var unnamed = Peers.Voters(1, 2, 3).Voters.Select(voter => voter with { Key = new(voter.Id, Guid.Empty) });
+        var node = new MemoryNode(Peers.Options(1, new VoterSet(unnamed)));
+        node.StandAndWin(by: 2);
+        Fetch(node, 3);
+        for (var round = 0; round < 5; round++)
+        {
+            node.PassTime(1000);
+            Fetch(node, 2);
+        }
+
+        var refusal = node.Ask(new RaftRequest.UpgradeVoters(ValidateOnly: true));
+
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, refusal.Error);
+        Assert.StartsWith("Voter 3 ", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Controllers_join_by_themselves_and_one_with_a_new_disk_takes_its_own_place()
     {
         var quorum = new MemoryQuorum(seed: 1, votersCount: 1, observersCount: 2, isDynamic: true, joins: true);
