@@ -17,7 +17,8 @@ internal sealed partial class Redaction
     // To take a short word out everywhere would spoil the texts, and tell which word it is.
     private const int SecretLengthMin = 6;
 
-    private const string SecretWords = "password|passwd|secret|token|hmac|credentials?|user.info|api.?key|access.?key";
+    private const string SecretWords =
+        "password|passwd|passphrase|secret|token|hmac|credentials?|user.info|api.?key|access.?key";
 
     private readonly HashSet<string> _secrets = [];
 

@@ -59,6 +59,7 @@ public sealed class BundleTests : IDisposable
             "planted login, planted-in-a-variable, planted-for-the-client and planted-for-tokens were printed",
             "password=planted1 clientSecret=\"planted two\" user_carol='planted three'",
             """{"message":"password=\"planted four\" and more"}""",
+            "sasl.oauthbearer.assertion.private.key.passphrase=planted-for-a-key",
             "Authorization: Bearer planted0123456789 eyJplanted.eyJplanted.planted",
             "-----BEGIN PRIVATE KEY-----",
             "planted/five+",
