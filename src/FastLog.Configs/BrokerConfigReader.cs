@@ -153,7 +153,8 @@ internal sealed partial class BrokerConfigReader
                 Int("share.coordinator.state.topic.num.partitions"),
                 (short)Int("share.coordinator.state.topic.replication.factor"),
                 Int("share.coordinator.state.topic.min.isr"),
-                Int("share.coordinator.state.topic.segment.bytes")),
+                Int("share.coordinator.state.topic.segment.bytes"),
+                Int("share.coordinator.state.topic.prune.interval.ms")),
             Quotas = Quotas(listeners),
             Balance = new BalanceConfig(
                 Flag("auto.balance.enable"),

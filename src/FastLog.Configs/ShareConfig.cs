@@ -10,6 +10,7 @@ namespace FastLog.Configs;
 /// <param name="ReplicationFactor"><c>share.coordinator.state.topic.replication.factor</c>.</param>
 /// <param name="InSyncReplicasMin"><c>share.coordinator.state.topic.min.isr</c>.</param>
 /// <param name="SegmentBytes"><c>share.coordinator.state.topic.segment.bytes</c>.</param>
+/// <param name="PruneIntervalMs"><c>share.coordinator.state.topic.prune.interval.ms</c>.</param>
 public sealed record ShareConfig(
     int MembersMax,
     int SessionsMax,
@@ -19,4 +20,5 @@ public sealed record ShareConfig(
     int PartitionsCount,
     short ReplicationFactor,
     int InSyncReplicasMin,
-    int SegmentBytes);
+    int SegmentBytes,
+    int PruneIntervalMs);

@@ -48,6 +48,9 @@ public sealed record GroupCoordinatorOptions
     /// <summary><c>share.session.timeout.ms</c> and <c>share.heartbeat.interval.ms</c> of a share group.</summary>
     public Func<string, ConsumerGroupLimits> ShareLimitsOf { get; init; } = static _ => new(45_000, 5_000);
 
+    /// <summary>Whether share groups are to be kept in Kafka's records, which may change at run time.</summary>
+    public Func<bool> UsesKafkaShareRecords { get; init; } = static () => false;
+
     /// <summary><c>group.streams.max.size</c>: members of a streams group.</summary>
     public int StreamsMembersMax { get; init; } = int.MaxValue;
 

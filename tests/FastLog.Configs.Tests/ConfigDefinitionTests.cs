@@ -50,7 +50,7 @@ public sealed class ConfigDefinitionTests
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
         // Those of Kafka 4.2.
-        Assert.Equal(330, BrokerConfigDefinitions.All.Count - own.Length);
+        Assert.Equal(336, BrokerConfigDefinitions.All.Count - own.Length);
         var ofConfluent = TopicConfigDefinitions.All.Where(key => key.Name.StartsWith("confluent.")).ToList();
         Assert.Equal(4, ofConfluent.Count);
         Assert.Equal(33, TopicConfigDefinitions.All.Count - ofConfluent.Count);

@@ -44,7 +44,8 @@ internal sealed class CoordinatorHost : IAsyncDisposable
             Groups.DeleteTopics(deleted.Select(topic => topic.Name).ToHashSet(StringComparer.Ordinal)));
         Host(InternalTopics.TransactionState, Transactions.Coordinator.Shards, config.Transactions.LoadBufferBytes);
         Host(InternalTopics.ShareGroupState, Shares.Shards, config.Shares.LoadBufferBytes, deleted =>
-            Shares.Groups.DeleteTopics(deleted.Select(topic => topic.Id).ToHashSet()));
+            Shares.DeleteTopics(deleted.Select(topic => topic.Id).ToHashSet()));
+        _hosted.Add((InternalTopics.ShareGroupState, _ => Shares.FollowShareVersion()));
         node.Metadata.Published += Follow;
         node.Replicas.Retried += Follow;
         Follow();
@@ -111,7 +112,8 @@ internal sealed class CoordinatorHost : IAsyncDisposable
     private void Follow(MetadataDelta delta)
     {
         var deleted = delta.RemovedTopics.ToList();
-        if (deleted.Count > 0 || delta.TouchedTopicIds.Any(id => delta.After.FindTopic(id) is { IsInternal: true }))
+        if (deleted.Count > 0 || ShareService.IsConcernedBy(delta)
+            || delta.TouchedTopicIds.Any(id => delta.After.FindTopic(id) is { IsInternal: true }))
         {
             Follow(deleted);
         }

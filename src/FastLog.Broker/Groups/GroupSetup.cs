@@ -23,6 +23,7 @@ internal static class GroupSetup
                 var settings = node.LiveConfig.GroupSettingsIn(node.Image, groupId);
                 return new ConsumerGroupLimits(settings.ConsumerSessionTimeoutMs, settings.ConsumerHeartbeatIntervalMs);
             },
+            UsesKafkaShareRecords = () => FeatureLevels.UsesKafkaShareRecords(node.Image),
             ShareLimitsOf = groupId =>
             {
                 var settings = node.LiveConfig.ShareSettingsIn(node.Image, groupId);

@@ -62,13 +62,15 @@ internal sealed class AlterShareGroupOffsetsHandler(ShareService shares, TopicCr
             var begun = await shares.Groups
                 .AskAsync(groupId, (protocol, turn) => protocol.BeginReset(turn, groupId, names))
                 .ConfigureAwait(false);
-            var error = begun.Error != ErrorCode.None
-                ? begun.Error
-                : await shares.Groups.ReconcileAsync(groupId).ConfigureAwait(false);
-            // A topic whose deletion was still pending has left the group now, and has to be added again.
-            if (error != ErrorCode.None || !begun.Topics.Any(topic => topic.IsDeleting))
+            if (begun.Error != ErrorCode.None || !begun.Topics.Any(topic => topic.IsPending))
             {
-                return (error, begun.StateEpoch);
+                return (begun.Error, begun.StateEpoch);
+            }
+
+            // The epoch must be newer than that of what is pending, and a topic that is deleted has to be added again.
+            if (await shares.Groups.ReconcileAsync(groupId).ConfigureAwait(false) is not ErrorCode.None and var error)
+            {
+                return (error, 0);
             }
         }
     }

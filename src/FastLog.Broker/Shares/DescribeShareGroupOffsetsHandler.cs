@@ -49,7 +49,7 @@ internal sealed class DescribeShareGroupOffsetsHandler(ShareService shares)
         DescribeShareGroupOffsetsResponse.ResponseGroup group)
     {
         var image = shares.Context.Node.Image;
-        var counts = known.Where(topic => !topic.IsDeleting).ToDictionary(t => t.Id, t => t.InitializedCount);
+        var counts = known.Where(topic => !topic.IsDeleting).ToDictionary(t => t.Id, t => t.PartitionsCount);
         var wanted = asked.Topics?.Select(topic => (topic.TopicName, topic.Partitions.Distinct()))
             ?? counts.Keys.Select(image.FindTopic).OfType<TopicImage>()
                 .Where(topic => context.MaySee(AclResourceType.Topic, topic.Name))
@@ -83,7 +83,9 @@ internal sealed class DescribeShareGroupOffsetsHandler(ShareService shares)
         {
             (entry.StartOffset, entry.LeaderEpoch) = (summary.State.StartOffset, summary.State.LeaderEpoch);
             var end = await FindEndOffsetAsync(topic, index).ConfigureAwait(false);
-            entry.Lag = end < 0 ? -1 : Math.Max(0, end - entry.StartOffset - summary.FinishedCount);
+            entry.Lag = end < 0 || summary.FinishedCount < 0
+                ? -1
+                : Math.Max(0, end - entry.StartOffset - summary.FinishedCount);
         }
     }
 

@@ -16,6 +16,7 @@ internal sealed partial class LedSharePartition
 
     private Task? _loading;
     private TaskCompletionSource<ErrorCode>? _nextWrite;
+    private long? _storedStartOffset;
     private bool _isWriting;
     private bool _isWritingDeadLetters;
 
@@ -57,7 +58,7 @@ internal sealed partial class LedSharePartition
         {
             // Stored before anything is delivered: the next leader's "latest" would lie behind those records.
             var error = ChooseStartOffset(out var startOffset);
-            stored = stored with { StartOffset = startOffset };
+            stored = stored with { StartOffset = startOffset, FinishedCount = 0 };
             answer = error == ErrorCode.None
                 ? await _store.WriteAsync(Key, stored).ConfigureAwait(false)
                 : new() { Error = error };
@@ -67,7 +68,7 @@ internal sealed partial class LedSharePartition
         {
             if (answer.Error == ErrorCode.None)
             {
-                _state = new SharePartition(stored, Rules, NowMs);
+                (_state, _storedStartOffset) = (new SharePartition(stored, Rules, NowMs), stored.StartOffset);
                 Refresh();
                 return;
             }
@@ -127,7 +128,7 @@ internal sealed partial class LedSharePartition
             var error = ErrorCode.UnknownServerError;
             try
             {
-                error = OnWritten(changes, (await _store.WriteAsync(Key, changes).ConfigureAwait(false)).Error);
+                error = OnWritten(changes, await WriteAsync(changes).ConfigureAwait(false));
             }
             finally
             {
@@ -139,6 +140,27 @@ internal sealed partial class LedSharePartition
                 await _context.PauseAsync(RetryPauseMs).ConfigureAwait(false);
             }
         }
+    }
+
+    private async Task<ErrorCode> WriteAsync(ShareState changes)
+    {
+        if (changes.Batches.Count > 0 || changes.StartOffset != _storedStartOffset)
+        {
+            var error = (await _store.WriteAsync(Key, changes).ConfigureAwait(false)).Error;
+            _storedStartOffset = error == ErrorCode.None ? changes.StartOffset : null;
+            return error;
+        }
+
+        // Without changes the state is only compared: a group that Kafka has made anew repeats the old one's epochs,
+        // so a write would not be fenced. The summary comes first, because a read takes over a state that was reset.
+        var answer = await _store.SummarizeAsync(Key).ConfigureAwait(false);
+        if (answer.Error == ErrorCode.None && answer.State.StateEpoch == changes.StateEpoch)
+        {
+            answer = await _store.ReadAsync(Key, changes.LeaderEpoch).ConfigureAwait(false);
+        }
+
+        var isOurs = (answer.State.StateEpoch, answer.State.StartOffset) == (changes.StateEpoch, changes.StartOffset);
+        return answer.Error != ErrorCode.None || isOurs ? answer.Error : ErrorCode.FencedStateEpoch;
     }
 
     private (ShareState Changes, TaskCompletionSource<ErrorCode> Written)? TakeWrite()

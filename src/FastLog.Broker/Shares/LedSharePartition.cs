@@ -27,7 +27,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     private readonly ShareStateStore _store;
     private readonly Action<LedSharePartition> _onClosed;
     private readonly ITimer _timer;
-    private readonly List<TaskCompletionSource> _fetches = [];
+    private readonly List<WaitingFetch> _fetches = [];
     private SharePartition? _state;
     private ShareGroupSettings _settings;
     private MetadataImage _image;
@@ -69,6 +69,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         DelayMs = _settings.DelayMs,
         BackoffMs = _settings.BackoffMs,
         BackoffMsMax = _settings.BackoffMsMax,
+        HalvesBatches = FeatureLevels.UsesKafkaShareRecords(_image),
         // A group that reads its own dead letter topic would else fill it for ever.
         HasDeadLetters = _settings.DeadLetterTopic.Length > 0 && _settings.DeadLetterTopic != _partition.Topic,
     };
@@ -95,6 +96,20 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
             _partition.CountFetched(output.WrittenCount - before);
             Settle();
             return (acquired, error);
+        }
+    }
+
+    /// <summary>How much of the log lies behind the first record that can be acquired.</summary>
+    /// <param name="bytesMax">More bytes than these need not be counted.</param>
+    public (long Offsets, int Bytes) MeasureBacklog(int bytesMax)
+    {
+        lock (_gate)
+        {
+            var (offset, end) = (Current()?.NextOffset ?? long.MaxValue, LogEndOffset);
+            Settle();
+            return offset < end
+                ? (end - offset, (_reader ??= new(_partition, Isolation)).CountBytes(offset, bytesMax))
+                : (0, 0);
         }
     }
 
@@ -131,11 +146,13 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     /// Has a fetch woken when there is something for it. Only the one that has waited longest is woken; the next one is
     /// when that one stops waiting and something is left.
     /// </summary>
-    public void Wait(TaskCompletionSource fetch)
+    /// <param name="fetch">Completed to wake it.</param>
+    /// <param name="seenOffsets">A backlog that is too small for it.</param>
+    public void Wait(TaskCompletionSource fetch, long seenOffsets)
     {
         lock (_gate)
         {
-            _fetches.Add(fetch);
+            _fetches.Add(new(fetch) { SeenOffsets = seenOffsets });
             Settle();
         }
     }
@@ -144,7 +161,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     {
         lock (_gate)
         {
-            _fetches.Remove(fetch);
+            _fetches.RemoveAll(waiting => waiting.Woken == fetch);
             Settle();
         }
     }
@@ -209,8 +226,9 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 
         if (_context.Node.Image is var image && !ReferenceEquals(image, _image))
         {
-            _image = image;
-            if (_context.Node.LiveConfig.ShareSettingsIn(image, Key.GroupId) is var settings && settings != _settings)
+            var isNewLevel = FeatureLevels.UsesKafkaShareRecords(image) != FeatureLevels.UsesKafkaShareRecords(_image);
+            var settings = _context.Node.LiveConfig.ShareSettingsIn(_image = image, Key.GroupId);
+            if (settings != _settings || isNewLevel)
             {
                 _settings = settings;
                 _state.Follow(Rules);
@@ -253,11 +271,19 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         }
 
         var end = LogEndOffset;
-        if (state.CanAcquire(end))
+        var backlog = Math.Max(0, end - state.NextOffset);
+        foreach (var fetch in _fetches)
         {
-            _fetches[0].TrySetResult();
+            if (backlog > fetch.SeenOffsets)
+            {
+                fetch.Woken.TrySetResult();
+                return;
+            }
+
+            fetch.SeenOffsets = backlog;
         }
-        else if (!_isWatchingLog)
+
+        if (!_isWatchingLog)
         {
             _isWatchingLog = true;
             if (!_partition.TryWaitForRecords(this, Isolation, end))
@@ -311,8 +337,13 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
                 _onClosed(this);
             }
 
-            _fetches.ForEach(fetch => fetch.TrySetResult());
+            _fetches.ForEach(fetch => fetch.Woken.TrySetResult());
         }
+    }
+
+    private sealed record WaitingFetch(TaskCompletionSource Woken)
+    {
+        public long SeenOffsets { get; set; }
     }
 }
 

@@ -96,9 +96,15 @@ internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, 
             }
 
             var bytesMax = Math.Max(1, context.Quotas?.FetchBytesMax(context, fetchBytesMax) ?? fetchBytesMax);
-            var budget = new FetchBudget(
-                request.MaxRecords, Math.Min(request.MaxBytes, bytesMax), request.ShareAcquireMode == RecordLimit);
-            await fetch.FetchAsync(partitions, budget, waitMsMax).ConfigureAwait(false);
+            bytesMax = Math.Min(request.MaxBytes, bytesMax);
+            var budget = new FetchBudget(request.MaxRecords, bytesMax, request.ShareAcquireMode == RecordLimit)
+            {
+                BatchSize = request is { ShareAcquireMode: BatchOptimized, BatchSize: > 0 }
+                    ? request.BatchSize
+                    : long.MaxValue,
+            };
+            await fetch.FetchAsync(partitions, budget, Math.Min(request.MinBytes, bytesMax), waitMsMax)
+                .ConfigureAwait(false);
             fetch.Response.AcquisitionLockTimeoutMs = session.LockDurationMsOn(shares.Context.Node);
             fetch.Response.ThrottleTimeMs = context.Quotas?.CountFetched(context, fetch.RecordsBytes) ?? 0;
             hints.AddTo(fetch.Response, context);

@@ -18,7 +18,7 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
     private readonly Dictionary<SharePartitionKey, ShareFetchResponse.PartitionData> _entries = [];
     private readonly List<(ShareFetchResponse.PartitionData Entry, Range Bytes)> _fetched = [];
     private readonly List<Task> _loading = [];
-    private readonly List<LedSharePartition> _idle = [];
+    private readonly List<(LedSharePartition Led, long SeenOffsets)> _idle = [];
     private readonly List<LedSharePartition> _watched = [];
     private TaskCompletionSource? _woken;
 
@@ -45,23 +45,37 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
         return entry;
     }
 
-    /// <summary>Returns when there are records or an error, the time is up, or the session has ended.</summary>
-    public async ValueTask FetchAsync(SessionSharePartition[] partitions, FetchBudget budget, int waitMsMax)
+    /// <summary>Returns when there are enough records or an error, the time is up, or the session has ended.</summary>
+    public async ValueTask FetchAsync(
+        SessionSharePartition[] partitions, FetchBudget budget, int bytesMin, int waitMsMax)
     {
         var context = shares.Context;
         var startMs = context.Clock.NowMs;
-        while (!TryFetch(partitions, budget) && !session.IsClosed && !context.Stopping.IsCancellationRequested)
+        while (true)
         {
+            // Nothing is locked while there is too little: other members may take it, and no lock runs down.
+            var isTooLittle = bytesMin > 1 && context.Clock.NowMs - startMs < waitMsMax
+                && !budget.IsSpent && !HasBytes(partitions, bytesMin);
+            if ((!isTooLittle && TryFetch(partitions, budget))
+                || session.IsClosed || context.Stopping.IsCancellationRequested)
+            {
+                break;
+            }
+
             var waitMs = Math.Max(waitMsMax, _loading.Count > 0 ? LoadWaitMs : 0) - (context.Clock.NowMs - startMs);
-            if (waitMs <= 0)
+            if (waitMs <= 0 && !isTooLittle)
             {
                 break;
             }
 
             StopWaiting();
             var woken = _woken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _watched.AddRange(_idle);
-            _watched.ForEach(led => led.Wait(woken));
+            foreach (var (led, seenOffsets) in _idle)
+            {
+                _watched.Add(led);
+                led.Wait(woken, seenOffsets);
+            }
+
             var news = Task.WhenAny([woken.Task, session.Closed, .. _loading]);
             await context.WaitAsync(news, waitMs).ConfigureAwait(false);
         }
@@ -91,6 +105,31 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
         _woken?.TrySetResult();
     }
 
+    /// <returns>Whether the partitions have so many bytes to deliver, or there is an error to tell.</returns>
+    private bool HasBytes(SessionSharePartition[] partitions, int bytesMin)
+    {
+        _idle.Clear();
+        _loading.Clear();
+        foreach (var partition in partitions)
+        {
+            if (Open(partition, out var led) != ErrorCode.None)
+            {
+                return true;
+            }
+
+            if (led?.MeasureBacklog(bytesMin) is var (offsets, bytes))
+            {
+                _idle.Add((led, offsets));
+                if ((bytesMin -= bytes) <= 0)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return partitions.Length == 0;
+    }
+
     /// <returns>Whether there is something to tell.</returns>
     private bool TryFetch(SessionSharePartition[] partitions, FetchBudget budget)
     {
@@ -110,8 +149,10 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
         return hasError || _fetched.Count > 0 || budget.IsSpent || partitions.Length == 0;
     }
 
-    private ErrorCode Fetch(SessionSharePartition partition, FetchBudget budget)
+    /// <summary>Finds what serves a partition, which is null after an error and while it is being loaded.</summary>
+    private ErrorCode Open(SessionSharePartition partition, out LedSharePartition? ready)
     {
+        ready = null;
         if (shares.Partitions.Check(request, partition.Key) is not ErrorCode.None and var refusal)
         {
             return refusal;
@@ -139,11 +180,23 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
             return ErrorCode.None;
         }
 
+        ready = opened.Led;
+        return ErrorCode.None;
+    }
+
+    private ErrorCode Fetch(SessionSharePartition partition, FetchBudget budget)
+    {
+        var refusal = Open(partition, out var led);
+        if (led is null)
+        {
+            return refusal;
+        }
+
         var start = RecordsBytes;
-        var (acquired, error) = opened.Led.Acquire(session, budget, _records);
+        var (acquired, error) = led.Acquire(session, budget, _records);
         if (acquired.Count == 0)
         {
-            _idle.Add(opened.Led);
+            _idle.Add((led, 0));
             return error;
         }
 

@@ -14,6 +14,7 @@ namespace FastLog.Broker.Shares;
 internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator groups, ShareStateStore store)
 {
     private readonly Dictionary<string, Task<ErrorCode>> _underWay = new(StringComparer.Ordinal);
+    private bool _usedKafkaRecords = FeatureLevels.UsesKafkaShareRecords(context.Node.Image);
 
     /// <summary>An error of a share coordinator, as the clients of a group coordinator know it.</summary>
     public static ErrorCode ForClients(ErrorCode error) =>
@@ -76,6 +77,16 @@ internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator g
         }
     });
 
+    /// <summary>Has the groups migrated whose records are not those that the cluster asks for now.</summary>
+    public void FollowShareVersion()
+    {
+        if (FeatureLevels.UsesKafkaShareRecords(context.Node.Image) != _usedKafkaRecords)
+        {
+            _usedKafkaRecords = !_usedKafkaRecords;
+            groups.Shards.RunForAll((shard, turn, groupId) => shard.ShareProtocol.FollowShareVersion(turn, groupId));
+        }
+    }
+
     private bool LacksShareGroups(BrokerImage broker) =>
         !broker.IsFenced && broker.Id != context.Node.NodeId
         && !broker.Features.Any(feature => feature is { Name: FeatureLevels.ShareVersion, MaxLevel: > 0 });
@@ -101,11 +112,10 @@ internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator g
                 return answer.Error;
             }
 
-            // A partition that refuses an old state epoch was reset meanwhile, so it has its state.
             var steps = await Task.WhenAll(pending.SelectMany(topic => Begin(groupId, topic))).ConfigureAwait(false);
-            if (Array.Find(steps, s => s.Error is not (ErrorCode.None or ErrorCode.FencedStateEpoch)) is { } failed)
+            if (Array.Find(steps, error => error != ErrorCode.None) is not ErrorCode.None and var failure)
             {
-                return ForClients(failed.Error);
+                return ForClients(failure);
             }
 
             answer = await AskAsync(groupId, (protocol, turn) =>
@@ -124,13 +134,36 @@ internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator g
         }
     }
 
-    private IEnumerable<Task<ShareStateAnswer>> Begin(string groupId, ShareTopic topic)
+    private IEnumerable<Task<ErrorCode>> Begin(string groupId, ShareTopic topic)
     {
-        var keys = Enumerable.Range(0, topic.PartitionsCount).Select(i => new SharePartitionKey(groupId, topic.Id, i));
-        // Partitions that are added to a topic start at their beginning: "latest" would skip their first records.
-        var startOffset = topic.InitializedCount > 0 ? 0 : ShareState.NoOffset;
-        return topic.IsDeleting
-            ? keys.Select(store.DeleteAsync)
-            : keys.Skip(topic.InitializedCount).Select(k => store.InitializeAsync(k, topic.StateEpoch, startOffset));
+        // Kafka's record of a topic that is being deleted does not have its partitions.
+        var count = topic.IsDeleting
+            ? Math.Max(topic.PartitionsCount, context.Node.Image.FindTopic(topic.Id)?.PartitionsCount ?? 0)
+            : topic.PartitionsCount;
+        return Enumerable.Range(0, count)
+            .Skip(topic.IsDeleting ? 0 : topic.InitializedCount)
+            .Select(index => StepAsync(new(groupId, topic.Id, index), topic));
+    }
+
+    private async Task<ErrorCode> StepAsync(SharePartitionKey key, ShareTopic topic)
+    {
+        // A pending partition keeps an offset that it has: Kafka initializes single partitions when they are reset.
+        var asked = topic.IsDeleting ? store.DeleteAsync(key) : store.SummarizeAsync(key);
+        var answer = await asked.ConfigureAwait(false);
+        if (!topic.IsDeleting && answer is { Error: ErrorCode.None, State.StartOffset: ShareState.NoOffset })
+        {
+            // Partitions that are added to a topic start at their beginning: "latest" would skip their first records.
+            var startOffset = topic.InitializedCount > 0 ? 0 : ShareState.NoOffset;
+            answer = await store.InitializeAsync(key, topic.StateEpoch, startOffset).ConfigureAwait(false);
+        }
+
+        return answer.Error switch
+        {
+            // It was reset meanwhile, so it has its state.
+            ErrorCode.FencedStateEpoch => ErrorCode.None,
+            // Kafka's share coordinators refuse a deleted topic, and delete its state themselves.
+            ErrorCode.UnknownTopicOrPartition when context.Node.Image.FindTopic(key.TopicId) is null => ErrorCode.None,
+            _ => answer.Error,
+        };
     }
 }

@@ -71,6 +71,21 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
         return Output.WrittenCount - before;
     }
 
+    /// <summary>The bytes from an offset to the end; the bound at a segment's end or an error, as in Kafka.</summary>
+    public int CountBytes(long offset, int bytesMax)
+    {
+        try
+        {
+            var read = partition.Read(offset, bytesMax, isolation, atLeastOneBatch: true);
+            read.Release();
+            return read.Error == ErrorCode.None && read.NextOffset >= read.EndOffset ? read.SizeInBytes : bytesMax;
+        }
+        catch (Exception e) when (e is IOException or LogUnavailableException)
+        {
+            return bytesMax;
+        }
+    }
+
     public void Dispose()
     {
         _bytes.Dispose();

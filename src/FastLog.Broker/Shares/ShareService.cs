@@ -3,6 +3,7 @@ using FastLog.Configs;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
+using FastLog.Metadata.Images;
 using FastLog.Records;
 
 namespace FastLog.Broker.Shares;
@@ -10,10 +11,15 @@ namespace FastLog.Broker.Shares;
 /// <summary>Wires a broker's parts of share groups together.</summary>
 internal sealed class ShareService : IDisposable
 {
+    private readonly ShareStatePruner _pruner;
+
     public ShareService(CoordinatorContext context, ShareConfig config, GroupCoordinator groups)
     {
         Context = context;
-        Shards = new(() => new(), context.RunnerOptions("share partitions", (CompressionType)config.CompressionCodec));
+        Shards = new(
+            () => new(UsesKafkaRecords),
+            context.RunnerOptions("share partitions", (CompressionType)config.CompressionCodec));
+        _pruner = new ShareStatePruner(context, Shards, config.PruneIntervalMs);
         Store = new ShareStateStore(context, Shards, config.WriteTimeoutMs);
         Groups = new ShareGroups(context, groups, Store);
         Partitions = new LedSharePartitions(context, Store);
@@ -32,10 +38,38 @@ internal sealed class ShareService : IDisposable
 
     public ShareSessions Sessions { get; }
 
+    /// <summary>Whether a change of the metadata calls for <see cref="FollowShareVersion"/>.</summary>
+    public static bool IsConcernedBy(MetadataDelta delta) =>
+        FeatureLevels.UsesKafkaShareRecords(delta.Before) != FeatureLevels.UsesKafkaShareRecords(delta.After)
+        || delta.ChangedConfigs.Any(resource => resource.Name == InternalTopics.ShareGroupState);
+
+    /// <summary>Has groups and state migrated to the records that the cluster asks for now.</summary>
+    public void FollowShareVersion()
+    {
+        Groups.FollowShareVersion();
+        _pruner.Wake();
+    }
+
+    /// <summary>Deletes the state of topics that are gone.</summary>
+    public void DeleteTopics(IReadOnlySet<Guid> topicIds)
+    {
+        Groups.DeleteTopics(topicIds);
+        // Kafka's group coordinators leave that to the share coordinators.
+        Shards.RunForAll((shard, turn, id) =>
+        {
+            if (SharePartitionKey.Parse(id) is { } key && topicIds.Contains(key.TopicId))
+            {
+                shard.Delete(turn, key);
+            }
+        });
+    }
+
     /// <summary>Answers all who wait, and writes nothing more. What members hold does not count as tried.</summary>
     public void Dispose()
     {
         Partitions.CloseAll();
         Shards.Dispose();
     }
+
+    private bool UsesKafkaRecords() => FeatureLevels.UsesKafkaShareRecords(Context.Node.Image);
 }

@@ -36,7 +36,7 @@ internal static class ShareStateHandlers
             select new ShareStatePart(
                 key,
                 (shard, turn) => shard.Read(turn, key, asked.LeaderEpoch),
-                answer => Fill(entry, answer)));
+                answer => Fill(entry, answer.Error, store.ForOthers(answer.State))));
 
     /// <summary>WriteShareGroupState: a leader stores what became of records.</summary>
     public static RequestHandler Write(ShareStateStore store) =>
@@ -89,15 +89,14 @@ internal static class ShareStateHandlers
     private static ShareState ChangeOf(WriteShareGroupStateRequest.PartitionData asked)
     {
         var batches = asked.StateBatches.Select(
-            b => new StateBatch(b.FirstOffset, b.LastOffset, (DeliveryState)b.DeliveryState, b.DeliveryCount));
+            b => StateBatch.Read(b.FirstOffset, b.LastOffset, b.DeliveryState, b.DeliveryCount));
         return new(asked.StateEpoch, asked.LeaderEpoch, asked.StartOffset, [.. batches]);
     }
 
-    private static void Fill(ReadShareGroupStateResponse.PartitionResult result, ShareStateAnswer answer)
+    private static void Fill(ReadShareGroupStateResponse.PartitionResult result, ErrorCode error, ShareState state)
     {
-        result.ErrorCode = answer.Error;
-        (result.StateEpoch, result.StartOffset) = (answer.State.StateEpoch, answer.State.StartOffset);
-        foreach (var batch in answer.State.Batches)
+        (result.ErrorCode, result.StateEpoch, result.StartOffset) = (error, state.StateEpoch, state.StartOffset);
+        foreach (var batch in state.Batches)
         {
             var entry = result.StateBatches.Add();
             (entry.FirstOffset, entry.LastOffset) = (batch.FirstOffset, batch.LastOffset);

@@ -34,6 +34,7 @@ internal static class ShareStateMessages
         var partition = topic.Partitions.Add();
         (topic.TopicId, partition.Partition) = (key.TopicId, key.Partition);
         (partition.StateEpoch, partition.LeaderEpoch, partition.StartOffset, _) = change;
+        partition.DeliveryCompleteCount = change.FinishedCount;
         foreach (var batch in change.Batches)
         {
             var entry = partition.StateBatches.Add();
@@ -65,7 +66,7 @@ internal static class ShareStateMessages
     public static ShareStateAnswer AnswerOf(ReadShareGroupStateResponse.PartitionResult result, int leaderEpoch)
     {
         var batches = result.StateBatches.Select(
-            b => new StateBatch(b.FirstOffset, b.LastOffset, (DeliveryState)b.DeliveryState, b.DeliveryCount));
+            b => StateBatch.Read(b.FirstOffset, b.LastOffset, b.DeliveryState, b.DeliveryCount));
         return new()
         {
             Error = result.ErrorCode,

@@ -32,7 +32,7 @@ internal sealed class ShareStateStore(CoordinatorContext context, ShardTable<Sha
     public Task<ShareStateAnswer> WriteAsync(SharePartitionKey key, ShareState change) => AskAsync(
         key,
         (shard, turn) => shard.Write(turn, key, change),
-        () => ShareStateMessages.Write(key, change),
+        () => ShareStateMessages.Write(key, ForOthers(change)),
         response => new() { Error = response.Results[0].Partitions[0].ErrorCode });
 
     public Task<ShareStateAnswer> SummarizeAsync(SharePartitionKey key) => AskAsync(
@@ -46,6 +46,10 @@ internal sealed class ShareStateStore(CoordinatorContext context, ShardTable<Sha
         (shard, turn) => shard.Delete(turn, key),
         () => ShareStateMessages.Delete(key),
         response => new() { Error = response.Results[0].Partitions[0].ErrorCode });
+
+    /// <summary>A state as another broker is sent it, which may be one of Kafka.</summary>
+    public ShareState ForOthers(ShareState state) =>
+        FeatureLevels.UsesKafkaShareRecords(context.Node.Image) ? state.ForKafka() : state;
 
     /// <summary>One turn of a shard of this broker. It has run when this returns, and only its answer waits.</summary>
     public async Task<ShareStateAnswer> AskHereAsync(

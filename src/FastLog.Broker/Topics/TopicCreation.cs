@@ -158,6 +158,12 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
         Configure(topic, "min.insync.replicas", shares.InSyncReplicasMin.ToString(CultureInfo.InvariantCulture));
         // A snapshot takes up to 40 bytes for each of share.partition.max.record.locks.
         Configure(topic, "max.message.bytes", "8388608");
+        var isPruned = FeatureLevels.UsesKafkaShareRecords(broker.Image);
+        foreach (var (name, value) in isPruned ? InternalTopics.PrunedShareState : [])
+        {
+            Configure(topic, name, value);
+        }
+
         return topic;
     }
 
@@ -193,7 +199,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
 
     private static void Configure(NewTopic topic, string name, string value)
     {
-        var config = topic.Configs.Add();
+        var config = topic.Configs.FirstOrDefault(given => given.Name == name) ?? topic.Configs.Add();
         (config.Name, config.Value) = (name, value);
     }
 }

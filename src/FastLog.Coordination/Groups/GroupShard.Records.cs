@@ -1,11 +1,12 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Share;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Coordination;
 
 /// <content>
-/// Records of <c>__consumer_offsets</c>, and what they do to the state. All but those of share groups are Kafka's.
+/// Records of <c>__consumer_offsets</c>, and what they do to the state.
 /// </content>
 public sealed partial class GroupShard
 {
@@ -27,8 +28,7 @@ public sealed partial class GroupShard
         21 => (new StreamsGroupTargetAssignmentMemberKey(), new StreamsGroupTargetAssignmentMemberValue()),
         22 => (new StreamsGroupCurrentMemberAssignmentKey(), new StreamsGroupCurrentMemberAssignmentValue()),
         23 => (new StreamsGroupTopologyKey(), new StreamsGroupTopologyValue()),
-        20000 => (new StoredShareGroupKey(), new StoredShareGroupValue()),
-        20001 => (new StoredShareMemberKey(), new ShareGroupMemberMetadataValue()),
+        (>= 10 and <= 15) or 20000 or 20001 => ShareGroupRecords.NewMessages(keyVersion),
         _ => null,
     };
 
@@ -74,11 +74,8 @@ public sealed partial class GroupShard
             case GroupMetadataKey key:
                 _classic.Replay(key, (GroupMetadataValue?)record.Value);
                 break;
-            case StoredShareGroupKey key:
-                ShareProtocol.Replay(key, (StoredShareGroupValue?)record.Value);
-                break;
-            case StoredShareMemberKey key:
-                ShareProtocol.Replay(key, (ShareGroupMemberMetadataValue?)record.Value);
+            case var key when ShareGroupRecords.IsKey(key):
+                ShareProtocol.Replay(record);
                 break;
             default:
                 _ = ConsumerProtocol.Replay(record) || StreamsProtocol.Replay(record);

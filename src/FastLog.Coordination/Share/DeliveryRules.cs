@@ -18,6 +18,9 @@ public sealed record DeliveryRules(int LockDurationMs, int DeliveriesMax, int Un
     /// <summary>Whether records that are given up go to a dead letter topic before they are archived.</summary>
     public bool HasDeadLetters { get; init; }
 
+    /// <summary>Whether batches halve with every try from half the tries on, as in Kafka 4.2.</summary>
+    public bool HalvesBatches { get; init; }
+
     /// <summary>The pause after so many failed tries.</summary>
     public long BackoffMsAfter(int deliveryCount) => deliveryCount == 0
         ? 0

@@ -33,11 +33,20 @@ public sealed class FetchBudget(long records, long bytes, bool isExact)
     /// <summary>Whether the fetch takes no further batch.</summary>
     public bool IsSpent => Records <= 0 || Bytes <= 0;
 
+    /// <summary>After so many records, the next batch of the log begins a new range of acquired records.</summary>
+    public long BatchSize { get; init; } = long.MaxValue;
+
     internal long Records { get; set; } = records;
 
     internal long Bytes { get; set; } = bytes;
 
     internal bool HasRecords { get; set; }
 
-    internal bool IsExact => isExact;
+    internal bool IsExact => isExact || ShrunkTo is not null;
+
+    /// <summary>The only batch that the fetch takes records of, since they have failed often; else null.</summary>
+    internal InFlightBatch? ShrunkTo { get; private set; }
+
+    internal void Shrink(InFlightBatch batch, long records) =>
+        (Records, ShrunkTo) = (IsExact ? Math.Min(Records, records) : records, batch);
 }

@@ -8,9 +8,18 @@ namespace FastLog.Coordination.Share;
 /// A share group (KIP-932). Every member is assigned all partitions of its topics, so that no record waits for a busy
 /// member while another is idle. Assignments thus follow from members and topics, and only those are stored.
 /// </summary>
-internal sealed class ShareGroup(string id, ShareProtocol protocol, GroupContext context) : Group(id)
+internal sealed class ShareGroup : Group
 {
     private readonly Dictionary<string, ShareMember> _members = new(StringComparer.Ordinal);
+    private readonly ShareProtocol _protocol;
+    private readonly GroupContext _context;
+
+    public ShareGroup(string id, ShareProtocol protocol, GroupContext context)
+        : base(id)
+    {
+        (_protocol, _context) = (protocol, context);
+        Migration = new Deadline(context.Deadlines, turn => protocol.Migrate(turn, id));
+    }
 
     public override GroupType Type => GroupType.Share;
 
@@ -28,6 +37,23 @@ internal sealed class ShareGroup(string id, ShareProtocol protocol, GroupContext
 
     public IReadOnlyDictionary<string, ShareMember> Members => _members;
 
+    /// <summary>Which kinds of records the log has of it.</summary>
+    public ShareRecordKinds Stored { get; set; }
+
+    /// <summary>Whether its changes are written as Kafka's records.</summary>
+    public bool IsInKafkaRecords => Stored.HasFlag(ShareRecordKinds.Kafka);
+
+    /// <summary>Set while its records are not those that <c>share.version</c> asks for.</summary>
+    public Deadline Migration { get; }
+
+    /// <summary>A member's topics, each with the number of its partitions that have their state.</summary>
+    public static IEnumerable<GroupTopic> AssignmentOf(
+        ShareGroupMemberMetadataValue member, IEnumerable<ShareTopic> ofGroup, IGroupTopics topics) =>
+        from topic in member.SubscribedTopicNames.Select(topics.Find).OfType<GroupTopic>()
+        join known in ofGroup on topic.Id equals known.Id
+        where known is { IsDeleting: false, InitializedCount: > 0 }
+        select topic with { PartitionsCount = known.InitializedCount };
+
     public override ErrorCode CheckOffsetCommit(Turn turn, in OffsetCommitter who) => ErrorCode.GroupIdNotFound;
 
     public override ErrorCode CheckOffsetFetch(string? memberId, int memberEpoch) => ErrorCode.GroupIdNotFound;
@@ -42,20 +68,25 @@ internal sealed class ShareGroup(string id, ShareProtocol protocol, GroupContext
 
     public override long? OffsetExpiresFromMs(string topic, long commitTimestampMs) => commitTimestampMs;
 
-    public override void WriteTombstones(Turn turn) =>
-        turn.Write(CoordinatorRecord.Of(new StoredShareGroupKey { GroupId = Id }, null));
+    public override void WriteTombstones(Turn turn) => ShareGroupRecords.WriteTombstones(turn, this);
 
     public override void OnLoaded(Turn turn)
     {
         foreach (var member in _members.Values)
         {
-            member.Epoch = Epoch;
-            member.Session.Set(turn.NowMs + context.Options.ShareLimitsOf(Id).SessionTimeoutMs);
+            member.Session.Set(turn.NowMs + _context.Options.ShareLimitsOf(Id).SessionTimeoutMs);
         }
+
+        // Compaction may have put the record of the epoch behind that of the topics.
+        Topics = IsInKafkaRecords ? [.. Topics.Select(topic => topic with { StateEpoch = Epoch })] : Topics;
+        _protocol.FollowShareVersion(turn, Id);
     }
 
-    public override void OnUnloaded(Turn turn, ErrorCode error)
+    public override void OnUnloaded(Turn turn, ErrorCode error) => ClearDeadlines();
+
+    public void ClearDeadlines()
     {
+        Migration.Clear();
         foreach (var member in _members.Values)
         {
             member.Session.Clear();
@@ -72,17 +103,10 @@ internal sealed class ShareGroup(string id, ShareProtocol protocol, GroupContext
 
         if (metadata is not null)
         {
-            var session = new Deadline(context.Deadlines, turn => protocol.Remove(turn, this, memberId));
+            var session = new Deadline(_context.Deadlines, turn => _protocol.Remove(turn, this, memberId));
             _members[memberId] = new ShareMember(metadata, session);
         }
     }
-
-    /// <summary>A member's topics, each with the number of its partitions that have their state.</summary>
-    public IEnumerable<GroupTopic> AssignmentOf(ShareMember member, IGroupTopics topics) =>
-        from topic in member.Metadata.SubscribedTopicNames.Select(topics.Find).OfType<GroupTopic>()
-        join known in Topics on topic.Id equals known.Id
-        where known is { IsDeleting: false, InitializedCount: > 0 }
-        select topic with { PartitionsCount = known.InitializedCount };
 
     public void Describe(ShareGroupDescribeResponse.DescribedGroup described, IGroupTopics topics)
     {
@@ -91,10 +115,11 @@ internal sealed class ShareGroup(string id, ShareProtocol protocol, GroupContext
         foreach (var (memberId, member) in _members)
         {
             var entry = described.Members.Add();
-            (entry.MemberId, entry.MemberEpoch, entry.RackId) = (memberId, member.Epoch, member.Metadata.RackId);
+            (entry.MemberId, entry.RackId) = (memberId, member.Metadata.RackId);
+            entry.MemberEpoch = member.Epoch ?? Epoch;
             (entry.ClientId, entry.ClientHost) = (member.Metadata.ClientId, member.Metadata.ClientHost);
             entry.SubscribedTopicNames.AddRange(member.Metadata.SubscribedTopicNames.AsSpan());
-            foreach (var topic in AssignmentOf(member, topics))
+            foreach (var topic in AssignmentOf(member.Metadata, Topics, topics))
             {
                 var assigned = entry.Assignment.TopicPartitions.Add();
                 (assigned.TopicId, assigned.TopicName) = (topic.Id, topic.Name);
@@ -109,8 +134,8 @@ internal sealed class ShareGroup(string id, ShareProtocol protocol, GroupContext
 /// <param name="Session">Removes it when it is silent for too long.</param>
 internal sealed record ShareMember(ShareGroupMemberMetadataValue Metadata, Deadline Session)
 {
-    /// <summary>The group epoch that it was told last.</summary>
-    public int Epoch { get; set; }
+    /// <summary>The group epoch that it was told last; null until this coordinator has answered it.</summary>
+    public int? Epoch { get; set; }
 }
 
 /// <summary>A topic of a share group. What the share coordinators are to do for it is stored before it is

@@ -11,9 +11,13 @@ public sealed partial class SharePartition
     private long? _delayedUntilMs;
     private long? _stalledUntilMs;
     private (long Offset, long AtMs) _seenEnd;
+    private InFlightBatch _newest = new(-1, -1);
+
+    /// <summary>Where <see cref="Acquire"/> would begin; the highest number while it can hand nothing out.</summary>
+    public long NextOffset => _stalledUntilMs is null ? FindAvailable(0).First : Nothing;
 
     /// <summary>Whether <see cref="Acquire"/> has something to do in a log that may be read up to an offset.</summary>
-    public bool CanAcquire(long logEndOffset) => _stalledUntilMs is null && FindAvailable(0).First < logEndOffset;
+    public bool CanAcquire(long logEndOffset) => NextOffset < logEndOffset;
 
     /// <summary>Locks records for a member, and has the log send them.</summary>
     /// <returns>What the member holds anew, in order.</returns>
@@ -21,7 +25,7 @@ public sealed partial class SharePartition
     {
         Expire(nowMs);
         List<StateBatch> acquired = [];
-        var offset = FindAvailable(0).First;
+        var (offset, endBefore) = (FindAvailable(0).First, EndOffset);
         for (var i = 0; i < BatchesPerFetchMax && !budget.IsSpent && offset < log.EndOffset; i++)
         {
             if (log.Find(offset) is not { } batch)
@@ -40,10 +44,23 @@ public sealed partial class SharePartition
             }
             else
             {
+                var free = FindAvailable(offset);
+                if (!budget.HasRecords && ShrunkCount(free) is { } count)
+                {
+                    budget.Shrink(free.Batch!, count);
+                }
+
                 var last = LastToLock(offset, batch, budget);
-                if (budget.HasRecords && (IsLastTry(FindAvailable(offset)) || log.SizeOf(offset, last) > budget.Bytes))
+                if (budget.HasRecords && (!MayJoin(free, budget) || log.SizeOf(offset, last) > budget.Bytes))
                 {
                     break;
+                }
+
+                if (last >= EndOffset && last > _newest.Last)
+                {
+                    var isOpen = _newest.Last >= endBefore && EndOffset - _newest.First < budget.BatchSize;
+                    _newest = isOpen ? _newest : new(EndOffset, EndOffset);
+                    _newest.Last = batch.LastOffset;
                 }
 
                 var held = new Run(offset, last, RunState.Acquired, 0, nowMs + _rules.LockDurationMs, memberId);
@@ -75,7 +92,22 @@ public sealed partial class SharePartition
     }
 
     // A last try is a fetch of its own: a record that kills its workers must not take its neighbours with it.
-    private bool IsLastTry(Run run) => run.DeliveryCount > 0 && run.DeliveryCount + 1 >= _rules.DeliveriesMax;
+    // Kafka leaves the second delivery whole, even if it is the last.
+    private bool IsLastTry(Run run) =>
+        run.DeliveryCount >= (_rules.HalvesBatches ? 2 : 1) && run.DeliveryCount + 1 >= _rules.DeliveriesMax;
+
+    /// <summary>How many records a fetch may have that begins with these; null unless they failed often.</summary>
+    private long? ShrunkCount(Run run)
+    {
+        var halvings = run.DeliveryCount + 1 - Math.Max(2, (_rules.DeliveriesMax + 1) / 2);
+        return IsLastTry(run) ? 1
+            : _rules.HalvesBatches && halvings > 0 ? Math.Max(1, run.Batch!.Count >> Math.Min(halvings, 63))
+            : null;
+    }
+
+    /// <summary>Whether records may go into a fetch together with others.</summary>
+    private bool MayJoin(Run run, FetchBudget budget) =>
+        !IsLastTry(run) && (budget.ShrunkTo is { } batch ? run.Batch == batch : ShrunkCount(run) is null);
 
     /// <summary>The first records from an offset on that may be handed out, if the log has them.</summary>
     private Run FindAvailable(long offset)
@@ -102,7 +134,7 @@ public sealed partial class SharePartition
     {
         var (last, records) = (offset, budget.IsExact ? budget.Records : batch.LastOffset - offset + 1);
         var free = FindAvailable(offset);
-        while (free.First <= batch.LastOffset && !IsLastTry(free))
+        while (free.First <= batch.LastOffset && MayJoin(free, budget))
         {
             last = Math.Min(Math.Min(free.Last, batch.LastOffset), free.First + records - 1);
             records -= last - free.First + 1;
@@ -121,11 +153,6 @@ public sealed partial class SharePartition
     private void Lock(Run wanted, FetchBudget budget, List<StateBatch> acquired)
     {
         var free = FindAvailable(wanted.First);
-        if (IsLastTry(free))
-        {
-            budget.Records = 1;
-        }
-
         while (free.First <= wanted.Last)
         {
             var held = wanted with
@@ -133,6 +160,7 @@ public sealed partial class SharePartition
                 First = free.First,
                 Last = Math.Min(free.Last, wanted.Last),
                 DeliveryCount = (short)(free.DeliveryCount + 1),
+                Batch = free.Batch ?? _newest,
             };
             if (held.First == EndOffset)
             {
@@ -148,7 +176,8 @@ public sealed partial class SharePartition
             _counts.Delivered += held.Count;
             _counts.Redelivered += free.DeliveryCount > 0 ? held.Count : 0;
             if (acquired is [.., var before]
-                && before.LastOffset + 1 == held.First && before.DeliveryCount == held.DeliveryCount)
+                && before.LastOffset + 1 == held.First && before.DeliveryCount == held.DeliveryCount
+                && (before.Count < budget.BatchSize || held.First != held.Batch!.First))
             {
                 acquired[^1] = before with { LastOffset = held.Last };
             }

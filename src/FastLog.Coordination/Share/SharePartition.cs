@@ -27,10 +27,10 @@ public sealed partial class SharePartition
         {
             if (EndOffset < batch.FirstOffset)
             {
-                _unfinished.Append(new Run(EndOffset, batch.FirstOffset - 1, RunState.Available, 0));
+                _unfinished.Append(Loaded(EndOffset, batch.FirstOffset - 1, 0));
             }
 
-            var run = new Run(batch.FirstOffset, batch.LastOffset, RunState.Available, batch.DeliveryCount);
+            var run = Loaded(batch.FirstOffset, batch.LastOffset, batch.DeliveryCount);
             if (batch.State == DeliveryState.Archiving)
             {
                 _unfinished.Append(run.In(HasTriesLeft(run) ? RunState.Rejected : RunState.Exhausted));
@@ -153,12 +153,16 @@ public sealed partial class SharePartition
         _counts.DeadLetters += writtenCount;
         foreach (var letter in letters)
         {
-            _unfinished.Change(letter.Offset, letter.Offset, Archive);
+            _unfinished.Change(
+                letter.Offset, letter.Offset, run => Archive(run with { DeliveryCount = StateBatch.DeadLetterCount }));
         }
     }
 
     /// <summary>What has changed since the last call, for the share coordinator.</summary>
-    public ShareState TakeChanges() => new(_stateEpoch, _leaderEpoch, StartOffset, _changes.TakeFrom(StartOffset));
+    public ShareState TakeChanges() => new(_stateEpoch, _leaderEpoch, StartOffset, _changes.TakeFrom(StartOffset))
+    {
+        FinishedCount = (int)Math.Min(int.MaxValue, EndOffset - StartOffset - _unfinished.Count),
+    };
 
     /// <summary>Takes back changes that may not have been stored: they are part of the next ones.</summary>
     public void Restore(ShareState changes)
@@ -173,6 +177,9 @@ public sealed partial class SharePartition
             _changes.Add(batch);
         }
     }
+
+    private static Run Loaded(long first, long last, short deliveryCount) =>
+        new(first, last, RunState.Available, deliveryCount) { Batch = new(first, last) };
 
     private bool Holds(string memberId, Acknowledgement said)
     {

@@ -1,6 +1,5 @@
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
-using FastLog.Protocol.Messages;
 
 namespace FastLog.Coordination.Share;
 
@@ -17,6 +16,7 @@ public sealed partial class ShareProtocol
         Find(groupId) is { } group ? new() { Topics = group.Topics } : new() { Error = ErrorCode.GroupIdNotFound };
 
     /// <summary>Begins to set the offsets of a group without members, which is made if it is missing.</summary>
+    /// <returns>The state epoch is for the reset only if no topic is pending; else ask again when none is.</returns>
     public ShareTopicsAnswer BeginReset(Turn turn, string groupId, IEnumerable<string> topicNames)
     {
         var group = Find(groupId);
@@ -31,7 +31,7 @@ public sealed partial class ShareProtocol
 
         var topics = Including(turn, group, topicNames);
         var stateEpoch = NextStateEpoch(turn);
-        WriteGroup(turn, groupId, topics);
+        WriteGroup(RecordsOf(turn, groupId), topics);
         return new() { Topics = topics, StateEpoch = stateEpoch };
     }
 
@@ -56,7 +56,8 @@ public sealed partial class ShareProtocol
             return false;
         }
 
-        WriteGroup(turn, groupId, group.Topics.Select(t => isToGo(t.Id) ? t with { IsDeleting = true } : t));
+        var topics = group.Topics.Select(t => isToGo(t.Id) ? t with { IsDeleting = true } : t);
+        WriteGroup(RecordsOf(turn, groupId), [.. topics]);
         return true;
     }
 
@@ -68,26 +69,7 @@ public sealed partial class ShareProtocol
             var topics = group.Topics
                 .Where(t => !(t.IsDeleting && done.Contains(t)))
                 .Select(t => done.Contains(t) ? t with { InitializedCount = t.PartitionsCount } : t);
-            WriteGroup(turn, groupId, topics);
-        }
-    }
-
-    internal void Replay(StoredShareGroupKey key, StoredShareGroupValue? value)
-    {
-        if (value is not null)
-        {
-            var group = FindOrCreate(key.GroupId);
-            group.Epoch = value.Epoch;
-            group.Topics =
-            [
-                .. value.Topics.Select(
-                    t => new ShareTopic(t.TopicId, t.StateEpoch, t.PartitionsCount, t.InitializedCount, t.IsDeleting)),
-            ];
-            _stateEpoch = Math.Max(_stateEpoch, value.StateEpoch);
-        }
-        else if (Find(key.GroupId) is { } deleted)
-        {
-            context.Groups.Remove(deleted);
+            WriteGroup(RecordsOf(turn, groupId), [.. topics]);
         }
     }
 
@@ -98,7 +80,10 @@ public sealed partial class ShareProtocol
         foreach (var topic in names.Select(turn.Topics.Find).OfType<GroupTopic>())
         {
             var known = topics.GetValueOrDefault(topic.Id) ?? new(topic.Id, NextStateEpoch(turn), 0, 0, false);
-            topics[topic.Id] = known with { PartitionsCount = Math.Max(known.PartitionsCount, topic.PartitionsCount) };
+            if (!known.IsDeleting && known.PartitionsCount < topic.PartitionsCount)
+            {
+                topics[topic.Id] = known with { PartitionsCount = topic.PartitionsCount };
+            }
         }
 
         return [.. topics.Values];
@@ -108,16 +93,4 @@ public sealed partial class ShareProtocol
     // The time sees to that when compaction has removed all records of the old one.
     private int NextStateEpoch(Turn turn) =>
         _stateEpoch = Math.Max(_stateEpoch + 1, (int)((turn.NowMs - StateEpochsBeginMs) / 1000));
-
-    private void WriteGroup(Turn turn, string groupId, IEnumerable<ShareTopic> topics)
-    {
-        var value = new StoredShareGroupValue { Epoch = (Find(groupId)?.Epoch ?? 0) + 1, StateEpoch = _stateEpoch };
-        foreach (var topic in topics)
-        {
-            var entry = value.Topics.Add();
-            (entry.TopicId, entry.StateEpoch, entry.PartitionsCount, entry.InitializedCount, entry.IsDeleting) = topic;
-        }
-
-        turn.Write(CoordinatorRecord.Of(new StoredShareGroupKey { GroupId = groupId }, value));
-    }
 }

@@ -37,19 +37,36 @@ public sealed partial class ShareProtocol(GroupContext context)
             return false;
         }
 
-        var before = group?.Members.GetValueOrDefault(request.MemberId)?.Metadata;
-        var metadata = Update(before, origin, request);
+        var member = group?.Members.GetValueOrDefault(request.MemberId);
+        var metadata = Update(member?.Metadata, origin, request);
         var topics = Including(turn, group, metadata.SubscribedTopicNames);
         var isPending = topics.Exists(topic => topic.IsPending);
-        if (metadata != before || !topics.SequenceEqual(group!.Topics))
+        var records = RecordsOf(turn, request.GroupId);
+        var isChanged = metadata != member?.Metadata || !topics.SequenceEqual(group!.Topics);
+        response.MemberEpoch = isChanged ? WriteGroup(records, topics) : group!.Epoch;
+        if (isChanged)
         {
-            WriteGroup(turn, request.GroupId, topics);
-            turn.Write(MemberRecord(request.GroupId, request.MemberId, metadata));
-            turn.OnAppended(_ => Answer(turn, request, response, isPending));
+            records.WriteMember(request.MemberId, metadata);
+        }
+
+        var isNews = response.MemberEpoch != member?.Epoch;
+        if (isNews || request.MemberEpoch != response.MemberEpoch || request.SubscribedTopicNames is not null)
+        {
+            response.Assignment = AssignmentOf(ShareGroup.AssignmentOf(metadata, topics, turn.Topics));
+        }
+
+        if (isNews)
+        {
+            records.WriteAssignment(response, previousEpoch: request.MemberEpoch);
+        }
+
+        if (turn.Records.Count > 0)
+        {
+            turn.OnAppended(_ => KeepAlive(turn, request.GroupId, response, isPending));
         }
         else
         {
-            Answer(turn, request, response, isPending);
+            KeepAlive(turn, request.GroupId, response, isPending);
         }
 
         return isPending;
@@ -73,16 +90,23 @@ public sealed partial class ShareProtocol(GroupContext context)
 
     internal void Remove(Turn turn, ShareGroup group, string memberId)
     {
-        turn.Write(MemberRecord(group.Id, memberId, null));
-        WriteGroup(turn, group.Id, group.Topics);
+        var records = RecordsOf(turn, group.Id);
+        records.RemoveMember(memberId);
+        WriteGroup(records, group.Topics);
     }
 
-    internal void Replay(StoredShareMemberKey key, ShareGroupMemberMetadataValue? value) =>
-        (value is null ? Find(key.GroupId) : FindOrCreate(key.GroupId))?.Apply(key.MemberId, value);
+    private static ShareGroupHeartbeatResponse.AssignmentData AssignmentOf(IEnumerable<GroupTopic> topics)
+    {
+        var assignment = new ShareGroupHeartbeatResponse.AssignmentData();
+        foreach (var topic in topics)
+        {
+            var entry = assignment.TopicPartitions.Add();
+            entry.TopicId = topic.Id;
+            entry.Partitions.AddRange(Enumerable.Range(0, topic.PartitionsCount));
+        }
 
-    private static CoordinatorRecord MemberRecord(
-        string groupId, string memberId, ShareGroupMemberMetadataValue? metadata) =>
-        CoordinatorRecord.Of(new StoredShareMemberKey { GroupId = groupId, MemberId = memberId }, metadata);
+        return assignment;
+    }
 
     private static Refusal? Check(ShareGroupHeartbeatRequest request)
     {
@@ -143,26 +167,14 @@ public sealed partial class ShareProtocol(GroupContext context)
             : null;
     }
 
-    private void Answer(
-        Turn turn, ShareGroupHeartbeatRequest request, ShareGroupHeartbeatResponse response, bool isPending)
+    private void KeepAlive(Turn turn, string groupId, ShareGroupHeartbeatResponse response, bool isPending)
     {
-        var group = Find(request.GroupId)!;
-        var member = group.Members[request.MemberId];
-        var limits = context.Options.ShareLimitsOf(group.Id);
+        var member = Find(groupId)!.Members[response.MemberId!];
+        var limits = context.Options.ShareLimitsOf(groupId);
         member.Session.Set(turn.NowMs + limits.SessionTimeoutMs);
-        response.MemberEpoch = member.Epoch = group.Epoch;
+        member.Epoch = response.MemberEpoch;
         response.HeartbeatIntervalMs =
             Math.Min(limits.HeartbeatIntervalMs, isPending ? PendingIntervalMs : int.MaxValue);
-        if (request.MemberEpoch != group.Epoch || request.SubscribedTopicNames is not null)
-        {
-            response.Assignment = new();
-            foreach (var topic in group.AssignmentOf(member, turn.Topics))
-            {
-                var entry = response.Assignment.TopicPartitions.Add();
-                entry.TopicId = topic.Id;
-                entry.Partitions.AddRange(Enumerable.Range(0, topic.PartitionsCount));
-            }
-        }
     }
 
     private Refusal NotFound(string groupId) => new(
@@ -172,11 +184,4 @@ public sealed partial class ShareProtocol(GroupContext context)
     private bool IsOfOtherType(string groupId) => context.Groups.Find(groupId) is not (null or ShareGroup);
 
     private ShareGroup? Find(string groupId) => context.Groups.Find(groupId) as ShareGroup;
-
-    private ShareGroup FindOrCreate(string groupId)
-    {
-        var group = Find(groupId) ?? new ShareGroup(groupId, this, context);
-        context.Groups.Put(group);
-        return group;
-    }
 }

@@ -10,9 +10,14 @@ namespace FastLog.Coordination.Share;
 public readonly record struct SharePartitionKey(string GroupId, Guid TopicId, int Partition)
 {
     /// <summary>Whether a text has the form of <see cref="ToString"/>.</summary>
-    public static bool IsKey(string text) =>
-        text.Split(':') is [_, .., var topicId, var partition]
-        && UuidText.TryParse(topicId, out _) && int.TryParse(partition, out _);
+    public static bool IsKey(string text) => Parse(text) is not null;
+
+    /// <summary>Reads what <see cref="ToString"/> gives; null for any other text.</summary>
+    public static SharePartitionKey? Parse(string text) =>
+        text.Split(':') is [_, .., var topic, var partition] parts
+        && UuidText.TryParse(topic, out var topicId) && int.TryParse(partition, out var index)
+            ? new SharePartitionKey(string.Join(':', parts[..^2]), topicId, index)
+            : null;
 
     /// <summary>The key that FindCoordinator takes; its hash chooses the partition of the state topic.</summary>
     public override string ToString() => $"{GroupId}:{UuidText.Format(TopicId)}:{Partition}";
@@ -30,6 +35,17 @@ public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffse
 
     /// <summary>The state of a share partition that has none.</summary>
     public static ShareState None { get; } = new(0, -1, NoOffset, []);
+
+    /// <summary>Whether a leader has chosen the start offset, and nothing has happened to any record since.</summary>
+    public bool IsUnread { get; init; }
+
+    /// <summary>In a leader's change: how many offsets from the start offset on are finished, changed or not.</summary>
+    public int FinishedCount { get; init; } = -1;
+
+    /// <summary>The same in the states that Kafka knows.</summary>
+    public ShareState ForKafka() => Batches.Any(batch => batch.State == DeliveryState.Archiving)
+        ? this with { Batches = [.. Batches.Select(batch => batch.ForKafka())] }
+        : this;
 
     /// <summary>How many offsets of the batches are finished.</summary>
     public int CountFinished() =>

@@ -32,6 +32,7 @@ internal static class ShareStateRecords
             DeliveryCompleteCount = state.StartOffset == ShareState.NoOffset ? -1 : state.CountFinished(),
             CreateTimestamp = createdMs,
             WriteTimestamp = nowMs,
+            IsUnread = state.IsUnread,
         };
         foreach (var batch in state.Batches)
         {
@@ -44,7 +45,7 @@ internal static class ShareStateRecords
     }
 
     public static CoordinatorRecord Update(
-        SharePartitionKey key, int snapshotEpoch, ShareState state, StateBatch[] changed)
+        SharePartitionKey key, int snapshotEpoch, ShareState state, IEnumerable<StateBatch> changed)
     {
         var value = new ShareUpdateValue
         {
@@ -63,17 +64,21 @@ internal static class ShareStateRecords
         return CoordinatorRecord.Of(UpdateKey(key), value);
     }
 
+    /// <summary>Whether an initialization wrote it: FastLog's has no leader epoch, and Kafka's has epoch 0.</summary>
+    public static bool IsInitial(ShareSnapshotValue value) => value.StateBatches.Count == 0 && !value.IsUnread
+        && (value.LeaderEpoch < 0 || (value.LeaderEpoch == 0 && value.CreateTimestamp == value.WriteTimestamp));
+
     public static ShareState Read(ShareSnapshotValue value)
     {
         var batches = value.StateBatches.Select(
-            b => new StateBatch(b.FirstOffset, b.LastOffset, (DeliveryState)b.DeliveryState, b.DeliveryCount));
-        return new(value.StateEpoch, value.LeaderEpoch, value.StartOffset, [.. batches]);
+            b => StateBatch.Read(b.FirstOffset, b.LastOffset, b.DeliveryState, b.DeliveryCount));
+        return new(value.StateEpoch, value.LeaderEpoch, value.StartOffset, [.. batches]) { IsUnread = value.IsUnread };
     }
 
     public static ShareState Read(ShareUpdateValue value, int stateEpoch)
     {
         var batches = value.StateBatches.Select(
-            b => new StateBatch(b.FirstOffset, b.LastOffset, (DeliveryState)b.DeliveryState, b.DeliveryCount));
+            b => StateBatch.Read(b.FirstOffset, b.LastOffset, b.DeliveryState, b.DeliveryCount));
         return new(stateEpoch, value.LeaderEpoch, value.StartOffset, [.. batches]);
     }
 }

@@ -6,12 +6,19 @@ namespace FastLog.Coordination.Share;
 
 /// <summary>
 /// The share coordinator of one partition of <c>__share_group_state</c>: keeps what the leaders of share partitions
-/// have to remember. The topic is compacted, so an update holds all changes since its snapshot: the last snapshot and
-/// the last update of a share partition are its whole state.
+/// have to remember. The topic may be compacted, so an update holds all changes since its snapshot: the last snapshot
+/// and the last update of a share partition are its whole state. Kafka's updates hold one change each.
 /// </summary>
-public sealed class ShareStateShard : IShard
+/// <param name="usesKafkaRecords">Whether Kafka 4.2 must be able to read what is written now.</param>
+public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
 {
     private readonly Dictionary<SharePartitionKey, Entry> _entries = [];
+
+    /// <summary>The share partitions that have state.</summary>
+    public IReadOnlyCollection<SharePartitionKey> Keys => _entries.Keys;
+
+    /// <summary>Whether the log has records that Kafka cannot use. Whoever prunes them away unsets it.</summary>
+    public bool HasOwnRecords { get; set; }
 
     /// <inheritdoc/>
     public DeadlineQueue Deadlines { get; } = new();
@@ -24,7 +31,7 @@ public sealed class ShareStateShard : IShard
         _ => null,
     };
 
-    /// <summary>Sets the state anew. A repeated request changes nothing, and an older one is fenced.</summary>
+    /// <summary>Sets the state anew. A late repetition changes nothing, and an older one is fenced.</summary>
     public ShareStateAnswer Initialize(Turn turn, SharePartitionKey key, int stateEpoch, long startOffset)
     {
         if (key.GroupId.Length == 0 || key.Partition < 0 || stateEpoch < 0 || startOffset < ShareState.NoOffset)
@@ -33,9 +40,11 @@ public sealed class ShareStateShard : IShard
         }
 
         var entry = _entries.GetValueOrDefault(key);
-        if (entry is null || entry.State.StateEpoch < stateEpoch)
+        // Kafka uses one epoch for all resets until the group has had a member again.
+        if (entry is null || entry.State.StateEpoch < stateEpoch
+            || (entry.State.StateEpoch == stateEpoch && entry.IsNew))
         {
-            WriteSnapshot(turn, key, new ShareState(stateEpoch, entry?.State.LeaderEpoch ?? -1, startOffset, []));
+            WriteSnapshot(turn, key, new ShareState(stateEpoch, -1, startOffset, []));
         }
 
         return new() { Error = entry?.State.StateEpoch > stateEpoch ? ErrorCode.FencedStateEpoch : ErrorCode.None };
@@ -82,32 +91,51 @@ public sealed class ShareStateShard : IShard
             return new();
         }
 
+        var isUnread = stored.StartOffset == ShareState.NoOffset && change.Batches.Count == 0 && usesKafkaRecords();
+        var after = Merge(stored, change) with { IsUnread = isUnread };
         // A snapshot is due when the updates since the last one have taken as much room as it would.
-        var after = Merge(stored, change);
-        if (entry.UpdatesSize + entry.Update.Count + change.Batches.Count >= after.Batches.Count)
+        if (entry.UpdatesSize + entry.Update.Length + change.Batches.Count >= after.Batches.Count)
         {
             WriteSnapshot(turn, key, after);
         }
         else
         {
             var update = StateBatchSet.Merge(entry.Update, change.Batches, after.StartOffset);
-            turn.Write(ShareStateRecords.Update(key, entry.SnapshotEpoch, after, update));
+            var stated = usesKafkaRecords() ? update.Select(batch => batch.ForKafka()) : update;
+            turn.Write(ShareStateRecords.Update(key, entry.SnapshotEpoch, after, stated));
         }
 
         return new();
     }
 
-    /// <summary>Tells how far a share partition is, and fences nobody.</summary>
-    public ShareStateAnswer Summarize(SharePartitionKey key) => _entries.TryGetValue(key, out var entry)
-        ? new() { State = entry.State with { Batches = [] }, FinishedCount = entry.State.CountFinished() }
-        : new();
+    /// <summary>Tells how far a share partition is, and fences nobody. One that is unread has no offset.</summary>
+    public ShareStateAnswer Summarize(SharePartitionKey key) => _entries.GetValueOrDefault(key)?.State switch
+    {
+        null => new(),
+        { IsUnread: true } state => new() { State = state with { StartOffset = ShareState.NoOffset } },
+        var state => new() { State = state with { Batches = [] }, FinishedCount = state.CountFinished() },
+    };
+
+    /// <summary>Writes a snapshot, so that no earlier record of the share partition is needed any more.</summary>
+    public void Rewrite(Turn turn, SharePartitionKey key)
+    {
+        if (_entries.TryGetValue(key, out var entry))
+        {
+            WriteSnapshot(turn, key, entry.State);
+        }
+    }
 
     /// <summary>Deletes the state, if there is any.</summary>
     public ShareStateAnswer Delete(Turn turn, SharePartitionKey key)
     {
         if (_entries.ContainsKey(key))
         {
-            turn.Write(CoordinatorRecord.Of(ShareStateRecords.UpdateKey(key), null));
+            // Compaction needs this tombstone to remove the last update. Kafka cannot load a partition that has one.
+            if (!usesKafkaRecords())
+            {
+                turn.Write(CoordinatorRecord.Of(ShareStateRecords.UpdateKey(key), null));
+            }
+
             turn.Write(CoordinatorRecord.Of(ShareStateRecords.SnapshotKey(key), null));
         }
 
@@ -121,20 +149,29 @@ public sealed class ShareStateShard : IShard
         switch (record.Value)
         {
             case ShareSnapshotValue value:
-                _entries[key] = new(ShareStateRecords.Read(value), value.SnapshotEpoch, value.CreateTimestamp, [], 0);
+                HasOwnRecords |= value.StateBatches.Any(batch => batch.DeliveryState == (sbyte)DeliveryState.Archiving);
+                _entries[key] = new(ShareStateRecords.Read(value), value.SnapshotEpoch, value.CreateTimestamp, [], 0)
+                {
+                    IsNew = ShareStateRecords.IsInitial(value),
+                };
                 break;
             // An update without a snapshot was left behind by compaction, and a later snapshot follows.
             case ShareUpdateValue value when _entries.TryGetValue(key, out var entry):
+                HasOwnRecords |= value.StateBatches.Any(batch => batch.DeliveryState == (sbyte)DeliveryState.Archiving);
                 var update = ShareStateRecords.Read(value, entry.State.StateEpoch);
                 _entries[key] = entry with
                 {
                     State = Merge(entry.State, update),
-                    Update = update.Batches,
+                    Update = StateBatchSet.Merge(entry.Update, update.Batches, update.StartOffset),
                     UpdatesSize = entry.UpdatesSize + update.Batches.Count,
+                    IsNew = false,
                 };
                 break;
             case null when record.Key is ShareSnapshotKey:
                 _entries.Remove(key);
+                break;
+            case null:
+                HasOwnRecords = true;
                 break;
         }
     }
@@ -163,6 +200,7 @@ public sealed class ShareStateShard : IShard
         var start = Math.Max(stored.StartOffset, change.StartOffset);
         return change with
         {
+            LeaderEpoch = Math.Max(stored.LeaderEpoch, change.LeaderEpoch),
             StartOffset = start,
             Batches = StateBatchSet.Merge(stored.Batches, change.Batches, start),
         };
@@ -173,7 +211,8 @@ public sealed class ShareStateShard : IShard
         var (epoch, createdMs) = _entries.TryGetValue(key, out var entry)
             ? (unchecked(entry.SnapshotEpoch + 1), entry.CreatedMs)
             : (0, turn.NowMs);
-        turn.Write(ShareStateRecords.Snapshot(key, epoch, state, createdMs, turn.NowMs));
+        var stated = usesKafkaRecords() ? state.ForKafka() : state;
+        turn.Write(ShareStateRecords.Snapshot(key, epoch, stated, createdMs, turn.NowMs));
     }
 
     /// <param name="State">The whole state.</param>
@@ -182,5 +221,9 @@ public sealed class ShareStateShard : IShard
     /// <param name="Update">What changed since the last one.</param>
     /// <param name="UpdatesSize">How many batches all updates since then had together.</param>
     private sealed record Entry(
-        ShareState State, int SnapshotEpoch, long CreatedMs, IReadOnlyList<StateBatch> Update, int UpdatesSize);
+        ShareState State, int SnapshotEpoch, long CreatedMs, StateBatch[] Update, int UpdatesSize)
+    {
+        /// <summary>Whether no leader has had it since it was initialized.</summary>
+        public bool IsNew { get; init; }
+    }
 }

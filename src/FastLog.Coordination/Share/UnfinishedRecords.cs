@@ -21,6 +21,16 @@ internal enum RunState : byte
     Exhausted,
 }
 
+/// <summary>Batches of the log that were first delivered together. When they fail often, they come in parts.</summary>
+internal sealed class InFlightBatch(long first, long last)
+{
+    public long First => first;
+
+    public long Last { get; set; } = last;
+
+    public long Count => Last - First + 1;
+}
+
 /// <summary>Consecutive unfinished records that are alike.</summary>
 /// <param name="First">The first offset.</param>
 /// <param name="Last">The last offset, inclusive.</param>
@@ -33,7 +43,11 @@ internal readonly record struct Run(
 {
     public long Count => Last - First + 1;
 
-    public Run In(RunState state, long dueMs = long.MaxValue) => new(First, Last, state, DeliveryCount, dueMs);
+    /// <summary>What they were first delivered with; null until then.</summary>
+    public InFlightBatch? Batch { get; init; }
+
+    public Run In(RunState state, long dueMs = long.MaxValue) =>
+        this with { State = state, DueMs = dueMs, MemberId = null };
 }
 
 /// <summary>

@@ -35,6 +35,12 @@ public sealed partial class ControllerState
                     + $"Invalid update version {update.Level} for feature {update.Name}. {fault}";
                 return new([], new UpdateFeaturesResult(ErrorCode.InvalidUpdateVersion, message));
             }
+            // Also at the level that it has already: an earlier release may have raised it, and left the topic alone.
+            if (update is { Name: FeatureLevels.ShareVersion, Level: > 0 })
+            {
+                records.AddRange(StopCompactingShareState(image).Select(RecordVersions.Versioned));
+            }
+
             if (update.Level != LevelOf(image, update.Name))
             {
                 records.Add(RecordVersions.Versioned(
@@ -67,6 +73,16 @@ public sealed partial class ControllerState
             ?? (update.Name == FeatureLevels.MetadataVersion && update.Level < current && update.Level < FeatureLevels.OldestEqualMetadataVersion
                 ? FindMetadataLoss(update.Type)
                 : null);
+    }
+
+    private static IEnumerable<ConfigRecord> StopCompactingShareState(MetadataImage image)
+    {
+        var topic = new ConfigResource(ConfigResourceType.Topic, InternalTopics.ShareGroupState);
+        return image.FindTopic(topic.Name) is null
+            ? []
+            : InternalTopics.PrunedShareState
+                .Where(config => image.FindConfigs(topic).GetValueOrDefault(config.Name) != config.Value)
+                .Select(config => Record(topic, config.Name, config.Value));
     }
 
     // Who is eligible hangs on min.insync.replicas: all brokers must see the same one.

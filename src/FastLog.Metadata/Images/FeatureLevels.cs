@@ -26,7 +26,7 @@ public static class FeatureLevels
 
     /// <summary>
     /// Name of the feature that stands for share groups. They are served at any level once all brokers support it, and
-    /// only an operator raises it: at 1 it keeps out brokers that lack it, Kafka 4.0 among them.
+    /// only an operator raises it: at 1 they are kept as Kafka 4.2 keeps them, and Kafka 4.0 cannot join.
     /// </summary>
     public const string ShareVersion = "share.version";
 
@@ -102,6 +102,29 @@ public static class FeatureLevels
     /// changes of other brokers' registries. No cluster has a level of it.
     /// </summary>
     public static SupportedFeature Schemas { get; } = new("fastlog.schemas", 0, 1);
+
+    /// <summary>
+    /// Whether share groups are kept in Kafka's records. The level alone does not tell: the first release of FastLog
+    /// that had share groups supports it too, and reads only its own records. It knows no later metadata.version.
+    /// </summary>
+    /// <param name="image">The cluster.</param>
+    public static bool UsesKafkaShareRecords(MetadataImage image)
+    {
+        if (image.Features.GetValueOrDefault(ShareVersion) == 0)
+        {
+            return false;
+        }
+
+        foreach (var broker in image.Brokers)
+        {
+            if (!broker.Features.Any(f => f is { Name: MetadataVersion, MaxLevel: > InitialMetadataVersion }))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Whether the metadata has a place for the directories of replicas; older controllers refuse
     /// them.</summary>

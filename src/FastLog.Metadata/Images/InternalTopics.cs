@@ -18,6 +18,13 @@ public static class InternalTopics
     /// <summary>The metadata log itself; no topic of the image, and nobody may create one of that name.</summary>
     public const string ClusterMetadata = "__cluster_metadata";
 
+    /// <summary>
+    /// The configuration of <see cref="ShareGroupState"/> from share.version 1 on. Its coordinators prune it:
+    /// Kafka's updates build on each other, so compaction would lose acknowledgements.
+    /// </summary>
+    public static IReadOnlyList<(string Name, string Value)> PrunedShareState { get; } =
+        [("retention.ms", "-1"), ("retention.bytes", "-1"), ("cleanup.policy", "delete")];
+
     /// <summary>Whether the topic of this name is written to by coordinators only.</summary>
     /// <param name="name">Name of a topic.</param>
     public static bool IsInternal(string name) => name is ConsumerOffsets or TransactionState or ShareGroupState;

@@ -22,7 +22,8 @@ public enum ShareMistake
 
 /// <summary>
 /// One seeded history of a share partition: workers are slow and die, leaders crash or go on after they were replaced,
-/// the coordinator crashes. The state machines are the broker's; the shell around them is this class.
+/// the coordinator crashes, share.version is raised and the log is pruned. The state machines are the broker's; the
+/// shell around them is this class.
 /// </summary>
 internal sealed class ShareHistory
 {
@@ -34,10 +35,10 @@ internal sealed class ShareHistory
     private readonly ShareMistake _mistake;
     private readonly MemoryShareLog _log = new();
     private readonly SimulatedShareCoordinator _coordinator;
-    private readonly DeliveryRules _rules;
     private readonly DeliveryCheck _check;
     private readonly List<Leader> _leaders = [];
     private readonly string[] _workers;
+    private DeliveryRules _rules;
     private int _leaderEpoch;
 
     public ShareHistory(int seed, ShareMistake mistake)
@@ -97,6 +98,17 @@ internal sealed class ShareHistory
         if (_world.Happens(0.005))
         {
             _coordinator.Crash();
+        }
+
+        if (!_coordinator.UsesKafkaRecords && _world.Happens(0.003))
+        {
+            _world.Note("share.version is raised");
+            (_coordinator.UsesKafkaRecords, _rules) = (true, _rules with { HalvesBatches = true });
+        }
+
+        if (_coordinator.UsesKafkaRecords && _world.Happens(0.02))
+        {
+            _coordinator.Prune();
         }
 
         if (_world.Happens(0.01))
@@ -164,7 +176,7 @@ internal sealed class ShareHistory
     private void Fetch(Leader leader, string worker)
     {
         var (records, bytes) = (Random.Next(1, 12), Random.Next(1, 30));
-        var budget = new FetchBudget(records, bytes, isExact: Random.Next(2) == 0);
+        var budget = new FetchBudget(records, bytes, isExact: Random.Next(2) == 0) { BatchSize = records };
         var acquired = leader.State.Acquire(worker, budget, _log, NowMs);
         SimulationFailure.Unless(
             budget.Bytes >= 0 || _log.Find(acquired[0].FirstOffset) == _log.Find(acquired[^1].LastOffset),

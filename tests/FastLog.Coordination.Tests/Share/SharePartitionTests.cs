@@ -107,6 +107,37 @@ public sealed class SharePartitionTests
         Assert.Equal(["0-0#2", "1-1#3", "2-2#3", "3-9#1"], Enumerable.Range(0, 4).Select(_ => Acquire("b")).ToList());
     }
 
+    [Theory]
+    [InlineData(false, 5, "16 16 16 16 1 1")]
+    [InlineData(true, 5, "16 16 16 8 1 1 1 1 1 1 1 1 8 1")]
+    [InlineData(true, 10, "16 16 16 16 16 8 4 2 1 1 1 1 2 1")]
+    [InlineData(true, 2, "16 16 0")]
+    public void Batches_that_fail_often_shrink(bool halves, int deliveriesMax, string sizes)
+    {
+        _log.Append(6);
+        _partition.Follow(Rules with { DeliveriesMax = deliveriesMax, HalvesBatches = halves });
+        Assert.Equal(sizes, string.Join(' ', sizes.Split(' ').Select(_ =>
+        {
+            var acquired = _partition.Acquire("a", new(500, int.MaxValue, false), _log, 0);
+            _partition.ReleaseAll("a", 0);
+            return acquired.Sum(batch => batch.Count);
+        })));
+    }
+
+    [Fact]
+    public void The_batch_size_cuts_ranges_between_batches_and_each_range_shrinks_by_itself()
+    {
+        _log.Append(2).Append(2).Append(4);
+        _partition.Follow(Rules with { DeliveriesMax = 4, HalvesBatches = true });
+        var acquired = _partition.Acquire("a", new(500, int.MaxValue, false) { BatchSize = 4 }, _log, 0);
+        Assert.Equal([9, 13, 17], acquired.Select(batch => batch.LastOffset));
+        Say("a", 0, 9, Accept);
+        Say("a", 10, 17, Release);
+        Assert.Equal("10-17#2", Acquire("a"));
+        Say("a", 10, 17, Release);
+        Assert.Equal(["10-11#3", "12-13#3", "14-15#3"], Enumerable.Range(0, 3).Select(_ => Acquire("a")).ToList());
+    }
+
     [Fact]
     public void A_delay_holds_back_new_records_only_and_ends_whatever_their_timestamp()
     {

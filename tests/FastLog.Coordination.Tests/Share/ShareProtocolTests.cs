@@ -86,6 +86,24 @@ public sealed class ShareProtocolTests : IDisposable
         Assert.True(Assert.Single(Topics).StateEpoch > reset.StateEpoch);
     }
 
+    [Fact]
+    public void Partitions_behind_a_gap_in_Kafkas_record_are_pending()
+    {
+        var (id, value) = (Guid.NewGuid(), new ShareGroupStatePartitionMetadataValue());
+        value.InitializedTopics.Add(new() { TopicId = id, Partitions = { 3, 0 } });
+        value.InitializingTopics.Add(new() { TopicId = id, Partitions = { 1 } });
+        Assert.Equal([new(id, 7, 4, 1, false)], ShareGroupRecords.TopicsOf(value, groupEpoch: 7));
+    }
+
+    [Fact]
+    public void The_record_of_a_group_in_the_preview_of_Kafka_4_0_is_readable()
+    {
+        var record = CoordinatorRecord.Decode(
+            Convert.FromHexString("000B000167"), Convert.FromHexString("00000000000500"), GroupShard.NewMessages);
+        _bench.Shard.OnRecord(record!.Value, producerId: -1);
+        Assert.Equal(5, Assert.IsType<ShareGroup>(_bench.Shard.Groups.Find("g")).Epoch);
+    }
+
     private void CompletePending() => Ask((protocol, turn) =>
     {
         protocol.Complete(turn, "g", Topics.ToHashSet());

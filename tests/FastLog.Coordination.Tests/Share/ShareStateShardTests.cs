@@ -1,3 +1,4 @@
+using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
 using FastLog.Coordination.Tests.Simulation;
 using FastLog.Protocol;
@@ -7,7 +8,10 @@ namespace FastLog.Coordination.Tests.Share;
 
 public sealed class ShareStateShardTests
 {
-    private readonly SimulatedShareCoordinator _coordinator = new(new SimulatedWorld(1) { IsNoisy = false });
+    private readonly SimulatedWorld _world = new(1) { IsNoisy = false };
+    private readonly SimulatedShareCoordinator _coordinator;
+
+    public ShareStateShardTests() => _coordinator = new(_world);
 
     [Fact]
     public void A_read_fences_earlier_leaders_and_a_reset_fences_all()
@@ -62,6 +66,57 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
+    public void Resets_of_Kafka_share_an_epoch_until_a_leader_has_the_state()
+    {
+        Initialize(5, 10);
+        _coordinator.Crash();
+        Initialize(5, 20);
+        Assert.Equal(20, Read(1).State.StartOffset);
+        Initialize(5, 30);
+        Assert.Equal(20, Read(1).State.StartOffset);
+    }
+
+    [Theory]
+    [InlineData(false, 7)]
+    [InlineData(true, ShareState.NoOffset)]
+    public void An_unread_partition_keeps_its_start_and_shows_none_to_Kafka(bool isRaised, long shown)
+    {
+        _coordinator.UsesKafkaRecords = isRaised;
+        Initialize(1, ShareState.NoOffset);
+        Write(new(1, 1, 7, []));
+        _coordinator.Crash();
+        Assert.Equal((7, shown), (Read(2).State.StartOffset, Summarize().State.StartOffset));
+        Write(new(1, 2, 7, [new(7, 7, DeliveryState.Available, 1)]));
+        Assert.Equal(7, Summarize().State.StartOffset);
+    }
+
+    [Fact]
+    public void Pruning_leaves_only_what_Kafka_can_use_and_keeps_a_dead_letter()
+    {
+        var letter = new StateBatch(3, 3, DeliveryState.Archiving, 2);
+        Initialize(1, 0);
+        _coordinator.Ask((shard, turn) => shard.Delete(turn, Key));
+        Initialize(2, 0);
+        Write(new(2, 1, 0, [letter]));
+        Assert.True(Load().HasOwnRecords);
+        _coordinator.UsesKafkaRecords = true;
+        _coordinator.Prune();
+        _world.Time.Advance(100);
+        Assert.Equal((false, 1), (Load().HasOwnRecords, _coordinator.Log.BatchesCount));
+        _coordinator.Crash();
+        Assert.Equal([letter], Read(1).State.Batches);
+        _coordinator.Ask((shard, turn) => shard.Delete(turn, Key));
+        Assert.False(Load().HasOwnRecords);
+
+        ShareStateShard Load()
+        {
+            var shard = new ShareStateShard(() => true);
+            ShardLoad.Run(_coordinator.Log, shard, CancellationToken.None);
+            return shard;
+        }
+    }
+
+    [Fact]
     public void The_bytes_of_a_snapshot_stay_as_they_are()
     {
         var record = ShareStateRecords.Snapshot(Key, 1, new(2, 3, 4, [new(7, 8, DeliveryState.Archived, 9)]), 5, 6);
@@ -79,6 +134,8 @@ public sealed class ShareStateShardTests
 
     private ShareStateAnswer Read(int leaderEpoch) =>
         _coordinator.Ask((shard, turn) => shard.Read(turn, Key, leaderEpoch));
+
+    private ShareStateAnswer Summarize() => _coordinator.Ask((shard, _) => shard.Summarize(Key));
 
     private ErrorCode Write(ShareState change) =>
         _coordinator.Ask((shard, turn) => shard.Write(turn, Key, change)).Error;

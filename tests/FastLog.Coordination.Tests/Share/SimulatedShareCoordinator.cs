@@ -23,6 +23,17 @@ internal sealed class SimulatedShareCoordinator
 
     public static SharePartitionKey Key { get; } = new("g", new Guid("01020304-0506-0708-090a-0b0c0d0e0f10"), 3);
 
+    /// <summary>From share.version 1 on, the log is pruned and no longer compacted.</summary>
+    public bool UsesKafkaRecords { get; set; }
+
+    public SimulatedLog Log => _log;
+
+    public void Prune()
+    {
+        var log = _log;
+        ShareStatePruning.Run(_runner, offset => _world.Time.After(5, () => log.DeleteBefore(offset ?? 0)));
+    }
+
     public void Crash()
     {
         _world.Note("the coordinator crashes");
@@ -30,7 +41,7 @@ internal sealed class SimulatedShareCoordinator
         _runner.Dispose();
         _log = _log.AfterCrash(_world.Random);
         _log.Flush();
-        _log = _world.Random.Next(2) == 0 ? _log.Compacted(_world.Random) : _log;
+        _log = _world.Random.Next(2) == 0 && !UsesKafkaRecords ? _log.Compacted(_world.Random) : _log;
         _runner = Load();
     }
 
@@ -77,7 +88,9 @@ internal sealed class SimulatedShareCoordinator
         log.OnAppended = () => time.After(_world.Random.Next(20), log.Flush);
         log.NextRefusal = () => _world.Happens(0.02) ? ErrorCode.NotEnoughReplicas : ErrorCode.None;
         var runner = new ShardRunner<ShareStateShard>(
-            new(), log, new("share partitions", CompressionType.None, new SteadyClock(time), time, _world));
+            new(() => UsesKafkaRecords),
+            log,
+            new("share partitions", CompressionType.None, new SteadyClock(time), time, _world));
         runner.Load(CancellationToken.None);
         return runner;
     }

@@ -149,6 +149,9 @@ internal sealed class SimulatedLog : ICoordinatorLog
         return new SimulatedLog(compacted, DurableEndOffset) { LeaderEpoch = LeaderEpoch };
     }
 
+    /// <summary>Drops the batches that end at an offset or before it.</summary>
+    public void DeleteBefore(long offset) => _batches.RemoveAll(batch => batch.NextOffset <= offset);
+
     private static long Add(List<Batch> batches, byte[] bytes, long? baseOffset = null)
     {
         var offset = baseOffset ?? (batches.Count == 0 ? 0 : batches[^1].NextOffset);
