@@ -32,8 +32,10 @@ public sealed class ShareClusterTests : IAsyncLifetime
         _clients.ForEach(client => client.Dispose());
     }
 
-    [Fact]
-    public async Task A_queue_goes_on_without_the_broker_that_kept_its_state()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_queue_goes_on_without_the_broker_that_kept_its_state(short shareVersion)
     {
         Wait.Until(() => _nodes.Running.All(node => node.Image.Brokers.ToArray().Count(b => b.IsActive) == 3));
         var admin = Connect(1);
@@ -44,6 +46,11 @@ public sealed class ShareClusterTests : IAsyncLifetime
         var topicId = admin.Send(creation, 7).Topics.Single(topic => topic.Name == "jobs").TopicId;
         var coordinator = Connect(admin.CoordinatorOf("g"));
         coordinator.Join("g", "jobs", partitions: 3);
+        if (shareVersion > 0)
+        {
+            admin.SetShareVersion(shareVersion);
+        }
+
         var victim = LeaderOf("__share_group_state");
         var leaders = Enumerable.Range(0, 3).Select(i => LeaderOf("jobs", i)).ToList();
         var workers = leaders.Select((leader, i) => new Worker(Connect(leader), "g", topicId, i)).ToList();

@@ -136,6 +136,52 @@ public sealed class ShareFetchTests : QueueTests
     }
 
     [Fact]
+    public void A_fetch_waits_for_its_bytes_and_locks_nothing_meanwhile()
+    {
+        var (patient, other) = (NewWorker(), NewWorker());
+        Produce("a");
+        var request = patient.FetchRequest(waitMs: int.MaxValue);
+        request.MinBytes = 1_000;
+        patient.Client.SendOnly(patient.Client.Frame(request, 2));
+        Assert.Equal("a1", other.Fetch());
+        Produce("b");
+        var large = new string('x', 1_000);
+        Produce(large);
+        Assert.Equal($"b1 {large}1", patient.EndFetch());
+
+        Produce("c");
+        request = patient.FetchRequest(waitMs: 50);
+        request.MinBytes = 1_000;
+        Assert.Equal("c1", Show(patient.Client.Send(request, 2)));
+    }
+
+    [Fact]
+    public void The_batch_size_cuts_the_ranges_of_an_answer()
+    {
+        Produce("a", "b", "c");
+        Produce("d");
+        Produce("e", "f");
+        var worker = NewWorker();
+        var request = worker.FetchRequest(waitMs: int.MaxValue);
+        (request.ShareAcquireMode, request.BatchSize) = (0, 2);
+        var ranges = worker.Client.Send(request, 2).Responses[0].Partitions[0].AcquiredRecords;
+        Assert.Equal([2, 5], ranges.Select(range => range.LastOffset));
+    }
+
+    [Fact]
+    public void From_share_version_1_on_released_batches_shrink_as_Kafkas_do()
+    {
+        Produce([.. Enumerable.Repeat("a", 16)]);
+        var worker = NewWorker();
+        foreach (var (i, count) in ((int[])[16, 16, 16, 8, 1, 1]).Index())
+        {
+            Assert.Equal(count, worker.Fetch().Split(' ').Length);
+            worker.Say(i == 5 ? 1 : 0, [.. Enumerable.Repeat(Release, count)]);
+            Client.SetShareVersion(1);
+        }
+    }
+
+    [Fact]
     public void A_full_partition_goes_on_when_a_record_is_accepted()
     {
         Configure("share.partition.max.record.locks", "2");

@@ -42,6 +42,26 @@ public sealed class ShareGroupTests : QueueTests
     }
 
     [Fact]
+    public async Task From_share_version_1_on_an_unread_partition_has_no_offset_and_yet_skips_nothing()
+    {
+        Client.SetShareVersion(1);
+        Configure("share.auto.offset.reset", "latest");
+        Produce("old");
+        NewWorker().Poll();
+        var read = new ReadShareGroupStateRequest { GroupId = "g" };
+        var leaderEpoch = Broker.Server.Image.FindPartition("jobs", 0)!.LeaderEpoch;
+        read.Topics.Add(new() { TopicId = TopicId, Partitions = { new() { LeaderEpoch = leaderEpoch } } });
+        Wait.Until(() => Client.Send(read, 0).Results[0].Partitions[0].StartOffset == 1);
+        Assert.Equal("-1+-1", Client.Progress("g"));
+        Produce("a");
+        await RestartAsync();
+        var worker = NewWorker();
+        Assert.Equal("a1", worker.Fetch());
+        worker.Say(1, Accept);
+        Wait.Until(() => Client.Progress("g") == "2+0");
+    }
+
+    [Fact]
     public void An_added_partition_is_delivered_from_its_beginning()
     {
         Configure("share.auto.offset.reset", "latest");

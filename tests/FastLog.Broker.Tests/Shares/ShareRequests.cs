@@ -52,6 +52,14 @@ internal static class ShareRequests
     public static void ConfigureGroup(this TestClient client, string group, params (string, string?)[] values) =>
         Assert.Null(client.Configure(GroupResource, group, values).ErrorMessage);
 
+    public static void SetShareVersion(this TestClient client, short level)
+    {
+        var request = new UpdateFeaturesRequest { TimeoutMs = 30_000 };
+        request.FeatureUpdates.Add(
+            new() { Feature = "share.version", MaxVersionLevel = level, UpgradeType = (sbyte)(level > 0 ? 1 : 2) });
+        Assert.Equal(ErrorCode.None, client.Send(request, 2).ErrorCode);
+    }
+
     /// <summary>The start offset and the lag of each partition that a group has state for, as in "3+2 0+5".</summary>
     public static string Progress(this TestClient client, string group) => string.Join(
         ' ',
