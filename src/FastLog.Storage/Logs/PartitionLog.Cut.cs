@@ -54,6 +54,13 @@ public sealed partial class PartitionLog
         ArgumentOutOfRangeException.ThrowIfGreaterThan(offset, LogEndOffset);
         if (offset <= LogStartOffset)
             return;
+        if (!Config.SyncsBeforeAck && _offsets.CommittedEndOffset < LogEndOffset)
+        {
+            // Later records may stand in for the deleted ones, as snapshots do: a power cut must not take both.
+            _store.SyncDirectory();
+            SyncSegments(_segments, RecoveryPoint, LogEndOffset);
+        }
+
         _home.PersistLogStart(Partition, offset);
         StartAt(offset);
     });

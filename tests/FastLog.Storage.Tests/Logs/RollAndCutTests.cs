@@ -169,6 +169,20 @@ public sealed class RollAndCutTests
         Assert.Equal((7, 7), (stand.Log.LogStartOffset, stand.Log.LogEndOffset));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Unflushed_records_behind_a_new_start_survive_a_power_cut(bool hasJournal)
+    {
+        var stand = new LogStand(
+            config: new LogConfig { FlushMessages = long.MaxValue }, options: LogStand.OptionsOf(hasJournal));
+        stand.MustAppend(TestBatches.Make(3));
+        stand.MustAppend(TestBatches.Make(2));
+        stand.Log.AdvanceLogStart(3);
+        stand.CutPower(survival: 0);
+        Assert.Equal((3, 5), (stand.Log.LogStartOffset, stand.Log.LogEndOffset));
+    }
+
     [Fact]
     public void Deleted_records_stay_deleted_and_their_segments_go()
     {
