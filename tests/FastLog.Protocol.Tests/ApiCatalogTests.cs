@@ -42,15 +42,11 @@ public sealed class ApiCatalogTests
         var response = new Messages.ApiVersionsResponse();
         response.Decode(ref reader, 4);
 
-        // Share groups.
-        response.ApiKeys.RemoveAll(a => a.ApiKey is (>= 76 and <= 79) or (>= 83 and not (88 or 89)));
-
         ApiKey[] withTelemetryReceiverOnly = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry];
         Assert.Equal(
             response.ApiKeys.Select(a => (a.ApiKey, a.MinVersion, a.MaxVersion)).Order(),
             ApiCatalog.All
                 .Where(info => info.Listeners.HasFlag(listener) && !info.IsUnstable)
-                .Where(info => (short)info.Key is < 76 or (>= 80 and <= 82) or 88 or 89)
                 .Where(info => !withTelemetryReceiverOnly.Contains(info.Key))
                 .Select(info => ((short)info.Key, info.AdvertisedMinVersion, info.MaxVersion))
                 .Order());
