@@ -124,12 +124,14 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         }
     }
 
-    /// <summary>Releases all that a member holds. The try counts unless the member leaves in order.</summary>
+    /// <summary>
+    /// Releases all that a member holds. The try counts, as in Kafka, unless it leaves in order at share.version 0.
+    /// </summary>
     public void Release(string memberId, bool isOrderly)
     {
         lock (_gate)
         {
-            if (isOrderly)
+            if (isOrderly && !FeatureLevels.UsesKafkaShareRecords(_context.Node.Image))
             {
                 Current()?.TakeBack(memberId, NowMs);
             }

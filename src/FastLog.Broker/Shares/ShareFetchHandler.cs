@@ -9,7 +9,7 @@ namespace FastLog.Broker.Shares;
 
 /// <summary>
 /// ShareFetch: takes a member's acknowledgements, and locks more records for it when those are durable. It is answered
-/// as soon as there is one record, whatever MinBytes says: locks would run out while it waits for more.
+/// once there are MinBytes to deliver or its time is up, and locks nothing while it waits.
 /// </summary>
 internal sealed class ShareFetchHandler(ShareService shares, LeaderHints hints, int fetchBytesMax) : RequestHandler
 {

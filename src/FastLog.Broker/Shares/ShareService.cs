@@ -40,8 +40,7 @@ internal sealed class ShareService : IDisposable
 
     /// <summary>Whether a change of the metadata calls for <see cref="FollowShareVersion"/>.</summary>
     public static bool IsConcernedBy(MetadataDelta delta) =>
-        FeatureLevels.UsesKafkaShareRecords(delta.Before) != FeatureLevels.UsesKafkaShareRecords(delta.After)
-        || delta.ChangedConfigs.Any(resource => resource.Name == InternalTopics.ShareGroupState);
+        FeatureLevels.UsesKafkaShareRecords(delta.Before) != FeatureLevels.UsesKafkaShareRecords(delta.After);
 
     /// <summary>Has groups and state migrated to the records that the cluster asks for now.</summary>
     public void FollowShareVersion()

@@ -68,7 +68,7 @@ internal sealed class ShareSessions(LedSharePartitions partitions, int sessionsM
 
     /// <summary>Ends a session.</summary>
     /// <param name="session">The session.</param>
-    /// <param name="isOrderly">Whether its member asked for that: then what it holds does not count as tried.</param>
+    /// <param name="isOrderly">Whether its member asked for that: at share.version 0, that uses up no try.</param>
     public void Close(ShareSession session, bool isOrderly)
     {
         lock (_sessions)

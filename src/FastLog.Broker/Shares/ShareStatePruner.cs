@@ -10,7 +10,7 @@ namespace FastLog.Broker.Shares;
 
 /// <summary>
 /// Deletes the redundant records of the partitions of <c>__share_group_state</c> that are led here, unless the topic is
-/// compacted. Records that Kafka cannot use go as soon as the cluster uses Kafka's.
+/// compacted. Records of the other level of share.version go as soon as the level has changed.
 /// </summary>
 /// <param name="context">The broker.</param>
 /// <param name="shards">The shards that are led here.</param>
@@ -19,14 +19,13 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
 {
     private const int RetryPauseMs = 1_000;
 
+    private readonly HashSet<ShardRunner<ShareStateShard>> _toPrune = [];
     private volatile TaskCompletionSource? _woken;
     private bool _hasWarned;
 
-    private bool UsesKafkaRecords => FeatureLevels.UsesKafkaShareRecords(context.Node.Image);
+    private MetadataImage Image => context.Node.Image;
 
-    private bool IsCompacted => context.Node.Image
-        .FindConfigs(new ConfigResource(ConfigResourceType.Topic, InternalTopics.ShareGroupState))
-        .GetValueOrDefault("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;
+    private bool IsCompacted => InternalTopics.IsShareStateCompacted(Image);
 
     /// <summary>Has it look at the shards now. One caller at a time.</summary>
     public void Wake()
@@ -41,12 +40,14 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
             _ = context.Background.Run(RunAsync);
         }
 
-        if (!_hasWarned && UsesKafkaRecords && IsCompacted && shards.Runners.Any())
+        if (!_hasWarned && IsCompacted && shards.Runners.Any()
+            && Image.Features.GetValueOrDefault(FeatureLevels.ShareVersion) > 0
+            && FeatureLevels.CanBrokersReadKafkaShareRecords(Image))
         {
             _hasWarned = true;
             context.Logger.LogWarning(
-                "{Topic} is compacted, which makes a Kafka broker lose acknowledgements. Before one joins, set "
-                + "share.version to 1 once more: that changes the topic's cleanup.policy",
+                "share.version is 1, but share groups stay in FastLog's own records while {Topic} is compacted. Set "
+                + "share.version to 1 once more before a Kafka broker joins: that migrates them",
                 InternalTopics.ShareGroupState);
         }
     }
@@ -59,6 +60,7 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
             var woken = _woken = context.Background.NewSignal();
             var isDue = context.Clock.NowMs >= dueMs;
             dueMs = isDue ? context.Clock.NowMs + intervalMs : dueMs;
+            _toPrune.IntersectWith(shards.Runners);
             var isDone = true;
             foreach (var runner in IsCompacted ? [] : shards.Runners)
             {
@@ -73,13 +75,34 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
     /// <returns>False if the shard is to be looked at again soon.</returns>
     private async Task<bool> PruneAsync(ShardRunner<ShareStateShard> runner, bool isDue)
     {
-        var (log, isKafkas) = ((PartitionCoordinatorLog)runner.Log, UsesKafkaRecords);
-        bool? isWanted = null;
-        runner.Look(shard => isWanted =
-            (isKafkas && shard.HasOwnRecords) || (isDue && log.EndOffset - log.StartOffset > shard.Keys.Count));
-        if (isWanted is not true)
+        if (!runner.IsActive)
         {
-            return isWanted is false;
+            return false;
+        }
+
+        if (isDue)
+        {
+            // The deletion that follows a topic's is tried once, and Kafka's group coordinators never ask for it.
+            runner.RunForAll((shard, turn, id) =>
+            {
+                if (SharePartitionKey.Parse(id) is { } key)
+                {
+                    shard.DeleteIfOrphaned(turn, key, hasTopic: Image.FindTopic(key.TopicId) is not null);
+                }
+            });
+        }
+
+        var log = (PartitionCoordinatorLog)runner.Log;
+        runner.Look(shard =>
+        {
+            if (shard.IsToMigrate || (isDue && log.EndOffset - log.StartOffset > shard.Keys.Count))
+            {
+                _toPrune.Add(runner);
+            }
+        });
+        if (!_toPrune.Contains(runner))
+        {
+            return true;
         }
 
         var first = await context.Background.ExpectAsync<long?>(reply => ShareStatePruning.Run(runner, reply))
@@ -89,7 +112,7 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
             return false;
         }
 
-        runner.Run((shard, _) => shard.HasOwnRecords &= !isKafkas, _ => { });
+        _toPrune.Remove(runner);
         return true;
     }
 }

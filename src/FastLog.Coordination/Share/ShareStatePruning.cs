@@ -13,7 +13,13 @@ public static class ShareStatePruning
     {
         long? offset = null;
         SharePartitionKey[] keys = [];
-        runner.Look(shard => (offset, keys) = (runner.Log.EndOffset, [.. shard.Keys]));
+        runner.Run(
+            (shard, _) =>
+            {
+                (offset, keys) = (runner.Log.EndOffset, [.. shard.Keys]);
+                shard.BeginPruning();
+            },
+            _ => offset = null);
         foreach (var key in keys)
         {
             runner.Run(

@@ -33,6 +33,7 @@ internal static class ShareStateRecords
             CreateTimestamp = createdMs,
             WriteTimestamp = nowMs,
             IsUnread = state.IsUnread,
+            IsOfFirstLeader = state.LeaderEpoch == 0,
         };
         foreach (var batch in state.Batches)
         {
@@ -64,15 +65,15 @@ internal static class ShareStateRecords
         return CoordinatorRecord.Of(UpdateKey(key), value);
     }
 
-    /// <summary>Whether an initialization wrote it: FastLog's has no leader epoch, and Kafka's has epoch 0.</summary>
-    public static bool IsInitial(ShareSnapshotValue value) => value.StateBatches.Count == 0 && !value.IsUnread
-        && (value.LeaderEpoch < 0 || (value.LeaderEpoch == 0 && value.CreateTimestamp == value.WriteTimestamp));
-
     public static ShareState Read(ShareSnapshotValue value)
     {
         var batches = value.StateBatches.Select(
             b => StateBatch.Read(b.FirstOffset, b.LastOffset, b.DeliveryState, b.DeliveryCount));
-        return new(value.StateEpoch, value.LeaderEpoch, value.StartOffset, [.. batches]) { IsUnread = value.IsUnread };
+        // What may be Kafka's initial state gets no leader epoch, like FastLog's.
+        var leaderEpoch = value is { LeaderEpoch: 0, IsOfFirstLeader: false, StateBatches.Count: 0 }
+            ? -1
+            : value.LeaderEpoch;
+        return new(value.StateEpoch, leaderEpoch, value.StartOffset, [.. batches]) { IsUnread = value.IsUnread };
     }
 
     public static ShareState Read(ShareUpdateValue value, int stateEpoch)

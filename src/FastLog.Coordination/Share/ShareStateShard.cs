@@ -13,12 +13,17 @@ namespace FastLog.Coordination.Share;
 public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
 {
     private readonly Dictionary<SharePartitionKey, Entry> _entries = [];
+    private readonly HashSet<SharePartitionKey> _orphans = [];
+    private bool _hasMarkedDeadLetters;
 
     /// <summary>The share partitions that have state.</summary>
     public IReadOnlyCollection<SharePartitionKey> Keys => _entries.Keys;
 
-    /// <summary>Whether the log has records that Kafka cannot use. Whoever prunes them away unsets it.</summary>
-    public bool HasOwnRecords { get; set; }
+    /// <summary>Whether the log has records that Kafka cannot use.</summary>
+    public bool HasOwnRecords { get; private set; }
+
+    /// <summary>Whether the log has records that only the other level of share.version writes.</summary>
+    public bool IsToMigrate => usesKafkaRecords() ? HasOwnRecords : _hasMarkedDeadLetters;
 
     /// <inheritdoc/>
     public DeadlineQueue Deadlines { get; } = new();
@@ -42,7 +47,7 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         var entry = _entries.GetValueOrDefault(key);
         // Kafka uses one epoch for all resets until the group has had a member again.
         if (entry is null || entry.State.StateEpoch < stateEpoch
-            || (entry.State.StateEpoch == stateEpoch && entry.IsNew))
+            || (entry.State.StateEpoch == stateEpoch && entry.State.LeaderEpoch < 0))
         {
             WriteSnapshot(turn, key, new ShareState(stateEpoch, -1, startOffset, []));
         }
@@ -116,6 +121,9 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         var state => new() { State = state with { Batches = [] }, FinishedCount = state.CountFinished() },
     };
 
+    /// <summary>Forgets which kinds of records the log has, since all of them are going to be pruned.</summary>
+    public void BeginPruning() => (HasOwnRecords, _hasMarkedDeadLetters) = (false, false);
+
     /// <summary>Writes a snapshot, so that no earlier record of the share partition is needed any more.</summary>
     public void Rewrite(Turn turn, SharePartitionKey key)
     {
@@ -142,6 +150,19 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         return new();
     }
 
+    /// <summary>Deletes the state if its topic was missing at the last look too: new topics are known late.</summary>
+    public void DeleteIfOrphaned(Turn turn, SharePartitionKey key, bool hasTopic)
+    {
+        if (hasTopic || !_entries.ContainsKey(key))
+        {
+            _orphans.Remove(key);
+        }
+        else if (!_orphans.Add(key))
+        {
+            Delete(turn, key);
+        }
+    }
+
     /// <inheritdoc/>
     public void OnRecord(in CoordinatorRecord record, long producerId)
     {
@@ -149,26 +170,24 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         switch (record.Value)
         {
             case ShareSnapshotValue value:
-                HasOwnRecords |= value.StateBatches.Any(batch => batch.DeliveryState == (sbyte)DeliveryState.Archiving);
-                _entries[key] = new(ShareStateRecords.Read(value), value.SnapshotEpoch, value.CreateTimestamp, [], 0)
-                {
-                    IsNew = ShareStateRecords.IsInitial(value),
-                };
+                var state = ShareStateRecords.Read(value);
+                NoteDeadLetters(state, value.StateBatches.Select(batch => batch.DeliveryState));
+                _entries[key] = new(state, value.SnapshotEpoch, value.CreateTimestamp, [], 0);
                 break;
             // An update without a snapshot was left behind by compaction, and a later snapshot follows.
             case ShareUpdateValue value when _entries.TryGetValue(key, out var entry):
-                HasOwnRecords |= value.StateBatches.Any(batch => batch.DeliveryState == (sbyte)DeliveryState.Archiving);
                 var update = ShareStateRecords.Read(value, entry.State.StateEpoch);
+                NoteDeadLetters(update, value.StateBatches.Select(batch => batch.DeliveryState));
                 _entries[key] = entry with
                 {
                     State = Merge(entry.State, update),
                     Update = StateBatchSet.Merge(entry.Update, update.Batches, update.StartOffset),
                     UpdatesSize = entry.UpdatesSize + update.Batches.Count,
-                    IsNew = false,
                 };
                 break;
             case null when record.Key is ShareSnapshotKey:
                 _entries.Remove(key);
+                _orphans.Remove(key);
                 break;
             case null:
                 HasOwnRecords = true;
@@ -206,6 +225,16 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         };
     }
 
+    private void NoteDeadLetters(ShareState read, IEnumerable<sbyte> storedStates)
+    {
+        if (read.Batches.Any(batch => batch.State == DeliveryState.Archiving))
+        {
+            var isOwn = storedStates.Contains((sbyte)DeliveryState.Archiving);
+            HasOwnRecords |= isOwn;
+            _hasMarkedDeadLetters |= !isOwn;
+        }
+    }
+
     private void WriteSnapshot(Turn turn, SharePartitionKey key, ShareState state)
     {
         var (epoch, createdMs) = _entries.TryGetValue(key, out var entry)
@@ -221,9 +250,5 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
     /// <param name="Update">What changed since the last one.</param>
     /// <param name="UpdatesSize">How many batches all updates since then had together.</param>
     private sealed record Entry(
-        ShareState State, int SnapshotEpoch, long CreatedMs, StateBatch[] Update, int UpdatesSize)
-    {
-        /// <summary>Whether no leader has had it since it was initialized.</summary>
-        public bool IsNew { get; init; }
-    }
+        ShareState State, int SnapshotEpoch, long CreatedMs, StateBatch[] Update, int UpdatesSize);
 }

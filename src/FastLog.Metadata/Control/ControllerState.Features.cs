@@ -78,10 +78,11 @@ public sealed partial class ControllerState
     private static IEnumerable<ConfigRecord> StopCompactingShareState(MetadataImage image)
     {
         var topic = new ConfigResource(ConfigResourceType.Topic, InternalTopics.ShareGroupState);
-        return image.FindTopic(topic.Name) is null
+        // An older FastLog never prunes the topic, which would grow for ever.
+        return image.FindTopic(topic.Name) is not { } found || !FeatureLevels.CanBrokersReadKafkaShareRecords(image)
             ? []
             : InternalTopics.PrunedShareState
-                .Where(config => image.FindConfigs(topic).GetValueOrDefault(config.Name) != config.Value)
+                .Where(config => found.Overrides.GetValueOrDefault(config.Name) != config.Value)
                 .Select(config => Record(topic, config.Name, config.Value));
     }
 

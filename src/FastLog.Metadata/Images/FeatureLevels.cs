@@ -104,17 +104,20 @@ public static class FeatureLevels
     public static SupportedFeature Schemas { get; } = new("fastlog.schemas", 0, 1);
 
     /// <summary>
-    /// Whether share groups are kept in Kafka's records. The level alone does not tell: the first release of FastLog
-    /// that had share groups supports it too, and reads only its own records. It knows no later metadata.version.
+    /// Whether share groups are kept in Kafka's records. The level alone does not tell: if an older FastLog raised it,
+    /// their state is still compacted, and stays as that release reads it until the operator sets the level again.
     /// </summary>
     /// <param name="image">The cluster.</param>
-    public static bool UsesKafkaShareRecords(MetadataImage image)
-    {
-        if (image.Features.GetValueOrDefault(ShareVersion) == 0)
-        {
-            return false;
-        }
+    public static bool UsesKafkaShareRecords(MetadataImage image) => image.Features.GetValueOrDefault(ShareVersion) > 0
+        && CanBrokersReadKafkaShareRecords(image) && !InternalTopics.IsShareStateCompacted(image);
 
+    /// <summary>
+    /// False while a broker is registered that reads only FastLog's own records of share groups. That release supports
+    /// share.version 1 too, and is known by its metadata.version.
+    /// </summary>
+    /// <param name="image">The cluster.</param>
+    public static bool CanBrokersReadKafkaShareRecords(MetadataImage image)
+    {
         foreach (var broker in image.Brokers)
         {
             if (!broker.Features.Any(f => f is { Name: MetadataVersion, MaxLevel: > InitialMetadataVersion }))

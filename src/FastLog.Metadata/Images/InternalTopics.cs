@@ -28,4 +28,9 @@ public static class InternalTopics
     /// <summary>Whether the topic of this name is written to by coordinators only.</summary>
     /// <param name="name">Name of a topic.</param>
     public static bool IsInternal(string name) => name is ConsumerOffsets or TransactionState or ShareGroupState;
+
+    /// <summary>Whether <see cref="ShareGroupState"/> exists and is compacted.</summary>
+    /// <param name="image">The cluster.</param>
+    public static bool IsShareStateCompacted(MetadataImage image) => image.FindTopic(ShareGroupState)?.Overrides
+        .GetValueOrDefault("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) == true;
 }

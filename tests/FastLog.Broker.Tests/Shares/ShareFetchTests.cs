@@ -1,4 +1,5 @@
 using FastLog.Broker.Tests.Harness;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -110,6 +111,19 @@ public sealed class ShareFetchTests : QueueTests
             worker.Client.SendOnly(worker.Client.Frame(isOnFetch ? worker.FetchRequest() : (IRequest)closing, 2));
             worker.Client.Receive();
         }
+    }
+
+    [Fact]
+    public void From_share_version_1_on_a_closed_session_uses_up_a_try()
+    {
+        Client.SetShareVersion(1);
+        Wait.Until(() => FeatureLevels.UsesKafkaShareRecords(Broker.Server.Image));
+        Produce("a");
+        var worker = NewWorker();
+        Assert.Equal("a1", worker.Fetch());
+        worker.Epoch = -1;
+        worker.Poll();
+        Assert.Equal("a2", NewWorker().Fetch());
     }
 
     [Fact]

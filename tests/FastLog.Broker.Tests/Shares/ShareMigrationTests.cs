@@ -6,7 +6,6 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using static FastLog.Broker.Tests.Shares.Worker;
 
 namespace FastLog.Broker.Tests.Shares;
 
@@ -76,6 +75,18 @@ public sealed class ShareMigrationTests : IAsyncLifetime
         Assert.Equal("2+7", _client.Progress("workers"));
     }
 
+    [Fact]
+    public async Task Lowering_the_level_rewrites_a_waiting_dead_letter_on_a_quiet_partition()
+    {
+        _directory = new KafkaDataDirectory("queues-fastlog");
+        await RestartAsync();
+        _client.SetShareVersion(1);
+        Wait.Until(() => Stored(InternalTopics.ShareGroupState).Count == 2);
+        var end = _client.EndOffset(InternalTopics.ShareGroupState);
+        _client.SetShareVersion(0);
+        Wait.Until(() => _client.FetchOne(InternalTopics.ShareGroupState, end).LogStartOffset == end);
+    }
+
     private async Task RestartAsync(params string[] properties)
     {
         await StopAsync();
@@ -101,7 +112,17 @@ public sealed class ShareMigrationTests : IAsyncLifetime
     {
         var client = new TestClient(_host!.Server.EndPoints[0].EndPoint);
         using var worker = new Worker(client, "workers", _host.Server.Image.FindTopic("jobs")!.Id);
-        return worker.Fetch();
+        worker.BeginFetch();
+        var data = client.Receive<ShareFetchResponse>(ApiKey.ShareFetch, 2).Responses[0].Partitions[0];
+
+        // The records are in one batch, so the finished ones between the acquired ones are sent along.
+        var sent = FetchedRecord.AllOf(data.Records).ToDictionary(record => record.Offset, record => record.Value);
+        Assert.Equal("cdefghijkl", string.Concat(sent.Values));
+        return string.Join(
+            ' ',
+            from range in data.AcquiredRecords
+            from offset in Enumerable.Range((int)range.FirstOffset, (int)(range.LastOffset - range.FirstOffset + 1))
+            select sent[offset] + range.DeliveryCount);
     }
 
     private IEnumerable<int> LiveGroupTypes() => Stored(InternalTopics.ConsumerOffsets)

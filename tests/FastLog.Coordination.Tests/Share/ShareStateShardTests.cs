@@ -2,6 +2,7 @@ using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
 using FastLog.Coordination.Tests.Simulation;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using static FastLog.Coordination.Tests.Share.SimulatedShareCoordinator;
 
 namespace FastLog.Coordination.Tests.Share;
@@ -76,6 +77,32 @@ public sealed class ShareStateShardTests
         Assert.Equal(20, Read(1).State.StartOffset);
     }
 
+    [Fact]
+    public void A_state_that_Kafka_initialized_is_reset_with_its_epoch_even_after_it_was_rewritten()
+    {
+        var kafkas = new ShareSnapshotValue { StateEpoch = 5, StartOffset = 10, WriteTimestamp = 1 };
+        Do((_, turn) => turn.Write(CoordinatorRecord.Of(ShareStateRecords.SnapshotKey(Key), kafkas)));
+        Do((shard, turn) => shard.Rewrite(turn, Key));
+        Initialize(5, 20);
+        Assert.Equal(20, Read(0).State.StartOffset);
+        _coordinator.Crash();
+        Initialize(5, 30);
+        Assert.Equal(20, Read(0).State.StartOffset);
+    }
+
+    [Fact]
+    public void The_state_of_a_topic_that_is_missing_at_two_looks_in_a_row_is_deleted()
+    {
+        Initialize(1, 7);
+        foreach (var hasTopic in (bool[])[false, true, false, false])
+        {
+            Assert.Equal(7, Summarize().State.StartOffset);
+            Do((shard, turn) => shard.DeleteIfOrphaned(turn, Key, hasTopic));
+        }
+
+        Assert.Equal(ErrorCode.InvalidRequest, Read(1).Error);
+    }
+
     [Theory]
     [InlineData(false, 7)]
     [InlineData(true, ShareState.NoOffset)]
@@ -128,6 +155,12 @@ public sealed class ShareStateShardTests
             $"0000{1:X8}{2:X8}{3:X8}{4:X16}{5:X16}{6:X16}" + $"02{7:X16}{8:X16}04000900" + $"010004{2:X8}",
             Convert.ToHexString(VersionPrefixed.ToArray(record.Value!, record.ValueVersion)));
     }
+
+    private void Do(Action<ShareStateShard, Turn> decide) => _coordinator.Ask((shard, turn) =>
+    {
+        decide(shard, turn);
+        return new();
+    });
 
     private ErrorCode Initialize(int stateEpoch, long startOffset) =>
         _coordinator.Ask((shard, turn) => shard.Initialize(turn, Key, stateEpoch, startOffset)).Error;

@@ -156,6 +156,26 @@ public sealed class FeatureUpdateTests
             "Broker 7 does not support this feature.", Update(("group.version", 1, Up)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(25, true)]
+    [InlineData(29, false)]
+    public void Share_state_stays_compacted_while_a_broker_cannot_prune_it(short metadataVersionMax, bool isCompacted)
+    {
+        _cluster.Create(new NewTopic
+        {
+            Name = InternalTopics.ShareGroupState,
+            Assignments = [new(0, [1])],
+            Configs = [new("cleanup.policy", "compact")],
+        });
+        _cluster.Register(TestCluster.Registration(1) with
+        {
+            Features = [new("share.version", 0, 1), new("metadata.version", 7, metadataVersionMax)],
+        });
+
+        Assert.Equal(ErrorCode.None, Update(("share.version", 1, Up)).Error);
+        Assert.Equal(isCompacted, InternalTopics.IsShareStateCompacted(_cluster.Image));
+    }
+
     [Fact]
     public void Transactions_move_to_no_version_that_a_broker_does_not_serve()
     {
