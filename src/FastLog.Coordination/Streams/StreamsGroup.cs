@@ -64,13 +64,27 @@ public sealed class StreamsGroup : Group
 
     /// <summary>
     /// An older epoch will do for a task that the member has held ever since. A transaction learns its epoch before it
-    /// commits, and would else be aborted by every rebalance.
+    /// commits, and would else be aborted by every rebalance. No epoch will do for another member's task: a member may
+    /// keep the epoch in which it gave the task up, and its last commit may still be on its way.
     /// </summary>
-    public override bool MayCommit(in OffsetCommitter who, string topic, int partition) =>
-        State.Find(who.MemberId) is not { } member || member.Current.IsInForce(who.GenerationOrEpoch)
-        || (State.Topology?.ReaderOf(topic) is { } subtopology
-            && member.AssignmentEpochs.TryGetValue(new(subtopology, partition), out var epoch)
-            && epoch <= who.GenerationOrEpoch);
+    public override bool MayCommit(in OffsetCommitter who, string topic, int partition)
+    {
+        if (State.Find(who.MemberId) is not { } member)
+        {
+            return true;
+        }
+
+        var isInForce = member.Current.IsInForce(who.GenerationOrEpoch);
+        if (State.Topology?.ReaderOf(topic) is not { } subtopology)
+        {
+            return isInForce;
+        }
+
+        var task = new StreamsTask(subtopology, partition);
+        return member.AssignmentEpochs.TryGetValue(task, out var epoch)
+            ? epoch <= who.GenerationOrEpoch
+            : isInForce && !State.IsHeld(task);
+    }
 
     /// <inheritdoc/>
     public override ErrorCode CheckOffsetFetch(string? memberId, int memberEpoch) =>

@@ -46,6 +46,9 @@ internal sealed record StreamsGroupState
 
     public TaskSet TargetOf(string memberId) => Targets.TryGetValue(memberId, out var tasks) ? tasks : TaskSet.Empty;
 
+    /// <summary>Whether a member has this active task, or has yet to give it up.</summary>
+    public bool IsHeld(StreamsTask task) => Members.Values.Any(member => member.AssignmentEpochs.ContainsKey(task));
+
     /// <summary>
     /// The group after one of its records; nothing of the messages is kept. In a compacted log the records of a member
     /// come in any order, and a tombstone may stand for what is not there.
@@ -56,6 +59,9 @@ internal sealed record StreamsGroupState
             this with { GroupEpoch = value.Epoch, Basis = StreamsRecords.Read(value) },
         (_, StreamsGroupTopologyValue value) => this with { Topology = new StreamsTopology(value) },
         (_, StreamsGroupTargetAssignmentMetadataValue value) => this with { AssignmentEpoch = value.AssignmentEpoch },
+
+        // Compaction drops the group's own tombstone once the group is made anew, and this one may outlast it.
+        (StreamsGroupTargetAssignmentMetadataKey, null) => this with { AssignmentEpoch = 0 },
         (StreamsGroupMemberMetadataKey key, StreamsGroupMemberMetadataValue value) =>
             With(FindOrNew(key.MemberId) with { Metadata = StreamsRecords.Read(value) }),
         (StreamsGroupMemberMetadataKey key, null) => this with { Members = Members.Remove(key.MemberId) },
@@ -67,7 +73,7 @@ internal sealed record StreamsGroupState
         (StreamsGroupCurrentMemberAssignmentKey key, null) when Find(key.MemberId) is { } member =>
             With(member.With(CurrentAssignment<TaskSet>.None)),
 
-        // The other tombstones come only with that of the whole group.
+        // The other tombstones end the group, unless it begins anew with values in their place.
         _ => this,
     };
 

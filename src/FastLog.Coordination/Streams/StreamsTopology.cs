@@ -7,7 +7,7 @@ namespace FastLog.Coordination.Streams;
 /// <summary>Which topics an application reads and writes, by subtopology. Does not change.</summary>
 internal sealed class StreamsTopology
 {
-    /// <summary>Working out the partitions of repartition topics may take the square of this many steps.</summary>
+    /// <summary>Far more than applications have. It bounds the work of one heartbeat.</summary>
     public const int SubtopologiesMax = 5_000;
 
     private readonly Dictionary<string, string> _readers = new(StringComparer.Ordinal);
@@ -43,9 +43,9 @@ internal sealed class StreamsTopology
     public IEnumerable<TopicInfo> InternalTopics =>
         Subtopologies.SelectMany(part => part.RepartitionSourceTopics.Concat(part.StateChangelogTopics));
 
-    /// <summary>The topics that a subtopology consumes.</summary>
+    /// <summary>The topics that a subtopology consumes, each once.</summary>
     public static IEnumerable<string> InputsOf(Subtopology part) =>
-        part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(topic => topic.Name));
+        part.SourceTopics.Union(part.RepartitionSourceTopics.Select(topic => topic.Name));
 
     /// <summary>The id of the subtopology that consumes the topic, or null.</summary>
     public string? ReaderOf(string topic) => _readers.GetValueOrDefault(topic);
@@ -105,25 +105,36 @@ internal sealed class StreamsTopology
             }
         }
 
-        List<Subtopology> waiting = [.. Subtopologies];
-        while (waiting.RemoveAll(TryPassOn) > 0)
+        // Kafka goes through all subtopologies in rounds, and their order decides. Here the order is the same, but one
+        // is looked at again only when an input has got its count: a long chain must not hold up the shard.
+        var indexes = Enumerable.Range(0, Subtopologies.Count);
+        var readers = indexes
+            .SelectMany(index => Subtopologies[index].RepartitionSourceTopics, (index, topic) => (topic.Name, index))
+            .ToLookup(pair => pair.Name, pair => pair.index);
+        var due = new PriorityQueue<int, (int Round, int Index)>(indexes.Select(index => (index, (0, index))));
+        var isDone = new bool[Subtopologies.Count];
+        while (due.TryDequeue(out var next, out var at))
         {
+            if (isDone[next] || LargestInputOf(Subtopologies[next]) is not (> 0 and var count))
+            {
+                continue;
+            }
+
+            isDone[next] = true;
+            foreach (var sink in Subtopologies[next].RepartitionSinkTopics)
+            {
+                foreach (var reader in counts.TryAdd(sink, count) ? readers[sink] : [])
+                {
+                    due.Enqueue(reader, (reader > next ? at.Round : at.Round + 1, reader));
+                }
+            }
         }
 
         return counts;
 
-        bool TryPassOn(Subtopology part)
-        {
-            var count = part.SourceTopics.Select(countOfSource)
-                .Concat(part.RepartitionSourceTopics.Select(topic => counts.GetValueOrDefault(topic.Name)))
-                .DefaultIfEmpty().Max();
-            foreach (var sink in count > 0 ? part.RepartitionSinkTopics : [])
-            {
-                counts.TryAdd(sink, count);
-            }
-
-            return count > 0;
-        }
+        int LargestInputOf(Subtopology part) => part.SourceTopics.Select(countOfSource)
+            .Concat(part.RepartitionSourceTopics.Select(topic => counts.GetValueOrDefault(topic.Name)))
+            .DefaultIfEmpty().Max();
     }
 
     private static string? WhyInvalid(Subtopology part)

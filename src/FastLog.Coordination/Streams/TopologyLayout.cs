@@ -10,7 +10,7 @@ namespace FastLog.Coordination.Streams;
 internal readonly record struct SubtopologyTasks(string Id, int TasksCount, bool HasState);
 
 /// <summary>
-/// A valid topology on the topics of one moment: how many partitions its internal topics need, and either its tasks or
+/// A topology on the topics of one moment: how many partitions its internal topics need, and either its tasks or
 /// what keeps it from running. Does not change.
 /// </summary>
 internal sealed class TopologyLayout
@@ -42,8 +42,9 @@ internal sealed class TopologyLayout
             return;
         }
 
+        // Kafka stores a topology unchecked while a source topic is missing, so one from the log may be invalid.
         _needed = topology.RepartitionCounts(CountOf);
-        if ((Copartition() ?? SizeChangelogs() ?? WhyTooLarge()) is { } mismatch)
+        if ((topology.WhyInvalid() ?? Copartition() ?? SizeChangelogs() ?? WhyTooLarge()) is { } mismatch)
         {
             Fault = (StreamsStatus.IncorrectlyPartitionedTopics, mismatch);
             return;

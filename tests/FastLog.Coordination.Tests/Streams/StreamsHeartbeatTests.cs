@@ -194,6 +194,51 @@ public sealed class StreamsHeartbeatTests : IDisposable
     }
 
     [Fact]
+    public void A_late_commit_for_a_task_that_has_moved_is_stale_though_its_epoch_is_not()
+    {
+        _streams.Send(Join("a"));
+        _streams.Send(Join("b"));
+        var epoch = _streams.Send(Stay("a", 2)).MemberEpoch;
+        Assert.Equal(ErrorCode.None, Commit("a", epoch, partition: 3));
+        Assert.Equal(ErrorCode.StaleMemberEpoch, Commit("b", _streams.Member("b").Epoch, partition: 3));
+
+        _streams.Settle();
+
+        Assert.Equal((epoch, "0_2 0_3"), (_streams.Member("a").Epoch, _streams.Assigned("b")));
+        Assert.Equal(ErrorCode.StaleMemberEpoch, Commit("a", epoch, partition: 3));
+        Assert.Equal(ErrorCode.IllegalGeneration, CommitInTransaction("a", epoch, partition: 3));
+        Assert.Equal(ErrorCode.None, Commit("a", epoch, partition: 0));
+    }
+
+    [Fact]
+    public void A_topic_that_is_named_many_times_is_told_once_for_an_endpoint()
+    {
+        var join = Join("a", "a", Part("0", "t t t"));
+        join.UserEndpoint = new() { Host = "h", Port = 1 };
+
+        var entry = Assert.Single(_streams.Send(join).PartitionsByUserEndpoint!);
+
+        Assert.Equal([0, 1, 2, 3], Assert.Single(entry.ActivePartitions).Partitions.ToList());
+    }
+
+    [Fact]
+    public void A_group_that_was_made_anew_gets_tasks_though_compaction_took_its_tombstone()
+    {
+        // What a follower has that copied the old group before the leader compacted, and the rest after.
+        var basis = new EpochBasis(0, -1, -1);
+        CoordinatorRecord[] records =
+        [
+            StreamsRecords.GroupEpoch("g", 50, basis),
+            StreamsRecords.TargetEpoch("g", 50),
+            StreamsRecords.TargetEpoch("g", null),
+            StreamsRecords.GroupEpoch("g", 2, basis),
+        ];
+        Assert.All(records, record => Assert.True(_streams.Bench.Shard.StreamsProtocol.Replay(record)));
+
+        Assert.Equal(All, TasksOf(_streams.Send(Join("a")))!.ToString());
+    }
+
+    [Fact]
     public void Offsets_expire_and_the_group_goes_only_once_it_is_empty()
     {
         _streams.Limits = _streams.Limits with { SessionTimeoutMs = int.MaxValue };

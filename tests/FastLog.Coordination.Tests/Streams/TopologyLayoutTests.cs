@@ -82,6 +82,35 @@ public sealed class TopologyLayoutTests
 
         Assert.All(cases, one =>
             Assert.StartsWith(one.Reason, Topology(one.Parts).WhyInvalid(), StringComparison.Ordinal));
+
+        // Such a topology may come from a log that Kafka wrote.
+        Assert.All(cases, one => Assert.StartsWith(
+            one.Reason, new TopologyLayout(Topology(one.Parts), Topics).Fault?.Detail, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_longest_chain_is_worked_out_against_the_order_of_its_subtopologies()
+    {
+        const int Last = StreamsTopology.SubtopologiesMax - 1;
+        var chain = Enumerable.Range(0, Last)
+            .Select(i => Writing(Reading(Part($"{i}", null), ($"r{i + 1}", 0)), $"r{i}"));
+
+        var missing = Layout(Topics, [.. chain, Writing(Part($"{Last}", "five"), $"r{Last}")]).MissingTopics;
+
+        Assert.Equal(Enumerable.Repeat(5, Last), missing.Select(topic => topic.NumPartitions));
+    }
+
+    [Fact]
+    public void Of_two_writers_the_one_whose_input_is_known_in_an_earlier_round_decides()
+    {
+        var missing = Layout(
+            Topics,
+            Writing(Reading(Part("0", null), ("late", 0)), "shared"),
+            Writing(Part("1", "two"), "late"),
+            Writing(Part("2", "five"), "shared"),
+            Reading(Part("3", null), ("shared", 0))).MissingTopics;
+
+        Assert.Equal([("late", 2), ("shared", 5)], missing.Select(topic => (topic.Name, topic.NumPartitions)));
     }
 
     private static StreamsTopology Topology(Subtopology[] parts) => new(Join("m", "p", parts).Topology!);
