@@ -129,6 +129,8 @@ public sealed partial class ConfigProviders(Func<string, string?> find, Func<str
             : throw new FormatException($"{Quoted.Plain(path)} is outside {key}");
 
         bool IsAbove(string root) =>
-            $"{full}/".StartsWith($"{Path.GetFullPath(root).TrimEnd('/')}/", StringComparison.Ordinal);
+            AsFolder(full).StartsWith(AsFolder(Path.GetFullPath(root)), StringComparison.Ordinal);
+
+        static string AsFolder(string name) => name.TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar;
     }
 }

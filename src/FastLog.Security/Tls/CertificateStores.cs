@@ -51,6 +51,16 @@ internal static class CertificateStores
                 $"{TrustStoreKey}: {Shown(options.Location)} has no certificate (expected those of authorities)");
     }
 
+    /// <summary>The same certificate, loaded as PKCS12. Windows does TLS in another process, which cannot use a key
+    /// from PEM: that lies only in this one's memory.</summary>
+    internal static X509Certificate2 WithStoredKey(X509Certificate2 certificate)
+    {
+        using (certificate)
+        {
+            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+        }
+    }
+
     private static X509Certificate2Collection Read(
         string key, string? path, Func<byte[], X509Certificate2Collection> read)
     {
@@ -103,9 +113,10 @@ internal static class CertificateStores
         if (others.Count > 0)
         {
             others[0].Dispose();
-            others[0] = key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
+            var own = key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
                 ? X509Certificate2.CreateFromEncryptedPem(chain, key, password?.Value)
                 : X509Certificate2.CreateFromPem(chain, key);
+            others[0] = OperatingSystem.IsWindows() ? WithStoredKey(own) : own;
         }
 
         return others;

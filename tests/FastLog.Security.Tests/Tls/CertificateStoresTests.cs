@@ -15,6 +15,17 @@ public sealed class CertificateStoresTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
+    public void A_certificate_from_PEM_keeps_its_key_when_it_is_loaded_again_for_Windows()
+    {
+        var pem = TestCertificates.PemOf(_issued);
+
+        using var stored = CertificateStores.WithStoredKey(X509Certificate2.CreateFromPem(pem, pem));
+
+        Assert.Equal(_issued, stored);
+        Assert.True(stored.HasPrivateKey);
+    }
+
+    [Fact]
     public void A_PEM_text_may_be_one_line_as_in_properties_files()
     {
         var chain = _issued.ExportCertificatePem() + _files.Authority.Certificate.ExportCertificatePem();
