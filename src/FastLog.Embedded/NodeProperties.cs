@@ -28,14 +28,21 @@ internal static class NodeProperties
     // Beside those that are set here: their synonyms, and what only the executable has.
     private static readonly string[] RefusedPrefixes =
     [
-        "advertised.listeners", "broker.id", "controller.quorum.bootstrap.servers", "log.dir", "metadata.log.dir",
-        "security.inter.broker.protocol", "http.", "auto.balance.", "schema.registry.",
+        "advertised.listeners", "broker.id", "controller.quorum.bootstrap.servers", "metadata.log.dir",
+        "security.inter.broker.protocol", "http.", "auto.balance.", "schema.registry.", "ssl.",
     ];
 
     /// <exception cref="ArgumentException">A property is not for the user to set, or cannot be used.</exception>
+    /// <exception cref="IOException">The directory cannot be named in <c>log.dirs</c>.</exception>
     public static BrokerConfig ConfigOf(
         int id, string clusterId, IReadOnlyList<NodePorts> ports, string directory, EmbeddedBrokerOptions options)
     {
+        // Read as a list, it would lead the node to directories that are somebody else's, and that nobody removes.
+        if (directory.Contains(',', StringComparison.Ordinal))
+        {
+            throw new IOException($"{directory} has a comma: set TMPDIR, or TMP on Windows, to a path without one");
+        }
+
         var own = ports[id - 1];
         var voters = ports.Select((node, index) => $"{index + 1}@127.0.0.1:{node.Controller}");
         var protocol = options.Users.Count > 0 ? "SASL_PLAINTEXT" : "PLAINTEXT";
@@ -55,8 +62,8 @@ internal static class NodeProperties
         if (options.Properties.Keys.FirstOrDefault(IsRefused) is { } key)
         {
             throw new ArgumentException(
-                $"{key} cannot be set: an embedded broker chooses its ids, ports and directories, and has neither HTTP "
-                + "nor automatic balancing",
+                $"{key} cannot be set: an embedded broker chooses its ids, ports and directories, and has no HTTP, "
+                + "no TLS and no automatic balancing",
                 nameof(options));
         }
 
@@ -72,6 +79,8 @@ internal static class NodeProperties
             tellsWarnings: id == 1);
 
         bool IsRefused(string name) => identity.ContainsKey(name)
+            || name == "log.dir"
+            || name.Split('.') is ["listener", "name", _, "ssl", ..]
             || RefusedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
     }
 
@@ -80,7 +89,10 @@ internal static class NodeProperties
         try
         {
             var (config, warnings) = BrokerConfig.Parse(ServerProperties.Empty.With(properties), "localhost");
-            foreach (var warning in tellsWarnings ? warnings : [])
+
+            // What is said of log.dirs is for a server on Linux, which has no drive letters.
+            var told = warnings.Where(warning => !warning.StartsWith("log.dirs: ", StringComparison.Ordinal));
+            foreach (var warning in tellsWarnings ? told : [])
             {
                 options.Loggers.CreateLogger<EmbeddedBroker>().LogWarning("{Warning}", warning);
             }

@@ -22,7 +22,17 @@ internal sealed class TemporaryData : IDisposable
 
         // A power cut ends the test too, and a sync takes macOS tens of milliseconds.
         Files = new PortableFileSystem(Root, host) { SkipsSyncs = true };
-        _owner = Files.TryLock(Path.Combine(Root, LockName));
+        var lockPath = Path.Combine(Root, LockName);
+        _owner = Files.TryLock(lockPath);
+
+        // Locks may be switched off for this process only, and another one would then take it for dead.
+        if (Files.TryLock(lockPath) is { } second)
+        {
+            second.Dispose();
+            _owner?.Dispose();
+            Files.DeleteFile(lockPath);
+        }
+
         if (Interlocked.Exchange(ref _hasSwept, 1) == 0)
         {
             _ = Task.Run(() => Sweep(Path.GetDirectoryName(Root)!));
@@ -52,7 +62,14 @@ internal sealed class TemporaryData : IDisposable
     public void Dispose()
     {
         _owner?.Dispose();
-        Files.DeleteDirectory(Root);
+        try
+        {
+            Files.DeleteDirectory(Root);
+        }
+        catch (DiskException e) when (e.InnerException is DirectoryNotFoundException)
+        {
+            // Another process has found the lock free, and removes the rest.
+        }
     }
 
     private static bool IsAbandoned(string lockPath, PortableFileSystem files)

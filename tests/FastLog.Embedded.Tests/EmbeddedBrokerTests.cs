@@ -10,6 +10,8 @@ namespace FastLog.Embedded.Tests;
 
 public sealed class EmbeddedBrokerTests : OtherSystem
 {
+    private const string ClusterId = "MTIzNDU2Nzg5MDEyMzQ1Ng";
+
     [Fact]
     public async Task Many_run_side_by_side_and_leave_nothing_behind()
     {
@@ -176,9 +178,22 @@ public sealed class EmbeddedBrokerTests : OtherSystem
         }
     }
 
+    [Fact]
+    public void The_port_of_a_server_that_ended_stays_free_where_holding_it_would_let_peers_wait()
+    {
+        using var reserved = new ReservedPorts(1) { RefusesWhileHeld = false };
+        Assert.Single(BoundSockets.Listen("127.0.0.1", reserved[0], backlog: 1)).Dispose();
+
+        reserved.Renew();
+
+        Assert.Null(ReservedPorts.TakeOver(new IPEndPoint(IPAddress.Loopback, reserved[0])));
+    }
+
     [Theory]
     [InlineData("listeners", "PLAINTEXT://:0", "listeners cannot be set")]
     [InlineData("log.dir", "elsewhere", "log.dir cannot be set")]
+    [InlineData("ssl.client.auth", "required", "ssl.client.auth cannot be set")]
+    [InlineData("listener.name.clients.ssl.client.auth", "required", "listener.name.clients.ssl.client.auth cannot be")]
     [InlineData("num.partitions", "many", "num.partitions")]
     public async Task A_property_that_cannot_be_used_is_named(string key, string value, string expected)
     {
@@ -186,6 +201,33 @@ public sealed class EmbeddedBrokerTests : OtherSystem
             () => StartAsync(options => options.Properties[key] = value));
 
         Assert.StartsWith(expected, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_property_that_only_begins_like_a_refused_one_is_taken()
+    {
+        var options = new EmbeddedBrokerOptions { Properties = { ["log.dir.failure.timeout.ms"] = "5000" } };
+
+        Assert.Equal(1, NodeProperties.ConfigOf(1, ClusterId, [new(1, 2, 3)], "/data", options).NodeId);
+    }
+
+    [Fact]
+    public void An_unknown_key_is_warned_of_and_a_directory_of_Windows_is_not()
+    {
+        var options = new EmbeddedBrokerOptions { Loggers = Log, Properties = { ["no.such.key"] = "1" } };
+
+        NodeProperties.ConfigOf(1, ClusterId, [new(1, 2, 3)], @"C:\Temp\node-1", options);
+
+        Assert.Contains("no.such.key", $"{Assert.Single(Log.Of(LogLevel.Warning))}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_temporary_directory_with_a_comma_is_refused()
+    {
+        var refused = Assert.Throws<IOException>(
+            () => NodeProperties.ConfigOf(1, ClusterId, [new(1, 2, 3)], "/builds/a,b/node-1", new()));
+
+        Assert.StartsWith("/builds/a,b/node-1 has a comma", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,12 +30,21 @@ public sealed class ReservedPorts : IDisposable
         }
     }
 
+    /// <summary>Whether the system refuses a connection to a port that is only held. macOS lets it wait.</summary>
+    internal bool RefusesWhileHeld { get; init; } = !OperatingSystem.IsMacOS();
+
     /// <summary>One of the ports.</summary>
     public int this[int index] => _ports[index].EndPoint.Port;
 
-    /// <summary>Holds again the ports that a server has taken over and closed.</summary>
+    /// <summary>Holds again the ports that a server has taken over and closed, unless that would keep its peers
+    /// from finding out that it is gone.</summary>
     public void Renew()
     {
+        if (!RefusesWhileHeld)
+        {
+            return;
+        }
+
         for (var index = 0; index < _ports.Count; index++)
         {
             if (_ports[index].Holder.SafeHandle.IsClosed && TryHold(this[index]) is { } held)
