@@ -44,9 +44,9 @@ run_worker() {
   dotnet publish "$folder" -v q --use-current-runtime -o "$folder/out"
   (cd "$folder/out" && Kafka__bootstrap_servers=$servers Kafka__Consumer__group_id=$1 exec ./Worker) >"$folder/log" &
   worker=$!
-  for _ in $(seq 600); do grep -q 'process orders' "$folder/log" && break || sleep 0.1; done
-  kill "$worker" && wait "$worker"
-  grep Shipping "$folder/log" || { cat "$folder/log"; exit 1; }
+  for _ in $(seq 600); do ! grep -q 'process orders' "$folder/log" && kill -0 "$worker" && sleep 0.1 || break; done
+  kill "$worker" && wait "$worker" && grep -q 'process orders' "$folder/log" && grep Shipping "$folder/log" ||
+    { cat "$folder/log"; exit 1; }
   echo "$1 with $2 works: $(du -sh "$folder/out/Worker" | cut -f1) executable"
 }
 

@@ -268,7 +268,7 @@ public sealed partial class Producer : IAsyncDisposable
     }
 
     private static RecordHeader[] HeadersOf(ProducerRecord record, MessagingOperation? send) =>
-        TraceHeaders.With(record.Headers, send?.Activity);
+        TraceHeaders.With(record.Headers, ClientTelemetry.CreatorOf(send));
 
     private async Task AppendInLineAsync(
         string topic,

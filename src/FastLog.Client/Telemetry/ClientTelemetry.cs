@@ -19,10 +19,8 @@ public static class ClientTelemetry
     private static readonly ActivitySource Source = new(Name, Version);
     private static readonly Meter Meter = new(Name, Version);
 
-    private static readonly InstrumentAdvice<double> Seconds = new()
-    {
-        HistogramBucketBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10],
-    };
+    private static readonly InstrumentAdvice<double> Seconds =
+        Buckets([0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]);
 
     private static readonly Counter<long> Sent = Meter.CreateCounter<long>(
         "messaging.client.sent.messages", "{message}", "Records that were acknowledged or given up.");
@@ -93,6 +91,21 @@ public static class ClientTelemetry
         {
             Consumed.Add(1, TagsOf("poll", "receive", topic, partition, options.GroupId));
         }
+    }
+
+    /// <summary>The span whose context a record carries. A trace that is not sampled has no send span, and the
+    /// consumer must still learn of it, or it would begin a trace of its own.</summary>
+    internal static Activity? CreatorOf(MessagingOperation? send) =>
+        send?.Activity ?? (Source.HasListeners() ? Activity.Current : null);
+
+    // By reflection: a program for .NET 8 with version 11 of System.Diagnostics.DiagnosticSource gets its build for
+    // .NET Standard, where this setter has another signature.
+    private static InstrumentAdvice<double> Buckets(double[] boundaries)
+    {
+        var advice = new InstrumentAdvice<double>();
+        typeof(InstrumentAdvice<double>).GetProperty(nameof(advice.HistogramBucketBoundaries))!
+            .SetValue(advice, boundaries);
+        return advice;
     }
 
     private static TagList TagsOf(string name, string type, string topic, int? partition, string? groupId)
