@@ -163,6 +163,11 @@ internal sealed partial class ClusterClient
 
         foreach (var (endpoint, use, slot, wait) in LateSlots())
         {
+            if (use == ConnectionUse.Produce && WouldStoreTwice(endpoint))
+            {
+                continue;
+            }
+
             // A join waits for the other members of its group, however the leaders change meanwhile.
             if (_replacedAt.TryGetValue(endpoint, out var at) && (!IsNamed(endpoint)
                 || (use != ConnectionUse.Membership && _options.TimeProvider.GetElapsedTime(at) < wait + Patience)))
@@ -172,4 +177,11 @@ internal sealed partial class ClusterClient
             }
         }
     }
+
+    /// <summary>A broker that still leads a partition may only be slow. Without idempotence it would store both the
+    /// requests that wait and those that repeat them.</summary>
+    private bool WouldStoreTwice(BrokerEndpoint endpoint) =>
+        _options is ProducerOptions { IsIdempotent: false }
+        && _metadata.Topics.SelectMany(topic => topic.Partitions)
+            .Any(partition => _metadata.Broker(partition.LeaderId)?.Endpoint == endpoint);
 }

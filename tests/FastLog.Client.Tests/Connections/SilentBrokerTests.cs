@@ -1,6 +1,7 @@
 using FastLog.Client.Serialization;
 using FastLog.Client.Tests.Consuming;
 using FastLog.Client.Tests.Fakes;
+using FastLog.Protocol;
 
 namespace FastLog.Client.Tests.Connections;
 
@@ -39,6 +40,28 @@ public sealed class SilentBrokerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Without_idempotence_nothing_is_repeated_to_a_slow_broker_that_still_leads()
+    {
+        var (slow, partitions) = (_cluster.Brokers[0], _cluster.Create("u", 2));
+        Change(() => partitions[1].LeaderId = partitions[0].LeaderId = slow.NodeId);
+        await using var producer = new Producer<string, string>(
+            Patient(new ProducerOptions { EnableIdempotence = false }), Serdes.Utf8, Serdes.Utf8);
+        await producer.ProduceAsync("u", new(null, "first") { Partition = 0 });
+        Change(() => slow.IsSilent = true);
+        var held = producer.ProduceAsync("u", new(null, "held") { Partition = 0 });
+        await Wait.UntilAsync(() => slow.HoldsProduce);
+
+        Change(() => (slow.IsSilent, partitions[1].LeaderId, partitions[1].LeaderEpoch) = (false, 2, 1));
+        var asked = _cluster.Count(ApiKey.Metadata);
+        await Wait.UntilAsync(() => held.IsCompleted || _cluster.Count(ApiKey.Metadata) > asked + 2);
+        Assert.Equal(["first"], partitions[0].Values());
+
+        Change(() => (partitions[0].LeaderId, partitions[0].LeaderEpoch) = (2, 1));
+        await held.WaitAsync(Wait.Limit);
+        Assert.Equal(["first", "held"], partitions[0].Values());
+    }
+
+    [Fact]
     public async Task A_consumer_goes_to_the_new_leader()
     {
         ConsumerTests.Fill(_partition, 1, 1);
@@ -63,13 +86,18 @@ public sealed class SilentBrokerTests : IAsyncLifetime
             ConnectTimeoutMs = NeverMs,
         };
 
-    private void ReplaceLeader()
+    private void ReplaceLeader() => Change(() =>
+    {
+        _cluster.Brokers[0].IsSilent = true;
+        _partition.LeaderId = 2;
+        _partition.LeaderEpoch++;
+    });
+
+    private void Change(Action change)
     {
         lock (_cluster.Gate)
         {
-            _cluster.Brokers[0].IsSilent = true;
-            _partition.LeaderId = 2;
-            _partition.LeaderEpoch++;
+            change();
         }
     }
 }

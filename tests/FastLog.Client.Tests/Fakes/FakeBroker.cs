@@ -31,6 +31,9 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
     /// <summary>Takes connections and requests, and answers none. Under the cluster's gate.</summary>
     public bool IsSilent { get; set; }
 
+    /// <summary>Whether it has taken a produce request while it was silent.</summary>
+    public bool HoldsProduce { get; private set; }
+
     public void DisconnectAll()
     {
         foreach (Connection connection in _listener.Connections)
@@ -50,6 +53,7 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
             if (IsSilent)
             {
                 _unanswered.Add(response);
+                HoldsProduce |= header.ApiKey == (short)ApiKey.Produce;
                 return;
             }
 
