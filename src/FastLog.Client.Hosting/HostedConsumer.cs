@@ -60,9 +60,11 @@ internal sealed class HostedConsumer<TKey, TValue, THandler>(
             return true;
         }
 
-        if (await HandleAsync(record).ConfigureAwait(false) is { } failure
-            && (_aborting.IsCancellationRequested
-                || !await SkipOrPauseAsync(record.Untyped!, failure, true, stopping).ConfigureAwait(false)))
+        // A handler that returns after its token was cancelled may have left its work undone.
+        var failure = await HandleAsync(record).ConfigureAwait(false);
+        if (_aborting.IsCancellationRequested
+            || (failure is not null
+                && !await SkipOrPauseAsync(record.Untyped!, failure, true, stopping).ConfigureAwait(false)))
         {
             consumer.PutBack();
         }

@@ -58,6 +58,21 @@ public sealed class HostedConsumerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_handler_that_returns_because_it_is_cancelled_commits_nothing()
+    {
+        _handler.Work = async (offset, aborting) => await Task.Delay(offset == 1 ? Timeout.Infinite : 0, aborting)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var service = Build(Serdes.Utf8);
+        await service.StartAsync(CancellationToken.None);
+        await Wait.UntilAsync(() => _handler.Seen.Count == 2);
+
+        await service.StopAsync(new CancellationToken(canceled: true));
+        await service.ExecuteTask!.WaitAsync(Wait.Limit);
+
+        Assert.Equal(1, await CommittedAsync());
+    }
+
+    [Fact]
     public async Task A_record_that_fails_is_tried_again_until_the_handler_skips_it()
     {
         _handler.Work = (offset, _) => offset == 1 ? throw new TimeoutException() : Task.CompletedTask;
