@@ -1,6 +1,7 @@
 using FastLog.Client.Share;
 using FastLog.Records;
 using FastLog.Security;
+using FastLog.Security.Authentication;
 using FastLog.Security.Properties;
 
 namespace FastLog.Client.Properties;
@@ -59,9 +60,14 @@ public static class KafkaProperties
 
         // What is left after this is a key of no client at all.
         _ = (OfProducer(reader), OfConsumer(reader), OfShareConsumer(reader, ""));
-        return reader.Unread.Except(Harmless).FirstOrDefault() is { } key
-            ? throw new FormatException($"{Quoted.Plain(key)}: {WhyUnread(key, options.Security.Protocol)}")
-            : options;
+        if (reader.Unread.Except(Harmless).FirstOrDefault() is { } key)
+        {
+            throw new FormatException($"{Quoted.Plain(key)}: {WhyUnread(key, options.Security.Protocol)}");
+        }
+
+        // A store that cannot be read is told now, not by the first connection.
+        _ = options.Security.ChannelBuilder;
+        return options;
     }
 
     private static string WhyUnread(string key, SecurityProtocol protocol) =>
@@ -106,21 +112,12 @@ public static class KafkaProperties
 
     /// <summary>The login that librdkafka's two keys stand for. They let a password come from a store of secrets.
     /// </summary>
-    private static string? Login(PropertyReader reader)
-    {
-        var module = reader.Text("sasl.mechanism")?.ToUpperInvariant() switch
-        {
-            "PLAIN" => "plain.PlainLoginModule",
-            "SCRAM-SHA-256" or "SCRAM-SHA-512" => "scram.ScramLoginModule",
-            _ => null,
-        };
-        return module is not null && reader.Find("sasl.username") is { } name
-            ? $"org.apache.kafka.common.security.{module} required username={Quote(name)} "
-                + $"password={Quote(reader.Find("sasl.password") ?? "")};"
+    private static string? Login(PropertyReader reader) =>
+        reader.Text("sasl.mechanism")?.ToUpperInvariant() is { } mechanism
+        && mechanism is "PLAIN" or "SCRAM-SHA-256" or "SCRAM-SHA-512"
+        && reader.Find("sasl.username") is { } name
+            ? JaasLogin.TextOf(mechanism, name, reader.Find("sasl.password") ?? "")
             : null;
-
-        static string Quote(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
-    }
 
     private static ProducerOptions OfProducer(PropertyReader reader)
     {

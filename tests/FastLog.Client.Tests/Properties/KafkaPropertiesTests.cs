@@ -1,5 +1,6 @@
 using FastLog.Client.Properties;
 using FastLog.Records;
+using FastLog.Security.Authentication;
 
 namespace FastLog.Client.Tests.Properties;
 
@@ -30,6 +31,21 @@ public sealed class KafkaPropertiesTests
 
         Assert.EndsWith("""username="me" password="a\"b\\";""", options.Security.Sasl!.JaasConfig!.Value);
     }
+
+    [Fact]
+    public void A_password_keeps_its_line_break()
+    {
+        var options = KafkaProperties.ToClientOptions(
+            Of("security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN sasl.username=me sasl.password=a\nb"));
+
+        Assert.Equal("a\nb", JaasLogin.Parse(options.Security.Sasl!.JaasConfig!.Value).Find("password"));
+    }
+
+    [Fact]
+    public void A_trust_store_that_cannot_be_read_is_refused_before_any_connection() => Assert.Contains(
+        "missing.pem",
+        Assert.Throws<FormatException>(() => KafkaProperties.ToClientOptions(
+            Of("security.protocol=SSL ssl.truststore.location=missing.pem"))).Message);
 
     [Theory]
     [InlineData("bootstrap.servers=", "bootstrap.servers: no bootstrap server")]
