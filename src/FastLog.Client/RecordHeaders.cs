@@ -6,41 +6,46 @@ namespace FastLog.Client;
 /// <summary>The headers of a typed record, in their order. A key may occur more than once.</summary>
 public sealed class RecordHeaders : IReadOnlyList<ConsumedHeader>
 {
-    private readonly List<ConsumedHeader> _headers;
+    // Null until there is a header, because most records have none.
+    private List<ConsumedHeader>? _headers;
 
     /// <summary>No headers yet.</summary>
-    public RecordHeaders() => _headers = [];
+    public RecordHeaders()
+    {
+    }
 
     /// <summary>A copy of other headers.</summary>
     public RecordHeaders(IEnumerable<ConsumedHeader> headers) => _headers = [.. headers];
 
     /// <inheritdoc/>
-    public int Count => _headers.Count;
+    public int Count => _headers?.Count ?? 0;
+
+    private List<ConsumedHeader> All => _headers ??= [];
 
     /// <inheritdoc/>
-    public ConsumedHeader this[int index] => _headers[index];
+    public ConsumedHeader this[int index] => All[index];
 
     /// <summary>Adds a header of bytes, or one without a value when the array is null.</summary>
     public void Add(string key, byte[]? value)
     {
         ArgumentNullException.ThrowIfNull(key);
-        _headers.Add(new ConsumedHeader(key, value is null ? default(ReadOnlyMemory<byte>?) : value));
+        All.Add(new ConsumedHeader(key, value is null ? default(ReadOnlyMemory<byte>?) : value));
     }
 
     /// <summary>Adds a header of text, as UTF-8.</summary>
     public void Add(string key, string value) => Add(key, Encoding.UTF8.GetBytes(value));
 
     /// <summary>Removes every header with this key.</summary>
-    public void Remove(string key) => _headers.RemoveAll(header => header.Key == key);
+    public void Remove(string key) => _headers?.RemoveAll(header => header.Key == key);
 
     /// <summary>The value of the last header with this key; null when there is none, or it has no value.</summary>
     public ReadOnlyMemory<byte>? LastValue(string key)
     {
-        for (var index = _headers.Count - 1; index >= 0; index--)
+        for (var index = Count - 1; index >= 0; index--)
         {
-            if (_headers[index].Key == key)
+            if (this[index].Key == key)
             {
-                return _headers[index].Value;
+                return this[index].Value;
             }
         }
 
@@ -51,7 +56,7 @@ public sealed class RecordHeaders : IReadOnlyList<ConsumedHeader>
     public string? LastText(string key) => LastValue(key) is { } value ? Encoding.UTF8.GetString(value.Span) : null;
 
     /// <inheritdoc/>
-    public IEnumerator<ConsumedHeader> GetEnumerator() => _headers.GetEnumerator();
+    public IEnumerator<ConsumedHeader> GetEnumerator() => All.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }

@@ -1,3 +1,4 @@
+using FastLog.Client.Consuming;
 using FastLog.Client.Serialization;
 using FastLog.Client.Telemetry;
 
@@ -13,8 +14,10 @@ public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
 {
     private readonly IDeserializer<TKey> _keys;
     private readonly IDeserializer<TValue> _values;
+    private readonly List<ConsumedRecord> _records = [];
+    private readonly CopyBlocks _blocks = new();
     private FetchedRecords? _fetched;
-    private IReadOnlyList<ConsumedRecord> _records = [];
+    private long _endOffset;
     private int _next;
     private Outcome _last;
 
@@ -127,8 +130,17 @@ public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
     {
         // Damaged records are not taken either.
         fetched.TakeUntil(fetched.WantedOffset);
-        _fetched = fetched;
-        _records = fetched.ToList();
+        (_fetched, _endOffset) = (fetched, fetched.NextOffset);
+        try
+        {
+            fetched.CopyTo(_records, _blocks);
+        }
+        catch (Exception) when (_records.Count > 0)
+        {
+            // The records before the damage are good. The next fetch begins behind them, and fails.
+            _endOffset = _records[^1].Offset + 1;
+        }
+
         MoveTo(0);
     }
 
@@ -136,13 +148,14 @@ public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
     private void MoveTo(int next)
     {
         _next = next;
-        _fetched!.TakeUntil(next < _records.Count ? _records[next].Offset : _fetched.NextOffset);
+        _fetched!.TakeUntil(next < _records.Count ? _records[next].Offset : _endOffset);
     }
 
     private void GiveBack()
     {
         _fetched?.Dispose();
-        (_fetched, _records, _next, _last) = (null, [], 0, Outcome.Nothing);
+        _records.Clear();
+        (_fetched, _next, _last) = (null, 0, Outcome.Nothing);
     }
 
     private void TakeOutcome(Outcome needed, string otherwise) =>

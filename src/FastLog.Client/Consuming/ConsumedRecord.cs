@@ -1,3 +1,4 @@
+using FastLog.Client.Consuming;
 using FastLog.Records;
 
 namespace FastLog.Client;
@@ -35,12 +36,16 @@ public sealed record ConsumedRecord
     public IReadOnlyList<ConsumedHeader> Headers { get; init; } = [];
 
     /// <summary>A copy of a record that is only lent.</summary>
-    public static ConsumedRecord From(string topic, int partition, TimestampType timestampType, in RecordView record)
+    public static ConsumedRecord From(string topic, int partition, TimestampType timestampType, in RecordView record) =>
+        From(topic, partition, timestampType, record, null);
+
+    internal static ConsumedRecord From(
+        string topic, int partition, TimestampType timestampType, in RecordView record, CopyBlocks? blocks)
     {
         List<ConsumedHeader>? headers = null;
         foreach (RecordHeaderView header in record.Headers)
         {
-            (headers ??= []).Add(new ConsumedHeader(header.KeyText, Copy(header.Value, header.ValueIsNull)));
+            (headers ??= []).Add(new ConsumedHeader(header.KeyText, Copy(header.Value, header.ValueIsNull, blocks)));
         }
 
         return new ConsumedRecord
@@ -50,13 +55,13 @@ public sealed record ConsumedRecord
             Offset = record.Offset,
             TimestampMs = record.TimestampMs,
             TimestampType = timestampType,
-            Key = Copy(record.Key, record.KeyIsNull),
-            Value = Copy(record.Value, record.ValueIsNull),
+            Key = Copy(record.Key, record.KeyIsNull, blocks),
+            Value = Copy(record.Value, record.ValueIsNull, blocks),
             Headers = headers ?? (IReadOnlyList<ConsumedHeader>)[],
         };
     }
 
     // A bare null would be taken for a null array, which converts to empty memory.
-    private static ReadOnlyMemory<byte>? Copy(ReadOnlySpan<byte> bytes, bool isNull) =>
-        isNull ? default(ReadOnlyMemory<byte>?) : bytes.ToArray();
+    private static ReadOnlyMemory<byte>? Copy(ReadOnlySpan<byte> bytes, bool isNull, CopyBlocks? blocks) =>
+        isNull ? default(ReadOnlyMemory<byte>?) : blocks?.Copy(bytes) ?? bytes.ToArray();
 }

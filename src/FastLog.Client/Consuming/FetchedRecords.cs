@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Client.Consuming;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -90,12 +91,7 @@ public sealed partial class FetchedRecords : IDisposable
     public IReadOnlyList<ConsumedRecord> ToList()
     {
         List<ConsumedRecord> records = [];
-        RecordsEnumerator enumerator = GetEnumerator();
-        while (enumerator.MoveNext())
-        {
-            records.Add(ConsumedRecord.From(Topic, Partition, enumerator.TimestampType, enumerator.Current));
-        }
-
+        CopyTo(records, null);
         return records;
     }
 
@@ -124,6 +120,17 @@ public sealed partial class FetchedRecords : IDisposable
         _bytes = default;
         frame.Release();
         _consumer.TakeBack(this, partition);
+    }
+
+    /// <summary>Adds the records to a list: when a batch is damaged, those before it.</summary>
+    internal void CopyTo(List<ConsumedRecord> records, CopyBlocks? blocks)
+    {
+        (string topic, int partition) = Assigned.Name;
+        RecordsEnumerator enumerator = GetEnumerator();
+        while (enumerator.MoveNext())
+        {
+            records.Add(ConsumedRecord.From(topic, partition, enumerator.TimestampType, enumerator.Current, blocks));
+        }
     }
 
     internal void Fill(

@@ -98,8 +98,9 @@ public static class Serdes
         {
             return JsonSerializer.Deserialize(bytes, type)!;
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is JsonException or NotSupportedException or ArgumentException)
         {
+            // The last two: the text names no subtype, or the type's constructor refuses its values.
             throw new FormatException(e.Message, e);
         }
     }

@@ -2,12 +2,15 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using FastLog.Client.Serialization;
 using FastLog.Client.Telemetry;
 using FastLog.Client.Tests.Allocation;
 using FastLog.Client.Tests.Consuming;
 using FastLog.Client.Tests.Fakes;
 using FastLog.Client.Tests.Groups;
+using FastLog.Protocol;
 
 namespace FastLog.Client.Tests.Typed;
 
@@ -104,6 +107,72 @@ public sealed class TypedClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Json_that_the_type_refuses_is_malformed_and_so_may_be_skipped()
+    {
+        var orders = Serdes.Json((JsonTypeInfo<Order>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Order)));
+        await using var producer = new Producer<string, string>(Options, Serdes.Utf8, Serdes.Utf8);
+        await producer.ProduceAsync("t", null, """{"Quantity":-1}""");
+        await using var consumer = Join(orders);
+
+        var failure = await Assert.ThrowsAsync<DeserializationException>(
+            () => consumer.ConsumeAsync(Wait.Timeout()).AsTask());
+
+        Assert.True(failure.IsMalformed);
+    }
+
+    [Fact]
+    public async Task Records_before_a_damaged_batch_are_read_and_none_behind_it()
+    {
+        ConsumerTests.Fill(_partition, 2, 1);
+        _partition.CorruptLastBatch();
+        ConsumerTests.Fill(_partition, 1, 1);
+        await using var consumer = Join(Serdes.Utf8);
+
+        Assert.Equal("v0", (await consumer.ConsumeAsync(Wait.Timeout())).Value);
+        for (var tries = 0; tries < 2; tries++)
+        {
+            var damage = await Assert.ThrowsAsync<KafkaException>(() => consumer.ConsumeAsync(Wait.Timeout()).AsTask());
+            Assert.Equal(ErrorCode.CorruptMessage, damage.ErrorCode);
+        }
+    }
+
+    [Fact]
+    public async Task The_bytes_of_records_that_are_kept_stay_as_they_were()
+    {
+        byte[][] values = [.. Enumerable.Range(0, 100).Select(at => Enumerable.Repeat((byte)at, at * 8).ToArray())];
+        await using var producer = new Producer<string, byte[]>(Options, Serdes.Utf8, Serdes.Bytes);
+        await using var consumer = Join(Serdes.Bytes);
+        List<ConsumedRecord> kept = [];
+        foreach (var some in values.Chunk(25))
+        {
+            await Task.WhenAll(some.Select(value => producer.ProduceAsync("t", "key", value)));
+            foreach (var _ in some)
+            {
+                kept.Add((await consumer.ConsumeAsync(Wait.Timeout())).Untyped!);
+            }
+        }
+
+        Assert.Equal(values, kept.Select(record => record.Value!.Value.ToArray()));
+    }
+
+    [Fact]
+    public async Task A_trace_that_is_not_sampled_still_reaches_the_consumer()
+    {
+        using var tracer = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == ClientTelemetry.Name,
+            Sample = (ref _) => ActivitySamplingResult.None,
+        };
+        ActivitySource.AddActivityListener(tracer);
+        using var request = new Activity("request").Start();
+        await using var producer = new Producer<string, string>(Options, Serdes.Utf8, Serdes.Utf8);
+        await producer.ProduceAsync("t", "k", "v");
+        await using var consumer = Join(Serdes.Utf8);
+
+        Assert.Equal(request.Id, (await consumer.ConsumeAsync(Wait.Timeout())).Headers.LastText("traceparent"));
+    }
+
+    [Fact]
     public async Task A_seek_drops_the_records_at_hand()
     {
         ConsumerTests.Fill(_partition, 1, 10);
@@ -167,6 +236,11 @@ public sealed class TypedClientTests : IAsyncLifetime
         var consumer = new Consumer<string, T>(GroupConsumerTests.Options(_cluster), Serdes.Utf8, values);
         consumer.Subscribe(["t"]);
         return consumer;
+    }
+
+    public sealed class Order(int quantity)
+    {
+        public int Quantity { get; } = quantity > 0 ? quantity : throw new ArgumentException("nothing is ordered");
     }
 
     private sealed class WaitingSerializer : ISerializer<string>
