@@ -39,7 +39,7 @@ internal static class QueueApi
     /// <summary>Writes dead letters to the partitions that they came from, in the order given. They stay in the dead
     /// letter topic too, and every group that reads those partitions gets them.</summary>
     public static async Task<List<LetterOutcome>> SendAgainAsync(
-        Session session, string id, List<LetterRequest> letters)
+        Session session, string id, List<LetterRequest> letters, string? shownTopic = null)
     {
         ApiException.Require(
             letters is { Count: > 0 and <= RecordQuery.LimitMax }
@@ -47,6 +47,7 @@ internal static class QueueApi
             $"From 1 to {RecordQuery.LimitMax} dead letters are sent at once, each named by partition and offset.");
         var topic = (await DescribeAsync(session, id)).Topic;
         ApiException.Require(topic is not null, $"Group {id} has no dead letter topic.");
+        ApiException.Require((shownTopic ?? topic) == topic, $"The dead letter topic is {topic} now. Reload the page.");
         var group = await GroupLag.ReadAsync(session.Admin, id, session.Ended);
         await using var producer = session.NewProducer();
         List<LetterOutcome> outcomes = [];

@@ -102,7 +102,10 @@ internal static class RecordApi
             }
 
             last = step;
-            await response.WriteAsync(string.Concat(step.Records.Select(export.Line)), stop.Token);
+            foreach (var record in step.Records)
+            {
+                await response.WriteAsync(export.Line(record), stop.Token);
+            }
         }
     }
 

@@ -17,11 +17,15 @@ internal sealed record DecodedPart(int? SchemaId, string? Type, string? Name, st
 /// loaded before it is walked.</summary>
 internal sealed class RecordDecoder(SchemaRegistryClient registry)
 {
-    /// <summary>Any bytes that begin with a zero look like an id, and each costs a request.</summary>
+    /// <summary>Any bytes that begin with a zero look like an id, and each costs a request. Binary keys often
+    /// do, so keys may take only half.</summary>
     private const int SchemasMax = 1_000;
 
     private readonly Dictionary<SchemaName, (ParsedSchema? Schema, string? Error)> _schemas = [];
     private string? _outage;
+
+    /// <summary>Why the registry gave no schema that it may have. A search then misses records.</summary>
+    public string? Problem { get; private set; }
 
     public async Task LoadAsync(FetchedRecords fetched, CancellationToken cancellationToken)
     {
@@ -37,6 +41,10 @@ internal sealed class RecordDecoder(SchemaRegistryClient registry)
             {
                 _schemas[name] = (null, e.Message);
                 _outage = e is SchemaRegistryException { Status: 0 or >= 500 } ? e.Message : null;
+                if (e is SchemaRegistryException { Status: 0 or 401 or 403 or >= 500 })
+                {
+                    Problem ??= $"Some records were not decoded: {e.Message}";
+                }
             }
         }
     }
@@ -92,7 +100,7 @@ internal sealed class RecordDecoder(SchemaRegistryClient registry)
             {
                 if (NameOf(record, isKey, out var data, out var header) is { } name
                     && !_schemas.ContainsKey(name) && !found.ContainsKey(name)
-                    && _schemas.Count + found.Count < SchemasMax)
+                    && _schemas.Count + found.Count < (isKey ? SchemasMax / 2 : SchemasMax))
                 {
                     found[name] = (data[..Math.Min(data.Length, WireFormat.HeaderSize)].ToArray(), header.ToArray());
                 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace FastLog.WebConsole.Browsing;
 
@@ -12,6 +13,9 @@ internal sealed record RecordExport(
     string ContentType, string Head, Func<ShownRecord, string> Line, Func<string, string> Note)
 {
     public const string JsonLines = "application/x-ndjson";
+
+    // Where lists are written with semicolons, a spreadsheet begins a cell after each, and a row after each line.
+    private static readonly Regex Formula = new("(^|[;\r\n])([\\s\"]*[-=+@])", RegexOptions.NonBacktracking);
 
     public static RecordExport Of(string format) => format switch
     {
@@ -39,7 +43,6 @@ internal sealed record RecordExport(
         bytes is null ? null : bytes.Decoded?.Json ?? bytes.Text ?? $"0x{bytes.Hex}";
 
     // A spreadsheet would run a cell that begins like a formula; an apostrophe makes it text.
-    private static string Cell(string? text) => text is null
-        ? ""
-        : $"\"{(text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "")}{text.Replace("\"", "\"\"")}\"";
+    private static string Cell(string? text) =>
+        text is null ? "" : $"\"{Formula.Replace(text, "$1'$2").Replace("\"", "\"\"")}\"";
 }

@@ -14,17 +14,24 @@ internal sealed class RecordPicker(RecordQuery query, RecordDecoder? decoder, bo
     /// <summary>Hears of partition and time of every record that is read.</summary>
     public Action<int, long>? OnRead { get; set; }
 
+    /// <summary>Gets the matches in the place of the result, where a whole fetch of them would be too many.</summary>
+    public Action<ShownRecord>? OnMatch { get; set; }
+
+    /// <summary>Why a search may have missed records.</summary>
+    public string? Problem => query.Searches() ? decoder?.Problem : null;
+
     /// <summary>Reads one fetch. Its partition ends with the record that makes <paramref name="count"/>.</summary>
     public async Task<List<ShownRecord>> PickAsync(RangeReader reader, int count, CancellationToken cancellationToken)
     {
         List<ShownRecord> found = [];
+        var keep = OnMatch ?? found.Add;
         await reader.ReadAsync(
             (partition, record) =>
             {
                 OnRead?.Invoke(partition.Partition, record.TimestampMs);
                 if (Pick(partition.Partition, record) is { } shown)
                 {
-                    found.Add(shown);
+                    keep(shown);
                 }
 
                 return found.Count < count;
@@ -39,6 +46,12 @@ internal sealed class RecordPicker(RecordQuery query, RecordDecoder? decoder, bo
 
     private ShownRecord? Pick(int partition, in RecordView record)
     {
+        // The range's first offset does not keep out older records that were written late.
+        if (query.Searches() && record.TimestampMs < query.Since)
+        {
+            return null;
+        }
+
         var (key, value) = (decoder?.Decode(record, isKey: true), decoder?.Decode(record, isKey: false));
         return _filter.Matches(Readable(record.Key, key), Readable(record.Value, value), record.Headers)
             ? ShownRecord.Of(partition, record, key, value, isWhole)

@@ -10,7 +10,7 @@ namespace FastLog.WebConsole.Browsing;
 /// <param name="Next">The cursor that goes on from here; null at the end.</param>
 /// <param name="Skipped">Whether a tail leaves records out here, because they come too fast.</param>
 /// <param name="Error">Why the stream ends early.</param>
-/// <param name="Missing">The partitions that are left out, and why.</param>
+/// <param name="Missing">The partitions or records that are left out, and why.</param>
 internal sealed record ScanStep(
     IReadOnlyList<ShownRecord> Records,
     long Scanned = 0,
@@ -64,11 +64,11 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
             left -= found.Count;
             if (IsWorthSending(found))
             {
-                await send(new(found, reader.OffsetsRead, total, searches ? Next() : null, Missing: missing));
+                await SendAsync(new(found, reader.OffsetsRead, total, searches ? Next() : null, Missing: missing));
             }
         }
 
-        await send(new([], reader.OffsetsRead, total, left == 0 || searches ? Next() : null, Missing: missing));
+        await SendAsync(new([], reader.OffsetsRead, total, left == 0 || searches ? Next() : null, Missing: missing));
 
         string? Next() => RecordQuery.CursorOf(
             from range in all
@@ -83,7 +83,7 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
         var total = all.Values.Sum(range => range.End - range.First);
         var search = new BackwardSearch(
             all.Select(range => (range.Key.Partition, range.Value.First, range.Value.End)), query.Limit);
-        _picker.OnRead = search.See;
+        (_picker.OnRead, _picker.OnMatch) = (search.See, search.Add);
         var step = new ScanStep([], 0, total, RecordQuery.CursorOf(search.Cursor), Missing: missing);
         for (var size = WindowOffsetsMin; HasTime && search.NextWindows(size) is { Count: > 0 } windows;)
         {
@@ -92,22 +92,22 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
                 window => new TopicAndPartition(query.Topic, window.Partition), window => (window.First, window.End)));
             while (!reader.IsDone)
             {
-                (await _picker.PickAsync(reader, int.MaxValue, cancellationToken)).ForEach(search.Add);
+                await _picker.PickAsync(reader, int.MaxValue, cancellationToken);
                 if (IsWorthSending([]))
                 {
-                    await send(step with { Scanned = step.Scanned + reader.OffsetsRead });
+                    await SendAsync(step with { Scanned = step.Scanned + reader.OffsetsRead });
                 }
             }
 
             var found = search.Take();
             var next = RecordQuery.CursorOf(search.Cursor);
             step = step with { Scanned = step.Scanned + reader.OffsetsRead, Next = next };
-            await send(step with { Records = found });
+            await SendAsync(step with { Records = found });
             // Large windows waste less of a fetch, and small ones show a match sooner.
             size = Environment.TickCount64 - startedAtMs < QuickWindowMs ? Math.Min(4 * size, WindowOffsetsMax) : size;
         }
 
-        await send(step);
+        await SendAsync(step);
     }
 
     // Nobody reads more than a page a second. Beyond that the tail pauses and starts again at the end, so that watching
@@ -117,7 +117,7 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
         while (true)
         {
             var (ranges, missing) = await FindRangesAsync(goesBack: false, cancellationToken);
-            await send(new([], Missing: missing));
+            await SendAsync(new([], Missing: missing));
             await using (var reader = new RangeReader(_options, ranges))
             {
                 for (var (count, sinceMs) = (0, 0L); count < query.Limit;)
@@ -131,7 +131,7 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
                     count += found.Count;
                     if (found.Count > 0)
                     {
-                        await send(new(found, Skipped: count >= query.Limit, Missing: missing));
+                        await SendAsync(new(found, Skipped: count >= query.Limit, Missing: missing));
                     }
                 }
             }
@@ -152,6 +152,9 @@ internal sealed class RecordScan(Session session, RecordQuery query, Func<ScanSt
 
         return (ranges, [.. survey.Missing.Select(partition => partition.Message!)]);
     }
+
+    private Task SendAsync(ScanStep step) =>
+        send(_picker.Problem is { } problem ? step with { Missing = [.. step.Missing ?? [], problem] } : step);
 
     private bool IsWorthSending(List<ShownRecord> found)
     {

@@ -44,7 +44,7 @@ internal sealed class TopicActivity
         }
 
         // The first look has no rates, so the second one is to follow soon.
-        Cost = baseline is null ? 0 : _ends.Count;
+        Cost = baseline is null ? 0 : Math.Max(_ends.Count, _topics.Count);
     }
 
     /// <summary>What it takes to read again, as <see cref="Sessions.Cached{T}"/> counts it.</summary>

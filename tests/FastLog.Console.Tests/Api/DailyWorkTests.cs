@@ -122,4 +122,15 @@ public sealed class DailyWorkTests(RunningConsole console) : IClassFixture<Runni
         static RecordHeader HeaderOf(string name, string value) =>
             new(Encoding.UTF8.GetBytes($"fastlog.dead.letter.{name}"), Encoding.UTF8.GetBytes(value));
     }
+
+    [Fact]
+    public async Task A_download_has_no_formula_behind_a_semicolon_or_a_line_break()
+    {
+        await console.SendAsync("POST topics", "{'name':'semicolons'}");
+        await console.SendAsync("POST topics/semicolons/records", "{'value':'x;=1+1\\n@y'}");
+
+        var csv = await console.Http.GetStringAsync("topics/semicolons/records/export?format=csv");
+
+        Assert.Contains("\"x;'=1+1\n'@y\"", csv, StringComparison.Ordinal);
+    }
 }

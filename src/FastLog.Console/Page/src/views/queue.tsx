@@ -64,7 +64,7 @@ function Letters({ id, topic }: { id: string; topic: string }) {
   function sendAgain(label: string, letters: ShownRecord[]) {
     async function run() {
       const oldestFirst = letters.toReversed().map(({ partition, offset }) => ({ partition, offset }));
-      const outcomes = await send<Outcome[]>("POST", "group/dead-letters", oldestFirst, { id });
+      const outcomes = await send<Outcome[]>("POST", "group/dead-letters", oldestFirst, { id, shownTopic: topic });
       const done = outcomes.filter(({ error }) => !error);
       setSent((before) => [...before, ...done.map(keyOf)]);
       const summary = `Sent ${plural(done.length, "record")} again.`;

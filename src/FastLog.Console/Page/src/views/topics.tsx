@@ -228,7 +228,7 @@ const Consumers = ({ path }: { path: string }) => (
   <List<Consumer>
     label="consumers"
     path={`${path}/consumers`}
-    empty="No group reads this topic, or has offsets in it."
+    empty="No group has committed offsets in this topic."
     columns={[
       ["Group", ({ id }) => <a href={link("groups", { id })}>{id}</a>, "wrap"],
       ["State", GroupState],
