@@ -47,9 +47,8 @@ internal sealed class PropertyReader(IReadOnlyDictionary<string, string> propert
             : otherwise;
 
     private static T Choose<T>(string key, string text, (string Name, T Value)[] choices) =>
-        Array.Find(choices, choice => choice.Name.Equals(text, StringComparison.OrdinalIgnoreCase)) is
-            { Name: not null } found
-            ? found.Value
+        Array.FindIndex(choices, one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase)) is >= 0 and var index
+            ? choices[index].Value
             : throw Unusable(key, text, string.Join(" or ", choices.Select(choice => choice.Name)));
 
     private static FormatException Unusable(string key, string text, string expected) =>

@@ -277,7 +277,7 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
         foreach (var (pattern, rule) in read)
         {
             // A name that matches a new pattern may have matched any of the writer's, or none.
-            IEnumerable<Subschema> sources = written.TryGetValue(pattern, out var same)
+            var sources = written.TryGetValue(pattern, out var same)
                 ? [same]
                 : written.Values.Append(writtenRest);
             _found.AddRange(sources.SelectMany(source => comparison.Compare(rule, source)).Take(3));

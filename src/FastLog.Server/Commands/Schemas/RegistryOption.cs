@@ -48,7 +48,7 @@ internal static class RegistryOption
             Own(key) ?? (properties.GetValueOrDefault(key) is { } value ? providers.Fill(key, value) : null);
 
         var named = given ?? Own("url") ?? (environment(Variable) is { Length: > 0 } set ? set : null);
-        List<Uri> urls = named is null
+        var urls = named is null
             ? [new UriBuilder("http", BrokerEndpoint.ParseList(servers)[0].Host, DefaultPort).Uri]
             : Parse(named);
 
