@@ -106,6 +106,18 @@ public sealed class ProtobufTests
         Assert.Equal(Json("{'count':1}"), stored.ToJson(new byte[] { 4, 0, 0, 8, 2 }));
     }
 
+    [Fact]
+    public void Normalizing_leaves_the_messages_behind_a_map_their_indexes()
+    {
+        var schema = Proto3(
+            "message A { map<string, int32> m = 1; message B { int32 b = 1; } message C { int32 c = 1; } }");
+        Assert.Equal(Json("{'b':1}"), Proto(schema.Normalized).ToJson(schema.FromJson(Json("{'b':1}"), "A.B")));
+    }
+
+    [Fact]
+    public void Group_is_a_name_like_any_other() =>
+        Assert.Contains("oneof group {", Proto3("package group; message A { oneof group { bool a = 1; } }").Normalized);
+
     [Theory]
     [InlineData("struct", "Struct", "{'a':[1.5,null,'x',{'b':false}]}")]
     [InlineData("duration", "Duration", "'-0.000001s'")]

@@ -10,9 +10,18 @@ internal sealed class ProtoNormalizer(ProtoTypes types)
         [
             .. block.SelectMany(SplitRanges)
                 .Select(statement => Normalize(statement, scope, isEnum))
-                .OrderBy(statement => isEnum || (keepsMaps && statement.Keyword == "map") ? 0 : Number(statement))
+                .OrderBy(Place)
                 .ThenBy(SortedName, StringComparer.Ordinal),
         ];
+
+        // Records name a message by its position among messages and maps, so no message may pass a map.
+        int Place(ProtoStatement statement) => statement.Keyword switch
+        {
+            _ when isEnum => 0,
+            "message" => int.MaxValue,
+            "map" when keepsMaps => int.MaxValue,
+            _ => Number(statement),
+        };
     }
 
     /// <summary>The number of a field; anything else keeps its place.</summary>
@@ -91,7 +100,7 @@ internal sealed class ProtoNormalizer(ProtoTypes types)
         }
 
         var name = statement.Keyword == "message" ? statement.Name
-            : tokens.Contains("group") ? tokens[tokens.IndexOf("group") + 1] : null;
+            : tokens.IndexOf("=") is >= 2 and var sign && tokens[sign - 2] == "group" ? tokens[sign - 1] : null;
         var inner = name is null ? scope : ProtoTypes.Qualify(scope, name);
         return new(
             SortOptions(tokens),
