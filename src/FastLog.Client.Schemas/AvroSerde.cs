@@ -62,7 +62,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
             .Write(value, new BinaryEncoder(bytes));
         return registered is null || registered.Canonical == local.Parsed.Canonical
             ? bytes.ToArray()
-            : registered.FromJson(local.Parsed.ToJson(bytes.ToArray()));
+            : registered.FromRecord(local.Parsed, bytes.ToArray());
     }
 
     private protected override T Read(ParsedSchema writer, ReadOnlyMemory<byte> body)

@@ -27,7 +27,7 @@ public sealed class ProtobufSerde<T>(SchemaRegistryClient registry, SchemaSerdeO
         byte[] body = [.. Indexes, .. value.ToByteArray()];
         return registered is null || registered.Canonical == local.Parsed.Canonical
             ? body
-            : registered.FromJson(local.Parsed.ToJson(body), "." + Descriptor.FullName);
+            : registered.FromRecord(local.Parsed, body, "." + Descriptor.FullName);
     }
 
     private protected override T Read(ParsedSchema writer, ReadOnlyMemory<byte> body)

@@ -87,6 +87,14 @@ public abstract class ParsedSchema
     /// <exception cref="SchemaException">The record does not fit.</exception>
     public byte[] FromJson(string json, string? message = null) => Guarded(() => Encode(json, message));
 
+    /// <summary>The body of a record that another schema wrote, as this one writes it. Fields go by name.</summary>
+    /// <param name="writer">The other schema, of the same language.</param>
+    /// <param name="body">What it wrote.</param>
+    /// <param name="message">The name of a Protobuf message; by default the first of the file.</param>
+    /// <exception cref="SchemaException">The record does not fit.</exception>
+    public byte[] FromRecord(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message = null) =>
+        Guarded(() => Rewrite(writer, body, message));
+
     /// <summary>Checks the body of a record.</summary>
     /// <exception cref="SchemaException">The record does not fit.</exception>
     public void Validate(ReadOnlyMemory<byte> body) => Guarded(() => Check(body));
@@ -98,6 +106,9 @@ public abstract class ParsedSchema
     private protected abstract string Decode(ReadOnlyMemory<byte> body);
 
     private protected abstract byte[] Encode(string json, string? message);
+
+    private protected virtual byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message) =>
+        Encode(writer.Decode(body), message);
 
     private protected virtual object Check(ReadOnlyMemory<byte> body) => Decode(body);
 

@@ -100,6 +100,27 @@ public sealed class AvroTests
         Assert.Equal([2, 2, 6], schema.FromJson(Json("{'n':{'long':1}}")));
     }
 
+    [Fact]
+    public void A_record_keeps_its_branch_in_another_version_though_others_have_its_fields()
+    {
+        static string Event(string name) => Record("{'name':'id','type':'int'}").Replace("'R'", $"'{name}'");
+        static ParsedSchema Map(string fields) => Sample.Avro($"{{'type':'map','values':{Record(fields)}}}");
+        var events = $"[{Event("Created")},{Event("Deleted")}]";
+        byte[] seven = [14];
+        var before = Map($"{{'name':'e','type':{events}}},{{'name':'n','type':'int'}}");
+        var after = Map("{'name':'n','type':['null','long']},{'name':'d','type':'int','default':3},"
+            + $"{{'name':'e','type':{events}}}");
+
+        Assert.Equal([2, 14], Sample.Avro(events).FromRecord(Sample.Avro(Event("Deleted")), seven));
+        Assert.Contains(
+            "no branch for record Paid",
+            Refusal(() => Sample.Avro(events).FromRecord(Sample.Avro(Event("Paid")), seven)));
+        Assert.Equal([2, 2, 65, 2, 10, 6, 2, 14, 0], after.FromRecord(before, new byte[] { 2, 2, 65, 2, 14, 10, 0 }));
+        Assert.Contains(
+            "d: record R has no such field",
+            Refusal(() => before.FromRecord(after, new byte[] { 2, 2, 65, 2, 10, 6, 2, 14, 0 })));
+    }
+
     [Theory]
     [InlineData("{}", "R.items: the field is missing")]
     [InlineData("{'items':[1],'other':1}", "R.other: record R has no such field")]

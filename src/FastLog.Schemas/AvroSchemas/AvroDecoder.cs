@@ -6,11 +6,14 @@ namespace FastLog.Schemas.AvroSchemas;
 /// <summary>
 /// Turns one Avro record into JSON. A union shows the value of its branch, without the branch's name.
 /// </summary>
-internal sealed class AvroDecoder(ReadOnlyMemory<byte> body)
+internal sealed class AvroDecoder(ByteReader reader)
 {
-    private readonly ByteReader _reader = new(body);
+    private readonly ByteReader _reader = reader;
     private readonly StringBuilder _json = new();
-    private readonly int _charsMax = SchemaLimits.ConvertedSizeOf(body.Length);
+    private readonly int _charsMax = SchemaLimits.ConvertedSizeOf(reader.Rest.Length);
+
+    /// <summary>One value, which others may follow.</summary>
+    public string DecodeNext(AvroType type) => Decode(type, 0).ToString();
 
     public string Decode(AvroType type)
     {

@@ -13,8 +13,8 @@ internal sealed class AvroEncoder(int jsonChars)
     private readonly int _bytesMax = SchemaLimits.ConvertedSizeOf(jsonChars);
     private readonly Budget _budget = new(1_000_000 + (20L * jsonChars), "fitting the value to its type");
 
-    public byte[] Encode(AvroType type, JsonElement json) => Write(type, json, 0) is { } misfit
-        ? throw new SchemaException($"{type.ShortName ?? "the value"}{misfit.Path}: {misfit.Reason()}")
+    public byte[] Encode(AvroType type, JsonElement json, string? path = null) => Write(type, json, 0) is { } misfit
+        ? throw new SchemaException($"{path ?? type.ShortName ?? "the value"}{misfit.Path}: {misfit.Reason()}")
         : [.. _bytes];
 
     public bool Fits(AvroType type, JsonElement json)

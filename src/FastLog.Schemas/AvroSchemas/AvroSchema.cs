@@ -43,7 +43,13 @@ internal sealed class AvroSchema : ParsedSchema
     private protected override IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient) =>
         new AvroComparison().Run(_type, ((AvroSchema)writer)._type);
 
-    private protected override string Decode(ReadOnlyMemory<byte> body) => new AvroDecoder(body).Decode(_type);
+    private protected override string Decode(ReadOnlyMemory<byte> body) => new AvroDecoder(new(body)).Decode(_type);
+
+    private protected override byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message)
+    {
+        writer.Validate(body);
+        return new AvroRewriter(new(body)).Rewrite(((AvroSchema)writer)._type, _type);
+    }
 
     private protected override byte[] Encode(string json, string? message) =>
         new AvroEncoder(json.Length).Encode(_type, JsonText.Parse(json));
