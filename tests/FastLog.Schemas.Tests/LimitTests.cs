@@ -1,3 +1,4 @@
+using System.Text;
 using FastLog.Testing;
 using Xunit.Abstractions;
 using static FastLog.Schemas.Tests.Sample;
@@ -71,6 +72,25 @@ public sealed class LimitTests(ITestOutputHelper output)
     [InlineData("{'additionalProperties':false,'patternProperties':{'^(a+)+\\\\1$':{}}}", "{'TEXT':1}")]
     public void A_pattern_that_backtracks_is_stopped(string text, string record) =>
         TooLarge(() => JsonSchema(text).FromJson(Json(record).Replace("TEXT", Repeat("a", 80) + "!")));
+
+    [Theory]
+    [InlineData("(a?){2000000000}")]
+    [InlineData("((((a?[(]?){99}){99,}){99}){99}")]
+    [InlineData("(a?)\\\\1{2000000000}")]
+    [InlineData("(?x)(a?) {2000000000}")]
+    public void A_pattern_that_would_fill_the_memory_is_refused(string pattern) =>
+        Assert.StartsWith("a pattern ", Refusal(() => JsonSchema($"{{'pattern':'{pattern}'}}")));
+
+    [Fact]
+    public void Ordinary_counts_in_a_pattern_are_taken() =>
+        Assert.Equal(
+            Json("'1.2.3.4'"),
+            Encoding.UTF8.GetString(JsonSchema("{'pattern':'^([0-9]{1,3}[.]){3}[0-9](a{9000})?(b){0,90000}$'}")
+                .FromJson(Json("'1.2.3.4'"))));
+
+    [Fact]
+    public void A_long_namespace_cannot_be_multiplied_by_aliases() => TooLarge(() => Sample.Avro(
+        $"{{'type':'fixed','size':1,'name':'{Repeat("n", 900)}.F','aliases':[{Repeat("'a',", 15_000)}'a']}}"));
 
     [Fact]
     public void Damaged_records_and_descriptors_give_nothing_but_a_SchemaException()

@@ -11,6 +11,9 @@ internal sealed class AvroTypeReader
     private static readonly string[] Primitives =
         ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
+    // A long namespace is written once, and is part of every name in it.
+    private readonly Budget _names = new(SchemaLimits.TotalCharsMax, "spelling out the schema's full names");
+
     /// <summary>All named types so far, by their full names.</summary>
     public Dictionary<string, AvroType> Named { get; } = [];
 
@@ -95,17 +98,23 @@ internal sealed class AvroTypeReader
         return union;
     }
 
+    private string Qualify(string name, string space)
+    {
+        var full = AvroType.Qualify(name, space);
+        _names.Spend(full.Length);
+        return full;
+    }
+
     private AvroType ReadNamed(string kind, JsonElement json, string space)
     {
-        var name = SchemaLimits.CheckName(
-            AvroType.Qualify(Required(json, "name"), json.FindText("namespace") ?? space));
+        var name = SchemaLimits.CheckName(Qualify(Required(json, "name"), json.FindText("namespace") ?? space));
         var dot = name.LastIndexOf('.');
         space = name[..Math.Max(dot, 0)];
         var type = new AvroType(kind == "error" ? "record" : kind, json)
         {
             ShortName = Identifier(name[(dot + 1)..]),
             Namespace = space,
-            Aliases = [.. Aliases(json).Take(SchemaLimits.PartsMax).Select(alias => AvroType.Qualify(alias, space))],
+            Aliases = [.. Aliases(json).Select(alias => Qualify(alias, space))],
         };
         if (Primitives.Contains(name) || !Named.TryAdd(name, type))
         {

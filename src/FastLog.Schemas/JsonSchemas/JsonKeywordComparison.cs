@@ -186,7 +186,7 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
         [
             .. schema.Map("properties").TryGetValue(name, out var own) ? [own] : Array.Empty<Subschema>(),
             .. schema.Map("patternProperties")
-                .Where(pattern => comparison.Budget.IsMatch(schema.Patterns[pattern.Key], name))
+                .Where(pattern => comparison.Budget.IsMatch(schema.Patterns[pattern.Key], SchemaLimits.CheckName(name)))
                 .Select(pattern => pattern.Value),
         ];
         return rules.Count > 0 ? rules : [schema.Single("additionalProperties")];

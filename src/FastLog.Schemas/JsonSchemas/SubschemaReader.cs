@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace FastLog.Schemas.JsonSchemas;
 
@@ -9,8 +8,6 @@ namespace FastLog.Schemas.JsonSchemas;
 /// </summary>
 internal sealed class SubschemaReader
 {
-    private const int PatternCharsMax = 10_000;
-
     private static readonly Uri DefaultBase = new("registry://schemas/");
 
     private static readonly string[] Drafts = ["draft-04", "draft-06", "draft-07", "2019-09", "2020-12"];
@@ -51,10 +48,6 @@ internal sealed class SubschemaReader
         IdOf(place) is [not '#', ..] id && Uri.TryCreate(place.Base, id, out var uri)
             ? place with { Base = new(SchemaLimits.CheckName(Address(uri))) }
             : place;
-
-    private static Regex Compile(string pattern) => pattern.Length <= PatternCharsMax
-        ? new(pattern, RegexOptions.ECMAScript, Budget.MatchTimeMax)
-        : throw new SchemaTooLargeException($"a pattern has more than {PatternCharsMax} characters");
 
     private static JsonElement Expect(JsonProperty keyword, JsonValueKind kind, Subschema schema) =>
         keyword.Value.ValueKind == kind
@@ -104,7 +97,7 @@ internal sealed class SubschemaReader
                 break;
             case "pattern":
                 var pattern = Expect(keyword, JsonValueKind.String, schema).GetString()!;
-                (schema.Values[name], schema.Patterns[pattern]) = (value, Compile(pattern));
+                (schema.Values[name], schema.Patterns[pattern]) = (value, JsonPattern.Compile(pattern));
                 break;
             case "exclusiveMinimum" or "exclusiveMaximum" when value.ValueKind != JsonValueKind.Number:
                 // Draft 4 has them as flags on the other bound.
@@ -262,7 +255,7 @@ internal sealed class SubschemaReader
 
         foreach (var pattern in map.Keys.Where(_ => name == "patternProperties"))
         {
-            schema.Patterns[pattern] = Compile(pattern);
+            schema.Patterns[pattern] = JsonPattern.Compile(pattern);
         }
     }
 
