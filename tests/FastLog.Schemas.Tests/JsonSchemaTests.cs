@@ -68,6 +68,10 @@ public sealed class JsonSchemaTests
     [InlineData("{}", "{'properties':{'a':{'type':'string'}}}", "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL")]
     [InlineData(
         "{" + Closed + ",'properties':{'a':{}}}", "{" + Closed + "}", "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL")]
+    [InlineData(
+        "{'unevaluatedProperties':false,'allOf':[{'properties':{'a':{}}}]}",
+        "{'unevaluatedProperties':false}",
+        "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL")]
     [InlineData("{'items':{'type':['null','string']}}", "{'items':{'type':'string'}}", "TYPE_NARROWED")]
     [InlineData("{'oneOf':[{'type':'null'},{'type':'string'}]}", "{'type':'string'}", "TYPE_CHANGED")]
     [InlineData(

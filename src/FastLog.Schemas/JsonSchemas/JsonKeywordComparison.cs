@@ -239,6 +239,7 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
     {
         CompareCounts("Properties");
         CompareUnnamedProperties();
+        CompareEvaluatedProperties();
         _found.AddRange(
             comparison.Compare(reader.Single("propertyNames"), writer.Single("propertyNames"), JsonTypes.String));
         foreach (var quoted in Texts(reader.Value("required")).Except(Texts(writer.Value("required"))))
@@ -268,6 +269,38 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
             var written = writer.Map("dependentSchemas").GetValueOrDefault(name, Subschema.Anything);
             _found.AddRange(comparison.Compare(rule, written, JsonTypes.Object));
         }
+    }
+
+    /// <summary>A property that loses its name falls to unevaluatedProperties, though that has not changed.</summary>
+    private void CompareEvaluatedProperties()
+    {
+        if (reader.Single("unevaluatedProperties") is { HasOwnRules: false, Lists.Count: 0 }
+            || reader.Singles.ContainsKey("additionalProperties"))
+        {
+            return;
+        }
+
+        foreach (var name in NamesOf(writer, []).Except(NamesOf(reader, [])).Take(10))
+        {
+            Add(
+                "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL",
+                "only the writer has this property, and the reader's unevaluatedProperties may refuse it",
+                $"{reader.Path}/properties/{name}");
+        }
+    }
+
+    /// <summary>The names and patterns of properties in a subschema and in those that it combines.</summary>
+    private List<string> NamesOf(Subschema schema, HashSet<Subschema> seen)
+    {
+        List<string> names = [.. schema.Map("properties").Keys, .. schema.Map("patternProperties").Keys];
+        foreach (var part in schema.AllOf.Concat(schema.Choices.SelectMany(choices => choices)).Where(seen.Add))
+        {
+            comparison.Budget.Spend();
+            names.AddRange(NamesOf(part, seen));
+        }
+
+        comparison.Budget.Spend(names.Count);
+        return names;
     }
 
     private void CompareUnnamedProperties()
