@@ -96,6 +96,23 @@ public sealed class ValidationTests
     }
 
     [Fact]
+    public async Task A_schema_is_parsed_for_its_name_only_where_there_is_time()
+    {
+        await using var node = await RegistryNode.StartAsync();
+        var id = await node.Rest.RegisterAsync("Order", Record("Order"));
+        var validator = node.Host.Server.Registry!.FindValidator!();
+        var asked = new SchemaValidation(SubjectStrategy.None, SubjectStrategy.RecordName);
+        using var builder = new RecordBatchBuilder();
+        builder.Begin();
+        builder.TryAppend(0, [], Framed(id));
+        var batch = new ReadOnlySequence<byte>(builder.Build().ToArray());
+
+        Assert.NotNull(validator.Check("t", asked, batch));
+        Assert.Null(validator.Check("t", asked, batch, mayParse: true));
+        Assert.Null(validator.Check("t", asked, batch));
+    }
+
+    [Fact]
     public async Task A_leader_without_a_listener_knows_an_id_that_another_node_has_just_given()
     {
         using var scratch = new ScratchDirectory(isInMemory: true);

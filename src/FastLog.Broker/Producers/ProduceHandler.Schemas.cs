@@ -8,6 +8,7 @@ using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
+using FastLog.Storage;
 using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse;
 
 namespace FastLog.Broker.Producers;
@@ -37,9 +38,11 @@ internal sealed partial class ProduceHandler
 #pragma warning disable CA1031 // Whatever goes wrong ends this one connection, with its reason in the log.
         try
         {
-            var problem = Validator is { } validator
-                ? await validator.CatchUpAsync().ConfigureAwait(false)
-                : "this broker has no schema registry running";
+            // Parsing a schema can take seconds, which the other connections of this thread must not wait.
+            var problem = Validator is not { } validator ? "this broker has no schema registry running"
+                : await Task.Run(() => doubted.TrueForAll(batch => FaultsOf(batch) is null)).ConfigureAwait(false)
+                    ? null
+                    : await validator.CatchUpAsync().ConfigureAwait(false);
             foreach (var batch in doubted)
             {
                 Decide(batch, problem, context, operation);
@@ -56,6 +59,11 @@ internal sealed partial class ProduceHandler
 #pragma warning restore CA1031
     }
 
+    private IReadOnlyList<AppendRecordError>? FaultsOf(DoubtedBatch batch) =>
+        batch.Partition.Settings.SchemaValidation is { } asked
+            ? Validator!.Check(batch.Partition.Topic, asked, new(batch.Bytes), mayParse: true)
+            : null;
+
     private void Decide(DoubtedBatch batch, string? problem, in RequestContext context, ProduceOperation operation)
     {
         var (partition, header, _, admission, entry) = batch;
@@ -66,8 +74,7 @@ internal sealed partial class ProduceHandler
             operation.Refuse(entry, ErrorCode.NotEnoughReplicas, $"Schema ids cannot be validated now: {problem}");
             _order.Note(context.State, partition.Topic, partition.Index, header, entry.ErrorCode);
         }
-        else if (partition.Settings.SchemaValidation is { } asked
-            && Validator!.Check(partition.Topic, asked, bytes) is { } faults)
+        else if (FaultsOf(batch) is { } faults)
         {
             operation.Refuse(entry, ErrorCode.InvalidRecord, faults[0].Message, faults);
         }

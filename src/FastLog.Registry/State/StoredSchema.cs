@@ -19,6 +19,9 @@ internal sealed class StoredSchema(string subject, int version, int id, SchemaCo
 
     public bool IsDeleted { get; private init; }
 
+    /// <summary>Whether <see cref="PrintsIn"/> answers at once.</summary>
+    public bool IsParsed => _prints is not null;
+
     /// <summary>The versions that it refers to, under the names that they are stored by.</summary>
     public IEnumerable<SchemaReference> References => content.Source.References.Select(
         reference => reference with { Subject = Subjects.Qualify(reference.Subject, Subjects.ContextOf(subject)) });

@@ -39,7 +39,7 @@ internal sealed class RecordValidator(SchemaStore store) : ISchemaValidator
     }
 
     public IReadOnlyList<AppendRecordError>? Check(
-        string topic, SchemaValidation asked, in ReadOnlySequence<byte> batch)
+        string topic, SchemaValidation asked, in ReadOnlySequence<byte> batch, bool mayParse)
     {
         var (joined, unpacked) = _buffers ??= (new(), new());
         try
@@ -51,7 +51,7 @@ internal sealed class RecordValidator(SchemaStore store) : ISchemaValidator
             }
 
             var bytes = batch.IsSingleSegment ? batch.FirstSpan : joined.WrittenSpan;
-            return Check(topic, asked, new RecordBatchView(bytes), unpacked);
+            return Check(topic, asked, new RecordBatchView(bytes), unpacked, mayParse);
         }
         catch (RecordFormatException e)
         {
@@ -65,11 +65,11 @@ internal sealed class RecordValidator(SchemaStore store) : ISchemaValidator
     }
 
     private List<AppendRecordError>? Check(
-        string topic, SchemaValidation asked, RecordBatchView batch, PooledBufferWriter unpacked)
+        string topic, SchemaValidation asked, RecordBatchView batch, PooledBufferWriter unpacked, bool mayParse)
     {
         var parts = _parts.GetValue(topic, static name => [new(name, isKey: true), new(name, isKey: false)]);
-        var keys = new Judge(store.State, parts[0], asked.Key);
-        var values = new Judge(store.State, parts[1], asked.Value);
+        var keys = new Judge(store.State, parts[0], asked.Key, mayParse);
+        var values = new Judge(store.State, parts[1], asked.Value, mayParse);
         List<AppendRecordError>? faults = null;
         var index = 0;
         foreach (var record in batch.Records(unpacked, SchemaBatches.UnpackedBytesMax))
@@ -105,7 +105,7 @@ internal sealed class RecordValidator(SchemaStore store) : ISchemaValidator
     }
 
     /// <summary>Judges them in one batch, whose records mostly have the same schema.</summary>
-    private struct Judge(RegistryState state, Part part, SubjectStrategy strategy)
+    private struct Judge(RegistryState state, Part part, SubjectStrategy strategy, bool mayParse)
     {
         private StoredSchema? _last;
 
@@ -171,6 +171,11 @@ internal sealed class RecordValidator(SchemaStore store) : ISchemaValidator
 
         private readonly bool IsNamed(StoredSchema schema, ReadOnlySpan<char> name)
         {
+            if (!mayParse && !schema.IsParsed)
+            {
+                return false;
+            }
+
             var prints = schema.PrintsIn(state);
             if (prints.Name is null || schema.Content.Source.Type != SchemaType.Protobuf)
             {
