@@ -235,6 +235,36 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_reference_of_a_reference_is_found_in_its_own_context()
+    {
+        static object Referring(string name, string subject) => new
+        {
+            schema = $$"""{"type":"record","name":"To{{name}}","fields":[{"name":"f","type":"{{name}}"}]}""",
+            references = new[] { new { name, subject, version = 1 } },
+        };
+        await Rest.RegisterAsync("c", Record("C", "right"));
+        await Rest.RegisterAsync(":.x:c", Record("C", "wrong"));
+        await Rest.TextAsync("POST subjects/b/versions", Referring("C", "c"));
+        await Rest.TextAsync("POST subjects/:.x:a/versions", Referring("ToC", ":.:b"));
+
+        Assert.Contains("right", await Rest.TextAsync("GET subjects/:.x:a/versions/1/schema?format=resolved"));
+    }
+
+    [Fact]
+    public async Task What_is_stored_can_be_listed_and_parsed_again()
+    {
+        var metadata = string.Concat(Enumerable.Repeat("{\"a\":", 63)) + "1" + new string('}', 63);
+        await Rest.TextAsync("POST subjects/a/versions", $$"""{"metadata":{{metadata}},"schema":"\"int\""}""");
+        Assert.Contains(metadata, await Rest.TextAsync("GET schemas"));
+
+        var fields = string.Concat(Enumerable.Range(1, 1200).Select(number => $"optional A f{number} = {number};"));
+        await Rest.RefusedAsync(
+            42209,
+            "POST subjects/b/versions?normalize=true",
+            new { schemaType = "PROTOBUF", schema = $"package {new string('p', 900)}; message A {{ {fields} }}" });
+    }
+
+    [Fact]
     public async Task A_topic_that_retention_would_empty_takes_no_schema()
     {
         await using var admin = _node.NewAdmin();

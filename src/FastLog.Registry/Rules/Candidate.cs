@@ -31,6 +31,12 @@ internal sealed class Candidate
         var source = _isNormalized
             ? new SchemaSource(given.Source.Type, _parsed.Normalized, Sorted(references))
             : new SchemaSource(given.Source.Type, _parsed.Canonical, references);
+        if (source.Text.Length > SchemaLimits.TextCharsMax)
+        {
+            // Once stored, it could not be parsed again.
+            throw new SchemaTooLargeException(
+                $"the schema has more than {SchemaLimits.TextCharsMax} characters when it is printed again");
+        }
 
         // Clients run these rules, encryption among them: a version that names none keeps those of the one before.
         var before = state.Find(subject, RegistryState.Latest, withDeleted: false)?.Content;

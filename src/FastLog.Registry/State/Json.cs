@@ -9,8 +9,9 @@ namespace FastLog.Registry.State;
 /// </summary>
 internal static class Json
 {
+    // A list puts what a request has nested to the reader's limit of 64 one level deeper.
     public static JsonSerializerOptions Options { get; } =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 128 };
 
     public static JsonObject ParseObject(ReadOnlySpan<byte> utf8)
     {

@@ -72,8 +72,14 @@ internal sealed partial record RegistryState
 
         SchemaSource? Resolve(SchemaReference reference) =>
             Find(Subjects.Qualify(reference.Subject, context), reference.Version, withDeleted: true) is { } found
-                ? found.Content.Source with { References = [.. found.References] }
+                ? found.Content.Source with { References = [.. found.References.Select(Absolute)] }
                 : null;
+
+        // A name of the default context has no prefix, and would be looked for in this schema's context.
+        SchemaReference Absolute(SchemaReference reference) =>
+            Subjects.ContextOf(reference.Subject) == Subjects.DefaultContext && context != Subjects.DefaultContext
+                ? reference with { Subject = $":{Subjects.DefaultContext}:{reference.Subject}" }
+                : reference;
     }
 
     /// <summary>What deletes a key. A record under another spelling would else come back after compaction.</summary>
