@@ -12,6 +12,9 @@ test.beforeAll(async () => {
 });
 test.afterAll(stopAll);
 
+/** The time of a record, as a field for a time takes it. */
+const timeOf = async (row) => (await row.locator("td").nth(2).textContent()).replace(" ", "T").replace(/:00$/, "");
+
 test("a topic is created by keyboard, grown, configured and deleted", async ({ page, user }) => {
   await page.goto(`${broker.url}#/topics`);
   await user.sees("orders");
@@ -55,8 +58,7 @@ test("records are browsed and searched, at addresses that can be sent", async ({
   await user.inspect("records");
   await user.click("Older");
   await expect(rows.first()).toContainText("order-1549");
-  const time = (await rows.first().locator("td").nth(2).textContent()).replace(" ", "T").replace(/:00$/, "");
-  await show({ "Start at": "Oldest", From: time });
+  await show({ "Start at": "Oldest", From: await timeOf(rows.first()) });
   await expect(rows.last()).toContainText("order-1598");
   await show({ "Start at": "Offset", Offset: 198, Partition: 1, From: "" });
   await expect(rows).toHaveText([/order-1595/, /order-1598/]);
@@ -88,6 +90,22 @@ test("a search goes back from the newest record, by a field, and what it finds i
   await user.sees("0 records found in 600 of 600 offsets");
 });
 
+test("a search keeps within a range of time, from either end", async ({ page, user }) => {
+  await page.goto(`${broker.url}#/topics?id=orders`);
+  const rows = user.rows("Records");
+  const timeOfOrder = (id) => timeOf(rows.filter({ hasText: `order-${id}` }));
+  const paid = [/order-1561/, /order-1565/, /order-1569/, /order-1573/, /order-1577/];
+  await user.fill({ From: await timeOfOrder(1559), Until: await timeOfOrder(1579), "Search for": "paid" });
+  await user.click("Show");
+  await expect(rows).toHaveText(paid.toReversed());
+  await user.inspect("search-by-time");
+  await user.fill({ "Start at": "Oldest" });
+  await user.click("Show");
+  await expect(rows).toHaveText(paid);
+  await page.reload();
+  await expect(rows).toHaveText(paid);
+});
+
 test("a topic shows its records and consumers, groups are sorted by lag, and the topic is emptied", async ({
   page,
   user,
@@ -99,6 +117,7 @@ test("a topic shows its records and consumers, groups are sorted by lag, and the
   await Promise.all([commit("ahead", 9), commit("behind", 2)]);
   await page.goto(`${broker.url}#/groups`);
   await expect(user.rows("groups")).toHaveText([/behind.*8$/, /ahead.*1$/]);
+  await user.inspect("groups-by-lag");
   await user.click("Topics");
   await user.fill({ Sort: "Most records first" });
   await expect(user.rows("topics").last().locator("td")).toHaveText(["clicks", "In sync", "3", "1", "30", "0", /KiB/]);
@@ -109,7 +128,11 @@ test("a topic shows its records and consumers, groups are sorted by lag, and the
   await user.inspect("consumers");
   await user.click("Records");
   await expect(user.rows("Records")).toHaveCount(30);
-  await user.act("Empty", { confirm: "clicks" });
+  await user.click("Empty");
+  await user.fill({ confirm: "clicks" }, user.dialog);
+  await user.inspect("empty-topic");
+  await user.submit();
+  await expect(user.dialog).toHaveText([]);
   await user.sees("No records here");
   await Promise.all(["ahead", "behind"].map((id) => broker.api("DELETE", `group?id=${id}`)));
 });

@@ -83,9 +83,10 @@ test("a throttled move shows progress and is cancelled; a balance evens out", as
 
 test("a whole topic moves, with a rate and the time that is left", async ({ page, user }) => {
   await finish(first.client("topic", "create", "videos", "--replica-assignment", "1,1"));
+  // Three minutes of copying, so that a slow machine too inspects and cancels the move before it ends.
   await first.produce(
     "videos",
-    Array.from({ length: 300 }, (_, at) => ({ partition: at % 2, value: "x".repeat(100_000) })),
+    Array.from({ length: 900 }, (_, at) => ({ partition: at % 2, value: "x".repeat(100_000) })),
   );
   await page.goto(`${first.url}#/topics?id=videos&tab=partitions`);
   await user.click("Reassign topic");
@@ -100,6 +101,7 @@ test("a whole topic moves, with a rate and the time that is left", async ({ page
   await expect(user.rows("Planned moves")).toHaveCount(2);
   await user.act("Start", { "Throttle in MiB/s": 0.5 });
   await user.sees(/iB\/s, about .* to go/);
+  await user.inspect("moving-topic");
   await user.act("Cancel moves");
   await user.sees("moved 0 of 2 partitions");
   await first.api("DELETE", "topics/videos");
