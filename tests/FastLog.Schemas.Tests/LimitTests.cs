@@ -56,14 +56,17 @@ public sealed class LimitTests(ITestOutputHelper output)
     [Fact]
     public void Validation_ends_however_a_schema_refers_to_itself()
     {
-        static string Chain(int count, Func<string, string> link) =>
-            "{'$ref':'#/definitions/0','definitions':{"
-            + string.Concat(Enumerable.Range(0, count)
-                .Select(i => $"'{i}':{link($"{{'$ref':'#/definitions/{i + 1}'}}")},"))
-            + $"'{count}':{{}}}}}}";
         TooLarge(() => JsonSchema("{'anyOf':[{'$ref':'#'}]}").FromJson("1"));
         TooLarge(() => JsonSchema(Chain(60, next => $"{{'allOf':[{next},{next}]}}")).FromJson("1"));
         TooLarge(() => JsonSchema(Chain(5000, next => next)).FromJson("1"));
+    }
+
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public void A_chain_of_refs_may_be_as_long_as_the_limit_of_subschemas_allows()
+    {
+        Assert.Equal(SchemaType.Json, JsonSchema(Chain(SchemaLimits.PartsMax - 2, next => next)).Type);
+        TooLarge(() => JsonSchema(Chain(SchemaLimits.PartsMax - 1, next => next)));
     }
 
     [Theory]
@@ -113,6 +116,12 @@ public sealed class LimitTests(ITestOutputHelper output)
             Assert.True(thrown is null or SchemaException, thrown?.ToString());
         }
     }
+
+    private static string Chain(int count, Func<string, string> link) =>
+        "{'$ref':'#/definitions/0','definitions':{"
+        + string.Concat(Enumerable.Range(0, count)
+            .Select(i => $"'{i}':{link($"{{'$ref':'#/definitions/{i + 1}'}}")},"))
+        + $"'{count}':{{}}}}}}";
 
     private static void JsonNodeOf(string json) => System.Text.Json.JsonDocument.Parse(json).Dispose();
 

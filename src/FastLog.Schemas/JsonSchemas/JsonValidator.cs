@@ -86,15 +86,23 @@ internal sealed class JsonValidator
         return schema!;
     }
 
+    private static bool IsFalse(Subschema schema) => schema is { Types: JsonTypes.None, Values.Count: 0 };
+
     private static void Print(StringBuilder text, Subschema schema)
     {
-        if (schema is { Types: JsonTypes.None, Values.Count: 0 })
+        if (IsFalse(schema))
         {
             text.Append("false");
             return;
         }
 
         text.Append('{').AppendKey(Guard.Keyword).AppendNumber(schema.Number);
+        if (schema.IsReferenced)
+        {
+            // The library looks an anchor up in a table, but goes through all definitions to follow a pointer.
+            text.AppendKey("$anchor").AppendQuoted($"s{schema.Number}");
+        }
+
         foreach (var (keyword, value) in schema.Values.Where(value => value.Key != "pattern"))
         {
             text.AppendKey(keyword).AppendJson(value);
@@ -128,9 +136,9 @@ internal sealed class JsonValidator
 
     private static void PrintPart(StringBuilder text, Subschema part)
     {
-        if (part.IsReferenced)
+        if (part.IsReferenced && !IsFalse(part))
         {
-            text.Append('{').AppendKey("$ref").AppendQuoted($"#/$defs/s{part.Number}").Append('}');
+            text.Append('{').AppendKey("$ref").AppendQuoted($"#s{part.Number}").Append('}');
         }
         else
         {

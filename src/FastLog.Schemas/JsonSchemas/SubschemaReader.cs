@@ -13,6 +13,7 @@ internal sealed class SubschemaReader
     private static readonly string[] Drafts = ["draft-04", "draft-06", "draft-07", "2019-09", "2020-12"];
 
     private readonly Dictionary<(Document, int Position), Subschema> _read = [];
+    private readonly Dictionary<(Document, int Position), Contents> _contents = [];
     private readonly Dictionary<string, Place> _resources = [];
     private readonly Dictionary<string, Place> _anchors = [];
     private readonly Queue<(Subschema From, string Target, Place Place)> _links = [];
@@ -40,6 +41,12 @@ internal sealed class SubschemaReader
     }
 
     private static string Address(Uri uri) => uri.GetLeftPart(UriPartial.Query);
+
+    private static (Document, int Position) KeyOf(Place place)
+    {
+        JsonMarshal.GetRawUtf8Value(place.Document.Json).Overlaps(JsonMarshal.GetRawUtf8Value(place.Json), out var at);
+        return (place.Document, at);
+    }
 
     private static string? IdOf(Place place) =>
         place.Json.FindText("$id") ?? (place.Document.Draft == 0 ? place.Json.FindText("id") : null);
@@ -140,13 +147,13 @@ internal sealed class SubschemaReader
     private Subschema Read(Place given, Subschema? parent, string step)
     {
         var json = given.Json;
-        JsonMarshal.GetRawUtf8Value(given.Document.Json).Overlaps(JsonMarshal.GetRawUtf8Value(json), out var position);
-        if (_read.TryGetValue((given.Document, position), out var known))
+        var key = KeyOf(given);
+        if (_read.TryGetValue(key, out var known))
         {
             return known;
         }
 
-        var schema = _read[(given.Document, position)] = new Subschema(parent, step) { Number = All.Count };
+        var schema = _read[key] = new Subschema(parent, step) { Number = All.Count };
         All.Add(schema);
         if (All.Count > SchemaLimits.PartsMax)
         {
@@ -275,21 +282,43 @@ internal sealed class SubschemaReader
         var fragment = Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? "");
         if (fragment is [not '/', ..])
         {
-            return _anchors.TryGetValue($"{Address(Rebased(place).Base)}#{fragment}", out var anchored)
+            return _anchors.TryGetValue($"{Address(ContentsOf(place).Base)}#{fragment}", out var anchored)
                 ? Read(anchored, null, target)
                 : throw new SchemaException($"the $ref {target} points to nothing");
         }
 
         foreach (var step in fragment.Split('/').Skip(1).Select(step => step.Replace("~1", "/").Replace("~0", "~")))
         {
-            var next = place.Json.ValueKind == JsonValueKind.Array && int.TryParse(step, out var index)
-                && index >= 0 && index < place.Json.GetArrayLength()
-                    ? place.Json[index]
-                    : place.Json.Find(step) ?? throw new SchemaException($"the $ref {target} points to nothing");
-            place = Rebased(place) with { Json = next };
+            var contents = ContentsOf(place);
+            place = contents.Parts.TryGetValue(step, out var next)
+                ? new Place(place.Document, next, contents.Base)
+                : throw new SchemaException($"the $ref {target} points to nothing");
         }
 
         return Read(place, null, target);
+    }
+
+    /// <summary>A JsonElement finds a part by going through all, and each of thousands of links would do so.</summary>
+    private Contents ContentsOf(Place place)
+    {
+        if (_contents.TryGetValue(KeyOf(place), out var known))
+        {
+            return known;
+        }
+
+        var parts = place.Json.ValueKind switch
+        {
+            JsonValueKind.Object => place.Json.EnumerateObject().Select(part => (part.Name, part.Value)),
+            JsonValueKind.Array => place.Json.EnumerateArray().Select((part, index) => ($"{index}", part)),
+            _ => [],
+        };
+        var contents = new Contents(Rebased(place).Base, []);
+        foreach (var (step, part) in parts)
+        {
+            contents.Parts[step] = part;
+        }
+
+        return _contents[KeyOf(place)] = contents;
     }
 
     /// <summary>The schema or one of its references, with its position in <see cref="Drafts"/>.</summary>
@@ -302,4 +331,7 @@ internal sealed class SubschemaReader
 
     /// <summary>A part of a document, with the address that its relative addresses start from.</summary>
     private sealed record Place(Document Document, JsonElement Json, Uri Base);
+
+    /// <summary>The parts of a place by the steps that lead to them, with the address that they start from.</summary>
+    private sealed record Contents(Uri Base, Dictionary<string, JsonElement> Parts);
 }
