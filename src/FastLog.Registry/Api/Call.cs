@@ -64,6 +64,12 @@ internal sealed record Call(
         ? state.Parse(schema.Content.Source, schema.Subject).Format(format)
         : schema.Content.Source.Text;
 
+    /// <summary>Makes an answer with schemas in it. Only one in another format has to wait for a turn.</summary>
+    public Task<JsonNode> FormatAsync(Func<JsonNode> answer) =>
+        Text("format") is null ? Task.FromResult(answer()) : ParseAsync(answer);
+
+    public Task<T> ParseAsync<T>(Func<T> work) => Store.ParseAsync(work, Aborted);
+
     public Task<RegistryState> ReadAsync() => Store.ReadAsync(Aborted);
 
     public Task<T> WriteAsync<T>(Func<RegistryState, Change<T>> decide) => Store.WriteAsync(

@@ -10,10 +10,10 @@ internal static class SchemaRoutes
     {
         var state = await call.ReadAsync();
         var count = call.Flag("latestOnly") ? 1 : int.MaxValue;
-        return call.Page(
+        return await call.FormatAsync(() => call.Page(
             SubjectRoutes.Listed(call, state)
                 .SelectMany(subject => state.VersionsOf(subject, call.WithDeleted).TakeLast(count)),
-            schema => call.Show(state, schema));
+            schema => call.Show(state, schema)));
     }
 
     public static Task<JsonNode> ByIdAsync(Call call, int id, string? view)
@@ -44,7 +44,7 @@ internal static class SchemaRoutes
         }
 
         var listed = readable.Where(schema => call.WithDeleted || !schema.IsDeleted);
-        return view switch
+        return await call.FormatAsync(() => view switch
         {
             "schema" => call.TextOf(state, readable[0]),
             "subjects" => call.Page(listed.Select(schema => schema.Subject).Distinct(), subject => subject),
@@ -55,6 +55,6 @@ internal static class SchemaRoutes
                 use => new JsonObject { ["context"] = use.Context, ["id"] = use.Id }),
             _ => readable[0].Content.AddTo([]).With("schema", call.TextOf(state, readable[0]))
                 .With("maxId", call.Flag("fetchMaxId") ? state.HighestId : null),
-        };
+        });
     }
 }

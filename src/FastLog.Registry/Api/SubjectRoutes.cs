@@ -39,7 +39,7 @@ internal static class SubjectRoutes
         var number = Call.VersionOf(version);
         var (state, subject) = await OpenAsync(call, name);
         var schema = state.Get(subject, number, call.WithDeleted);
-        return isBare ? call.TextOf(state, schema) : call.Show(state, schema);
+        return await call.FormatAsync(() => isBare ? call.TextOf(state, schema) : call.Show(state, schema));
     }
 
     public static async Task<JsonNode> ListReferringAsync(Call call, string name, string version)
@@ -58,7 +58,7 @@ internal static class SubjectRoutes
         var wanted = call.Query["key"].Zip(call.Query["value"]).ToList();
         var found = state.VersionsOf(subject, call.WithDeleted).FindLast(
             schema => wanted.TrueForAll(pair => schema.Content.Property(pair.First ?? "") == pair.Second));
-        return call.Show(state, found ?? throw RegistryException.NoSchema());
+        return await call.FormatAsync(() => call.Show(state, found ?? throw RegistryException.NoSchema()));
     }
 
     public static async Task<JsonNode> LookUpAsync(Call call, string name)
@@ -66,8 +66,11 @@ internal static class SubjectRoutes
         var content = SchemaContent.Read(call.Body);
         var (state, subject) = await OpenAsync(call, name);
         state.Get(subject, RegistryState.Latest, call.WithDeleted);
-        var found = CandidateOf(call, state, subject, content).FindVersion(call.WithDeleted);
-        return call.Show(state, found ?? throw RegistryException.NoSchema());
+        return await call.ParseAsync(() =>
+        {
+            var found = CandidateOf(call, state, subject, content).FindVersion(call.WithDeleted);
+            return call.Show(state, found ?? throw RegistryException.NoSchema());
+        });
     }
 
     public static async Task<JsonNode> CheckAsync(Call call, string name, string? version)
@@ -81,7 +84,7 @@ internal static class SubjectRoutes
             throw RegistryException.NoVersion(number.Value);
         }
 
-        var faults = CandidateOf(call, state, subject, content).Check(only);
+        var faults = await call.ParseAsync(() => CandidateOf(call, state, subject, content).Check(only));
         return new JsonObject { ["is_compatible"] = faults.Count == 0 }
             .With("messages", call.Flag("verbose") || faults.Count > 0 ? Json.ArrayOf(faults, fault => fault) : null);
     }

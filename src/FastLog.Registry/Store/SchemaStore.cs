@@ -15,6 +15,9 @@ namespace FastLog.Registry.Store;
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore holds nothing unless its wait handle is asked for.")]
 internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger logger)
 {
+    /// <summary>How many requests parse schemas at a time. Each takes a core, and memory, from the broker.</summary>
+    public const int ParsesMax = 2;
+
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RacePause = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan OutagePause = TimeSpan.FromMilliseconds(50);
@@ -24,6 +27,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
 
     private readonly SemaphoreSlim _reading = new(1, 1);
     private readonly SemaphoreSlim _writing = new(1, 1);
+    private readonly SemaphoreSlim _parsing = new(ParsesMax, ParsesMax);
     private volatile RegistryState _state = RegistryState.Empty;
     private long _asksCount;
     private long _answeredCount;
@@ -50,7 +54,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
         // Serializers mostly register what is there already, and do not queue for that.
         var startedAt = time.GetTimestamp();
         var state = await ReadAsync(startedAt, cancellation);
-        var change = decide(state);
+        var change = await ParseAsync(() => decide(state), cancellation);
         if (change.Records.Count == 0)
         {
             return change.Answer;
@@ -64,7 +68,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
                 if (!ReferenceEquals(state, _state))
                 {
                     state = _state;
-                    change = decide(state);
+                    change = await ParseAsync(() => decide(state), cancellation);
                 }
 
                 if (change.Records.Count == 0 || await TryCommitAsync(state, change.Records, startedAt, cancellation))
@@ -79,6 +83,20 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
         finally
         {
             _writing.Release();
+        }
+    }
+
+    /// <summary>Does work that parses or compares schemas, when its turn comes. It waits without a thread.</summary>
+    public async Task<T> ParseAsync<T>(Func<T> work, CancellationToken cancellation)
+    {
+        await _parsing.WaitAsync(cancellation);
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            _parsing.Release();
         }
     }
 
