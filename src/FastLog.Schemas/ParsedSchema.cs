@@ -56,6 +56,14 @@ public abstract class ParsedSchema
     /// </summary>
     public string Format(string? format) => Guarded(() => FormatAs(format?.ToLowerInvariant()) ?? Canonical);
 
+    /// <summary>
+    /// Refuses the names that Avro forbids. Parsing takes them, because registries have stored such schemas.
+    /// </summary>
+    /// <exception cref="SchemaException">A type, a namespace, a field or a symbol has such a name.</exception>
+    public virtual void CheckNames()
+    {
+    }
+
     /// <summary>Says why this schema cannot read all that another may have written. Empty if it can.</summary>
     /// <param name="writer">The other schema.</param>
     /// <param name="lenient">Whether a JSON Schema may add and remove optional properties freely.</param>

@@ -54,6 +54,22 @@ public sealed class TakeOverTests
     }
 
     [Fact]
+    public void A_stored_name_with_a_hyphen_stays_usable_and_a_new_one_needs_the_config()
+    {
+        static Registration Of(params string[] fields) =>
+            new("a", new SchemaContent(new(SchemaType.Avro, Rest.Record("R", fields))));
+        var stored = new StoredSchema("a", 1, 7, Of("a-b").Content, Guid.NewGuid());
+        var state = Replay([SchemaRecord.Of(stored)]);
+
+        Assert.Equal(7, Of("a-b").Decide(state).Answer.Id);
+        Assert.Equal(8, Of("c?").Decide(state).Answer.Id);
+        Assert.Contains("is not a name", Assert.Throws<SchemaException>(() => Of("a-b", "c?").Decide(state)).Message);
+
+        var config = Settings.SetConfig(state, "a", new() { ["validateNewSchemas"] = false });
+        Assert.Equal(8, Of("a-b", "c?").Decide(Replay([SchemaRecord.Of(stored), .. config.Records])).Answer.Id);
+    }
+
+    [Fact]
     public void Records_are_written_byte_for_byte_as_confluent_has_its_keys()
     {
         var state = RegistryState.Empty;

@@ -39,6 +39,25 @@ public sealed class AvroTests
         Assert.Contains("x.C is not defined", Refusal(() => Sample.Avro(text)));
     }
 
+    [Theory]
+    [InlineData("{'type':'record','name':'R','fields':[{'name':'a-b','type':'int'}]}", "{'a-b':1}")]
+    [InlineData("{'type':'record','name':'a-b','fields':[]}", "{}")]
+    [InlineData("{'type':'record','name':'R','namespace':'x.a-b','fields':[]}", "{}")]
+    [InlineData("{'type':'enum','name':'E','symbols':['a-b']}", "'a-b'")]
+    public void A_schema_with_a_forbidden_name_is_read_but_fails_the_check_of_names(string text, string record)
+    {
+        var stored = ParsedSchema.Parse(new(SchemaType.Avro, Json(text)));
+        Assert.Equal(Json(record), stored.ToJson(stored.FromJson(Json(record))));
+        Assert.StartsWith("\"a-b\" is not a name", Refusal(stored.CheckNames));
+    }
+
+    [Theory]
+    [InlineData("{'type':'int','name':'N'}", "'int'")]
+    [InlineData("{'type':'int','doc':'d','logicalType':'date'}", "{'type':'int','logicalType':'date'}")]
+    [InlineData("{'type':'map','name':'N','values':'int'}", "{'type':'map','values':'int'}")]
+    public void A_type_without_a_name_loses_the_keys_of_named_ones(string text, string canonical) =>
+        Assert.Equal(Json(canonical), Sample.Avro(text).Canonical);
+
     [Fact]
     public void A_default_of_the_wrong_type_is_refused_when_new_and_counts_as_none_when_stored()
     {

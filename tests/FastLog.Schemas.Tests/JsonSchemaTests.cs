@@ -26,6 +26,8 @@ public sealed class JsonSchemaTests
     [InlineData("{'dependencies':{'a':['b']}}", "{'a':1,'b':1}", "{'a':1}", "the record: ")]
     [InlineData("{'type':'object','properties':{'n':{'$ref':'#'}}}", "{'n':{'n':{}}}", "{'n':{'n':1}}", "/n/n: ")]
     [InlineData("{'$ref':'#a','definitions':{'x':{'$id':'#a','type':'null'}}}", "null", "1", "the record: ")]
+    [InlineData("{'items':{'$ref':'#/definitions/no'},'definitions':{'no':false}}", "[]", "[1]", "/0: is not allowed")]
+    [InlineData("{'anyOf':[{'type':'array'}],'items':{'$ref':'#/anyOf/0'}}", "[[]]", "[1]", "/0: ")]
     public void Records_are_validated_in_every_draft(string text, string good, string bad, string reason)
     {
         var schema = JsonSchema(text);
@@ -89,6 +91,14 @@ public sealed class JsonSchemaTests
         Assert.Equal("", Rules(JsonSchema(looser), JsonSchema(tighter)));
         Assert.Equal("", Rules(JsonSchema(tighter), JsonSchema(tighter)));
         Assert.Equal(rule, Rules(JsonSchema(tighter), JsonSchema(looser)));
+    }
+
+    [Fact]
+    public void A_list_and_a_tuple_cannot_read_each_other()
+    {
+        var (list, tuple) = (JsonSchema("{'items':{'type':'integer'}}"), JsonSchema("{'items':[{'type':'integer'}]}"));
+        Assert.Equal("ITEM_ADDED_TO_OPEN_CONTENT_MODEL", Rules(tuple, list));
+        Assert.Equal("TYPE_NARROWED", Rules(list, tuple));
     }
 
     [Fact]

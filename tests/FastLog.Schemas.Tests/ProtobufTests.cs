@@ -170,6 +170,16 @@ public sealed class ProtobufTests
         Assert.Equal(rules, Rules(Proto3($"message A {{ {reader} }}"), Proto3($"message A {{ {writer} }}")));
 
     [Fact]
+    public void A_reference_that_no_import_names_stands_in_for_a_missing_import()
+    {
+        const string Text = "import 'b.proto'; message A { optional B b = 1; }";
+        var other = ("other.proto", "message B { optional int32 n = 1; }");
+        var schema = Proto(Text, other);
+        Assert.Equal(Json("{'b':{'n':1}}"), schema.ToJson(schema.FromJson(Json("{'b':{'n':1}}"))));
+        Assert.Contains("the import b.proto is not", Refusal(() => Proto("import 'other.proto'; " + Text, other)));
+    }
+
+    [Fact]
     public void Packages_required_fields_and_imported_messages_are_compared_too()
     {
         Assert.Equal("PACKAGE_CHANGED", Rules(Proto3("package a; message A {}"), Proto3("package b; message A {}")));

@@ -27,7 +27,7 @@ internal sealed class Candidate
         List<SchemaReference> references = [.. given.Source.References.Select(Pin)];
 
         // Connectors send Avro defaults of the wrong type, so those are refused only with normalize.
-        _parsed = state.Parse(given.Source with { References = references }, subject, isStrict: _isNormalized);
+        _parsed = state.Parse(given.Source with { References = references }, subject, _isNormalized && IsValidated);
         var source = _isNormalized
             ? new SchemaSource(given.Source.Type, _parsed.Normalized, Sorted(references))
             : new SchemaSource(given.Source.Type, _parsed.Canonical, references);
@@ -50,6 +50,8 @@ internal sealed class Candidate
 
     public SchemaContent Content { get; }
 
+    private bool IsValidated => _config.Flag(Settings.Validates) != false;
+
     /// <summary>The subject's newest version that is this schema. Metadata and rules count if they are named.</summary>
     public StoredSchema? FindVersion(bool withDeleted)
     {
@@ -70,8 +72,14 @@ internal sealed class Candidate
 
     /// <summary>What it breaks of the subject's compatibility level; nothing when it may be registered.</summary>
     /// <param name="only">The version to hold it against; null for those that the level names.</param>
+    /// <exception cref="SchemaException">It has a name that a new version may not have.</exception>
     public IReadOnlyList<string> Check(StoredSchema? only = null)
     {
+        if (IsValidated)
+        {
+            _parsed.CheckNames();
+        }
+
         if (!Compatibility.TryParse(_config.Text(Settings.Level), out var level))
         {
             throw new RegistryException(RegistryError.InvalidLevel, "The stored compatibility level is unknown.");

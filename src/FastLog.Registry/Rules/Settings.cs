@@ -9,6 +9,7 @@ namespace FastLog.Registry.Rules;
 internal static class Settings
 {
     public const string Level = "compatibilityLevel";
+    public const string Validates = "validateNewSchemas";
     public const string Import = "IMPORT";
 
     private const string ReadWrite = "READWRITE";
@@ -73,7 +74,8 @@ internal static class Settings
     public static Change<JsonObject> SetConfig(RegistryState state, string? subject, JsonObject request)
     {
         var level = request.Text("compatibility");
-        var given = new JsonObject().With("normalize", request.Flag("normalize"));
+        var given = new JsonObject().With("normalize", request.Flag("normalize"))
+            .With(Validates, request.Flag(Validates));
         Array.ForEach(Texts, name => given.With(name, name == Level ? level : request.Text(name)));
         Array.ForEach(
             Objects, name => given.With(name, request.Nested(name) is { } json ? JsonNode.Parse(json) : null));

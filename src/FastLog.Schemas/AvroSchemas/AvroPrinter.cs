@@ -11,6 +11,9 @@ internal sealed class AvroPrinter(IEnumerable<AvroType> known, bool sorted)
     private static readonly string[] NamedKeys = ["type", "name", "namespace", "doc", "aliases"];
     private static readonly string[] FieldKeys = ["name", "type", "doc", "default", "order", "aliases"];
 
+    /// <summary>Java's Avro drops these from a type without a name, where they mean nothing.</summary>
+    private static readonly string[] ReservedKeys = [.. NamedKeys, "fields", "symbols", "size", "items", "values"];
+
     private readonly HashSet<AvroType> _known = [.. known];
     private readonly StringBuilder _text = new();
     private readonly Budget _budget = new(SchemaLimits.TotalCharsMax, "printing the schema");
@@ -51,21 +54,21 @@ internal sealed class AvroPrinter(IEnumerable<AvroType> known, bool sorted)
 
     private void PrintUnnamed(AvroType type, string space)
     {
-        if (type.Json.ValueKind == JsonValueKind.String || type.Json.GetPropertyCount() == 1)
+        if (type.Json.ValueKind == JsonValueKind.String
+            || (type.Element is null && type.Json.EnumerateObject().All(one => ReservedKeys.Contains(one.Name))))
         {
             _text.AppendQuoted(type.Kind);
             return;
         }
 
         _text.Append('{').AppendKey("type").AppendQuoted(type.Kind);
-        var key = type.Kind switch { "array" => "items", "map" => "values", _ => "type" };
         if (type.Element is { } element)
         {
-            _text.AppendKey(key);
+            _text.AppendKey(type.Kind == "array" ? "items" : "values");
             Print(element, space);
         }
 
-        PrintProperties(type.Json, ["type", key]);
+        PrintProperties(type.Json, ReservedKeys);
         _text.Append('}');
     }
 

@@ -10,6 +10,7 @@ internal sealed class AvroSchema : ParsedSchema
 
     private readonly AvroType _type;
     private readonly AvroType[] _referenced;
+    private readonly AvroType[] _own;
 
     public AvroSchema(SchemaSource source, List<ReferencedSchema> referenced, bool isNew)
         : base(source)
@@ -22,10 +23,11 @@ internal sealed class AvroSchema : ParsedSchema
 
         _referenced = [.. reader.Named.Values];
         _type = reader.Read(source.Text);
+        _own = [.. reader.Named.Values.Except(_referenced)];
         Canonical = new AvroPrinter(_referenced, sorted: false).Print(_type);
         if (isNew)
         {
-            CheckDefaults(reader.Named.Values.Except(_referenced));
+            CheckDefaults(_own);
             CheckWithLibrary(Resolved);
         }
     }
@@ -37,6 +39,15 @@ internal sealed class AvroSchema : ParsedSchema
     public override string Normalized => field ??= new AvroPrinter(_referenced, sorted: true).Print(_type);
 
     private string Resolved => new AvroPrinter([], sorted: false).Print(_type);
+
+    public override void CheckNames()
+    {
+        var names = _own.SelectMany(type => type.Name.Split('.').Concat(type.Fields.Keys).Concat(type.Symbols.Keys));
+        if (names.FirstOrDefault(name => !IsIdentifier(name)) is { } bad)
+        {
+            throw new SchemaException($"\"{bad}\" is not a name: use letters, digits and _, and no digit first");
+        }
+    }
 
     private protected override string? FormatAs(string? format) => format == "resolved" ? Resolved : null;
 
@@ -53,6 +64,9 @@ internal sealed class AvroSchema : ParsedSchema
 
     private protected override byte[] Encode(string json, string? message) =>
         new AvroEncoder(json.Length).Encode(_type, JsonText.Parse(json));
+
+    private static bool IsIdentifier(string name) =>
+        name.Length > 0 && !char.IsDigit(name[0]) && name.All(c => c == '_' || char.IsLetterOrDigit(c));
 
     private static void CheckDefaults(IEnumerable<AvroType> types)
     {

@@ -36,16 +36,11 @@ internal sealed class AvroTypeReader
 
     private static List<string> Aliases(JsonElement json) => json.Find("aliases") is null ? [] : Texts(json, "aliases");
 
-    private static string Identifier(string name) =>
-        name.Length > 0 && !char.IsDigit(name[0]) && name.All(c => c == '_' || char.IsLetterOrDigit(c))
-            ? SchemaLimits.CheckName(name)
-            : throw new SchemaException($"\"{name}\" is not a name: use letters, digits and _, and no digit first");
-
     private static void ReadSymbols(AvroType type)
     {
         foreach (var symbol in Texts(type.Json, "symbols"))
         {
-            if (!type.Symbols.TryAdd(Identifier(symbol), type.Symbols.Count))
+            if (!type.Symbols.TryAdd(SchemaLimits.CheckName(symbol), type.Symbols.Count))
             {
                 throw new SchemaException($"{type} has the symbol {symbol} twice");
             }
@@ -112,7 +107,7 @@ internal sealed class AvroTypeReader
         space = name[..Math.Max(dot, 0)];
         var type = new AvroType(kind == "error" ? "record" : kind, json)
         {
-            ShortName = Identifier(name[(dot + 1)..]),
+            ShortName = name[(dot + 1)..],
             Namespace = space,
             Aliases = [.. Aliases(json).Select(alias => Qualify(alias, space))],
         };
@@ -144,7 +139,7 @@ internal sealed class AvroTypeReader
     {
         foreach (var json in Items(record.Json, "fields"))
         {
-            var name = Identifier(Required(json, "name"));
+            var name = SchemaLimits.CheckName(Required(json, "name"));
             if (!record.Fields.TryAdd(name, new(name, ReadPart(json, "type", record.Namespace), Aliases(json), json)))
             {
                 throw new SchemaException($"{record} has the field {name} twice");

@@ -171,6 +171,12 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
             AddChange("uniqueItems", "ADDED");
         }
 
+        // A tuple may take all that the list allowed, but Confluent's registry refuses the change.
+        if (reader.Lists.GetValueOrDefault("items") is [_, ..] && writer.Singles.ContainsKey("items"))
+        {
+            Add("ITEM_ADDED_TO_OPEN_CONTENT_MODEL", "the writer has a list, the reader a tuple");
+        }
+
         var count = Math.Max(
             reader.Lists.GetValueOrDefault("items")?.Count ?? 0, writer.Lists.GetValueOrDefault("items")?.Count ?? 0);
         for (var index = 0; index <= count; index++)

@@ -33,6 +33,7 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
     };
 
     private readonly HashSet<string> _imported = [];
+    private readonly HashSet<string> _named = [];
     private readonly Budget _budget = new(100_000_000, "checking the names in the schema's messages");
 
     public ProtoTypes Types { get; } = new();
@@ -44,7 +45,7 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
             return LoadText(text, depth);
         }
 
-        Import(DescriptorFile, depth + 1);
+        TryImport(DescriptorFile, depth + 1);
         var printer = new DescriptorPrinter(Types, Convert.FromBase64String(text));
         var first = printer.Print();
         var file = LoadText(first, depth);
@@ -92,7 +93,7 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
         foreach (var import in statements.Where(statement => statement.Keyword == "import"))
         {
             var path = import.Tokens[^1].Trim('"', '\'');
-            Import(path, depth + 1);
+            _named.Add(path);
             if (import.Tokens[1] == "public")
             {
                 descriptor.PublicDependencies = [.. descriptor.PublicDependencies ?? [], descriptor.Dependencies.Count];
@@ -101,17 +102,35 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
             descriptor.Dependencies.Add(path);
         }
 
+        // As in Confluent's registry, references that no import names stand in for imports that name no reference.
+        if (descriptor.Dependencies.FindAll(path => !TryImport(path, depth + 1)) is [var missing, ..])
+        {
+            var spare = referenced.TakeWhile(other => other.Text != text).Select(other => other.Name).Except(_named);
+            if (spare.ToList().FindAll(name => TryImport(name, depth + 1)).Count == 0)
+            {
+                throw new SchemaException($"the import {missing} is not among the schema's references");
+            }
+        }
+
         return new(statements, canonical, descriptor, Types.Add(descriptor));
     }
 
-    private void Import(string path, int depth)
+    private bool TryImport(string path, int depth)
     {
         SchemaLimits.CheckDepth(depth, "the chain of imports");
-        if (_imported.Add(path))
+        if (_imported.Contains(path))
         {
-            var text = referenced.FindLast(schema => schema.Name == path)?.Text ?? BuiltIn(path);
-            Load(text ?? throw new SchemaException($"the import {path} is not among the schema's references"), depth);
+            return true;
         }
+
+        if ((referenced.FindLast(schema => schema.Name == path)?.Text ?? BuiltIn(path)) is not { } text)
+        {
+            return false;
+        }
+
+        _imported.Add(path);
+        Load(text, depth);
+        return true;
     }
 
     /// <summary>protobuf-net compares each name in a block with all that come before it.</summary>
