@@ -60,7 +60,7 @@ internal sealed class BrokerService(
 
     private static IResponse Handle(IMessageHandler handler, ListOffsetsRequest request)
     {
-        var header = new RequestHeader(request.ApiKey, ApiCatalog.Get(request.ApiKey).MaxVersion, 0, "client");
+        var header = new RequestHeader(request.ApiKey, ApiCatalog.Get(request.ApiKey).MaxSentVersion, 0, "client");
         var context = RequestContext.WithoutConnection(header, KafkaPrincipal.Anonymous);
         return handler.AnswerAsync(context, request).AsTask().GetAwaiter().GetResult();
     }

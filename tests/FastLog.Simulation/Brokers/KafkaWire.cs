@@ -25,7 +25,7 @@ internal sealed class KafkaWire(SimulatedNetwork network, BrokerMistake mistake)
     {
         mistake.Ask(caller, request);
         var api = request.ApiKey;
-        var version = ApiCatalog.Get(api).MaxVersion;
+        var version = ApiCatalog.Get(api).MaxSentVersion;
         var asked = request.ToArray(version);
         var answered = await network.CallAsync<byte[]>(caller, callee, timeoutMs, answer =>
         {
