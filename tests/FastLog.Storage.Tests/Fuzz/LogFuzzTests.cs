@@ -20,6 +20,9 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
             await Run(seed, operations);
     }
 
+    [Fact]
+    public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
+
     private async Task Run(int seed, int operations)
     {
         LogFuzz fuzz = new(seed);

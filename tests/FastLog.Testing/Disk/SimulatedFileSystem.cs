@@ -311,30 +311,23 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>How many bytes of a write go through, and what it then fails with.</summary>
     internal int StepWrite(string path, int sizeBytes, long growthBytes, out Exception? failure)
     {
-        failure = null;
+        var lackingBytes = growthBytes <= 0 || CapacityBytes == long.MaxValue
+            ? 0
+            : UsedBytes(_root) + growthBytes - CapacityBytes;
+        var fittingBytes = (int)Math.Clamp(sizeBytes - lackingBytes, 0, sizeBytes);
         try
         {
             Step("pwrite", path);
         }
         catch (Exception stopped) when (stopped is DiskException or SimulatedCrashException)
         {
+            // A full disk has no more room for a write that is cut short.
             failure = stopped;
-            return _random.Next(sizeBytes + 1);
+            return Math.Min(_random.Next(sizeBytes + 1), fittingBytes);
         }
 
-        if (growthBytes <= 0 || CapacityBytes == long.MaxValue)
-        {
-            return sizeBytes;
-        }
-
-        var lacking = UsedBytes(_root) + growthBytes - CapacityBytes;
-        if (lacking <= 0)
-        {
-            return sizeBytes;
-        }
-
-        failure = new DiskException("pwrite", path, FullError);
-        return (int)Math.Max(0, sizeBytes - lacking);
+        failure = lackingBytes > 0 ? new DiskException("pwrite", path, FullError) : null;
+        return fittingBytes;
     }
 
     /// <summary>Reserves all of it or nothing.</summary>
