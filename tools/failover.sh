@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Measures how long writes stall when a node of three fails.
 #
-#   ./tools/failover.sh [--rows ROW,...] [--tries 20] [--hold 6] [--parallel 7]
+#   ./tools/failover.sh [--rows ROW,...] [--tries 20] [--hold 6] [--parallel ROWS]
 #     A table of faults, for a client that asks every broker and for librdkafka with its defaults. Exit code 1 when an
 #     acknowledged record is lost, a wrong one is served, or a node does not come back.
 #       --rows      drop, stop, one-way, partial, port, full, slow, hang, flip; each alone, or with -leader, -follower
 #                   or -controller for the role of its victim
 #       --hold      seconds after which a fault is ended although a client still waits
-#       --parallel  rows that run side by side, each on a cluster of its own
+#       --parallel  rows that run side by side, each on a cluster of its own; default: one more than there are cores
 #
 #   ./tools/failover.sh calm MINUTES [--no-burners]
 #     No fault, but all processors and the disk saturated. Counts leader changes, fencings, ISR shrinks and quorum

@@ -56,6 +56,8 @@ internal sealed class SilentLeaderNotice(
 
         var turn = delta.After.Brokers.ToArray().Count(one => one.Id < nodeId && !replaced.Contains(one.Id));
         await Task.Delay(TimeSpan.FromMilliseconds(1 + (turn % TurnsCount * TurnMs)), time).ConfigureAwait(false);
+        // This broker may find the other one silent later than the controller did.
+        var isFirstTime = true;
         foreach (var pauseMs in PausesMs)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), time).ConfigureAwait(false);
@@ -63,8 +65,10 @@ internal sealed class SilentLeaderNotice(
             {
                 foreach (var connection in connections().Where(IsOfLibrdkafka))
                 {
-                    Tell(connection, isFirstTime: pauseMs == 0);
+                    Tell(connection, isFirstTime);
                 }
+
+                isFirstTime = false;
             }
         }
 

@@ -36,8 +36,10 @@ public sealed class SilentLeaderNoticeTests
             new(2, () => [new Ailment(1, kind)], () => broker.Connections, TimeProvider.System);
     }
 
-    [Fact]
-    public async Task A_producer_of_librdkafka_is_refused_once_and_its_batch_is_not_stored()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_producer_of_librdkafka_is_refused_once_and_its_batch_is_not_stored(int silentAtLook)
     {
         using var scratch = new ScratchDirectory(isInMemory: true);
         var controller = new TestController();
@@ -49,7 +51,8 @@ public sealed class SilentLeaderNoticeTests
         using var told = broker.Connect();
         Greet(told, "librdkafka");
         Assert.Equal(ErrorCode.None, told.TryProduce("t", TestBatches.Make(1), acks: 1).ErrorCode);
-        var ailments = new Queue<Ailment[]>([[new Ailment(1, AilmentKind.Silent)], [], []]);
+        var ailments = new Queue<Ailment[]>(Enumerable.Range(0, 3).Select(
+            Ailment[] (look) => look == silentAtLook ? [new Ailment(1, AilmentKind.Silent)] : []));
 
         await new SilentLeaderNotice(2, ailments.Dequeue, () => broker.Connections, TimeProvider.System)
             .FollowAsync(replaced!);

@@ -11,8 +11,8 @@ internal sealed record FailoverOptions
     /// <summary>How often each fault comes.</summary>
     public int Tries { get; private init; } = 20;
 
-    /// <summary>How many rows run side by side.</summary>
-    public int RowsAtOnce { get; private init; } = 7;
+    /// <summary>How many rows run side by side. More clusters would wait for the processors.</summary>
+    public int RowsAtOnce { get; private init; } = Environment.ProcessorCount + 1;
 
     /// <summary>When a fault is ended although a client still waits.</summary>
     public TimeSpan HoldTimeMax { get; private init; } = TimeSpan.FromSeconds(6);

@@ -9,6 +9,9 @@ internal static class Outages
 {
     private const string Filling = "filling";
 
+    // A busy log has reserved space for some hundred records, and meets the full disk only behind them.
+    private static readonly TimeSpan ReservedTime = TimeSpan.FromSeconds(30);
+
     /// <summary>No packet reaches the victim or leaves it.</summary>
     public static Task<Attempt> DropAsync(Stand stand, Victims victims, TimeSpan holdTimeMax) => CutAsync(
         stand, victims, holdTimeMax, id => stand.Machines.CutAsync(id, [.. OthersOf(stand, id), Machines.Clients]));
@@ -44,7 +47,7 @@ internal static class Outages
         var disk = stand.Machines[victims.Leader.Id].Disk!;
         stand.BeginWatch();
         await Task.Run(() => disk.FillUp(Filling));
-        var held = await HoldAsync(stand, victims, holdTimeMax);
+        var held = await HoldAsync(stand, victims, holdTimeMax + ReservedTime);
         File.Delete(Path.Combine(disk.Path, Filling));
         return await ReturnAsync(stand, held);
     }
