@@ -6,6 +6,9 @@ public sealed partial record BrokerConfig
     /// <summary>Automatic balancing.</summary>
     public required BalanceConfig Balance { get; init; }
 
+    /// <summary>Tiered storage.</summary>
+    public required TieringConfig Tiering { get; init; }
+
     /// <summary>Whether <c>process.roles</c> has broker: the node serves clients.</summary>
     public required bool IsBroker { get; init; }
 

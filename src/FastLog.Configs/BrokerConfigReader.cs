@@ -156,6 +156,7 @@ internal sealed partial class BrokerConfigReader
                 Int("share.coordinator.state.topic.segment.bytes"),
                 Int("share.coordinator.state.topic.prune.interval.ms")),
             Quotas = Quotas(listeners),
+            Tiering = Tiering(),
             Balance = new BalanceConfig(
                 Flag("auto.balance.enable"),
                 Long("auto.balance.interval.ms"),

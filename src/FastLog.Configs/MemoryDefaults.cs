@@ -31,6 +31,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         (QueuedKey, 16),
         (RequestKey, RequestDivisor),
         ("log.cleaner.dedupe.buffer.size", 16),
+        (TieringConfig.CacheKey, 16),
         ("fetch.max.bytes", 32),
         ("replica.fetch.response.max.bytes", 64),
     ];

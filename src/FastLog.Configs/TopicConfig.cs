@@ -49,15 +49,7 @@ public sealed class TopicConfig
             return $"Null value not supported for topic configs: {name}";
         }
 
-        if (definition.WhyRefused(value) is { } reason)
-        {
-            return reason;
-        }
-
-        // Accepting it would promise copies in a remote store that are never made.
-        return name == "remote.storage.enable" && definition.Parse(value) is true
-            ? "Tiered storage is not available on this broker, so remote.storage.enable cannot be true"
-            : null;
+        return definition.WhyRefused(value);
     }
 
     /// <summary>Decides whether a topic may have a set of own values, each alone and all of them together.</summary>
@@ -72,13 +64,14 @@ public sealed class TopicConfig
             }
         }
 
-        var settings =
-            new TopicConfig(broker, overrides.ToDictionary(pair => pair.Key, pair => pair.Value!)).Settings;
+        var values = overrides.ToDictionary(pair => pair.Key, pair => pair.Value!);
+        var settings = new TopicConfig(broker, values).Settings;
         return settings.CompactionLagMsMin > settings.CompactionLagMsMax
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"min.compaction.lag.ms ({settings.CompactionLagMsMin}) is greater than " +
                 $"max.compaction.lag.ms ({settings.CompactionLagMsMax})")
+            : TieringRules.IsAskedBy(values) ? TieringRules.WhyRefused(settings)
             : null;
     }
 
@@ -118,6 +111,9 @@ public sealed class TopicConfig
         FlushMs = Long("flush.ms"),
         RetentionMs = Long("retention.ms"),
         RetentionBytes = Long("retention.bytes"),
+        LocalRetentionMs = LocalOr("retention.ms"),
+        LocalRetentionBytes = LocalOr("retention.bytes"),
+        IsRemoteCopyDisabled = Flag("remote.log.copy.disable"),
         IsDeleted = List("cleanup.policy").Contains("delete"),
         IsCompacted = List("cleanup.policy").Contains("compact"),
         Compression = Enum.Parse<TopicCompression>(Text("compression.type"), ignoreCase: true),
@@ -145,6 +141,9 @@ public sealed class TopicConfig
         var value = Get(name).Value ?? throw new InvalidOperationException($"{name} has neither value nor default.");
         return TopicConfigDefinitions.Catalog[name].Parse(value);
     }
+
+    private long LocalOr(string total) =>
+        Long("local." + total) is not TieringRules.SameAsTotal and var local ? local : Long(total);
 
     private int Int(string name) => (int)(long)Read(name);
 

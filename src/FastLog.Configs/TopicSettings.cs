@@ -55,6 +55,15 @@ public sealed record TopicSettings
     /// <summary><c>retention.bytes</c>: size to which a partition is cut; negative means no limit.</summary>
     public required long RetentionBytes { get; init; }
 
+    /// <summary><c>local.retention.ms</c>, or the total: age at which uploaded segments leave the disk.</summary>
+    public required long LocalRetentionMs { get; init; }
+
+    /// <summary><c>local.retention.bytes</c>, or the total: what a tiered partition keeps on the disk.</summary>
+    public required long LocalRetentionBytes { get; init; }
+
+    /// <summary><c>remote.log.copy.disable</c>: a tiered topic uploads nothing more.</summary>
+    public required bool IsRemoteCopyDisabled { get; init; }
+
     /// <summary><c>cleanup.policy</c> contains delete: retention removes old segments.</summary>
     public required bool IsDeleted { get; init; }
 

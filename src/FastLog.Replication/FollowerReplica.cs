@@ -131,7 +131,7 @@ internal sealed class FollowerReplica : ILogListener
                 _state.LeaderEpoch,
                 end,
                 end > start ? Log.EpochOf(end - 1) : -1,
-                start,
+                Replica.LogStartOffset,
                 isCleanedOffsetWanted ? Log.Compaction.CleanedOffset : -1);
         }
     }
@@ -207,6 +207,18 @@ internal sealed class FollowerReplica : ILogListener
             if (!_isStopped)
             {
                 Do(_state.OnLeaderOffsets(leaderStart, leaderEnd, Log.LogEndOffset, _context.NowMs), default);
+            }
+        }
+    }
+
+    /// <summary>Drops the log if it ends before an offset, and goes on there: the object store has the rest.</summary>
+    public void SkipTo(long offset, ReadOnlyMemory<byte> producerSnapshot)
+    {
+        lock (_gate)
+        {
+            if (!_isStopped && Log.LogEndOffset < offset)
+            {
+                Cut(offset, (log, start) => log.TruncateFullyAndStartAt(start, producerSnapshot));
             }
         }
     }

@@ -316,7 +316,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private async Task AskOffsetsAsync(ILeaderConnection connection, FollowerReplica follower)
     {
         var end = await AskOffsetAsync(connection, follower, OffsetQueries.Latest).ConfigureAwait(false);
-        var start = await AskOffsetAsync(connection, follower, OffsetQueries.Earliest).ConfigureAwait(false);
+        var earliest = follower.Replica.Remote is null ? OffsetQueries.Earliest : OffsetQueries.EarliestLocal;
+        var start = await AskOffsetAsync(connection, follower, earliest).ConfigureAwait(false);
         if (end is { } leaderEnd && start is { } leaderStart)
         {
             follower.OnLeaderOffsets(leaderStart, leaderEnd);

@@ -82,7 +82,7 @@ internal sealed class Replicator : IAsyncDisposable
             (report.TopicId, report.PartitionIndex) = (replica.TopicId, replica.Index);
             report.LeaderEpoch = follower.LeaderEpoch;
             report.EndOffset = log.LogEndOffset;
-            report.LastEpoch = report.EndOffset > log.LogStartOffset ? log.EpochOf(report.EndOffset - 1) : -1;
+            report.LastEpoch = replica.EpochOf(report.EndOffset - 1);
             report.HighWatermark = replica.HighWatermark;
             report.RefusesLeader = follower.RefusesLeader;
         }

@@ -165,14 +165,14 @@ internal sealed class FetchOperation(
     {
         foreach (ref readonly var read in _reads.All)
         {
-            if (read.Partition is not { } partition || read.UpperBound < 0)
+            if (read.Partition is null || read.UpperBound < 0)
             {
                 // Not there, or held back: no news of it would change the answer.
                 continue;
             }
 
             Hold();
-            if (!partition.TryWaitForRecords(this, _limits.Isolation, read.UpperBound))
+            if (!read.TryWait(this, _limits.Isolation))
             {
                 Release();
                 return false;

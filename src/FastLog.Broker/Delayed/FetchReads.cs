@@ -108,7 +108,7 @@ internal sealed class FetchReads
             read.LogStartOffset = partition.LogStartOffset;
             ref readonly var target = ref read.Target;
             // What is not part of this log says nothing about it.
-            if (!Diverges(ref read) && target.FetchOffset >= read.LogStartOffset
+            if (!Diverges(ref read, isFollower: true) && target.FetchOffset >= read.LogStartOffset
                 && target.FetchOffset <= partition.EndOffsetFor(ReadIsolation.LogEnd))
             {
                 read.Refusal = partition.OnFollowerFetch(new FollowerFetch(
@@ -216,7 +216,7 @@ internal sealed class FetchReads
             return;
         }
 
-        if (Diverges(ref read))
+        if (Diverges(ref read, limits.IsFollower))
         {
             return;
         }
@@ -241,6 +241,7 @@ internal sealed class FetchReads
         bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
         read.Records = partition.Read(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch);
         read.UpperBound = read.Records.EndOffset;
+        read.AwaitedDownload = read.Records.AwaitedDownload;
         read.Error = read.Records.Error;
     }
 
@@ -248,7 +249,7 @@ internal sealed class FetchReads
     /// Fetch 12 and later carry the epoch of the last record the fetcher has; when our log went another way at that
     /// epoch the fetcher is told where, and gets no records (KIP-595).
     /// </summary>
-    private static bool Diverges(ref PartitionRead read)
+    private static bool Diverges(ref PartitionRead read, bool isFollower)
     {
         if (read.Target.LastFetchedEpoch < 0)
         {
@@ -258,7 +259,8 @@ internal sealed class FetchReads
         var end = read.Partition!.EndOffsetForEpoch(read.Target.LastFetchedEpoch);
         if (end.Epoch < 0 || read.Target.FetchOffset < read.LogStartOffset)
         {
-            read.Error = ErrorCode.OffsetOutOfRange;
+            var isMoved = isFollower && read.Target.FetchOffset < read.Partition.Replica.Remote?.EndOffset;
+            read.Error = isMoved ? ErrorCode.OffsetMovedToTieredStorage : ErrorCode.OffsetOutOfRange;
             return true;
         }
 
@@ -297,4 +299,12 @@ internal struct PartitionRead
     /// <summary>The replica that the consumer is to read from instead; -1 for none.</summary>
     public int PreferredReplica;
     public LogRead Records;
+
+    /// <summary>See <see cref="LogRead.AwaitedDownload"/>.</summary>
+    public long AwaitedDownload;
+
+    /// <summary>Waits for what the last read lacked; false when that has come already.</summary>
+    public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) => AwaitedDownload > 0
+        ? Partition!.TryWaitForDownload(waiter, AwaitedDownload)
+        : Partition!.TryWaitForRecords(waiter, isolation, UpperBound);
 }

@@ -60,7 +60,7 @@ internal sealed class ProduceOperation(
         {
             entry.BaseOffset = appended.BaseOffset;
             entry.LogAppendTimeMs = appended.LogAppendTimeMs;
-            entry.LogStartOffset = appended.LogStartOffset;
+            entry.LogStartOffset = partition.Replica.Remote is null ? appended.LogStartOffset : partition.LogStartOffset;
             return;
         }
 

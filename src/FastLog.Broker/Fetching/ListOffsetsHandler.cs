@@ -20,9 +20,11 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas)
 
     protected override bool IsOfNode(ListOffsetsRequest request) => request.ReplicaId >= 0;
 
-    internal override ValueTask<ListOffsetsResponse> HandleAsync(RequestContext context, ListOffsetsRequest request)
+    internal override async ValueTask<ListOffsetsResponse> HandleAsync(
+        RequestContext context, ListOffsetsRequest request)
     {
         var response = new ListOffsetsResponse();
+        List<Task> searches = [];
         var askedTwice = DuplicatesOf(request);
         foreach (var topic in request.Topics)
         {
@@ -36,25 +38,51 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas)
                 entry.ErrorCode = refusal != ErrorCode.None ? refusal
                     : askedTwice.Contains((topic.Name, asked.PartitionIndex))
                         ? ErrorCode.InvalidRequest
-                    : Answer(topic.Name, asked, request, context.Version, entry);
+                    : ErrorCode.None;
+                if (entry.ErrorCode == ErrorCode.None)
+                {
+                    // Those that need the object store wait for it side by side.
+                    searches.Add(AnswerAsync(topic.Name, asked, request, context.Version, entry));
+                }
             }
         }
 
-        return ValueTask.FromResult(response);
+        await Task.WhenAll(searches).ConfigureAwait(false);
+        return response;
     }
 
-    private ErrorCode Answer(
+    private async Task AnswerAsync(
         string topic,
         ListOffsetsRequest.ListOffsetsPartition asked,
         ListOffsetsRequest request,
         short version,
         ListOffsetsResponse.ListOffsetsPartitionResponse entry)
     {
-        if (replicas.Find(topic, asked.PartitionIndex) is not { } partition)
+        var partition = replicas.Find(topic, asked.PartitionIndex);
+        entry.ErrorCode = partition is null
+            ? replicas.WhyMissing(topic, asked.PartitionIndex)
+            : Check(partition, asked, request, version);
+        if (entry.ErrorCode != ErrorCode.None)
         {
-            return replicas.WhyMissing(topic, asked.PartitionIndex);
+            return;
         }
 
+        var isolation = request.ReplicaId >= 0 ? ReadIsolation.Follower
+            : request.IsolationLevel == ReadCommitted ? ReadIsolation.ReadCommitted
+            : ReadIsolation.ReadUncommitted;
+        (entry.ErrorCode, var found) =
+            await partition!.FindOffsetAsync(asked.Timestamp, isolation, request.TimeoutMs).ConfigureAwait(false);
+        entry.Timestamp = found.TimestampMs;
+        entry.Offset = found.Offset;
+        if (version >= LeaderEpochVersionMin)
+        {
+            entry.LeaderEpoch = found.LeaderEpoch;
+        }
+    }
+
+    private static ErrorCode Check(
+        Partition partition, ListOffsetsRequest.ListOffsetsPartition asked, ListOffsetsRequest request, short version)
+    {
         var error = partition.CheckLeaderEpoch(asked.CurrentLeaderEpoch);
         if (error != ErrorCode.None)
         {
@@ -73,18 +101,7 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas)
             return version >= NotAvailableVersionMin ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable;
         }
 
-        var isolation = request.ReplicaId >= 0 ? ReadIsolation.Follower
-            : request.IsolationLevel == ReadCommitted ? ReadIsolation.ReadCommitted
-            : ReadIsolation.ReadUncommitted;
-        error = partition.FindOffset(asked.Timestamp, isolation, out var found);
-        entry.Timestamp = found.TimestampMs;
-        entry.Offset = found.Offset;
-        if (version >= LeaderEpochVersionMin)
-        {
-            entry.LeaderEpoch = found.LeaderEpoch;
-        }
-
-        return error;
+        return ErrorCode.None;
     }
 
     private static bool IsKnownInVersion(long timestamp, short version) => timestamp switch

@@ -57,7 +57,7 @@ internal sealed partial class LedSharePartition
         if (answer.Error == ErrorCode.None && stored.StartOffset == ShareState.NoOffset)
         {
             // Stored before anything is delivered: the next leader's "latest" would lie behind those records.
-            var error = ChooseStartOffset(out var startOffset);
+            var (error, startOffset) = await ChooseStartOffsetAsync().ConfigureAwait(false);
             stored = stored with { StartOffset = startOffset, FinishedCount = 0 };
             answer = error == ErrorCode.None
                 ? await _store.WriteAsync(Key, stored).ConfigureAwait(false)
@@ -83,15 +83,14 @@ internal sealed partial class LedSharePartition
         }
     }
 
-    private ErrorCode ChooseStartOffset(out long offset)
+    private async Task<(ErrorCode Error, long Offset)> ChooseStartOffsetAsync()
     {
         // Taken first: a record that comes during the search is not passed over.
         var end = LogEndOffset;
         var sinceMs = NowMs - (long?)_settings.StartsBack?.TotalMilliseconds;
         var query = sinceMs <= 0 ? OffsetQueries.Earliest : sinceMs ?? OffsetQueries.Latest;
-        var error = _partition.FindOffset(query, Isolation, out var found);
-        offset = found.Offset < 0 ? end : Math.Min(found.Offset, end);
-        return error;
+        var (error, found) = await _partition.FindOffsetAsync(query, Isolation).ConfigureAwait(false);
+        return (error, found.Offset < 0 ? end : Math.Min(found.Offset, end));
     }
 
     private void StartWrites(SharePartition state)

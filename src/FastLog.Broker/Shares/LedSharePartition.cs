@@ -36,6 +36,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     private long _timerAtMs = long.MaxValue;
     private long _upkeepAtMs;
     private bool _isWatchingLog;
+    private bool _isWatchingStore;
 
     /// <summary>Makes one that is not loaded yet: see <see cref="ConfirmAsync"/>.</summary>
     public LedSharePartition(
@@ -236,7 +237,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
                 _state.Follow(Rules);
                 DropReader();
                 _partition.RemoveWaiter(this);
-                _isWatchingLog = false;
+                _isWatchingLog = _isWatchingStore = false;
             }
         }
 
@@ -267,7 +268,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 
     private void WakeFetch(SharePartition state)
     {
-        if (_fetches.Count == 0)
+        if (_fetches.Count == 0 || IsWaitingForStore())
         {
             return;
         }
@@ -295,11 +296,28 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         }
     }
 
+    // A fetch that was woken meanwhile would find nothing, again and again.
+    private bool IsWaitingForStore()
+    {
+        if (!_isWatchingStore && _reader is { AwaitedDownload: > 0 and var download })
+        {
+            _reader.AwaitedDownload = 0;
+            _isWatchingStore = _partition.TryWaitForDownload(this, download);
+        }
+
+        return _isWatchingStore;
+    }
+
     private void OnLogChanged()
     {
         lock (_gate)
         {
-            _isWatchingLog = false;
+            if (_isWatchingStore)
+            {
+                _partition.RemoveWaiter(this);
+            }
+
+            _isWatchingLog = _isWatchingStore = false;
             Settle();
         }
     }

@@ -29,6 +29,9 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
     /// <summary>Why the last <see cref="Find"/> could not read the log; None when it could.</summary>
     public ErrorCode Error { get; private set; }
 
+    /// <summary>Above 0 when the last read gave nothing for lack of a download from the object store.</summary>
+    public long AwaitedDownload { get; set; }
+
     private RecordBatchView Found => new(_bytes.WrittenSpan[_batches[_found].Position..]);
 
     public LogBatch? Find(long offset)
@@ -110,6 +113,7 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
             var read = partition.Read(offset, ReadBytesMax, isolation, atLeastOneBatch: true);
             // Retention has passed the offset just now, and the next look tells so.
             Error = read.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.None : read.Error;
+            AwaitedDownload = read.AwaitedDownload;
             read.CopyTo(_bytes.GetSpan(read.SizeInBytes));
             _bytes.Advance(read.SizeInBytes);
             Index([.. read.Aborted]);

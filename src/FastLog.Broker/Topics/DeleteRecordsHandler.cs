@@ -66,7 +66,7 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
         }
 
         var start = asked.Offset == HighWatermark ? partition.HighWatermark : asked.Offset;
-        entry.ErrorCode = partition.DeleteRecordsBefore(start);
+        entry.ErrorCode = await partition.DeleteRecordsAsync(start).ConfigureAwait(false);
         if (entry.ErrorCode != ErrorCode.None)
         {
             return;

@@ -1,4 +1,5 @@
 using FastLog.Cluster.Node.Lifecycle;
+using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -77,6 +78,12 @@ internal sealed class BrokerRole : IAsyncDisposable
     {
         _membership.Start();
         await _membership.WaitForAsync(rules => rules.IsCaughtUp, cancellation).ConfigureAwait(false);
+        if (_parts.Tiering is null && Image.Topics.FirstOrDefault(topic => topic.Remote is not null) is { } tiered)
+        {
+            throw new IOException(
+                $"topic {tiered.Name} is tiered, so this broker needs {TieringConfig.UrlKey} as the others have it");
+        }
+
         foreach (var directory in _parts.Directories.Opened)
         {
             directory.BrokerEpoch = Epoch;
@@ -223,7 +230,8 @@ internal sealed class BrokerRole : IAsyncDisposable
         }
 
         SupportedFeature[] own = [FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Schemas];
-        foreach (var supported in FeatureLevels.Supported.Concat(own))
+        SupportedFeature[] store = _parts.Tiering is null ? [] : [FeatureLevels.RemoteStore];
+        foreach (var supported in FeatureLevels.Supported.Concat(own).Concat(store))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

@@ -12,6 +12,7 @@ using FastLog.Raft;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Repair;
+using FastLog.Replication.Tiering;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -112,6 +113,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     /// <summary>What looks for damage in them; null on a node that is no broker.</summary>
     public Scrubber? Scrubber => _parts.Replication?.Scrubber;
+
+    /// <summary>What keeps their history in the object store; null on a node that has none.</summary>
+    public RemoteLogManager? Tiering => _parts.Tiering;
 
     /// <summary>The metadata quorum.</summary>
     public IMetadataQuorum Quorum => _parts.Quorum;
@@ -216,6 +220,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
             _parts.Maintenance.Start(() => Config, _time);
             Scrubber!.Start();
             Repairs!.Start();
+            Tiering?.Start();
             _parts.Cleaner.Start(ConfigFollower.OptionsOf(Config.Cleaner));
         }
 
@@ -371,6 +376,11 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         }
 
         await _parts.Moves.DisposeAsync().ConfigureAwait(false);
+        if (Tiering is { } tiering)
+        {
+            await tiering.DisposeAsync().ConfigureAwait(false);
+        }
+
         if (_parts.Replication is { } replication)
         {
             await replication.DisposeAsync().ConfigureAwait(false);

@@ -9,7 +9,9 @@ using FastLog.Metadata.Images;
 using FastLog.Raft;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Tiering;
 using FastLog.Storage;
+using FastLog.Tiering.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster;
@@ -36,6 +38,9 @@ internal sealed class NodeParts
 
     /// <summary>Replicates what this broker hosts; null on a node that is no broker.</summary>
     public required BrokerReplication? Replication { get; init; }
+
+    /// <summary>Keeps history in the object store; null on a node that has none, or is no broker.</summary>
+    public required RemoteLogManager? Tiering { get; init; }
 
     /// <summary>Moves replicas between the log directories.</summary>
     public required ReplicaMoves Moves { get; init; }
@@ -66,6 +71,7 @@ internal sealed class NodeParts
         TimeProvider time)
     {
         var live = new LiveBrokerConfig(config);
+        var objects = config.IsBroker ? ObjectStores.Open(config.Tiering, files) : null;
         var opened = directories.Opened;
         var store = new ReplicaStore(
             opened,
@@ -107,6 +113,9 @@ internal sealed class NodeParts
         var apis = new ControllerApis(controller);
         var channel = new ControllerChannel(config.NodeId, quorum, apis, network, time);
         metadata.LeaderChanged += _ => channel.OnLeaderChanged();
+        var replication = config.IsBroker
+            ? new BrokerReplication(config.NodeId, replicationConfig, replicas, channel, time, loggers)
+            : null;
         return new NodeParts
         {
             Config = live,
@@ -115,9 +124,15 @@ internal sealed class NodeParts
             Quorum = quorum,
             Controller = controller,
             Replicas = replicas,
-            Replication = config.IsBroker
-                ? new BrokerReplication(config.NodeId, replicationConfig, replicas, channel, time, loggers)
-                : null,
+            Replication = replication,
+            Tiering = objects is null ? null : new RemoteLogManager(
+                replication!.Replicator.Context,
+                replicas,
+                metadata,
+                channel,
+                objects,
+                () => live.In(metadata.Current).Tiering,
+                loggers.CreateLogger<RemoteLogManager>()),
             Moves = moves,
             Cleaner = cleaner,
             Maintenance = new NodeMaintenance(opened, replicas, loggers.CreateLogger<NodeMaintenance>()),

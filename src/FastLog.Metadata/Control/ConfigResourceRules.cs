@@ -45,7 +45,8 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
             ConfigResourceType.Topic => TopicConfig.Validate(
                 config.In(image).Values,
                 values.ToDictionary(pair => pair.Key, pair => (string?)pair.Value, StringComparer.Ordinal))
-                ?? (SchemaValidation.IsAskedBy(Current) ? null : WhyNoSchemaValidation(image, values)),
+                ?? (SchemaValidation.IsAskedBy(Current) ? null : WhyNoSchemaValidation(image, values))
+                ?? ControllerState.WhyNoTiering(image, resource.Name, values),
             ConfigResourceType.Group => GroupConfig.Validate(config.In(image).Values, values),
             _ => ClientMetricsConfig.Validate(values),
         };

@@ -1,3 +1,4 @@
+using FastLog.Metadata.Images;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Control;
@@ -79,13 +80,17 @@ public sealed class ControllerApis(Controller controller)
         return outcome.Result ?? new AlterPartitionResponse { ErrorCode = outcome.Error };
     }
 
-    /// <summary>A broker tells in which of its directories replicas lie.</summary>
+    /// <summary>A broker tells in which of its directories replicas lie, or what lies in the object store.</summary>
     /// <param name="request">The directories.</param>
     public async ValueTask<AssignReplicasToDirsResponse> AssignReplicasToDirsAsync(AssignReplicasToDirsRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
+        var change = request.RemoteChange.IsEmpty ? null : MetadataCodec.Decode(request.RemoteChange);
         var outcome = await Controller.DecideAsync(
-            (image, _) => State.AssignReplicasToDirs(image, request), isAtomic: false).ConfigureAwait(false);
+            (image, _) => change is null
+                ? State.AssignReplicasToDirs(image, request)
+                : ControllerState.ChangeRemote(image, request, change),
+            isAtomic: false).ConfigureAwait(false);
         return outcome.Result ?? new AssignReplicasToDirsResponse { ErrorCode = outcome.Error };
     }
 

@@ -36,9 +36,10 @@ public sealed partial class ControllerState
                 continue;
             }
             var changes = new List<ConfigRecord>();
+            Dictionary<string, string> after = [];
             var refusal = count > 1
                 ? new Refusal(ErrorCode.InvalidRequest, "Each resource must appear at most once.")
-                : TryAlter(image, alteration, changes);
+                : TryAlter(image, alteration, changes, out after);
             var addedChars = changes.Sum(change => (long)(change.Value?.Length ?? 0));
             if (refusal is null
                 && (records.Count + changes.Count > ConfigsPerRequestMax || textChars + addedChars > ConfigTextCharsPerRequestMax))
@@ -50,6 +51,10 @@ public sealed partial class ControllerState
                 textChars += addedChars;
                 records.AddRange(changes.Select(RecordVersions.Versioned));
                 AddEndOfEligibility(records, image, alteration.Resource, changes);
+                if (alteration.Resource is { Type: ConfigResourceType.Topic, Name: var topic })
+                {
+                    FollowTiering(records, image, topic, image.FindTopic(topic)!.Id, after);
+                }
             }
             results.Add(new ConfigAlterationResult(
                 alteration.Resource, refusal?.Error ?? ErrorCode.None, refusal?.Message));
@@ -72,11 +77,12 @@ public sealed partial class ControllerState
         return new ConfigAlterationResult(alteration.Resource, refusal?.Error ?? ErrorCode.None, refusal?.Message);
     }
 
-    private Refusal? TryAlter(MetadataImage image, ConfigAlteration alteration, List<ConfigRecord> changes)
+    private Refusal? TryAlter(
+        MetadataImage image, ConfigAlteration alteration, List<ConfigRecord> changes, out Dictionary<string, string> after)
     {
         var resource = alteration.Resource;
         var rules = new ConfigResourceRules(_options.Config, image, resource);
-        if ((Resolve(rules, alteration, out var after) ?? CheckMinIsr(image, resource, after)) is { } refusal)
+        if ((Resolve(rules, alteration, out after) ?? CheckMinIsr(image, resource, after)) is { } refusal)
         {
             return refusal;
         }

@@ -78,6 +78,7 @@ public sealed partial class ControllerState
             records.Add(TopicConfig(topic.Name, name, value));
         }
         AddPartitionRecords(records, image, directories, id, firstIndex: 0, replicas);
+        FollowTiering(records, image, topic.Name, id, overrides);
         made = new CreateTopicResult
         {
             Name = topic.Name,
@@ -117,7 +118,8 @@ public sealed partial class ControllerState
             return new Refusal(
                 ErrorCode.InvalidConfig, "Null value not supported for topic configs: " + string.Join(',', nulls));
         }
-        return overrides.Count > 0 && _options.CheckTopicConfigs(image, overrides) is { } fault
+        return overrides.Count > 0
+            && (_options.CheckTopicConfigs(image, overrides) ?? WhyNoTiering(image, topic.Name, overrides)) is { } fault
             ? new Refusal(ErrorCode.InvalidConfig, fault)
             : null;
     }

@@ -33,6 +33,7 @@ public sealed partial class ControllerState
                 continue;
             }
             Invariant.Check(found is not null, "a topic that passed the checks exists");
+            RetireFolder(records, image, found.Id);
             records.Add(RecordVersions.Versioned(new RemoveTopicRecord { TopicId = found.Id }));
             results.Add(new DeleteTopicResult(found.Name, found.Id, ErrorCode.None, null));
         }

@@ -70,6 +70,9 @@ public sealed partial class ControllerState
         return FindUnsupported($"Local controller {controllerId}", FeatureLevels.Supported, update)
             ?? FindUnsupportedByBroker(image, update)
             ?? FindWrongDirection(current, update)
+            ?? (update is { Name: FeatureLevels.TieredStorageVersion, Level: 0 } && image.ClusterFolder is not null
+                ? "A topic has been tiered, so the metadata has records that need this level."
+                : null)
             ?? (update.Name == FeatureLevels.MetadataVersion && update.Level < current && update.Level < FeatureLevels.OldestEqualMetadataVersion
                 ? FindMetadataLoss(update.Type)
                 : null);

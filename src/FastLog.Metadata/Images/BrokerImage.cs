@@ -68,6 +68,9 @@ public sealed record BrokerImage
     /// <summary>Whether it announces <see cref="FeatureLevels.Schemas"/>.</summary>
     public bool KnowsSchemas => Features.Any(one => one.Name == FeatureLevels.Schemas.Name);
 
+    /// <summary>Whether it has an object store for tiered topics.</summary>
+    public bool HasRemoteStore => Features.Any(one => one.Name == FeatureLevels.RemoteStore.Name);
+
     /// <summary>Ids of its log directories that are online.</summary>
     public IReadOnlyList<Guid> LogDirectoryIds { get; init; } = [];
 

@@ -33,6 +33,12 @@ public static class FeatureLevels
     /// <summary>Name of the feature that stands for streams groups (KIP-1071).</summary>
     public const string StreamsVersion = "streams.version";
 
+    /// <summary>
+    /// Name of the feature that stands for the records of tiered storage. The first tiered topic raises it, and from
+    /// then on neither Kafka nor an older FastLog can join.
+    /// </summary>
+    public const string TieredStorageVersion = "fastlog.tiered.storage.version";
+
     /// <summary>metadata.version 29 is what Kafka calls 4.2-IV1.</summary>
     public const short NewestMetadataVersion = 29;
 
@@ -82,6 +88,7 @@ public static class FeatureLevels
         new(KRaftVersion, 0, 1),
         new(ShareVersion, 0, 1),
         new(StreamsVersion, 0, 1),
+        new(TieredStorageVersion, 0, 1),
         new(MetadataVersion, OldestMetadataVersion, NewestMetadataVersion),
     ];
 
@@ -102,6 +109,9 @@ public static class FeatureLevels
     /// changes of other brokers' registries. No cluster has a level of it.
     /// </summary>
     public static SupportedFeature Schemas { get; } = new("fastlog.schemas", 0, 1);
+
+    /// <summary>What a broker announces beside them when it has an object store. No cluster has a level of it.</summary>
+    public static SupportedFeature RemoteStore { get; } = new("fastlog.remote.store", 0, 1);
 
     /// <summary>
     /// Whether share groups are kept in Kafka's records. The level alone does not tell: if an older FastLog raised it,

@@ -35,6 +35,7 @@ public static class ImageRecords
         }
 
         Add(records, kept.Where(record => record is not ClientQuotaRecord));
+        Add(records, RemoteRecords.Of(image));
         return records;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -20,6 +21,8 @@ public sealed class MetadataDraft
     private Dictionary<ConfigResource, IReadOnlyDictionary<string, string>>? _configs;
     private SortedDictionary<int, ControllerImage>? _controllers;
     private Dictionary<string, IMetadataRecord>? _kept;
+    private RemoteFolder? _clusterFolder;
+    private ImmutableList<RemoteFolder> _retiredFolders;
     private long _nextProducerId;
     private long _lastOffset;
     private int _lastEpoch;
@@ -30,6 +33,7 @@ public sealed class MetadataDraft
     {
         ArgumentNullException.ThrowIfNull(before);
         _before = before;
+        (_clusterFolder, _retiredFolders) = (before.ClusterFolder, before.RetiredFolders);
         _nextProducerId = before.NextProducerId;
         _lastOffset = before.LastOffset;
         _lastEpoch = before.LastEpoch;
@@ -97,6 +101,13 @@ public sealed class MetadataDraft
             case ClearElrRecord cleared:
                 Apply(cleared);
                 break;
+            case RemoteFolderRecord folder:
+                Apply(folder);
+                break;
+            case RemoteLogRecord log:
+                var tiered = FindTopic(log.TopicId);
+                tiered.Remote = RemoteRecords.Apply(tiered.Remote, log);
+                break;
             case var kept when KeptRecords.Covers(kept):
                 KeptRecords.Apply(kept, _kept ??= new(_before.Kept, StringComparer.Ordinal));
                 break;
@@ -121,6 +132,8 @@ public sealed class MetadataDraft
         {
             Controllers = _controllers is null ? _before.Controllers : [.. _controllers.Values],
             Kept = _kept ?? _before.Kept,
+            ClusterFolder = _clusterFolder,
+            RetiredFolders = _retiredFolders,
         };
         return new MetadataDelta(
             _before,
@@ -183,6 +196,23 @@ public sealed class MetadataDraft
         var draft = FindTopic(record.TopicId);
         _topics[record.TopicId] = null;
         _topicsByName.Remove(draft.Name);
+    }
+
+    private void Apply(RemoteFolderRecord record)
+    {
+        var (folder, state) = (new RemoteFolder(record.FolderId, record.Name), (RemoteFolderState)record.State);
+        if (record.TopicId != Guid.Empty)
+        {
+            FindTopic(record.TopicId).Remote = state == RemoteFolderState.InUse ? new RemoteTopic(folder) : null;
+        }
+        else if (state == RemoteFolderState.InUse)
+        {
+            _clusterFolder = folder;
+        }
+
+        _retiredFolders = state == RemoteFolderState.Retired
+            ? _retiredFolders.Add(folder)
+            : _retiredFolders.RemoveAll(retired => retired.Id == folder.Id);
     }
 
     private void Apply(ClearElrRecord record)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using FastLog.Protocol;
 
@@ -61,6 +62,12 @@ public sealed class MetadataImage
 
     /// <summary>The first producer id that nobody has been given yet.</summary>
     public long NextProducerId { get; }
+
+    /// <summary>The folder of the object store that describes the cluster; null until a topic is tiered.</summary>
+    public RemoteFolder? ClusterFolder { get; init; }
+
+    /// <summary>Folders of the object store that no topic uses any more, until they are empty.</summary>
+    public ImmutableList<RemoteFolder> RetiredFolders { get; init; } = [];
 
     /// <summary>Records about who may do what, by what they are about. Another object only when one has changed.</summary>
     internal IReadOnlyDictionary<string, IMetadataRecord> Kept { get; init; } = KeptRecords.None;

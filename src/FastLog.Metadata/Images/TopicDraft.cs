@@ -25,11 +25,14 @@ internal sealed class TopicDraft
         Id = image.Id;
         _partitions = [.. image.Partitions];
         _overrides = image.Overrides;
+        Remote = image.Remote;
     }
 
     public string Name { get; }
 
     public Guid Id { get; }
+
+    public RemoteTopic? Remote { get; set; }
 
     public void Apply(PartitionRecord record)
     {
@@ -85,5 +88,5 @@ internal sealed class TopicDraft
     }
 
     public TopicImage ToImage() =>
-        new(Name, Id, [.. _partitions], _overrides.Count == 0 ? TopicImage.NoOverrides : _overrides);
+        new(Name, Id, [.. _partitions], _overrides.Count == 0 ? TopicImage.NoOverrides : _overrides) { Remote = Remote };
 }

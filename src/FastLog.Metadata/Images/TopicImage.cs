@@ -40,6 +40,9 @@ public sealed class TopicImage
     /// <summary>Configuration set on the topic itself: Kafka's topic-level names, values as text.</summary>
     public IReadOnlyDictionary<string, string> Overrides { get; }
 
+    /// <summary>What it has in the object store; null unless it is tiered.</summary>
+    public RemoteTopic? Remote { get; init; }
+
     /// <summary>Whether clients may not write to it.</summary>
     public bool IsInternal { get; }
 

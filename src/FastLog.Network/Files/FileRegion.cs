@@ -55,6 +55,15 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     public static FileRegion Rent(SafeFileHandle handle, long offset, int sizeInBytes, IDisposable? lease = null)
     {
         ArgumentNullException.ThrowIfNull(handle);
+        return Take(handle, offset, sizeInBytes, lease);
+    }
+
+    /// <summary>Takes a region that is in no file: all of it is read through its lease.</summary>
+    public static FileRegion OfMemory(long offset, int sizeInBytes, IDisposable lease, UnwrittenReader read) =>
+        Take(handle: null, offset, sizeInBytes, lease).WithUnwritten(0, read);
+
+    private static FileRegion Take(SafeFileHandle? handle, long offset, int sizeInBytes, IDisposable? lease)
+    {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfNegative(sizeInBytes);
         FileRegion region = Free.TryPop(out FileRegion? free) ? free : new FileRegion();

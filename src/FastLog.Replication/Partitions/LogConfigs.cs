@@ -7,7 +7,19 @@ namespace FastLog.Replication.Partitions;
 /// <summary>A topic's settings in the words of storage.</summary>
 internal static class LogConfigs
 {
-    public static LogConfig From(TopicSettings settings) => new()
+    /// <summary>The log of a tiered topic keeps to the local retention; its leader sees to the total one.</summary>
+    public static LogConfig From(TopicSettings settings, bool isTiered) => !isTiered
+        ? From(settings)
+        : From(settings) with
+        {
+            IsTiered = true,
+            IsDeleted = true,
+            IsCompacted = false,
+            RetentionMs = settings.LocalRetentionMs,
+            RetentionBytes = settings.LocalRetentionBytes,
+        };
+
+    private static LogConfig From(TopicSettings settings) => new()
     {
         SegmentBytes = settings.SegmentBytes,
         SegmentMs = settings.SegmentMs,

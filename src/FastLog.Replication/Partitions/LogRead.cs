@@ -1,6 +1,7 @@
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Storage;
+using FastLog.Tiering.Reading;
 
 namespace FastLog.Replication.Partitions;
 
@@ -13,16 +14,27 @@ public readonly struct LogRead
 {
     private readonly ReadResult _found;
     private readonly AbortedTransaction[]? _aborted;
+    private readonly DownloadedChunk? _chunk;
+    private readonly bool _isSentFromChunk;
+    private readonly ErrorCode _refusal;
 
     internal LogRead(in ReadResult found, long endOffset, AbortedTransaction[]? aborted = null) =>
         (_found, EndOffset, _aborted) = (found, endOffset, aborted);
+
+    internal LogRead(in RemoteRead read, long endOffset, bool isSentFromChunk)
+        : this(
+            new ReadResult { Position = read.Position, SizeInBytes = read.SizeInBytes, NextOffset = read.NextOffset },
+            endOffset,
+            read.Aborted?.ToArray()) => (_chunk, _isSentFromChunk) = (read.Chunk, isSentFromChunk);
+
+    internal LogRead(ErrorCode refusal, long endOffset) => (_refusal, EndOffset) = (refusal, endOffset);
 
     internal bool IsDamaged => _found.Status == ReadStatus.Corrupt;
 
     /// <summary>None, or why the log cannot be read there.</summary>
     public ErrorCode Error => _found.Status switch
     {
-        ReadStatus.Ok => ErrorCode.None,
+        ReadStatus.Ok => _refusal,
         ReadStatus.OutOfRange => ErrorCode.OffsetOutOfRange,
         // Clients ask again after KAFKA_STORAGE_ERROR, and hand CORRUPT_MESSAGE to the application.
         ReadStatus.Corrupt when !IsUnderRepair => ErrorCode.CorruptMessage,
@@ -34,6 +46,10 @@ public readonly struct LogRead
 
     /// <summary>Bytes of batches; 0 for "not yet": <see cref="Partition.TryWaitForRecords"/> tells of more.</summary>
     public int SizeInBytes => _found.SizeInBytes;
+
+    /// <summary>Above 0 when the batches are on their way from the object store: see
+    /// <see cref="Partition.TryWaitForDownload"/>.</summary>
+    public long AwaitedDownload { get; internal init; }
 
     /// <summary>Where the next read goes on.</summary>
     public long NextOffset => _found.NextOffset;
@@ -55,7 +71,12 @@ public readonly struct LogRead
             return RecordsField.Empty;
         }
 
-        if (_found.Lease!.File.Handle is { } handle)
+        if (_isSentFromChunk)
+        {
+            return new RecordsField(FileRegion.OfMemory(_found.Position, SizeInBytes, _chunk!, ReadChunk));
+        }
+
+        if (_found.Lease?.File.Handle is { } handle)
         {
             return new RecordsField(FileRegion.Rent(handle, _found.Position, SizeInBytes, _found.Lease).WithUnwritten(
                 _found.Lease.WrittenEnd,
@@ -70,8 +91,19 @@ public readonly struct LogRead
 
     /// <summary>Copies the batches to memory that has room for them, and ends the lease.</summary>
     /// <exception cref="IOException">The disk failed, or a cut took the bytes away meanwhile.</exception>
-    public void CopyTo(Span<byte> destination) => _found.ReadInto(destination);
+    public void CopyTo(Span<byte> destination)
+    {
+        using var chunk = _chunk;
+        chunk?.Bytes.Span.Slice((int)_found.Position, SizeInBytes).CopyTo(destination);
+        _found.ReadInto(destination);
+    }
 
     /// <summary>Ends the lease on batches that are not wanted after all.</summary>
-    public void Release() => _found.Lease?.Dispose();
+    public void Release() => ((IDisposable?)_chunk ?? _found.Lease)?.Dispose();
+
+    private static int ReadChunk(IDisposable chunk, long position, Span<byte> buffer)
+    {
+        ((DownloadedChunk)chunk).Bytes.Span.Slice((int)position, buffer.Length).CopyTo(buffer);
+        return buffer.Length;
+    }
 }

@@ -1,6 +1,7 @@
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
+using FastLog.Tiering;
 
 namespace FastLog.Replication.Partitions;
 
@@ -27,7 +28,9 @@ public sealed partial class Partition
     /// comes even if it is larger than wanted. Allocates only to name aborted transactions.</summary>
     public LogRead Read(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {
-        var read = ReadLog(offset, bytesMax, isolation, atLeastOneBatch);
+        var read = Replica.Remote is null
+            ? ReadLog(offset, bytesMax, isolation, atLeastOneBatch)
+            : ReadTiered(offset, bytesMax, isolation, atLeastOneBatch);
         return read.IsDamaged && Log.Damage is { HasOtherCopies: true, IsBeyondRepair: false }
             ? read with { IsUnderRepair = true }
             : read;
@@ -46,14 +49,31 @@ public sealed partial class Partition
     /// <returns>None, or why the log cannot tell. A record that the reader does not see yet is not found.</returns>
     public ErrorCode FindOffset(long timestampMs, ReadIsolation isolation, out TimestampedOffset found)
     {
-        var (start, end) = (LogStartOffset, EndOffsetFor(isolation));
+        var (remote, end) = (Replica.Remote, EndOffsetFor(isolation));
         try
         {
+            if (timestampMs == OffsetQueries.MaxTimestamp && remote is { Segments.IsEmpty: false }
+                && remote.Segments.Max(segment => segment.MaxTimestampMs) is var uploadedMs
+                && uploadedMs >= Math.Max(0, Log.MaxTimestampMs))
+            {
+                timestampMs = uploadedMs;
+            }
+
+            if (timestampMs >= 0 && remote is not null)
+            {
+                var error = FindTieredTime(timestampMs, out found);
+                found = IfSeen(found);
+                return error;
+            }
+
             found = timestampMs switch
             {
                 OffsetQueries.Latest => new(end, -1, LeaderEpoch),
-                OffsetQueries.Earliest or OffsetQueries.EarliestLocal => new(start, -1, Log.EpochOf(start)),
-                // Nothing is ever tiered here.
+                OffsetQueries.Earliest => At(LogStartOffset),
+                OffsetQueries.EarliestLocal => At(Replica.LocalStartOffset),
+                OffsetQueries.LatestTiered when remote is { Segments.IsEmpty: false } => At(remote.EndOffset - 1),
+                OffsetQueries.EarliestPendingUpload when remote is not null =>
+                    At(Math.Max(remote.EndOffset, LogStartOffset)),
                 OffsetQueries.LatestTiered or OffsetQueries.EarliestPendingUpload => TimestampedOffset.None,
                 OffsetQueries.MaxTimestamp => IfSeen(Log.MaxTimestampOffset()),
                 _ => IfSeen(Log.OffsetForTimestamp(timestampMs)),
@@ -65,6 +85,8 @@ public sealed partial class Partition
             found = TimestampedOffset.None;
             return e is RecordFormatException ? ErrorCode.CorruptMessage : ErrorCode.KafkaStorageError;
         }
+
+        TimestampedOffset At(long offset) => new(offset, -1, Replica.EpochOf(offset));
 
         TimestampedOffset IfSeen(TimestampedOffset record) => record.Offset < end ? record : TimestampedOffset.None;
     }
@@ -78,8 +100,14 @@ public sealed partial class Partition
             : ErrorCode.UnknownLeaderEpoch;
     }
 
-    /// <summary>Where a leader epoch ended in this log.</summary>
-    public EpochEndOffset EndOffsetForEpoch(int epoch) => Log.EndOffsetForEpoch(epoch);
+    /// <summary>Where a leader epoch ended, on either tier.</summary>
+    public EpochEndOffset EndOffsetForEpoch(int epoch)
+    {
+        var local = Log.EndOffsetForEpoch(epoch);
+        return Replica.Remote is { } remote && local.Epoch >= 0 && Log.EpochOf(local.EndOffset - 1) < 0
+            ? RemoteRules.EndOffsetForEpoch(remote, epoch, local)
+            : local;
+    }
 
     /// <summary>The idempotent producers that the log knows.</summary>
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();

@@ -103,14 +103,9 @@ public sealed partial class Partition
     /// <returns>None, or why nothing is deleted.</returns>
     public ErrorCode DeleteRecordsBefore(long offset)
     {
-        if (!Log.Config.IsDeleted)
+        if (WhyNotDeleted(offset) is not ErrorCode.None and var refusal)
         {
-            return ErrorCode.PolicyViolation;
-        }
-
-        if (offset < 0 || offset > HighWatermark)
-        {
-            return ErrorCode.OffsetOutOfRange;
+            return refusal;
         }
 
         try
@@ -123,6 +118,11 @@ public sealed partial class Partition
             return ErrorCode.KafkaStorageError;
         }
     }
+
+    private ErrorCode WhyNotDeleted(long offset) =>
+        !(Log.Config.IsTiered ? Settings.IsDeleted : Log.Config.IsDeleted) ? ErrorCode.PolicyViolation
+        : offset < 0 || offset > HighWatermark ? ErrorCode.OffsetOutOfRange
+        : ErrorCode.None;
 
     private sealed class AwaitedWrite(BackgroundWork background) : PendingWrite
     {

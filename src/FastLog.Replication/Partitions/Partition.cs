@@ -105,7 +105,7 @@ public sealed partial class Partition : ILogListener
     public bool HasCommittedEpoch => Followers?.HasCommittedEpoch ?? true;
 
     /// <summary>Offset of the first record that is kept.</summary>
-    public long LogStartOffset => Log.LogStartOffset;
+    public long LogStartOffset => Replica.LogStartOffset;
 
     /// <summary>The lowest start of the logs of all replicas that are alive: what is below is gone
     /// everywhere.</summary>
@@ -175,7 +175,7 @@ public sealed partial class Partition : ILogListener
     /// names the partition twice is registered twice.</returns>
     public int RemoveWaiter(IOffsetWaiter w) =>
         _durableWaiters.Remove(w) + _highWatermarkWaiters.Remove(w) + _lastStableWaiters.Remove(w)
-        + (Followers?.RemoveWaiter(w) ?? 0);
+        + (Followers?.RemoveWaiter(w) ?? 0) + (Volatile.Read(ref _downloadWaiters)?.Remove(w) ?? 0);
 
     /// <inheritdoc/>
     public override string ToString() => Replica.ToString();
@@ -256,6 +256,7 @@ public sealed partial class Partition : ILogListener
         _durableWaiters.Fail(reason);
         _highWatermarkWaiters.Fail(reason);
         _lastStableWaiters.Fail(reason);
+        Volatile.Read(ref _downloadWaiters)?.Fail(reason);
         Followers?.Fail(reason);
     }
 

@@ -10,7 +10,7 @@ namespace FastLog.Replication.Partitions;
 /// <see cref="Partition"/> over it, which clients read and write; one that is led elsewhere gets its records from the
 /// leader (<see cref="FollowerReplica"/>).
 /// </summary>
-public sealed class Replica
+public sealed partial class Replica
 {
     private PartitionImage _image;
     private TopicSettings _settings;

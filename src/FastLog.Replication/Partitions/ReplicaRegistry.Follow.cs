@@ -242,12 +242,14 @@ public sealed partial class ReplicaRegistry
             return;
         }
 
-        var config = LogConfigs.From(settings);
+        var config = LogConfigs.From(settings, isTiered: topic.Remote is not null);
+        var isReconfigured = before?.Overrides != topic.Overrides || before.Remote?.Folder != topic.Remote?.Folder;
         List<TopicPartition> reassigned = [];
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
             var image = topic.FindPartition(index)!;
             var existing = replicas.Find(index);
+            existing?.Update(topic.Remote?.LogOf(index));
             if (!image.HasReplica(_nodeId))
             {
                 replicas.Set(index, null);
@@ -267,10 +269,10 @@ public sealed partial class ReplicaRegistry
             {
                 pending.Add(new PendingReplica(topic, index, image, replicas, settings, config));
             }
-            else if (before?.Overrides != topic.Overrides || !ReferenceEquals(existing.Image, image))
+            else if (isReconfigured || !ReferenceEquals(existing.Image, image))
             {
                 // A change of one partition is no news for the thousands beside it.
-                if (before?.Overrides != topic.Overrides)
+                if (isReconfigured)
                 {
                     existing.Update(settings, config);
                 }
@@ -306,8 +308,35 @@ public sealed partial class ReplicaRegistry
             // epoch, another broker may have led meanwhile, so what this one knew as the leader does not hold either.
             replica.Log.Fence(replica.Image.LeaderEpoch);
             Release(replica, ErrorCode.NotLeaderOrFollower);
-            replica.Lead(new Partition(replica, _logger, _replication?.Context));
+            replica.Lead(TryFollowStore(replica) ? new Partition(replica, _logger, _replication?.Context) : null);
             replica.Follow(null);
+        }
+    }
+
+    // What is in the store is final, so a leader that lacks it goes on behind it.
+    private bool TryFollowStore(Replica replica)
+    {
+        if (!replica.IsBehindStore())
+        {
+            return true;
+        }
+
+        var (log, end) = (replica.Log, replica.Remote!.EndOffset);
+        _logger.Log(
+            log.LogEndOffset > log.LogStartOffset ? LogLevel.Warning : LogLevel.Information,
+            "{Partition} continues from offset {End}, behind what the object store has; its log ended at {Own}",
+            replica,
+            end,
+            log.LogEndOffset);
+        try
+        {
+            log.TruncateFullyAndStartAt(end);
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        {
+            _logger.LogError("{Partition} stays offline: {Problem}", replica, failure.Message);
+            return false;
         }
     }
 
@@ -321,7 +350,7 @@ public sealed partial class ReplicaRegistry
     {
         if (SettingsOf(cluster, topic) is { } settings && _byId.TryGetValue(topic.Id, out var replicas))
         {
-            var config = LogConfigs.From(settings);
+            var config = LogConfigs.From(settings, isTiered: topic.Remote is not null);
             foreach (var replica in replicas.All)
             {
                 replica.Update(settings, config);

@@ -37,7 +37,11 @@ public sealed partial class ReplicaRegistry
             }
 
             var highWatermark = _store.HighWatermarkOf(replica.Partition);
-            var hosted = new Replica(topic.Name, topic.Id, index, log, image, replica.Settings, highWatermark);
+            var hosted = new Replica(topic.Name, topic.Id, index, log, image, replica.Settings, highWatermark)
+            {
+                Tiering = Tiering,
+            };
+            hosted.Update(topic.Remote?.LogOf(index));
             LeadOrFollow(hosted);
             replica.Replicas.Set(index, hosted);
             return log;

@@ -3,6 +3,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Replication.Tiering;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -138,6 +139,9 @@ public sealed partial class ReplicaRegistry
         Invariant.Check(_image is null, "who replicates is known before the logs are opened");
         _replication = replication;
     }
+
+    /// <summary>The broker's tiered storage, set before <see cref="Open"/>; null when it has none.</summary>
+    internal RemoteLogManager? Tiering { get; set; }
 
     /// <summary>Where the replicas lie.</summary>
     internal IReadOnlyList<LogDirectory> Directories => _store.Directories;

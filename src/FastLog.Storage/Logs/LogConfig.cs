@@ -38,6 +38,9 @@ public sealed record LogConfig
     /// <summary>retention.bytes: bytes kept per partition; -1 unbounded.</summary>
     public long RetentionBytes { get; init; } = -1;
 
+    /// <summary>Retention takes only what lies below <see cref="PartitionLog.TieredEndOffset"/>.</summary>
+    public bool IsTiered { get; init; }
+
     /// <summary>message.timestamp.type: whose clock stamps the records.</summary>
     public TimestampType MessageTimestampType { get; init; } = TimestampType.CreateTime;
 

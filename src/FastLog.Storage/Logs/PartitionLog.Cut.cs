@@ -34,12 +34,14 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Removes everything and goes on at an offset, which may lie anywhere: a follower that was left behind.</summary>
+    /// <param name="offset">Where to go on.</param>
+    /// <param name="producerSnapshot">The producers up to there, as a .snapshot file has them; empty for none.</param>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
-    public void TruncateFullyAndStartAt(long offset)
+    public void TruncateFullyAndStartAt(long offset, ReadOnlyMemory<byte> producerSnapshot = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        RunLocked(() => RestartAt(offset));
+        RunLocked(() => RestartAt(offset, producerSnapshot));
     }
 
     /// <summary>
@@ -133,13 +135,14 @@ public sealed partial class PartitionLog
         return true;
     }
 
-    private void RestartAt(long offset)
+    private void RestartAt(long offset, ReadOnlyMemory<byte> producerSnapshot = default)
     {
         LowerEnds(Math.Min(offset, _segments[0].BaseOffset));
         FinishCut(() =>
         {
             RemoveSnapshots();
             RemoveSegmentsBehind(-1);
+            PlaceProducerSnapshot(offset, producerSnapshot.Span);
             _home.PersistLogStart(Partition, offset);
             Volatile.Write(ref _segments, [_store.Create(offset, Config.Preallocate ? Config.SegmentBytes : 0)]);
             _offsets.RestartAt(offset);

@@ -20,9 +20,11 @@ public sealed partial class PartitionLog
     /// The first record at or beyond the log's start whose timestamp is at or beyond the given one; to the record, also
     /// inside compressed batches.
     /// </summary>
+    /// <param name="timestampMs">The time.</param>
+    /// <param name="firstOffset">Records below it do not count either.</param>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
-    public TimestampedOffset OffsetForTimestamp(long timestampMs) =>
-        OfOneState(segments => FindTimestamp(segments, timestampMs, LogStartOffset));
+    public TimestampedOffset OffsetForTimestamp(long timestampMs, long firstOffset = 0) =>
+        OfOneState(segments => FindTimestamp(segments, timestampMs, Math.Max(firstOffset, LogStartOffset)));
 
     // A batch may begin before the log's start: of its records only those from firstOffset on count.
     private TimestampedOffset FindTimestamp(LogSegment[] segments, long timestampMs, long firstOffset)

@@ -104,6 +104,7 @@ public sealed partial class PartitionLog
     {
         LogConfig config = Config;
         long nowMs = NowMs;
+        highWatermark = config.IsTiered ? Math.Min(highWatermark, Math.Max(TieredEndOffset, LogStartOffset)) : highWatermark;
         long sizeInBytes = SizeInBytes;
         int count = 0;
         int runStart = 0;

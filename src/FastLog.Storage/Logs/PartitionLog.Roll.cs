@@ -9,7 +9,7 @@ public sealed partial class PartitionLog
 
     /// <summary>Starts a new segment unless the active one is empty.</summary>
     /// <exception cref="DiskException">The disk is full (nothing changed) or failed (the directory is offline).</exception>
-    internal void Roll() => RunLocked(() =>
+    public void Roll() => RunLocked(() =>
     {
         if (Segments[^1].SizeInBytes > 0)
             RollAt(LogEndOffset, Config);

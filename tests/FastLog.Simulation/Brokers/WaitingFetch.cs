@@ -109,12 +109,12 @@ internal sealed class WaitingFetch(
     {
         foreach (ref readonly var read in _reads.All)
         {
-            if (read.Partition is not { } partition || read.UpperBound < 0)
+            if (read.Partition is null || read.UpperBound < 0)
             {
                 continue;
             }
 
-            if (!partition.TryWaitForRecords(this, _limits.Isolation, read.UpperBound))
+            if (!read.TryWait(this, _limits.Isolation))
             {
                 return false;
             }

@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using FastLog.Storage;
+
+namespace FastLog.Metadata.Images;
+
+/// <summary>
+/// The part of a partition's log that lies in the object store: segments without gaps or overlaps. It grows at its end
+/// and shrinks at its start, and nothing else ever happens to it. Immutable.
+/// </summary>
+/// <param name="Folder">Where its objects lie.</param>
+public sealed record RemoteLog(RemoteFolder Folder)
+{
+    private static readonly Comparer<RemoteSegment> ByEnd =
+        Comparer<RemoteSegment>.Create((one, other) => one.EndOffset.CompareTo(other.EndOffset));
+
+    /// <summary>Records below it are deleted, on every tier. It may lie inside the first segment.</summary>
+    public long StartOffset { get; private init; }
+
+    /// <summary>All below it is in the store or deleted, so no broker's disk needs it.</summary>
+    public long EndOffset { get; private init; }
+
+    /// <summary>Bytes of all segments.</summary>
+    public long SizeInBytes { get; private init; }
+
+    /// <summary>The segments, oldest first.</summary>
+    public ImmutableList<RemoteSegment> Segments { get; private init; } = [];
+
+    /// <summary>The leader epochs of their records.</summary>
+    public ImmutableArray<EpochEntry> Epochs { get; private init; } = [];
+
+    /// <summary>Index of the first segment that ends behind an offset; the count of segments when none does.</summary>
+    public int IndexOf(long offset) =>
+        Segments.BinarySearch(new RemoteSegment { EndOffset = offset }, ByEnd) is var index && index >= 0
+            ? index + 1
+            : ~index;
+
+    /// <summary>The leader epoch that an offset belongs to; -1 when that is not known.</summary>
+    public int EpochOf(long offset) =>
+        offset < EndOffset ? Epochs.LastOrDefault(entry => entry.StartOffset <= offset, new(-1, 0)).Epoch : -1;
+
+    /// <summary>Whether segments may be added: the first ones anywhere ahead, later ones only at the end.</summary>
+    public bool CanAppend(IReadOnlyList<RemoteSegment> segments)
+    {
+        var end = Segments.IsEmpty && segments.Count > 0 ? Math.Max(EndOffset, segments[0].FirstOffset) : EndOffset;
+        foreach (var segment in segments)
+        {
+            if (segment.FirstOffset != end || segment.EndOffset <= end || segment.SizeInBytes < 0)
+            {
+                return false;
+            }
+
+            end = segment.EndOffset;
+        }
+
+        return true;
+    }
+
+    /// <summary>The log with more segments; see <see cref="CanAppend"/>.</summary>
+    public RemoteLog Append(IReadOnlyList<RemoteSegment> segments, IEnumerable<EpochEntry> epochs)
+    {
+        var known = Epochs;
+        foreach (var entry in epochs)
+        {
+            known = known.IsEmpty || entry.Epoch > known[^1].Epoch ? known.Add(entry) : known;
+        }
+
+        return segments.Count == 0 ? this : this with
+        {
+            StartOffset = Segments.IsEmpty ? segments[0].FirstOffset : StartOffset,
+            EndOffset = segments[^1].EndOffset,
+            SizeInBytes = SizeInBytes + segments.Sum(segment => (long)segment.SizeInBytes),
+            Segments = Segments.AddRange(segments),
+            Epochs = known,
+        };
+    }
+
+    /// <summary>The log without what lies below an offset, which may be beyond its end.</summary>
+    public RemoteLog StartAt(long offset)
+    {
+        if (offset <= StartOffset)
+        {
+            return this;
+        }
+
+        var goneCount = IndexOf(offset);
+        return this with
+        {
+            StartOffset = offset,
+            EndOffset = Math.Max(EndOffset, offset),
+            SizeInBytes = SizeInBytes - Segments.Take(goneCount).Sum(segment => (long)segment.SizeInBytes),
+            Segments = Segments.RemoveRange(0, goneCount),
+            Epochs = offset >= EndOffset
+                ? []
+                : Epochs[Math.Max(0, Epochs.Count(entry => entry.StartOffset <= offset) - 1)..],
+        };
+    }
+}

@@ -1,0 +1,179 @@
+using FastLog.Protocol;
+using FastLog.Records;
+using FastLog.Storage;
+using FastLog.Tiering;
+using FastLog.Tiering.Reading;
+
+namespace FastLog.Replication.Partitions;
+
+/// <content>Records that this broker's disk has no more, and the object store has.</content>
+public sealed partial class Partition : IDownloadWaiter
+{
+    /// <summary>What <see cref="FindOffset"/> answers while it needs a download.</summary>
+    public const ErrorCode AwaitsDownload = ErrorCode.ReplicaNotAvailable;
+
+    private OffsetWaiters? _downloadWaiters;
+    private long _downloadsCount;
+
+    private long NextDownload => Volatile.Read(ref _downloadsCount) + 1;
+
+    /// <summary>Waits until a download has ended since a read that found nothing for lack of it.</summary>
+    /// <param name="w">Called once, unless false is returned.</param>
+    /// <param name="download">The read's <see cref="LogRead.AwaitedDownload"/>.</param>
+    /// <returns>False if one has already: nothing was registered and nobody will be called.</returns>
+    public bool TryWaitForDownload(IOffsetWaiter w, long download)
+    {
+        // Made at the first need: most partitions never download.
+        var waiters = Volatile.Read(ref _downloadWaiters)
+            ?? Interlocked.CompareExchange(ref _downloadWaiters, new OffsetWaiters(this), null)
+            ?? _downloadWaiters!;
+        if (Failure is not ErrorCode.None and var failure)
+        {
+            waiters.Fail(failure);
+        }
+
+        waiters.Advance(Volatile.Read(ref _downloadsCount));
+        return waiters.TryAdd(w, download);
+    }
+
+    /// <summary><see cref="FindOffset"/>, and waits for the downloads that it needs.</summary>
+    /// <param name="timestampMs">The time, or one of <see cref="OffsetQueries"/>.</param>
+    /// <param name="isolation">How far the reader sees.</param>
+    /// <param name="timeoutMs">How long to wait; 0 for <c>remote.list.offsets.request.timeout.ms</c>.</param>
+    public async ValueTask<(ErrorCode Error, TimestampedOffset Found)> FindOffsetAsync(
+        long timestampMs, ReadIsolation isolation, int timeoutMs = 0)
+    {
+        long? endMs = null;
+        while (true)
+        {
+            var download = NextDownload;
+            if (FindOffset(timestampMs, isolation, out var found) is not AwaitsDownload and var error)
+            {
+                return (error, found);
+            }
+
+            var context = Replica.Tiering!.Context;
+            endMs ??= context.NowMs
+                + (timeoutMs > 0 ? timeoutMs : Math.Min(Replica.Tiering.Config.ListOffsetsTimeoutMs, int.MaxValue));
+            var (wait, leftMs) = (new AwaitedDownload(context.Background), endMs.Value - context.NowMs);
+            if (leftMs <= 0 || Failure != ErrorCode.None)
+            {
+                return (Failure == ErrorCode.None ? ErrorCode.RequestTimedOut : Failure, found);
+            }
+
+            if (TryWaitForDownload(wait, download))
+            {
+                await wait.Done.Task.WaitAsync(TimeSpan.FromMilliseconds(leftMs), context.Time)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                RemoveWaiter(wait);
+            }
+        }
+    }
+
+    /// <summary><see cref="DeleteRecordsBefore"/> on both tiers. Of a tiered topic the controller keeps the start.
+    /// </summary>
+    /// <returns>None, or why the records are not deleted for certain.</returns>
+    public async Task<ErrorCode> DeleteRecordsAsync(long offset)
+    {
+        if (Replica is { Remote: { } remote, Tiering: { } tiering }
+            && WhyNotDeleted(offset) == ErrorCode.None
+            && offset > remote.StartOffset)
+        {
+            try
+            {
+                await tiering.RaiseStartAsync(this, LeaderEpoch, remote.Folder, offset, CancellationToken.None)
+                    .ConfigureAwait(false);
+            }
+            catch (Exception failure) when (failure is IOException or TimeoutException)
+            {
+                return failure is IOException ? ErrorCode.NotLeaderOrFollower : ErrorCode.RequestTimedOut;
+            }
+
+            var error = Failure;
+            await tiering.OffSocketAsync(() => error = error == ErrorCode.None ? DeleteRecordsBefore(offset) : error)
+                .ConfigureAwait(false);
+            return error;
+        }
+
+        return DeleteRecordsBefore(offset);
+    }
+
+    void IDownloadWaiter.OnDownloaded()
+    {
+        var count = Interlocked.Increment(ref _downloadsCount);
+        Volatile.Read(ref _downloadWaiters)?.Advance(count);
+    }
+
+    private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
+    {
+        // The local start first: all that the disk has let go of by then is in the store that is seen after.
+        var (localStart, remote, end) = (Log.LogStartOffset, Replica.Remote, EndOffsetFor(isolation));
+        if (remote is not null && offset < RemoteRules.StartOffset(remote, localStart))
+        {
+            var isMoved = isolation == ReadIsolation.Follower && offset < remote.EndOffset;
+            return new LogRead(isMoved ? ErrorCode.OffsetMovedToTieredStorage : ErrorCode.OffsetOutOfRange, end);
+        }
+
+        if (offset >= localStart || remote is null)
+        {
+            var local = ReadLog(offset, bytesMax, isolation, atLeastOneBatch);
+            var isOvertaken = local.Error == ErrorCode.OffsetOutOfRange && Log.LogStartOffset > localStart;
+            return isOvertaken ? ReadTiered(offset, bytesMax, isolation, atLeastOneBatch) : local;
+        }
+
+        if (isolation == ReadIsolation.Follower || Replica.Tiering is not { } tiering)
+        {
+            return new LogRead(
+                isolation != ReadIsolation.Follower ? ErrorCode.KafkaStorageError
+                : offset < remote.EndOffset ? ErrorCode.OffsetMovedToTieredStorage
+                : ErrorCode.OffsetOutOfRange,
+                end);
+        }
+
+        var download = NextDownload;
+        var read = tiering.Reader.Read(new RemoteSource(remote, Index, this), offset, bytesMax, end, atLeastOneBatch);
+        return read.Status switch
+        {
+            RemoteStatus.Found => new LogRead(
+                isolation == ReadIsolation.ReadCommitted ? read : read with { Aborted = null },
+                end,
+                tiering.Options.SendsFromCache),
+            RemoteStatus.Pending => new LogRead(ErrorCode.None, end) { AwaitedDownload = download },
+            RemoteStatus.Damaged => new LogRead(ErrorCode.KafkaStorageError, end),
+            _ => ReadTiered(Math.Max(localStart, remote.EndOffset), bytesMax, isolation, atLeastOneBatch),
+        };
+    }
+
+    // The disk first: what it lets go of meanwhile is in the store that is seen after.
+    private ErrorCode FindTieredTime(long timestampMs, out TimestampedOffset found)
+    {
+        found = Log.OffsetForTimestamp(timestampMs, LogStartOffset);
+        var localStart = Log.LogStartOffset;
+        if (Replica.Remote is not { } remote || !remote.Segments
+            .TakeWhile(segment => segment.FirstOffset < localStart)
+            .Any(segment => segment.MaxTimestampMs >= timestampMs))
+        {
+            return ErrorCode.None;
+        }
+
+        var older = TimestampedOffset.None;
+        var status = Replica.Tiering?.Reader.FindTime(new(remote, Index, this), timestampMs, out older)
+            ?? RemoteStatus.Damaged;
+        found = status == RemoteStatus.Beyond ? found : older;
+        return status switch
+        {
+            RemoteStatus.Pending => AwaitsDownload,
+            RemoteStatus.Damaged => ErrorCode.KafkaStorageError,
+            _ => ErrorCode.None,
+        };
+    }
+
+    private sealed class AwaitedDownload(BackgroundWork background) : IOffsetWaiter
+    {
+        public TaskCompletionSource Done { get; } = background.NewSignal();
+
+        public void OnOffsetReached(Partition p) => background.Give(Done);
+
+        public void OnPartitionFailed(Partition p, ErrorCode error) => background.Give(Done);
+    }
+}

@@ -1,0 +1,59 @@
+using FastLog.Metadata.Images;
+using FastLog.Replication.Tiering;
+using FastLog.Tiering;
+
+namespace FastLog.Replication.Partitions;
+
+/// <content>What of the partition lies in the object store, before this broker's log or beside it.</content>
+public sealed partial class Replica
+{
+    private readonly Lock _remoteLock = new();
+    private volatile RemoteLog? _remote;
+
+    /// <summary>What the partition has in the store; null unless its topic is tiered.</summary>
+    public RemoteLog? Remote => _remote;
+
+    /// <summary>Offset of the first record that is kept, on either tier.</summary>
+    public long LogStartOffset =>
+        _remote is { } remote ? RemoteRules.StartOffset(remote, Log.LogStartOffset) : Log.LogStartOffset;
+
+    /// <summary>Offset of the first record that is kept on this broker's disk.</summary>
+    public long LocalStartOffset => Math.Max(Log.LogStartOffset, _remote?.StartOffset ?? 0);
+
+    /// <summary>The broker's tiered storage; null when it has none.</summary>
+    internal RemoteLogManager? Tiering { get; init; }
+
+    /// <summary>The leader epoch that an offset of either tier belongs to; -1 when that is not known.</summary>
+    internal int EpochOf(long offset) =>
+        offset >= Log.LogStartOffset ? Log.EpochOf(offset) : _remote?.EpochOf(offset) ?? -1;
+
+    /// <summary>The metadata says something new of the store.</summary>
+    internal void Update(RemoteLog? remote)
+    {
+        lock (_remoteLock)
+        {
+            Log.TieredEndOffset = remote?.Folder == _remote?.Folder ? Log.TieredEndOffset : 0;
+            _remote = remote;
+        }
+    }
+
+    /// <summary>Lets retention take what lies below an offset, unless the folder that has it was given up.</summary>
+    internal void ReleaseUploaded(RemoteFolder folder, long endOffset)
+    {
+        lock (_remoteLock)
+        {
+            Log.TieredEndOffset = _remote?.Folder == folder ? endOffset : 0;
+        }
+    }
+
+    /// <summary>
+    /// Whether the log lacks what is in the store, or has other records in its place. Only an unclean election, a lost
+    /// disk or a restore lets such a replica lead.
+    /// </summary>
+    internal bool IsBehindStore() => _remote is { EndOffset: var end } remote
+        && (Log.LogEndOffset < end
+            || (Log.LogStartOffset < end
+                && Image.UncleanEpoch > Log.EpochOf(Log.LogEndOffset - 1)
+                && Log.EpochOf(end - 1) != remote.EpochOf(end - 1)
+                && remote.EpochOf(end - 1) >= 0));
+}

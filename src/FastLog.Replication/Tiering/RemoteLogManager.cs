@@ -1,0 +1,275 @@
+using System.Collections.Concurrent;
+using FastLog.Configs;
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+using FastLog.Tiering;
+using FastLog.Tiering.Reading;
+using FastLog.Tiering.Stores;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>
+/// The tiered storage of one broker. Every second it has each tiered replica look what is due; the work is done in
+/// pools, so that a store that hangs holds up neither retention nor the next look.
+/// </summary>
+public sealed class RemoteLogManager : IAsyncDisposable
+{
+    private const int LookMsMax = 1_000;
+    private const int RemindMs = 60_000;
+
+    private static readonly TimeSpan ControllerTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _looking = new();
+    private readonly ConcurrentDictionary<Replica, TieredReplica> _tiered = new();
+    private readonly ConcurrentDictionary<RemoteFolder, RetiredFolder> _retired = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ReplicaRegistry _replicas;
+    private readonly MetadataPublisher _metadata;
+    private readonly IControllerChannel _controller;
+    private readonly Func<TieringConfig> _config;
+    private readonly ByteRate _uploadRate;
+    private ITimer? _timer;
+    private Tuple<string, long>? _readProblem;
+    private long _remindAtMs = long.MinValue;
+
+    /// <summary>Serves the registry's tiered replicas, which is not opened yet. The store is disposed with it.</summary>
+    internal RemoteLogManager(
+        ReplicationContext context,
+        ReplicaRegistry replicas,
+        MetadataPublisher metadata,
+        IControllerChannel controller,
+        IObjectStore store,
+        Func<TieringConfig> config,
+        ILogger logger,
+        TieringOptions? options = null)
+    {
+        (Context, _replicas, _metadata, _controller, _config) = (context, replicas, metadata, controller, config);
+        (Logger, Options) = (logger, options ?? new TieringOptions());
+        Store = new WatchedStore(store, Options.StallMsMax, context.Time);
+        Reader = new RemoteReader(Store, config, context.Background, context.Time, OnReadFailed);
+        _uploadRate = new ByteRate(() => Config.CopyBytesPerSecondMax, context.Time);
+        Copiers = NewPool(() => Config.CopiersCount);
+        Sweepers = NewPool(() => Config.ExpirersCount);
+        Trimmers = NewPool(() => Config.ExpirersCount);
+        Followers = NewPool(() => Config.ReadersCount);
+        replicas.Tiering = this;
+
+        ChorePool NewPool(Func<int> workersMax) => new(context, workersMax, Options.BackoffMsMax, OnFailed);
+    }
+
+    /// <summary>The store, with the counts of its requests.</summary>
+    public WatchedStore Store { get; }
+
+    /// <summary>Reads history.</summary>
+    public RemoteReader Reader { get; }
+
+    /// <summary>What fails, and why; null when nothing does. A read counts for a minute.</summary>
+    public string? Problem =>
+        _tiered.Select(pair => pair.Value.Problem).Concat(_retired.Select(pair => pair.Value.Problem))
+            .OfType<string>()
+            .Min(StringComparer.Ordinal)
+        ?? (Volatile.Read(ref _readProblem) is var (text, atMs) && Context.NowMs - atMs < RemindMs ? text : null);
+
+    internal ReplicationContext Context { get; }
+
+    internal TieringOptions Options { get; }
+
+    internal ILogger Logger { get; }
+
+    internal TieringConfig Config => _config();
+
+    internal MetadataImage Image => _metadata.Current;
+
+    /// <summary>Upload segments.</summary>
+    internal ChorePool Copiers { get; }
+
+    /// <summary>Delete objects.</summary>
+    internal ChorePool Sweepers { get; }
+
+    /// <summary>Move starts, which takes the controller or the disk and never the store.</summary>
+    internal ChorePool Trimmers { get; }
+
+    /// <summary>Read the small objects that replicas need.</summary>
+    internal ChorePool Followers { get; }
+
+    /// <summary>What a replica that leads here has not uploaded yet; nothing for any other.</summary>
+    public UploadLag LagOf(Replica replica) => _tiered.GetValueOrDefault(replica)?.Leader?.Lag ?? default;
+
+    /// <summary>Ends all work; the registry is to be closed after.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        _timer?.Dispose();
+        lock (_looking)
+        {
+            foreach (var (_, tiered) in _tiered)
+            {
+                tiered.Dispose();
+            }
+
+            _tiered.Clear();
+        }
+
+        await Reader.DisposeAsync().ConfigureAwait(false);
+        Task idle = Task.WhenAll(
+            Copiers.WhenIdleAsync(), Sweepers.WhenIdleAsync(), Trimmers.WhenIdleAsync(), Followers.WhenIdleAsync());
+
+        // A write to a share that hangs cannot be cancelled, and must not keep the broker from stopping.
+        await idle.WaitAsync(TimeSpan.FromSeconds(5), Context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Store.Dispose();
+    }
+
+    /// <summary>Begins to work; the registry is open.</summary>
+    internal void Start()
+    {
+        var period = TimeSpan.FromMilliseconds(Math.Min(Config.TaskIntervalMs, LookMsMax));
+        _timer = Context.Time.CreateTimer(_ => Look(), null, TimeSpan.Zero, period);
+    }
+
+    /// <summary>Has the controller record a step, and returns when this broker's metadata shows it.</summary>
+    /// <exception cref="IOException">It refuses.</exception>
+    /// <exception cref="TimeoutException">It may or may not be recorded.</exception>
+    internal async Task RecordAsync(
+        IMetadataRecord change, int leaderEpoch, Func<bool> isShown, CancellationToken cancellation)
+    {
+        var request = new AssignReplicasToDirsRequest
+        {
+            BrokerId = Context.NodeId,
+            BrokerEpoch = Context.BrokerEpoch,
+            RemoteChange = MetadataCodec.Encode([new MetadataRecord(change, 0)])[0],
+            RemoteLeaderEpoch = leaderEpoch,
+        };
+        var response = await _controller.SendAsync(request, ControllerTimeout, cancellation).ConfigureAwait(false);
+        if (response.ErrorCode != ErrorCode.None)
+        {
+            throw new IOException($"the controller answers {response.ErrorCode.Name()}");
+        }
+
+        using var end = new CancellationTokenSource(ControllerTimeout, Context.Time);
+        using var stop = cancellation.Register(end.Cancel);
+        if (!await _metadata.WhenAsync(_ => isShown(), end.Token).ConfigureAwait(false))
+        {
+            throw new TimeoutException("this broker does not get the newest metadata");
+        }
+    }
+
+    /// <summary>Deletes a led partition's records below an offset, on both tiers.</summary>
+    internal Task RaiseStartAsync(
+        Partition partition, int leaderEpoch, RemoteFolder folder, long offset, CancellationToken cancellation) =>
+        RecordAsync(
+            RemoteRecords.Of(partition.Replica.TopicId, folder, partition.Index, offset, [], []),
+            leaderEpoch,
+            () => partition.Replica.Remote is not { } remote || remote.Folder != folder || remote.StartOffset >= offset
+                || partition.Failure != ErrorCode.None,
+            cancellation);
+
+    /// <summary>Waits for as long as the quota of uploads asks.</summary>
+    internal Task PaceUploadAsync(int bytes, CancellationToken cancellation) => _uploadRate.Add(bytes) is > 0 and var ms
+        ? Task.Delay(TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(ms), int.MaxValue)), Context.Time, cancellation)
+        : Task.CompletedTask;
+
+    /// <summary>Waits for the disk on another thread than the one that brought an answer.</summary>
+    internal Task OffSocketAsync(Action work) => Context.Background.Run(() =>
+    {
+        work();
+        return Task.CompletedTask;
+    });
+
+    private void Look()
+    {
+        if (!_looking.TryEnter())
+        {
+            return;
+        }
+
+        try
+        {
+            if (!_stopping.IsCancellationRequested && Image.ClusterFolder is not null)
+            {
+                Reader.Tidy();
+                LookAtReplicas();
+                LookAtRetired();
+            }
+        }
+        finally
+        {
+            _looking.Exit();
+        }
+    }
+
+    private void LookAtReplicas()
+    {
+        // In an order that is the same in every run of a simulation.
+        var replicas = _replicas.Replicas.Where(replica => replica.Remote is not null)
+            .OrderBy(replica => (replica.TopicId, replica.Index))
+            .ToList();
+        foreach (var gone in _tiered.Keys.Except(replicas).OrderBy(replica => (replica.TopicId, replica.Index)))
+        {
+            _tiered.TryRemove(gone, out var ended);
+            ended!.Dispose();
+        }
+
+        foreach (var replica in replicas)
+        {
+            var tiered = _tiered.GetValueOrDefault(replica);
+            if (tiered?.IsCurrent != true && replica.Remote is { } remote)
+            {
+                tiered?.Dispose();
+                _tiered[replica] = tiered = new TieredReplica(this, replica, remote.Folder, tiered);
+            }
+
+            try
+            {
+                tiered?.Look();
+            }
+            catch (Exception failure) when (failure is IOException or LogUnavailableException)
+            {
+                // A log that is damaged or offline has said so itself.
+                Logger.LogDebug(failure, "{Partition}: its log cannot be looked at", replica);
+            }
+        }
+    }
+
+    // Any broker could empty them; the first that is alive does.
+    private void LookAtRetired()
+    {
+        var image = Image;
+        var isInCharge = Array.Find(image.Brokers.ToArray(), broker => broker.IsActive)?.Id == Context.NodeId;
+        var folders = isInCharge ? image.RetiredFolders : [];
+        foreach (var gone in _retired.Keys.Except(folders))
+        {
+            _retired.TryRemove(gone, out _);
+        }
+
+        foreach (var folder in folders)
+        {
+            _retired.GetOrAdd(folder, _ => new RetiredFolder(this, folder, _stopping.Token)).Look();
+        }
+    }
+
+    private void OnReadFailed(string name, Exception failure)
+    {
+        Volatile.Write(ref _readProblem, Tuple.Create($"Reading {name} fails: {failure.Message}", Context.NowMs));
+        OnFailed($"Reading {name}", failure);
+    }
+
+    // A store that is down fails for every partition.
+    private void OnFailed(string title, Exception failure)
+    {
+        var (nowMs, remindAtMs) = (Context.NowMs, Volatile.Read(ref _remindAtMs));
+        var isExpected = failure is IOException or TimeoutException or InvalidDataException or LogUnavailableException;
+        var isDue = nowMs >= remindAtMs
+            && Interlocked.CompareExchange(ref _remindAtMs, nowMs + RemindMs, remindAtMs) == remindAtMs;
+        Logger.Log(
+            !isExpected ? LogLevel.Error : isDue ? LogLevel.Warning : LogLevel.Debug,
+            isExpected ? null : failure,
+            "{Work} fails, and is tried again: {Problem}",
+            title,
+            failure.Message);
+    }
+}

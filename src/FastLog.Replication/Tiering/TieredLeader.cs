@@ -1,0 +1,183 @@
+using System.Collections.Immutable;
+using FastLog.Metadata.Images;
+using FastLog.Replication.Partitions;
+using FastLog.Storage.Logs;
+using FastLog.Tiering;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Stores;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>
+/// What the leader of a tiered partition does in one epoch: it uploads closed segments and applies retention to both
+/// tiers. The controller records each step, and refuses those of a leader that was replaced.
+/// </summary>
+internal sealed class TieredLeader
+{
+    // One stream to S3 carries less than a busy partition is written.
+    private const int SegmentsAtOnce = 4;
+
+    private readonly RemoteLogManager _manager;
+    private readonly Partition _partition;
+    private readonly int _leaderEpoch;
+    private readonly RemoteFolder _folder;
+    private readonly CancellationToken _end;
+    private readonly FolderSweeper _sweeper;
+    private readonly Chore _upload;
+    private readonly Chore _trim;
+    private readonly Chore _roll;
+    private volatile ImmutableList<(SegmentRange Range, long SinceMs)> _closed = [];
+    private (long EndOffset, long SinceMs) _idle = (-1, 0);
+
+    public TieredLeader(
+        RemoteLogManager manager, Partition partition, int leaderEpoch, RemoteFolder folder, CancellationToken end)
+    {
+        (_manager, _partition, _leaderEpoch, _folder, _end) = (manager, partition, leaderEpoch, folder, end);
+        _sweeper = new FolderSweeper(manager, Names, leaderEpoch, () => Remote, end);
+        _upload = new Chore($"Uploading {partition}", UploadAsync, end);
+        _trim = new Chore($"Retention of {partition}", TrimAsync, end);
+        _roll = new Chore($"Rolling {partition}", RollAsync, end);
+    }
+
+    public string? Problem => _upload.Problem ?? _trim.Problem ?? _sweeper.Problem ?? _roll.Problem;
+
+    /// <summary>As of the last look; its time runs on whatever hangs.</summary>
+    public UploadLag Lag => _closed is [var oldest, ..] closed
+        ? new UploadLag(closed.Count, closed.Sum(one => (long)one.Range.SizeInBytes), NowMs - oldest.SinceMs)
+        : default;
+
+    private long NowMs => _manager.Context.NowMs;
+
+    private ObjectNames Names => new(_folder, _partition.Index);
+
+    private RemoteLog? Remote => _partition.Replica.Remote is { } remote && remote.Folder == _folder ? remote : null;
+
+    private long ExpiredBeforeMs => _partition.Settings is { IsDeleted: true, RetentionMs: >= 0 and var retentionMs }
+        ? _manager.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - retentionMs
+        : long.MinValue;
+
+    /// <summary>Begins what is due. One caller at a time.</summary>
+    public void Look(RemoteLog remote)
+    {
+        var waiting = _partition.Log.RangesFrom(remote.EndOffset);
+        NoteClosed(waiting);
+        _manager.Copiers.Offer(_upload, Uploadable(waiting).Any());
+        _manager.Trimmers.Offer(_trim, StartAfterRetention(remote, waiting) > remote.StartOffset);
+        _manager.Trimmers.Offer(_roll, IsIdleAndOld(waiting));
+        _sweeper.Look(remote);
+    }
+
+    private void NoteClosed(List<SegmentRange> waiting)
+    {
+        var (known, nowMs) = (_closed.ToDictionary(one => one.Range.EndOffset, one => one.SinceMs), NowMs);
+        _closed = _partition.Settings.IsRemoteCopyDisabled ? [] :
+        [
+            .. waiting
+                .Where(range => !range.IsActive)
+                .Select(range => (range, known.GetValueOrDefault(range.EndOffset, nowMs))),
+        ];
+    }
+
+    private IEnumerable<SegmentRange> Uploadable(List<SegmentRange> waiting) => waiting.TakeWhile(range =>
+        !range.IsActive && range.EndOffset <= _partition.LastStableOffset && !_partition.Settings.IsRemoteCopyDisabled);
+
+    private long StartAfterRetention(RemoteLog remote, List<SegmentRange> waiting) => RemoteRules.StartAfterRetention(
+        remote,
+        waiting,
+        _partition.HighWatermark,
+        ExpiredBeforeMs,
+        _partition.Settings.IsDeleted ? _partition.Settings.RetentionBytes : -1);
+
+    // Only appends roll a log. Old timestamps alone are no reason: a backfill would leave a segment each second.
+    private bool IsIdleAndOld(List<SegmentRange> waiting)
+    {
+        if (waiting is not [.., { IsActive: true } active])
+        {
+            return false;
+        }
+
+        _idle = _idle.EndOffset == active.EndOffset ? _idle : (active.EndOffset, NowMs);
+        var settings = _partition.Settings;
+        var ageMsMax = Math.Min(settings.SegmentMs, settings.LocalRetentionMs is >= 0 and var ms ? ms : long.MaxValue);
+        return NowMs - _idle.SinceMs >= _manager.Config.TaskIntervalMs
+            && _manager.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - active.MaxTimestampMs > ageMsMax;
+    }
+
+    private Task<bool> RollAsync()
+    {
+        _partition.Log.Roll();
+        return Task.FromResult(false);
+    }
+
+    private async Task<bool> TrimAsync()
+    {
+        if (Remote is { } remote
+            && StartAfterRetention(remote, _partition.Log.RangesFrom(remote.EndOffset, ExpiredBeforeMs)) is var start
+            && start > remote.StartOffset)
+        {
+            await _manager.RaiseStartAsync(_partition, _leaderEpoch, _folder, start, _end).ConfigureAwait(false);
+            _manager.Logger.LogInformation("{Partition}: retention has deleted the offsets below {Start}", _partition, start);
+        }
+
+        return false;
+    }
+
+    private async Task<bool> UploadAsync()
+    {
+        if (Remote is not { } remote)
+        {
+            return false;
+        }
+
+        var ranges = Uploadable(_partition.Log.RangesFrom(remote.EndOffset)).Take(SegmentsAtOnce).ToList();
+        List<Task<SegmentManifest>> uploads = [.. ranges.Select((range, index) => UploadAsync(
+            range, index == 0 && !remote.Segments.IsEmpty ? remote.EndOffset : range.FirstOffset))];
+        try
+        {
+            foreach (var upload in uploads)
+            {
+                await RecordAsync(await upload.ConfigureAwait(false)).ConfigureAwait(false);
+            }
+        }
+        catch
+        {
+            await Task.WhenAll(uploads.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _sweeper.ExpectLeftovers();
+            throw;
+        }
+
+        return uploads.Count > 0;
+    }
+
+    private Task<SegmentManifest> UploadAsync(SegmentRange range, long firstOffset)
+    {
+        if (firstOffset < range.FirstOffset)
+        {
+            _manager.Logger.LogWarning(
+                "{Partition}: neither the store nor this disk has the offsets from {First} to {End}; readers skip them",
+                _partition,
+                firstOffset,
+                range.FirstOffset);
+        }
+
+        var segment = new RemoteSegment(
+            _manager.Options.NewId(), firstOffset, range.EndOffset, range.SizeInBytes, -1, _leaderEpoch);
+        return new SegmentUpload(_partition.Log, range, _manager.Options.ChunkBytes, _manager.Context.Background)
+            .RunAsync(_manager.Store, Names, segment, bytes => _manager.PaceUploadAsync(bytes, _end), _end);
+    }
+
+    private async Task RecordAsync(SegmentManifest manifest)
+    {
+        var (segment, topicId) = (manifest.Segment, _partition.Replica.TopicId);
+        await _manager.Store.PutAsync(Names.Of(segment, ObjectNames.Manifest), manifest.Encode(), _end)
+            .ConfigureAwait(false);
+        await _manager.RecordAsync(
+            RemoteRecords.Of(topicId, _folder, _partition.Index, startOffset: 0, [segment], manifest.Epochs),
+            _leaderEpoch,
+            () => !(Remote?.EndOffset < segment.EndOffset),
+            _end).ConfigureAwait(false);
+        _manager.Logger.LogDebug(
+            "{Partition}: offsets {First} to {End} are uploaded", _partition, segment.FirstOffset, segment.EndOffset);
+    }
+}

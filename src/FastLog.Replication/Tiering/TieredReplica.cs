@@ -1,0 +1,141 @@
+using FastLog.Metadata.Images;
+using FastLog.Replication.Partitions;
+using FastLog.Tiering.Objects;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>
+/// What a replica of a tiered topic does in one leader epoch: it lets its disk go of what is in the store, and as a
+/// follower skips what is. <see cref="Look"/> has one caller at a time.
+/// </summary>
+internal sealed class TieredReplica : IDisposable
+{
+    private readonly CancellationTokenSource _ended = new();
+    private readonly RemoteLogManager _manager;
+    private readonly Replica _replica;
+    private readonly RemoteFolder _folder;
+    private readonly Partition? _leading;
+    private readonly int _leaderEpoch;
+    private readonly CancellationToken _end;
+    private readonly Chore _check;
+    private readonly Chore _skip;
+    private readonly Chore _drop;
+    private volatile bool _hasSeenStore;
+
+    public TieredReplica(RemoteLogManager manager, Replica replica, RemoteFolder folder, TieredReplica? before)
+    {
+        (_manager, _replica, _folder, _end) = (manager, replica, folder, _ended.Token);
+        (_leading, _leaderEpoch) = (replica.Leading, replica.Image.LeaderEpoch);
+        _hasSeenStore = before is { _hasSeenStore: true } && before._folder == folder;
+        _check = new Chore($"Finding {replica} in the store", CheckAsync, _end);
+        _skip = new Chore($"Starting {replica} from the store", SkipAsync, _end);
+        _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end);
+        Leader = _leading is null ? null : new TieredLeader(manager, _leading, _leaderEpoch, folder, _end);
+    }
+
+    /// <summary>What it does beyond that as the leader; null for a follower.</summary>
+    public TieredLeader? Leader { get; }
+
+    public string? Problem => Leader?.Problem ?? _check.Problem ?? _skip.Problem ?? _drop.Problem;
+
+    private ObjectNames Names => new(_folder, _replica.Index);
+
+    private RemoteLog? Remote => _replica.Remote is { } remote && remote.Folder == _folder ? remote : null;
+
+    /// <summary>Whether the replica still has the role and the folder that this was made for.</summary>
+    public bool IsCurrent =>
+        Remote is not null && _replica.Leading == _leading && _replica.Image.LeaderEpoch == _leaderEpoch;
+
+    /// <summary>Begins what is due.</summary>
+    public void Look()
+    {
+        if (Remote is not { } remote)
+        {
+            return;
+        }
+
+        _manager.Followers.Offer(_check, !_hasSeenStore && !remote.Segments.IsEmpty);
+        _manager.Followers.Offer(_skip, _replica.Following is not null && _replica.Log.LogEndOffset < remote.EndOffset);
+        _manager.Trimmers.Offer(_drop, DroppableEnd(remote) > _replica.Log.LogStartOffset);
+        _replica.ReleaseUploaded(_folder, _hasSeenStore ? remote.EndOffset : remote.StartOffset);
+        Leader?.Look(remote);
+    }
+
+    public void Dispose()
+    {
+        _ended.Cancel();
+        _ended.Dispose();
+    }
+
+    // What is deleted goes at once. So does damage that the store has a whole copy of: other replicas may have none.
+    private long DroppableEnd(RemoteLog remote) => Math.Min(
+        _replica.HighWatermark,
+        _hasSeenStore && _replica.Log.Damage.Offset is { } damaged && damaged < remote.EndOffset
+            ? remote.EndOffset
+            : remote.StartOffset);
+
+    // A broker that was given another store than the leader's would delete records that it could not read back.
+    private async Task<bool> CheckAsync()
+    {
+        if (Remote is { Segments: [.., var newest] })
+        {
+            await _manager.Store.GetAsync(Names.Of(newest, ObjectNames.Manifest), _end).ConfigureAwait(false);
+            _hasSeenStore = true;
+        }
+
+        return false;
+    }
+
+    private async Task<bool> SkipAsync()
+    {
+        if (Remote is not { } remote || _replica.Following is not { } follower)
+        {
+            return false;
+        }
+
+        ReadOnlyMemory<byte> producers = default;
+        if (remote.Segments is [.., var newest])
+        {
+            var bytes = await _manager.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end).ConfigureAwait(false);
+            producers = DecodeOrNothing(bytes, newest);
+        }
+
+        await _manager.OffSocketAsync(() =>
+        {
+            if (Remote is not null)
+            {
+                follower.SkipTo(remote.EndOffset, producers);
+            }
+        }).ConfigureAwait(false);
+        return false;
+    }
+
+    // A download may be wrong once. An object that stays wrong must not keep the replica out of sync for good.
+    private ReadOnlyMemory<byte> DecodeOrNothing(byte[] indexes, in RemoteSegment segment)
+    {
+        try
+        {
+            return SegmentIndexes.Decode(indexes).ProducerSnapshot;
+        }
+        catch (InvalidDataException damage) when (_skip.BackoffMs >= _manager.Options.BackoffMsMax)
+        {
+            _manager.Logger.LogError(
+                "{Partition} starts without knowing its producers: {Object} is damaged: {Problem}",
+                _replica,
+                Names.Of(segment, ObjectNames.Indexes),
+                damage.Message);
+            return default;
+        }
+    }
+
+    private Task<bool> DropAsync()
+    {
+        if (Remote is { } remote && DroppableEnd(remote) is var end && end <= _replica.Log.LogEndOffset)
+        {
+            _replica.Log.AdvanceLogStart(end);
+        }
+
+        return Task.FromResult(false);
+    }
+}

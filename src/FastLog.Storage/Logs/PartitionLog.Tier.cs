@@ -1,0 +1,94 @@
+using FastLog.Storage.Logs;
+using FastLog.Storage.Transactions;
+
+namespace FastLog.Storage;
+
+/// <content>
+/// What tiered storage needs of a log. The log knows no store: it starts where its own files do, and is told below
+/// which offset retention may take them.
+/// </content>
+public sealed partial class PartitionLog
+{
+    private long _tieredEndOffset;
+    private (LogSegment? Segment, long Offset, int Position) _rangeStart;
+
+    /// <summary>With <see cref="LogConfig.IsTiered"/>, retention takes nothing at or beyond this offset.</summary>
+    public long TieredEndOffset
+    {
+        get => Volatile.Read(ref _tieredEndOffset);
+        set => Volatile.Write(ref _tieredEndOffset, value);
+    }
+
+    /// <summary>What the log has from the batch with an offset on, segment by segment.</summary>
+    /// <param name="offset">Where to begin.</param>
+    /// <param name="expiredBeforeMs">An older timestamp deletes records, so it is checked against the batches.</param>
+    /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    /// <exception cref="IOException">A segment cannot be read.</exception>
+    public List<SegmentRange> RangesFrom(long offset, long expiredBeforeMs = long.MinValue)
+    {
+        List<SegmentRange> ranges = [];
+        RunLocked(() =>
+        {
+            var first = Math.Max(offset, LogStartOffset);
+            for (var i = FloorIndex(_segments, first); i < _segments.Length && first < LogEndOffset; i++)
+            {
+                var (segment, isActive) = (_segments[i], i + 1 == _segments.Length);
+                var end = isActive ? LogEndOffset : _segments[i + 1].BaseOffset;
+                var sizeInBytes = segment.SizeInBytes - PositionOf(segment, first);
+                ranges.Add(new SegmentRange(first, end, sizeInBytes, AgeFromMs(segment, expiredBeforeMs), isActive));
+                first = end;
+            }
+        });
+        return ranges;
+    }
+
+    /// <summary>The aborted transactions that reach into a range below the last stable offset.</summary>
+    /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    public AbortedRange[] AbortedRanges(long firstOffset, long endOffset)
+    {
+        List<AbortedTransactionEntry> found = [];
+        FindAborted(firstOffset, endOffset, found);
+        return [.. found.Select(entry => new AbortedRange(entry.ProducerId, entry.FirstOffset, entry.LastOffset))];
+    }
+
+    /// <summary>The producer snapshot at the start of a segment; empty when there is none.</summary>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public byte[] ProducerSnapshotAt(long offset) =>
+        AtomicFile.ReadBytes(_home.Files, _store.PathOf(offset, SegmentNames.Snapshot)) ?? [];
+
+    // All that was uploaded is decided, and the markers may never come to this log: no transaction stays open.
+    private void PlaceProducerSnapshot(long offset, ReadOnlySpan<byte> snapshot)
+    {
+        ProducerStateTable producers = new();
+        if (!ProducerSnapshot.TryDecode(snapshot, producers))
+        {
+            return;
+        }
+
+        foreach (var producer in producers.Producers)
+        {
+            producer.TransactionFirstOffset = ProducerState.NoTransaction;
+        }
+
+        _home.UseReserve(() => AtomicFile.WriteBytes(
+            _home.Files, _store.PathOf(offset, SegmentNames.Snapshot), ProducerSnapshot.Encode(producers)));
+    }
+
+    // Asked every second for the same offset, and an idle log's files are to stay closed.
+    private int PositionOf(LogSegment segment, long offset)
+    {
+        if (offset <= segment.BaseOffset)
+        {
+            return 0;
+        }
+
+        if (_rangeStart.Segment != segment || _rangeStart.Offset != offset)
+        {
+            using var held = segment.Log.Acquire();
+            MakeReady(segment);
+            _rangeStart = (segment, offset, (int)FindCut(segment, offset).Position);
+        }
+
+        return _rangeStart.Position;
+    }
+}

@@ -1,0 +1,24 @@
+using System.Runtime.CompilerServices;
+
+namespace FastLog.Tiering.Stores;
+
+/// <summary>What can be done with any store.</summary>
+public static class ObjectStoreExtensions
+{
+    /// <summary>Stores a small object.</summary>
+    public static Task PutAsync(
+        this IObjectStore store, string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellation) =>
+        store.PutAsync(name, bytes.Length, () => Task.FromResult(bytes), cancellation);
+
+    /// <summary>All names that begin with a prefix, in order, page by page.</summary>
+    public static async IAsyncEnumerable<IReadOnlyList<string>> ListPagesAsync(
+        this IObjectStore store, string prefix, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        string? after = null;
+        while (await store.ListAsync(prefix, after, cancellation).ConfigureAwait(false) is [.., var last] page)
+        {
+            yield return page;
+            after = last;
+        }
+    }
+}
