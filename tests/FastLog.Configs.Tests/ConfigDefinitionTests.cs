@@ -29,6 +29,8 @@ public sealed class ConfigDefinitionTests
             "auto.balance.throttle.bytes.per.second",
             "cluster.id",
             "cordoned.log.dirs",
+            "fastlog.remote.storage.cache.bytes",
+            "fastlog.remote.storage.url",
             "http.console",
             "http.console.hosts",
             "http.listeners",

@@ -57,9 +57,7 @@ public sealed class RandomPropertiesTests
             bool isAllowed = TopicConfig.Validate(name, value) is null;
             Exception? thrown = Record.Exception(() => new TopicConfig(BrokerConfigValues.Defaults, own));
 
-            // Tiering has the right type and is refused for another reason.
-            bool isTiering = name == "remote.storage.enable" && thrown is null;
-            Assert.True(isAllowed ? thrown is null : isTiering || thrown is ConfigException, $"seed {seed}, round {i}: {name}={value}: {thrown}");
+            Assert.True(isAllowed ? thrown is null : thrown is ConfigException, $"seed {seed}, round {i}: {name}={value}: {thrown}");
         }
     }
 

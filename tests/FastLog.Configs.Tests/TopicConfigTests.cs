@@ -17,7 +17,6 @@ public sealed class TopicConfigTests
     [InlineData("leader.replication.throttled.replicas", "1:", "Invalid value 1: for configuration leader.replication.throttled.replicas: Must be '*' or pairs like 0:1,1:2 (partition:broker)")]
     [InlineData("no.such.key", "1", "Unknown topic config name: no.such.key")]
     [InlineData("segment.bytes", null, "Null value not supported for topic configs: segment.bytes")]
-    [InlineData("remote.storage.enable", "true", "Tiered storage is not available on this broker, so remote.storage.enable cannot be true")]
     public void A_bad_value_is_refused_with_the_reason(string name, string? value, string reason) =>
         Assert.Equal(reason, TopicConfig.Validate(name, value));
 
