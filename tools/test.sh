@@ -90,6 +90,17 @@ install_python() {
   fi
 }
 
+# Debian has no S3 server. Without one, the tests of tiered storage that need it are skipped.
+install_minio() {
+  [ -n "${FASTLOG_TEST_MINIO:-}" ] || [ -x artifacts/minio/bin/minio ] && return
+  if command -v micromamba >/dev/null; then
+    micromamba create -q -y -p "$PWD/artifacts/minio" -c conda-forge minio-server </dev/null >/dev/null ||
+      { rm -rf artifacts/minio && give_up "micromamba could not install MinIO"; }
+  else
+    echo "Tiered storage is not tested against S3. Install micromamba, or set FASTLOG_TEST_MINIO to the path of minio."
+  fi
+}
+
 # MSBuild and the compiler are done before profiling and recompiling most of their own code would pay.
 build() {
   say "build"
@@ -102,6 +113,7 @@ build_and_check() {
   say "clients for the interop tests"
   install_clients
   install_python
+  install_minio
   unpack prometheus prometheus promtool
   unpack krb5-kdc krb5kdc kdb5_util
   unpack krb5-admin-server kadmin.local

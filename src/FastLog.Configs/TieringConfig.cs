@@ -12,6 +12,9 @@ public sealed record TieringConfig
     /// <summary><see cref="UrlKey"/>; null when tiered storage is off.</summary>
     public string? Url { get; init; }
 
+    /// <summary>The keys below <c>fastlog.remote.storage.s3</c>.</summary>
+    public S3Config S3 { get; init; } = new();
+
     /// <summary><see cref="CacheKey"/>.</summary>
     public required long CacheBytes { get; init; }
 

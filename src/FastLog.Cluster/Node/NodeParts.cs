@@ -71,7 +71,6 @@ internal sealed class NodeParts
         TimeProvider time)
     {
         var live = new LiveBrokerConfig(config);
-        var objects = config.IsBroker ? ObjectStores.Open(config.Tiering, files) : null;
         var opened = directories.Opened;
         var store = new ReplicaStore(
             opened,
@@ -100,6 +99,9 @@ internal sealed class NodeParts
         {
             TakesLong = replicas.TakesLong,
         };
+        var objects = config.IsBroker
+            ? ObjectStores.Open(config.Tiering, files, () => metadata.Current.Topics.Any(HasRemoteSegments))
+            : null;
         Func<ReplicationConfig> replicationConfig = () => live.In(metadata.Current).Replication;
         moves = new ReplicaMoves(
             replicas, store, replicationConfig, time, loggers.CreateLogger(ReplicationLoggers.ReplicaMoves));
@@ -153,4 +155,7 @@ internal sealed class NodeParts
         await Network.DisposeAsync().ConfigureAwait(false);
         await Directories.CloseAsync().ConfigureAwait(false);
     }
+
+    private static bool HasRemoteSegments(TopicImage topic) =>
+        topic.Remote?.Logs.Values.Any(log => !log.Segments.IsEmpty) == true;
 }

@@ -18,6 +18,9 @@ public enum RemoteFolderState
 /// <param name="Name">The topic's name, for people who look into the store.</param>
 public sealed record RemoteFolder(Guid Id, string Name)
 {
+    // File systems and MinIO allow 255 characters for a folder, and a topic's name alone may have 249.
+    private const int NameLengthMax = 200;
+
     /// <summary>What the names of its objects begin with.</summary>
-    public string Prefix { get; } = $"{Name}-{Id:N}/";
+    public string Prefix { get; } = $"{Name[..Math.Min(Name.Length, NameLengthMax)]}-{Id:N}/";
 }

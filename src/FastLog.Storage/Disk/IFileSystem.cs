@@ -54,6 +54,10 @@ public interface IFileSystem
     /// <summary>Removes a directory with all it holds; one that is missing is no error.</summary>
     void DeleteDirectory(string path);
 
+    /// <summary>Removes a directory unless it holds something, which another process may be adding right now. One that
+    /// stays, for whatever reason, is no error.</summary>
+    void DeleteDirectoryIfEmpty(string path) { }
+
     /// <summary>Names of the files of a directory, in no particular order.</summary>
     IReadOnlyList<string> ListFiles(string path);
 

@@ -66,6 +66,9 @@ public sealed class PosixFileSystem : IFileSystem
     });
 
     /// <inheritdoc/>
+    public void DeleteDirectoryIfEmpty(string path) => Disk.Portable.HostFiles.DeleteIfEmpty(path);
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> ListFiles(string path) =>
         Run("readdir", path, () => Directory.GetFiles(path).Select(file => Path.GetFileName(file)!).ToArray());
 

@@ -35,6 +35,8 @@ internal sealed class RoomMakingFileSystem(IFileSystem files, Action makeRoom) :
 
     public void DeleteDirectory(string path) => Try(() => files.DeleteDirectory(path));
 
+    public void DeleteDirectoryIfEmpty(string path) => files.DeleteDirectoryIfEmpty(path);
+
     public IReadOnlyList<string> ListFiles(string path)
     {
         IReadOnlyList<string> names = [];

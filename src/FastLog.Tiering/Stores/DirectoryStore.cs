@@ -1,61 +1,261 @@
+using System.Buffers;
 using FastLog.Storage;
 
 namespace FastLog.Tiering.Stores;
 
-/// <summary>Objects as files of a directory that all brokers share.</summary>
-internal sealed class DirectoryStore(string root, IFileSystem files) : IObjectStore
+/// <summary>
+/// A store in a directory, which several brokers may share over NFS: an object is a file that is written under another
+/// name, synced and renamed. Nothing relies on locks or on exclusive creation.
+/// </summary>
+/// <remarks>A call to a share that hangs cannot be interrupted. So each request has a thread of its own, none of the
+/// pool, and a caller that gives up leaves it behind.</remarks>
+/// <param name="root">The directory. It is never made here: where it is missing, a share may be.</param>
+/// <param name="files">Its file system.</param>
+/// <param name="holdsHistory">Whether the cluster knows of objects in it.</param>
+public sealed class DirectoryStore(string root, IFileSystem files, Func<bool>? holdsHistory = null) : IObjectStore
 {
+    /// <summary>The empty file that tells a store from the empty directory on which a share is to be mounted.</summary>
+    public const string MarkName = ".fastlog-store";
+
+    private const int ThreadsMax = 64;
+    private const int CreateAttemptsMax = 10;
+
+    private readonly SemaphoreSlim _threads = new(ThreadsMax);
+    private volatile bool _hasSeenMark;
+
+    /// <inheritdoc/>
     public async Task PutAsync(
         string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken cancellation)
     {
-        var path = Path.Combine(root, name);
-        files.CreateDirectory(Path.GetDirectoryName(path)!);
-        using (var file = files.Open(path + ".tmp", FileOpenMode.CreateOrTruncate))
+        var parts = new ObjectParts(sizeInBytes, nextPartAsync);
+        await using (parts.ConfigureAwait(false))
         {
-            for (var position = 0L; position < sizeInBytes;)
-            {
-                var part = await nextPartAsync().ConfigureAwait(false);
-                file.Write(position, part.Span);
-                position += part.Length;
-            }
-
-            file.FlushData();
+            await RunAsync(() => Put(name, parts, cancellation), cancellation).ConfigureAwait(false);
         }
-
-        files.Rename(path + ".tmp", path);
-        files.SyncDirectory(Path.GetDirectoryName(path)!);
     }
 
-    public Task<byte[]> GetAsync(string name, CancellationToken cancellation) =>
-        File.ReadAllBytesAsync(Path.Combine(root, name), cancellation);
+    /// <inheritdoc/>
+    public async Task<byte[]> GetAsync(string name, CancellationToken cancellation)
+    {
+        byte[] bytes = [];
+        await ReadFileAsync(name, file => Fill(file, 0, bytes = new byte[file.Length]), cancellation)
+            .ConfigureAwait(false);
+        return bytes;
+    }
 
+    /// <inheritdoc/>
     public async Task ReadAsync(string name, long position, Memory<byte> destination, CancellationToken cancellation)
     {
-        using var file = File.OpenRead(Path.Combine(root, name));
-        file.Position = position;
-        await file.ReadExactlyAsync(destination, cancellation).ConfigureAwait(false);
+        // A thread that is left behind keeps this buffer, and never sees the caller's memory.
+        var buffer = ArrayPool<byte>.Shared.Rent(destination.Length);
+        var bytes = buffer.AsMemory(0, destination.Length);
+        await ReadFileAsync(name, file => Fill(file, position, bytes.Span), cancellation).ConfigureAwait(false);
+        bytes.CopyTo(destination);
+        ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    public Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation) =>
-        Task.FromResult<IReadOnlyList<string>>(!Directory.Exists(Path.Combine(root, prefix)) ? [] :
-        [
-            .. Directory.EnumerateFiles(Path.Combine(root, prefix), "*", SearchOption.AllDirectories)
-                .Select(path => Path.GetRelativePath(root, path))
-                .Where(name => string.CompareOrdinal(name, after) > 0)
-                .Order(StringComparer.Ordinal),
-        ]);
-
-    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation)
     {
-        foreach (var name in names)
-        {
-            files.DeleteFile(Path.Combine(root, name));
-        }
-
-        return Task.CompletedTask;
+        var listing = new DirectoryListing(files, PathOf, prefix, after ?? "");
+        await RunAsync(() => listing.Read(cancellation), cancellation).ConfigureAwait(false);
+        return listing.Names;
     }
 
+    /// <inheritdoc/>
+    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
+        RunAsync(() => Delete(names, cancellation), cancellation);
+
+    /// <summary>Does nothing: a thread that was left behind still gives its place back.</summary>
     public void Dispose()
     {
     }
+
+    // From its own to the one below the root.
+    private static IEnumerable<string> FoldersOf(string name)
+    {
+        for (var end = name.LastIndexOf('/'); end > 0; end = name.LastIndexOf('/', end - 1))
+        {
+            yield return name[..end];
+        }
+    }
+
+    private static void Fill(IFile file, long position, Span<byte> bytes)
+    {
+        if (file.Read(position, bytes) < bytes.Length)
+        {
+            throw new IOException($"{file.Path} is shorter than {position + bytes.Length} bytes.");
+        }
+    }
+
+    private static void Write(IFile file, ObjectParts parts, CancellationToken cancellation)
+    {
+        for (var position = 0L; parts.HasMore;)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var part = parts.NextAsync().GetAwaiter().GetResult();
+            file.Write(position, part.Span);
+            file.StartFlush();
+            position += part.Length;
+        }
+
+        file.FlushData();
+        file.Uncache(0, parts.SizeInBytes);
+    }
+
+    private static void UnlessGone(Action<string> call, string path)
+    {
+        try
+        {
+            call(path);
+        }
+        catch (DiskException e) when (e.IsNotFound)
+        {
+            // Another broker was quicker.
+        }
+    }
+
+    private async Task RunAsync(Action request, CancellationToken cancellation)
+    {
+        await _threads.WaitAsync(cancellation).ConfigureAwait(false);
+        const TaskCreationOptions ownThread =
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+        await Task.Factory.StartNew(Run, CancellationToken.None, ownThread, TaskScheduler.Default)
+            .WaitAsync(cancellation).ConfigureAwait(false);
+
+        void Run()
+        {
+            try
+            {
+                CheckRoot();
+                request();
+
+                // The share may have gone meanwhile.
+                CheckRoot();
+            }
+            finally
+            {
+                _threads.Release();
+            }
+        }
+    }
+
+    private void CheckRoot()
+    {
+        if (files.FileExists(PathOf(MarkName)))
+        {
+            _hasSeenMark = true;
+        }
+        else if (!files.DirectoryExists(root))
+        {
+            throw new IOException($"The store's directory {root} does not exist. Mount or create it.");
+        }
+        else if ((_hasSeenMark || holdsHistory?.Invoke() == true) && !files.FileExists(PathOf(MarkName)))
+        {
+            // The second look is for a first write that came in between.
+            throw new IOException(
+                $"{root} is not the store that was written to before: it has no file {MarkName}. Mount the share, or "
+                + "create that file if the objects are there.");
+        }
+    }
+
+    private void Put(string name, ObjectParts parts, CancellationToken cancellation)
+    {
+        if (!_hasSeenMark)
+        {
+            files.Open(PathOf(MarkName), FileOpenMode.OpenOrCreate).Dispose();
+            files.SyncDirectory(root);
+            _hasSeenMark = true;
+        }
+
+        var unfinished = $"{name}.{Guid.NewGuid():N}.tmp";
+        try
+        {
+            using (var file = Create(PathOf(unfinished)))
+            {
+                Write(file, parts, cancellation);
+            }
+
+            // A caller that has given up may have changed a part while it was written.
+            cancellation.ThrowIfCancellationRequested();
+            files.Rename(PathOf(unfinished), PathOf(name));
+        }
+        catch
+        {
+            Discard(unfinished);
+            throw;
+        }
+
+        // Whoever made a folder above may not have synced it yet.
+        foreach (var folder in FoldersOf(name).Select(PathOf).Append(root))
+        {
+            files.SyncDirectory(folder);
+        }
+    }
+
+    private IFile Create(string path)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                files.CreateDirectory(Path.GetDirectoryName(path)!);
+                return files.Open(path, FileOpenMode.CreateOrTruncate);
+            }
+            catch (DiskException) when (attempt < CreateAttemptsMax)
+            {
+                // A delete may have found the folder empty and removed it. NFS has several errors for that.
+                CheckRoot();
+            }
+        }
+    }
+
+    private void Discard(string unfinished)
+    {
+        try
+        {
+            Delete([unfinished], CancellationToken.None);
+        }
+        catch (IOException)
+        {
+            // It is listed, so a sweep deletes it.
+        }
+    }
+
+    private Task ReadFileAsync(string name, Action<IFile> read, CancellationToken cancellation) => RunAsync(
+        () =>
+        {
+            try
+            {
+                using var file = files.Open(PathOf(name), FileOpenMode.Read);
+                read(file);
+            }
+            catch (DiskException e) when (e.IsNotFound)
+            {
+                CheckRoot();
+                throw new FileNotFoundException($"{PathOf(name)} does not exist.", name);
+            }
+        },
+        cancellation);
+
+    private void Delete(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        foreach (var name in names)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            UnlessGone(files.DeleteFile, PathOf(name));
+        }
+
+        foreach (var folder in names.SelectMany(FoldersOf).Distinct().OrderByDescending(folder => folder.Length))
+        {
+            UnlessGone(files.SyncDirectory, PathOf(folder));
+            files.DeleteDirectoryIfEmpty(PathOf(folder));
+        }
+
+        files.SyncDirectory(root);
+    }
+
+    private string PathOf(string name) => name.Split('/', '\\').Any(part => part == ".." || part.Contains('\0'))
+        ? throw new IOException($"'{name}' is not the name of an object.")
+        : Path.Join(root, name);
 }

@@ -40,6 +40,18 @@ public class HostFiles
         }
     });
 
+    internal static void DeleteIfEmpty(string directory)
+    {
+        try
+        {
+            Directory.Delete(directory, recursive: false);
+        }
+        catch (Exception failure) when (HostErrors.Includes(failure))
+        {
+            // It holds something, or is gone already.
+        }
+    }
+
     // Virus scanners and the search index of Windows open new files for a moment.
     private static void Insist(Action change)
     {

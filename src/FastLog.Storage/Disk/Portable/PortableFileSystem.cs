@@ -85,6 +85,9 @@ public sealed class PortableFileSystem(string asideDirectory, HostFiles host) : 
     public void DeleteDirectory(string path) => Run("rmdir", path, full => Directory.Exists(full) && Delete(full));
 
     /// <inheritdoc/>
+    public void DeleteDirectoryIfEmpty(string path) => HostFiles.DeleteIfEmpty(path);
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> ListFiles(string path) =>
         Run("readdir", path, full => Array.ConvertAll(Directory.GetFiles(full), file => Path.GetFileName(file)));
 

@@ -1,0 +1,70 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text;
+using System.Text.RegularExpressions;
+using System.Xml;
+using Amazon.Runtime;
+using Amazon.S3;
+using FastLog.Configs;
+
+namespace FastLog.Tiering.Stores;
+
+/// <summary>
+/// Says in one line why a request failed. Of a server's answer it shows only the status and the code, and it keeps no
+/// inner exception: servers repeat the access key and the signed URL.
+/// </summary>
+internal static partial class S3Failure
+{
+    public const string NoSuchKey = "NoSuchKey";
+    public const string NotS3 = $"the answer is not one of S3. Check {S3Config.EndpointKey}";
+
+    private const int BodyBytesMax = 4096;
+
+    /// <summary>What the SDK would have thrown for an answer.</summary>
+    public static async Task<Exception> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        var bytes = new byte[BodyBytesMax];
+        var body = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+        var count = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation)
+            .ConfigureAwait(false);
+        return new AmazonS3Exception("The request was refused.")
+        {
+            StatusCode = response.StatusCode,
+            ErrorCode = Code().Match(Encoding.UTF8.GetString(bytes, 0, count)).Groups[1].Value,
+        };
+    }
+
+    public static IOException Of(string request, Exception failure) =>
+        failure is AmazonServiceException { ErrorCode: NoSuchKey }
+            ? new FileNotFoundException($"{request} failed: there is no such object.")
+            : new IOException($"{request} failed: {ReasonOf(failure).ReplaceLineEndings(" ").TrimEnd('.', ' ')}.");
+
+    private static string ReasonOf(Exception failure) => failure switch
+    {
+        AmazonServiceException { StatusCode: >= System.Net.HttpStatusCode.MultipleChoices } refusal =>
+            $"the server answered {(int)refusal.StatusCode} {refusal.ErrorCode}".TrimEnd() + AdviceFor(refusal),
+        HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } or EndOfStreamException =>
+            "the connection closed before the whole answer had come",
+        HttpRequestException { InnerException: SocketException } => failure.Message,
+        HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } or XmlException => NotS3,
+        AuthenticationException => $"TLS could not be set up. {failure.GetBaseException().Message}",
+        { InnerException: { } inner } => ReasonOf(inner),
+        _ => failure.Message,
+    };
+
+    private static string AdviceFor(AmazonServiceException refusal) => refusal.ErrorCode switch
+    {
+        "NoSuchBucket" => $". Create the bucket, or check {TieringConfig.UrlKey}",
+        "InvalidAccessKeyId" => $". Check {S3Config.KeyIdKey}",
+        "SignatureDoesNotMatch" => $". Check {S3Config.SecretKey}",
+        "AccessDenied" => ". Check what the credentials are allowed to do, and this machine's clock",
+        "RequestTimeTooSkewed" => ". Check this machine's clock",
+        "PermanentRedirect" or "AuthorizationHeaderMalformed" or "AuthorizationQueryParametersError" =>
+            $". Check {S3Config.RegionKey}",
+        "InvalidRange" => ". The object is shorter than expected",
+        _ => "",
+    };
+
+    [GeneratedRegex("<Code>([A-Za-z0-9.]{1,64})</Code>")]
+    private static partial Regex Code();
+}

@@ -1,0 +1,181 @@
+using System.Net;
+using System.Net.Sockets;
+using FastLog.Configs;
+using FastLog.Testing.Stores;
+using FastLog.Tiering.Stores;
+using static FastLog.Tiering.Tests.Stores.StoreStand;
+
+namespace FastLog.Tiering.Tests.Stores;
+
+/// <summary>A bucket behind a proxy that lets requests fail.</summary>
+[Collection(nameof(StoreStand))]
+public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
+{
+    private const string Name = "t/0/a";
+
+    private readonly string _prefix = Guid.NewGuid().ToString("N");
+    private StoreProxy _proxy = null!;
+    private IObjectStore _store = null!;
+    private string[] _settings = [];
+
+    public async Task InitializeAsync()
+    {
+        var server = await minio.GetAsync();
+        _proxy = new StoreProxy(server.Port);
+        _settings = server.Settings(_prefix, _proxy.Port);
+        _store = Open(_settings);
+        await _store.PutAsync(Name, BytesOf(1000), None);
+        _proxy.Requests.Clear();
+    }
+
+    public async Task DisposeAsync()
+    {
+        _store.Dispose();
+        await _proxy.DisposeAsync();
+    }
+
+    [MinioFact]
+    public async Task A_throttled_request_fails_and_is_not_sent_again()
+    {
+        _proxy.Fault = _ => StoreFault.SlowDown;
+
+        await AssertAllFailAsync(_store, "failed: the server answered 503 SlowDown.");
+
+        Assert.Equal(RequestsOf(_store, None).Length, _proxy.Requests.Count);
+    }
+
+    [MinioFact]
+    public async Task A_request_that_hangs_can_be_given_up()
+    {
+        _proxy.Fault = _ => StoreFault.Hang;
+        using var givingUp = new CancellationTokenSource();
+        var hanging = Array.ConvertAll(RequestsOf(_store, givingUp.Token), request => request());
+        await Wait.UntilAsync(() => _proxy.Requests.Count == hanging.Length);
+
+        await givingUp.CancelAsync();
+
+        await Assert.AllAsync(hanging, request => Assert.ThrowsAnyAsync<OperationCanceledException>(() => request));
+    }
+
+    [MinioFact]
+    public async Task Half_a_body_is_a_failure()
+    {
+        _proxy.Fault = _ => StoreFault.CutBody;
+
+        await AssertFailsAsync(() => _store.GetAsync(Name, None), "before the whole answer");
+        await AssertFailsAsync(() => _store.ReadAsync(Name, 10, new byte[900], None), "before the whole answer");
+        await AssertFailsAsync(() => _store.ListAsync("", null, None), "before the whole answer");
+    }
+
+    [MinioFact]
+    public async Task The_start_of_an_object_is_not_taken_for_a_range()
+    {
+        _proxy.Fault = _ => StoreFault.IgnoreRange;
+
+        await AssertFailsAsync(() => _store.ReadAsync(Name, 10, new byte[10], None), "ignores the Range header");
+    }
+
+    [MinioFact]
+    public async Task A_missing_bucket_is_neither_a_missing_object_nor_an_empty_listing()
+    {
+        using var store = Open([.. _settings, $"{TieringConfig.UrlKey}=s3://missing"]);
+
+        await AssertAllFailAsync(store, "404 NoSuchBucket. Create the bucket");
+    }
+
+    [MinioFact]
+    public async Task Wrong_credentials_are_named_by_their_key()
+    {
+        using var wrongSecret = Open([.. _settings, $"{S3Config.SecretKey}={MinioServer.Secret}2"]);
+        using var wrongId = Open([.. _settings, $"{S3Config.KeyIdKey}={MinioServer.KeyId}2"]);
+
+        await AssertAllFailAsync(wrongSecret, S3Config.SecretKey);
+        await AssertAllFailAsync(wrongId, S3Config.KeyIdKey);
+    }
+
+    [MinioFact]
+    public async Task A_server_that_repeats_the_credentials_is_not_quoted()
+    {
+        _proxy.Fault = _ => StoreFault.Error(403, "AccessDenied", $"{MinioServer.KeyId} X-Amz-Signature=0123");
+
+        await AssertAllFailAsync(_store, "403 AccessDenied");
+    }
+
+    [MinioFact]
+    public async Task A_server_that_is_down_is_named()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        using var store = Open([.. _settings, $"{S3Config.EndpointKey}=http://{closed.LocalEndPoint}"]);
+
+        await AssertAllFailAsync(store, $"{closed.LocalEndPoint}");
+    }
+
+    [MinioFact]
+    public async Task A_web_server_that_agrees_to_everything_is_no_store()
+    {
+        _proxy.Fault = _ => new StoreFault.Answer(200, "<html><body>Welcome</body></html>");
+
+        await AssertFailsAsync(() => _store.PutAsync("t/0/b", BytesOf(10), None), "not one of S3");
+        await AssertFailsAsync(() => _store.ListAsync("", null, None), "not one of S3");
+    }
+
+    [MinioFact]
+    public async Task An_empty_page_does_not_end_a_listing()
+    {
+        _proxy.Fault = line => new StoreFault.Answer(
+            200,
+            "<ListBucketResult><Name>history</Name>"
+            + (line.Contains("continuation-token=next")
+                ? $"<Contents><Key>{_prefix}/late</Key></Contents>"
+                : "<IsTruncated>true</IsTruncated><NextContinuationToken>next</NextContinuationToken>")
+            + "</ListBucketResult>");
+
+        Assert.Equal(["late"], await _store.ListAsync("", null, None));
+    }
+
+    [MinioFact]
+    public async Task A_delete_fails_when_one_object_stays()
+    {
+        _proxy.Fault = _ => new StoreFault.Answer(
+            200,
+            "<DeleteResult><Error><Key>b</Key><Code>NoSuchKey</Code></Error>"
+            + "<Error><Key>c</Key><Code>AccessDenied</Code></Error></DeleteResult>");
+
+        await AssertFailsAsync(() => _store.DeleteAsync(["a", "b", "c"], None), "1 of 3 objects stay, c with Access");
+    }
+
+    [MinioFact]
+    public async Task Objects_are_deleted_singly_where_they_cannot_be_at_once()
+    {
+        _proxy.Fault = line => line.StartsWith("POST") ? StoreFault.Error(501, "NotImplemented")
+            : line.Contains("/gone") ? StoreFault.Error(404, "NoSuchKey")
+            : StoreFault.None;
+
+        await _store.DeleteAsync(["t/0/gone"], None);
+        await _store.DeleteAsync([Name, "t/0/gone"], None);
+
+        Assert.Empty(await ListAllAsync(_store));
+        Assert.Single(_proxy.Requests, line => line.StartsWith("POST"));
+    }
+
+    private static Func<Task>[] RequestsOf(IObjectStore store, CancellationToken cancellation) =>
+    [
+        () => store.PutAsync("t/0/small", BytesOf(10), cancellation),
+        () => store.PutAsync("t/0/large", BytesOf(100_000), cancellation),
+        () => store.GetAsync(Name, cancellation),
+        () => store.ReadAsync(Name, 1, new byte[10], cancellation),
+        () => store.ListAsync("t/", null, cancellation),
+        () => store.DeleteAsync([Name], cancellation),
+    ];
+
+    private static Task AssertAllFailAsync(IObjectStore store, string expected) =>
+        Assert.AllAsync(RequestsOf(store, None), request => AssertFailsAsync(request, expected));
+
+    private static async Task AssertFailsAsync(Func<Task> request, string expected)
+    {
+        var failure = await Assert.ThrowsAsync<IOException>(request);
+        Assert.True(failure.Message.Contains(expected), failure.Message);
+        Assert.DoesNotMatch($"{MinioServer.KeyId}|{MinioServer.Secret}|X-Amz", failure.ToString());
+    }
+}

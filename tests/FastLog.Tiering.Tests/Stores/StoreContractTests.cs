@@ -1,0 +1,183 @@
+using System.Reflection;
+using FastLog.Metadata.Images;
+using FastLog.Testing.Stores;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Stores;
+using Xunit.Sdk;
+using static FastLog.Tiering.Tests.Stores.StoreStand;
+
+namespace FastLog.Tiering.Tests.Stores;
+
+/// <summary>What <see cref="IObjectStore"/> promises, of every store.</summary>
+[Collection(nameof(StoreStand))]
+public sealed class StoreContractTests(SharedMinio minio) : IDisposable
+{
+    private readonly ScratchDirectory _directory = new(isInMemory: true);
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task An_object_is_read_whole_and_in_ranges(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        var bytes = BytesOf(3_000_000);
+
+        // Every part lies in the same memory.
+        var (buffer, parts) = (new byte[700_001], new Queue<byte[]>(bytes.Chunk(700_001)));
+        await store.PutAsync("t/0/a.log", bytes.Length, NextAsync, None);
+
+        Assert.Equal(bytes, await store.GetAsync("t/0/a.log", None));
+        foreach (var (position, count) in new[] { (0, 1), (0, bytes.Length), (12_345, 2_000_000), (2_999_999, 1) })
+        {
+            var range = new byte[count];
+            await store.ReadAsync("t/0/a.log", position, range, None);
+            Assert.True(bytes.AsSpan(position, count).SequenceEqual(range));
+        }
+
+        async Task<ReadOnlyMemory<byte>> NextAsync()
+        {
+            await Task.Yield();
+            var part = parts.Dequeue();
+            part.CopyTo(buffer, 0);
+            return buffer.AsMemory(0, part.Length);
+        }
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task An_object_may_be_empty_and_may_be_written_again(string kind)
+    {
+        using var store = await OpenAsync(kind);
+
+        await store.PutAsync("t/0/a.start", ReadOnlyMemory<byte>.Empty, None);
+        await store.PutAsync("t/0/a.start", ReadOnlyMemory<byte>.Empty, None);
+
+        Assert.Empty(await store.GetAsync("t/0/a.start", None));
+        Assert.Equal(["t/0/a.start"], await ListAllAsync(store));
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task A_missing_object_is_told_from_a_short_one(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        await store.PutAsync("t/0/a", BytesOf(100), None);
+
+        await Assert.ThrowsAsync<FileNotFoundException>(() => store.GetAsync("t/0/b", None));
+        await Assert.ThrowsAsync<FileNotFoundException>(() => store.ReadAsync("u/0/a", 0, new byte[1], None));
+        foreach (var position in new[] { 91, 100, 5000 })
+        {
+            var failure =
+                await Assert.ThrowsAsync<IOException>(() => store.ReadAsync("t/0/a", position, new byte[10], None));
+            Assert.Contains("is shorter than", failure.Message);
+        }
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task What_a_part_throws_is_thrown_on_and_leaves_no_object(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        var (calls, damage) = (0, new InvalidDataException("damaged"));
+
+        var failure = await Assert.ThrowsAsync<InvalidDataException>(() => store.PutAsync(
+            "t/0/a",
+            200_000,
+            () => calls++ == 0 ? Task.FromResult<ReadOnlyMemory<byte>>(new byte[100_000]) : throw damage,
+            None));
+
+        Assert.Same(damage, failure);
+        Assert.Empty(await ListAllAsync(store));
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task A_write_that_is_given_up_leaves_no_object(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        using var givingUp = new CancellationTokenSource();
+        var calls = 0;
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => store.PutAsync("t/0/a", 300_000, NextAsync, givingUp.Token));
+
+        await Wait.UntilAsync(async () => await ListAllAsync(store) is []);
+        await Assert.ThrowsAsync<FileNotFoundException>(() => store.GetAsync("t/0/a", None));
+        Assert.Equal(2, calls);
+
+        async Task<ReadOnlyMemory<byte>> NextAsync()
+        {
+            if (++calls == 2)
+            {
+                await givingUp.CancelAsync();
+            }
+
+            return new byte[100_000];
+        }
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task Names_are_listed_in_ordinal_order_by_prefix_and_behind_a_name(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        Assert.Empty(await store.ListAsync("", null, None));
+        string[] names = ["T/0/a", "t-1/0/a", "t.x", "t/1/a", "t/1/a.log", "t/1/b", "t/10/a", "t/2/a", "t_/0/a"];
+        foreach (var name in names.Reverse())
+        {
+            await store.PutAsync(name, BytesOf(1), None);
+        }
+
+        Assert.Equal(names, await ListAllAsync(store));
+        Assert.Equal(names[3..6], await ListAllAsync(store, "t/1/"));
+        Assert.Equal(names[3..7], await ListAllAsync(store, "t/1"));
+        Assert.Equal(names[3..5], await ListAllAsync(store, "t/1/a"));
+        Assert.Equal(names[4..8], await store.ListAsync("t/", "t/1/a", None));
+        Assert.Equal(names[5..], await store.ListAsync("", "t/1/a0", None));
+        Assert.Empty(await ListAllAsync(store, "u/0/"));
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task More_objects_than_a_page_holds_are_listed_and_deleted(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        string[] names = [.. Enumerable.Range(0, 1010).Select(number => $"t/{number / 600}/{number:D5}")];
+        await Parallel.ForEachAsync(names, async (name, _) => await store.PutAsync(name, BytesOf(0), None));
+
+        Assert.Equal(names, await ListAllAsync(store));
+        var page = await store.ListAsync("t/", null, None);
+        await store.DeleteAsync(page, None);
+
+        Assert.Equal(names[1000..], await ListAllAsync(store));
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task Deleting_what_is_not_there_is_no_failure(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        await store.PutAsync("t/0/a", BytesOf(1), None);
+        await store.PutAsync("t/0/b", BytesOf(1), None);
+
+        await store.DeleteAsync([], None);
+        await store.DeleteAsync(["t/0/a", "t/0/c", "u/0/a"], None);
+
+        Assert.Equal(["t/0/b"], await ListAllAsync(store));
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task A_topic_with_the_longest_name_has_a_folder(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        var names = new ObjectNames(new RemoteFolder(Guid.NewGuid(), new string('t', 249)), Partition: 0);
+
+        await store.PutAsync(names.OfStart(7), BytesOf(0), None);
+
+        Assert.Equal([names.OfStart(7)], await ListAllAsync(store, names.Prefix));
+    }
+
+    private async Task<IObjectStore> OpenAsync(string kind) => kind == "file"
+        ? Open($"fastlog.remote.storage.url={new Uri(_directory.Path).AbsoluteUri}")
+        : Open((await minio.GetAsync()).Settings($"a b+c=ü/{Guid.NewGuid():N}"));
+
+    private sealed class S3DataAttribute : DataAttribute
+    {
+        public S3DataAttribute() => Skip = MinioServer.WhySkipped;
+
+        public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [["s3"]];
+    }
+}

@@ -1,0 +1,28 @@
+using FastLog.Configs;
+using FastLog.Storage;
+using FastLog.Testing.Stores;
+using FastLog.Tiering.Stores;
+
+namespace FastLog.Tiering.Tests.Stores;
+
+/// <summary>The tests that share one MinIO.</summary>
+[CollectionDefinition(nameof(StoreStand))]
+public sealed class StoreStand : ICollectionFixture<SharedMinio>
+{
+    public static CancellationToken None => CancellationToken.None;
+
+    /// <summary>Opens a store as a broker does; of two values for a key the later one counts.</summary>
+    public static IObjectStore Open(params string[] settings) => ObjectStores.Open(
+        BrokerConfig.Parse(ServerProperties.Parse(string.Join('\n', settings)), "host").Config.Tiering,
+        new PosixFileSystem())!;
+
+    public static byte[] BytesOf(int count)
+    {
+        var bytes = new byte[count];
+        new Random(count).NextBytes(bytes);
+        return bytes;
+    }
+
+    public static async Task<List<string>> ListAllAsync(IObjectStore store, string prefix = "") =>
+        await store.ListPagesAsync(prefix, None).SelectMany(page => page).ToListAsync();
+}
