@@ -86,9 +86,9 @@ internal sealed class SilentLeaderNotice(
         {
             connection.CloseWhenAnswered(Reason);
         }
-        else
+        else if (isFirstTime)
         {
-            state.MustAskWhoLeads = isFirstTime;
+            state.MustAskWhoLeads = true;
         }
     }
 
