@@ -52,7 +52,8 @@ public sealed partial class Partition
         var (remote, end) = (Replica.Remote, EndOffsetFor(isolation));
         try
         {
-            if (timestampMs == OffsetQueries.MaxTimestamp && remote is { Segments.IsEmpty: false }
+            var isMax = timestampMs == OffsetQueries.MaxTimestamp;
+            if (isMax && remote is { Segments.IsEmpty: false }
                 && remote.Segments.Max(segment => segment.MaxTimestampMs) is var uploadedMs
                 && uploadedMs >= Math.Max(0, Log.MaxTimestampMs))
             {
@@ -62,7 +63,9 @@ public sealed partial class Partition
             if (timestampMs >= 0 && remote is not null)
             {
                 var error = FindTieredTime(timestampMs, out found);
-                found = IfSeen(found);
+
+                // The newest record of the store may be deleted. Kafka asks only the disk anyway.
+                found = IfSeen(isMax && error == ErrorCode.None && found.Offset < 0 ? Log.MaxTimestampOffset() : found);
                 return error;
             }
 
@@ -104,7 +107,8 @@ public sealed partial class Partition
     public EpochEndOffset EndOffsetForEpoch(int epoch)
     {
         var local = Log.EndOffsetForEpoch(epoch);
-        return Replica.Remote is { } remote && local.Epoch >= 0 && Log.EpochOf(local.EndOffset - 1) < 0
+        var isBeforeDisk = Log.EpochOf(local.EndOffset - 1) < 0 && epoch < Log.EpochOf(local.EndOffset);
+        return Replica.Remote is { } remote && isBeforeDisk
             ? RemoteRules.EndOffsetForEpoch(remote, epoch, local)
             : local;
     }

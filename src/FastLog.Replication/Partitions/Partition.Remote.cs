@@ -1,21 +1,22 @@
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
-using FastLog.Tiering;
 using FastLog.Tiering.Reading;
 
 namespace FastLog.Replication.Partitions;
 
 /// <content>Records that this broker's disk has no more, and the object store has.</content>
-public sealed partial class Partition : IDownloadWaiter
+public sealed partial class Partition
 {
     /// <summary>What <see cref="FindOffset"/> answers while it needs a download.</summary>
     public const ErrorCode AwaitsDownload = ErrorCode.ReplicaNotAvailable;
 
-    private OffsetWaiters? _downloadWaiters;
-    private long _downloadsCount;
+    private DownloadNews? _downloads;
 
-    private long NextDownload => Volatile.Read(ref _downloadsCount) + 1;
+    // Made at the first need: most partitions never download.
+    private DownloadNews Downloads => Volatile.Read(ref _downloads)
+        ?? Interlocked.CompareExchange(ref _downloads, new DownloadNews(this), null)
+        ?? _downloads!;
 
     /// <summary>Waits until a download has ended since a read that found nothing for lack of it.</summary>
     /// <param name="w">Called once, unless false is returned.</param>
@@ -23,16 +24,12 @@ public sealed partial class Partition : IDownloadWaiter
     /// <returns>False if one has already: nothing was registered and nobody will be called.</returns>
     public bool TryWaitForDownload(IOffsetWaiter w, long download)
     {
-        // Made at the first need: most partitions never download.
-        var waiters = Volatile.Read(ref _downloadWaiters)
-            ?? Interlocked.CompareExchange(ref _downloadWaiters, new OffsetWaiters(this), null)
-            ?? _downloadWaiters!;
+        var waiters = Downloads.Waiters;
         if (Failure is not ErrorCode.None and var failure)
         {
             waiters.Fail(failure);
         }
 
-        waiters.Advance(Volatile.Read(ref _downloadsCount));
         return waiters.TryAdd(w, download);
     }
 
@@ -46,7 +43,7 @@ public sealed partial class Partition : IDownloadWaiter
         long? endMs = null;
         while (true)
         {
-            var download = NextDownload;
+            var download = Volatile.Read(ref _downloads)?.Next ?? 1;
             if (FindOffset(timestampMs, isolation, out var found) is not AwaitsDownload and var error)
             {
                 return (error, found);
@@ -98,17 +95,11 @@ public sealed partial class Partition : IDownloadWaiter
         return DeleteRecordsBefore(offset);
     }
 
-    void IDownloadWaiter.OnDownloaded()
-    {
-        var count = Interlocked.Increment(ref _downloadsCount);
-        Volatile.Read(ref _downloadWaiters)?.Advance(count);
-    }
-
     private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {
         // The local start first: all that the disk has let go of by then is in the store that is seen after.
         var (localStart, remote, end) = (Log.LogStartOffset, Replica.Remote, EndOffsetFor(isolation));
-        if (remote is not null && offset < RemoteRules.StartOffset(remote, localStart))
+        if (remote is not null && offset < Replica.StartOffsetOf(localStart, remote))
         {
             var isMoved = isolation == ReadIsolation.Follower && offset < remote.EndOffset;
             return new LogRead(isMoved ? ErrorCode.OffsetMovedToTieredStorage : ErrorCode.OffsetOutOfRange, end);
@@ -130,8 +121,8 @@ public sealed partial class Partition : IDownloadWaiter
                 end);
         }
 
-        var download = NextDownload;
-        var read = tiering.Reader.Read(new RemoteSource(remote, Index, this), offset, bytesMax, end, atLeastOneBatch);
+        var download = Downloads.Next;
+        var read = tiering.Reader.Read(new(remote, Index, Downloads), offset, bytesMax, end, atLeastOneBatch);
         return read.Status switch
         {
             RemoteStatus.Found => new LogRead(
@@ -157,7 +148,7 @@ public sealed partial class Partition : IDownloadWaiter
         }
 
         var older = TimestampedOffset.None;
-        var status = Replica.Tiering?.Reader.FindTime(new(remote, Index, this), timestampMs, out older)
+        var status = Replica.Tiering?.Reader.FindTime(new(remote, Index, Downloads), timestampMs, out older)
             ?? RemoteStatus.Damaged;
         found = status == RemoteStatus.Beyond ? found : older;
         return status switch
@@ -166,6 +157,18 @@ public sealed partial class Partition : IDownloadWaiter
             RemoteStatus.Damaged => ErrorCode.KafkaStorageError,
             _ => ErrorCode.None,
         };
+    }
+
+    /// <summary>Counts the ends of downloads, so that readers wait for the next one as they do for an offset.</summary>
+    private sealed class DownloadNews(Partition partition) : IDownloadWaiter
+    {
+        private long _count;
+
+        public OffsetWaiters Waiters { get; } = new(partition);
+
+        public long Next => Volatile.Read(ref _count) + 1;
+
+        public void OnDownloaded() => Waiters.Advance(Interlocked.Increment(ref _count));
     }
 
     private sealed class AwaitedDownload(BackgroundWork background) : IOffsetWaiter

@@ -175,7 +175,7 @@ public sealed partial class Partition : ILogListener
     /// names the partition twice is registered twice.</returns>
     public int RemoveWaiter(IOffsetWaiter w) =>
         _durableWaiters.Remove(w) + _highWatermarkWaiters.Remove(w) + _lastStableWaiters.Remove(w)
-        + (Followers?.RemoveWaiter(w) ?? 0) + (Volatile.Read(ref _downloadWaiters)?.Remove(w) ?? 0);
+        + (Followers?.RemoveWaiter(w) ?? 0) + (Volatile.Read(ref _downloads)?.Waiters.Remove(w) ?? 0);
 
     /// <inheritdoc/>
     public override string ToString() => Replica.ToString();
@@ -256,7 +256,7 @@ public sealed partial class Partition : ILogListener
         _durableWaiters.Fail(reason);
         _highWatermarkWaiters.Fail(reason);
         _lastStableWaiters.Fail(reason);
-        Volatile.Read(ref _downloadWaiters)?.Fail(reason);
+        Volatile.Read(ref _downloads)?.Waiters.Fail(reason);
         Followers?.Fail(reason);
     }
 

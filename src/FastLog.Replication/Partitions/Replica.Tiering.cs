@@ -14,14 +14,24 @@ public sealed partial class Replica
     public RemoteLog? Remote => _remote;
 
     /// <summary>Offset of the first record that is kept, on either tier.</summary>
-    public long LogStartOffset =>
-        _remote is { } remote ? RemoteRules.StartOffset(remote, Log.LogStartOffset) : Log.LogStartOffset;
+    public long LogStartOffset => StartOffsetOf(Log.LogStartOffset, _remote);
 
     /// <summary>Offset of the first record that is kept on this broker's disk.</summary>
     public long LocalStartOffset => Math.Max(Log.LogStartOffset, _remote?.StartOffset ?? 0);
 
     /// <summary>The broker's tiered storage; null when it has none.</summary>
     internal RemoteLogManager? Tiering { get; init; }
+
+    /// <summary>
+    /// Where reading may begin. What lies between the store's end and a follower's disk may be on the leader's, so a
+    /// follower serves nothing from before such a gap.
+    /// </summary>
+    /// <param name="localStartOffset">Taken first: all that the disk has let go of by then is in the store.</param>
+    /// <param name="remote">Taken after it.</param>
+    internal long StartOffsetOf(long localStartOffset, RemoteLog? remote) =>
+        remote is null || (localStartOffset > remote.EndOffset && Leading is null)
+            ? localStartOffset
+            : RemoteRules.StartOffset(remote, localStartOffset);
 
     /// <summary>The leader epoch that an offset of either tier belongs to; -1 when that is not known.</summary>
     internal int EpochOf(long offset) =>

@@ -29,6 +29,7 @@ internal sealed class TieredLeader
     private readonly Chore _roll;
     private volatile ImmutableList<(SegmentRange Range, long SinceMs)> _closed = [];
     private (long EndOffset, long SinceMs) _idle = (-1, 0);
+    private SegmentManifest? _unrecorded;
 
     public TieredLeader(
         RemoteLogManager manager, Partition partition, int leaderEpoch, RemoteFolder folder, CancellationToken end)
@@ -130,7 +131,16 @@ internal sealed class TieredLeader
             return false;
         }
 
-        var ranges = Uploadable(_partition.Log.RangesFrom(remote.EndOffset)).Take(SegmentsAtOnce).ToList();
+        // What a failed try has stored stays until the remote log passes it, so the next tries add little to it.
+        if (_unrecorded is { } stored && remote.CanAppend([stored.Segment]))
+        {
+            await RecordAsync(stored).ConfigureAwait(false);
+            return true;
+        }
+
+        var ranges = Uploadable(_partition.Log.RangesFrom(remote.EndOffset))
+            .Take(_upload.BackoffMs > 0 ? 1 : SegmentsAtOnce)
+            .ToList();
         List<Task<SegmentManifest>> uploads = [.. ranges.Select((range, index) => UploadAsync(
             range, index == 0 && !remote.Segments.IsEmpty ? remote.EndOffset : range.FirstOffset))];
         try
@@ -170,6 +180,7 @@ internal sealed class TieredLeader
     private async Task RecordAsync(SegmentManifest manifest)
     {
         var (segment, topicId) = (manifest.Segment, _partition.Replica.TopicId);
+        _unrecorded = manifest;
         await _manager.Store.PutAsync(Names.Of(segment, ObjectNames.Manifest), manifest.Encode(), _end)
             .ConfigureAwait(false);
         await _manager.RecordAsync(

@@ -107,9 +107,16 @@ internal sealed class DownloadCache(
         {
             var (nowMs, isNeeded) = (NowMs, waiter is not null);
             var node = _byKey.GetValueOrDefault(piece.Key);
+            if (node is not null)
+            {
+                // Before room is made, so that it stays.
+                Touch(node, isNeeded, nowMs);
+            }
+
+            var lackingBytes = BytesFor(piece.Chunk?.SizeInBytes ?? 0) - (node?.Value.SizeInBytes ?? 0);
             var starts = (node is null || (node.Value is { IsThere: false, IsRunning: false } failed
                     && nowMs >= failed.RetryAtMs))
-                && HasRoom(node is null ? BytesFor(piece.Chunk?.SizeInBytes ?? 0) : 0, isNeeded, nowMs);
+                && HasRoom(lackingBytes, isNeeded, nowMs);
             if (waiter is not null && node?.Value.IsThere != true)
             {
                 _waiters.Add(waiter);
@@ -120,7 +127,7 @@ internal sealed class DownloadCache(
                 return default;
             }
 
-            download = Touch(node ?? Add(piece), isNeeded, nowMs);
+            download = node?.Value ?? Touch(Add(piece), isNeeded, nowMs);
             if (!starts)
             {
                 (isNeeded ? download.Result.Chunk : null)?.Acquire();
@@ -128,6 +135,7 @@ internal sealed class DownloadCache(
             }
 
             (download.IsRunning, _runningCount) = (true, _runningCount + 1);
+            (download.SizeInBytes, _sizeInBytes) = (download.SizeInBytes + lackingBytes, _sizeInBytes + lackingBytes);
         }
 
         var result = new Downloaded(null, null, download.Result.IsDamaged);
@@ -135,12 +143,7 @@ internal sealed class DownloadCache(
         return result;
     }
 
-    private LinkedListNode<Download> Add(in Piece piece)
-    {
-        var download = new Download(piece) { SizeInBytes = BytesFor(piece.Chunk?.SizeInBytes ?? 0) };
-        _sizeInBytes += download.SizeInBytes;
-        return _byKey[piece.Key] = _byUse.AddLast(download);
-    }
+    private LinkedListNode<Download> Add(in Piece piece) => _byKey[piece.Key] = _byUse.AddLast(new Download(piece));
 
     private Download Touch(LinkedListNode<Download> node, bool isNeeded, long nowMs)
     {
@@ -151,7 +154,7 @@ internal sealed class DownloadCache(
         return download;
     }
 
-    // With no bytes it is a second try, whose entry must stay.
+    // With no bytes it is a second try, which has kept its room.
     private bool HasRoom(long bytes, bool isNeeded, long nowMs)
     {
         var settings = config();
@@ -171,7 +174,7 @@ internal sealed class DownloadCache(
         var fits = isNeeded
             && (bytes == EntryBytesMin
                 || Evict(bytesMax, download => !download.IsNeeded)
-                || _byUse.All(download => download.Piece.Chunk is null));
+                || _byUse.All(download => download.Piece.Chunk is null || download.SizeInBytes == EntryBytesMin));
         _isShort |= isNeeded && !fits;
         return fits;
     }
@@ -205,6 +208,9 @@ internal sealed class DownloadCache(
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             result = new Downloaded(null, null, failure is InvalidDataException or FileNotFoundException);
+
+            // Its readers may ask for ever, and must not keep the others out.
+            sizeInBytes = result.IsDamaged ? EntryBytesMin : sizeInBytes;
             if (!_stopping.IsCancellationRequested)
             {
                 onFailed(download.Piece.Name, failure);
@@ -230,7 +236,11 @@ internal sealed class DownloadCache(
         if (piece.Chunk is not { } chunk)
         {
             var bytes = await store.GetAsync(piece.Name, _stopping.Token).ConfigureAwait(false);
-            return (new(SegmentIndexes.Decode(bytes), null, false), Math.Max(EntryBytesMin, bytes.Length));
+            var indexes = SegmentIndexes.Decode(bytes);
+
+            // Readers do not need the producers, which may be most of it.
+            var keptBytes = Math.Max(EntryBytesMin, bytes.Length - indexes.ProducerSnapshot.Length);
+            return (new(indexes with { ProducerSnapshot = default }, null, false), keptBytes);
         }
 
         var memory = new DownloadedChunk(chunk);

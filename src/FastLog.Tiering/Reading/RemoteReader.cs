@@ -120,6 +120,8 @@ public sealed class RemoteReader(
 
                 if ((record = FindTime(chunk, timestampMs, start)) != TimestampedOffset.None)
                 {
+                    // One request may search more partitions than the cache has room for.
+                    _cache.Spend(piece);
                     return RemoteStatus.Found;
                 }
             }
