@@ -63,6 +63,7 @@ public sealed partial class PartitionLog
             SyncSegments(_segments, RecoveryPoint, LogEndOffset);
         }
 
+        KeepProducers(FloorIndex(_segments, offset));
         _home.PersistLogStart(Partition, offset);
         StartAt(offset);
     });
@@ -87,7 +88,6 @@ public sealed partial class PartitionLog
     {
         if (count == 0)
             return;
-        KeepProducers(_segments[count].BaseOffset);
         LogSegment[] removed = _segments[..count];
         Volatile.Write(ref _segments, _segments[count..]);
         _directoryIsDirty = true;
@@ -99,16 +99,28 @@ public sealed partial class PartitionLog
     }
 
     // Once their records are gone, only the snapshot tells who wrote them: without it a batch that is sent again after a
-    // power cut would be stored twice.
-    private void KeepProducers(long startOffset)
+    // power cut would be stored twice. So it is durable before the new start is.
+    private void KeepProducers(int removedCount)
     {
+        if (removedCount <= 0 || _producers.Count == 0)
+            return;
+        long startOffset = _segments[removedCount].BaseOffset;
+        if (ReadProducerSnapshot(startOffset) is null)
+            WriteProducerSnapshot(_store, startOffset, producers: _producers.Before(startOffset));
         string snapshot = _store.PathOf(startOffset, SegmentNames.Snapshot);
-        if (_producers.Count == 0 || !_home.Files.FileExists(snapshot))
+        if (!_home.Files.FileExists(snapshot))
             return;
         using (IFile file = _home.Files.Open(snapshot, FileOpenMode.ReadWrite))
             file.FlushData();
         _store.SyncDirectory();
     }
+
+    // A roll does not sync it, so a power cut may have torn it or taken it away.
+    private byte[]? ReadProducerSnapshot(long offset) =>
+        AtomicFile.ReadBytes(_home.Files, _store.PathOf(offset, SegmentNames.Snapshot)) is { } bytes
+        && ProducerSnapshot.TryDecode(bytes, new ProducerStateTable())
+            ? bytes
+            : null;
 
     /// <summary>Cuts within the log; false, and nothing is changed, when it would end before its start.</summary>
     private bool CutAt(long offset)
@@ -146,6 +158,8 @@ public sealed partial class PartitionLog
             _home.PersistLogStart(Partition, offset);
             Volatile.Write(ref _segments, [_store.Create(offset, Config.Preallocate ? Config.SegmentBytes : 0)]);
             _offsets.RestartAt(offset);
+            // The last epoch that was known need not have lasted up to the new start.
+            _epochs.TruncateFromEnd(0);
             SettleCut();
         });
     }

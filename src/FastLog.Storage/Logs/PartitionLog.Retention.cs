@@ -43,6 +43,7 @@ public sealed partial class PartitionLog
                 count--;
             if (count == 0)
                 return;
+            KeepProducers(count);
             plan = new RetentionPlan(Math.Max(LogStartOffset, _segments[count].BaseOffset), _cutsCount);
         });
         return plan;

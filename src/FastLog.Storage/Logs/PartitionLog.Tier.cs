@@ -51,10 +51,18 @@ public sealed partial class PartitionLog
         return [.. found.Select(entry => new AbortedRange(entry.ProducerId, entry.FirstOffset, entry.LastOffset))];
     }
 
-    /// <summary>The producer snapshot at the start of a segment; empty when there is none.</summary>
+    /// <summary>The producer snapshot at the start of a segment.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public byte[] ProducerSnapshotAt(long offset) =>
-        AtomicFile.ReadBytes(_home.Files, _store.PathOf(offset, SegmentNames.Snapshot)) ?? [];
+    public byte[] ProducerSnapshotAt(long offset)
+    {
+        var snapshot = ReadProducerSnapshot(offset);
+        if (snapshot is null)
+        {
+            RunLocked(() => snapshot = ProducerSnapshot.Encode(_producers.Before(offset)));
+        }
+
+        return snapshot!;
+    }
 
     // All that was uploaded is decided, and the markers may never come to this log: no transaction stays open.
     private void PlaceProducerSnapshot(long offset, ReadOnlySpan<byte> snapshot)

@@ -196,12 +196,13 @@ public sealed partial class PartitionLog
         }
     }
 
-    private void WriteProducerSnapshot(SegmentStore store, long offset, Action<Action>? writing = null)
+    private void WriteProducerSnapshot(
+        SegmentStore store, long offset, Action<Action>? writing = null, ProducerStateTable? producers = null)
     {
         void Write()
         {
             string path = store.PathOf(offset, SegmentNames.Snapshot);
-            UnsyncedFile.Write(store.Files, path, ProducerSnapshot.Encode(_producers));
+            UnsyncedFile.Write(store.Files, path, ProducerSnapshot.Encode(producers ?? _producers));
         }
         try
         {

@@ -47,6 +47,16 @@ internal struct ProducerBatches
         return false;
     }
 
+    public readonly ProducerBatch? NewestBefore(long offset)
+    {
+        for (int age = 0; age < Count; age++)
+        {
+            if (_slots[(_newest - age + Capacity) % Capacity] is var batch && batch.LastOffset < offset)
+                return batch;
+        }
+        return null;
+    }
+
     [InlineArray(Capacity)]
     private struct Slots
     {

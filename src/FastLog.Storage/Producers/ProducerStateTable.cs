@@ -111,6 +111,31 @@ internal sealed partial class ProducerStateTable
             Undecided.Open(producer.TransactionFirstOffset);
     }
 
+    /// <summary>
+    /// What a snapshot at an earlier offset has to tell: each producer's newest batch before it that may still be sent
+    /// again, and the transactions that began before it and are still open. The batches behind it tell the rest.
+    /// </summary>
+    public ProducerStateTable Before(long offset)
+    {
+        ProducerStateTable earlier = new();
+        foreach (ProducerState producer in Producers)
+        {
+            ProducerState then = new(producer.ProducerId)
+            {
+                Epoch = producer.Epoch,
+                CoordinatorEpoch = producer.CoordinatorEpoch,
+                LastTimestampMs = producer.LastTimestampMs,
+            };
+            if (producer.TransactionFirstOffset < offset)
+                then.TransactionFirstOffset = producer.TransactionFirstOffset;
+            if (producer.Batches.NewestBefore(offset) is { } batch)
+                then.Batches.Add(batch);
+            if (then.Batches.Count > 0 || then.TransactionFirstOffset != ProducerState.NoTransaction)
+                earlier.Restore(then);
+        }
+        return earlier;
+    }
+
     public void Clear()
     {
         _producers.Clear();

@@ -3,6 +3,18 @@ namespace FastLog.Storage.Tests;
 public sealed class RollAndCutTests
 {
     [Fact]
+    public void A_log_that_starts_anew_further_on_forgets_its_epochs()
+    {
+        LogStand stand = new();
+        stand.MustAppend(TestBatches.Make(), leaderEpoch: 1);
+
+        stand.Log.TruncateFullyAndStartAt(100);
+        stand.Log.BeginEpoch(5);
+
+        Assert.Equal([new EpochEntry(5, 100)], stand.Log.EpochEntries());
+    }
+
+    [Fact]
     public void Segments_roll_by_size_and_never_exceed_it()
     {
         LogStand stand = new(config: new LogConfig { SegmentBytes = 500 }, options: LogStand.WritingThrough);

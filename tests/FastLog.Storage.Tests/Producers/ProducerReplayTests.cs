@@ -8,6 +8,40 @@ public sealed class ProducerReplayTests
     private static byte[] Batch(int sequence) =>
         TestBatches.Make(text: $"{sequence}", producerId: Producer, producerEpoch: 0, baseSequence: sequence);
 
+    private static LogStand WithoutSnapshotBehindOneBatch()
+    {
+        LogStand stand = new();
+        stand.MustAppend(Batch(0));
+        stand.Log.Roll();
+        stand.Flush();
+        stand.Files.DeleteFile(stand.LogPath(1, SegmentNames.Snapshot));
+        return stand;
+    }
+
+    [Fact]
+    public void A_snapshot_that_a_power_cut_took_is_made_again_before_the_batches_go()
+    {
+        LogStand stand = WithoutSnapshotBehindOneBatch();
+
+        stand.Log.AdvanceLogStart(1);
+        stand.CutPower(survival: 0);
+
+        Assert.True(stand.Append(Batch(0)).IsDuplicate);
+    }
+
+    [Fact]
+    public void A_log_that_starts_behind_an_upload_knows_its_producers_although_the_snapshot_was_lost()
+    {
+        LogStand leader = WithoutSnapshotBehindOneBatch();
+        leader.MustAppend(Batch(1));
+        LogStand follower = new();
+
+        follower.Log.TruncateFullyAndStartAt(1, leader.Log.ProducerSnapshotAt(1));
+
+        Assert.True(follower.Append(Batch(0)).IsDuplicate);
+        Assert.False(follower.MustAppend(Batch(1)).IsDuplicate);
+    }
+
     [Theory]
     [InlineData(7)]
     [InlineData(8)]
