@@ -6,6 +6,7 @@ using FastLog.Simulation.Healing;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Quorum;
+using FastLog.Simulation.Tiering;
 using FastLog.Simulation.Transactions;
 using FastLog.Simulation.Transactions.World;
 
@@ -23,6 +24,7 @@ internal static class Program
         ["disks"] = static (seed, tell) => DiskHistory.FindFailure(seed, BrokerMistake.None, tell),
         ["healing"] = static (seed, tell) => HealingHistory.FindFailure(seed, tell),
         ["rot"] = static (seed, tell) => RotHistory.FindFailure(seed, tell),
+        ["tiered"] = static (seed, tell) => TieredHistory.FindFailure(seed, BrokerMistake.None, tell),
         ["transactions"] = static (seed, tell) =>
             TransactionHistories.FindFailure(seed, PlantedMistake.None, tell),
     };

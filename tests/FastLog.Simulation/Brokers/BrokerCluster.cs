@@ -9,6 +9,7 @@ using FastLog.Simulation.Disks;
 using FastLog.Simulation.Healing;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
+using FastLog.Simulation.Tiering;
 
 namespace FastLog.Simulation.Brokers;
 
@@ -87,6 +88,9 @@ internal sealed class BrokerCluster
     /// <summary>Who knows what lies on the disks; null where none is damaged.</summary>
     public DiskWatch? Disks { get; set; }
 
+    /// <summary>Who knows what lies in the object store; null where no topic is tiered.</summary>
+    public TierWatch? Tiers { get; set; }
+
     /// <summary>Carries the nodes' pulses; null where they send none.</summary>
     public PulseWire? Pulses { get; }
 
@@ -141,6 +145,7 @@ internal sealed class BrokerCluster
     {
         NotePartitions();
         Disks?.OnMetadata();
+        Tiers?.OnMetadata();
         foreach (var controller in Controllers)
         {
             controller.After(_world.Random.Next(10), controller.CatchUp);
@@ -175,6 +180,13 @@ internal sealed class BrokerCluster
     public void Run(IReadOnlyList<Action> deeds, Action endDeeds)
     {
         SetUp();
+        RunNoise(deeds, endDeeds);
+        Settle();
+    }
+
+    /// <summary>The time in which things go wrong.</summary>
+    public void RunNoise(IReadOnlyList<Action> deeds, Action endDeeds)
+    {
         var machines = Brokers.Concat<SimulatedMachine>(Controllers).ToList();
         var operations = new BrokerOperator(_world, this);
         var misfortune = new Misfortune(_world, Network, machines, Plan.CalmMsMax)
@@ -187,7 +199,6 @@ internal sealed class BrokerCluster
         endDeeds();
         misfortune.End();
         operations.End();
-        Settle();
     }
 
     /// <summary>Nothing goes wrong any more: everybody must be served, and all replicas must become equal.</summary>
@@ -232,7 +243,10 @@ internal sealed class BrokerCluster
             var index = partition;
             AddProducer(index, isAcksAll: true);
             AddProducer(index, isAcksAll: _world.Happens(0.5));
-            AddClient((world, id) => new LogReader(world, this, id, Topic, index));
+            if (Tiers is null)
+            {
+                AddClient((world, id) => new LogReader(world, this, id, Topic, index));
+            }
         }
 
         if (Plan.HasGroup)
@@ -241,6 +255,49 @@ internal sealed class BrokerCluster
         }
 
         _clients.ForEach(client => client.Start());
+    }
+
+    /// <summary>Lets time pass until nothing lacks, and fails when that takes too long.</summary>
+    public void RunUntilNothingLacks(Func<string?> findLack, int durationMs = QuietMsMax)
+    {
+        string? lack = null;
+        _world.RunUntil(_world.NowMs + durationMs, () => (lack = findLack()) is null);
+        if (lack is not null)
+        {
+            throw new SimulationFailure($"after {durationMs} ms in which nothing went wrong: {lack}");
+        }
+    }
+
+    /// <summary>Null when everybody has read everything, is in sync, and has the same.</summary>
+    public string? FindDifference()
+    {
+        if (_clients.Find(client => !client.IsDone) is { } waiting)
+        {
+            return $"client {waiting.Id} does not end; {Describe()}";
+        }
+
+        foreach (var (topic, index) in _checks.Keys)
+        {
+            foreach (var broker in Brokers)
+            {
+                var partition = broker.Image.FindTopic(topic)?.FindPartition(index);
+                if (partition is not { Leader: >= 0 } || partition.Isr.Length < partition.Replicas.Length
+                    || partition.AddingReplicas.Length + partition.RemovingReplicas.Length > 0)
+                {
+                    return $"not all replicas of {topic}-{index} are in sync to broker {broker.Id}; {Describe()}";
+                }
+
+                var leader = Brokers[partition.Leader - 1].Replicas?.FindReadable(topic, index);
+                var found = broker.Replicas?.FindReadable(topic, index);
+                if (partition.HasReplica(broker.Id)
+                    && (found is null || found.HighWatermark != leader?.Log.LogEndOffset))
+                {
+                    return $"broker {broker.Id} lacks records of {topic}-{index}; {Describe()}";
+                }
+            }
+        }
+
+        return null;
     }
 
     private void NotePartitions()
@@ -276,18 +333,9 @@ internal sealed class BrokerCluster
             new("min.insync.replicas", Plan.InsyncReplicasMin.ToString(CultureInfo.InvariantCulture)),
             new("segment.bytes", Plan.SegmentBytes.ToString(CultureInfo.InvariantCulture)),
             .. Plan.HasDenseIndexes ? [new("index.interval.bytes", "200")] : (KeyValuePair<string, string?>[])[],
+            .. Plan.Tiering?.TopicConfigs() ?? [],
         ],
     };
-
-    private void RunUntilNothingLacks(Func<string?> findLack, int durationMs = QuietMsMax)
-    {
-        string? lack = null;
-        _world.RunUntil(_world.NowMs + durationMs, () => (lack = findLack()) is null);
-        if (lack is not null)
-        {
-            throw new SimulationFailure($"after {durationMs} ms in which nothing went wrong: {lack}");
-        }
-    }
 
     private string? FindLack(List<int> acknowledgedCounts)
     {
@@ -296,38 +344,6 @@ internal sealed class BrokerCluster
             if (_producers[i].AcknowledgedCount == acknowledgedCounts[i])
             {
                 return $"producer {_producers[i].Id} was not served; {Describe()}";
-            }
-        }
-
-        return null;
-    }
-
-    // Everybody has read everything, is in sync, and has the same.
-    private string? FindDifference()
-    {
-        if (_clients.Find(client => !client.IsDone) is { } waiting)
-        {
-            return $"client {waiting.Id} does not end; {Describe()}";
-        }
-
-        foreach (var (topic, index) in _checks.Keys)
-        {
-            foreach (var broker in Brokers)
-            {
-                var partition = broker.Image.FindTopic(topic)?.FindPartition(index);
-                if (partition is not { Leader: >= 0 } || partition.Isr.Length < partition.Replicas.Length
-                    || partition.AddingReplicas.Length + partition.RemovingReplicas.Length > 0)
-                {
-                    return $"not all replicas of {topic}-{index} are in sync to broker {broker.Id}; {Describe()}";
-                }
-
-                var leader = Brokers[partition.Leader - 1].Replicas?.FindReadable(topic, index);
-                var found = broker.Replicas?.FindReadable(topic, index);
-                if (partition.HasReplica(broker.Id)
-                    && (found is null || found.HighWatermark != leader?.Log.LogEndOffset))
-                {
-                    return $"broker {broker.Id} lacks records of {topic}-{index}; {Describe()}";
-                }
             }
         }
 

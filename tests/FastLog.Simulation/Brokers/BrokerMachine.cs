@@ -6,8 +6,10 @@ using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Tiering;
 using FastLog.Simulation.Controllers;
 using FastLog.Simulation.Machines;
+using FastLog.Simulation.Tiering;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -38,6 +40,9 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
 
     /// <summary>What is kept on this machine; null while it is down.</summary>
     public ReplicaRegistry? Replicas { get; private set; }
+
+    /// <summary>Its tiered storage; null while it is down, and where no topic is tiered.</summary>
+    public RemoteLogManager? Tiering { get; private set; }
 
     /// <summary>The metadata as far as this broker has read it.</summary>
     public MetadataImage Image => _metadata?.Current ?? MetadataImage.Empty(BrokerCluster.ClusterId);
@@ -97,7 +102,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         {
             Reader = RepairParts.LogReaderOf(World, cluster, this) ?? cluster.Pulses?.LogReaderOf(this),
         };
-        var background = new MachineWork(World, this);
+        var background = new MachineWork(World, this) { TellsEnd = cluster.Tiers is not null };
         _incarnationId = World.NewId();
         try
         {
@@ -112,7 +117,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         var store = new ReplicaStore([_directory], areAllOpen: true, 1, Clock, loggers.For<ReplicaStore>());
         var replicas = new ReplicaRegistry(Id, store, TopicSettingsCache.Find, loggers.For<ReplicaRegistry>());
         Replicas = replicas;
-        _metadata = new MetadataPublisher(BrokerCluster.ClusterId, replicas.Apply);
+        _metadata = new MetadataPublisher(BrokerCluster.ClusterId, replicas.Apply) { Background = background };
         _controllers = new ControllerWire(World, cluster, this);
         var isrChanges = new AlterPartitionSender(
             Id, Epoch, _controllers, Clock, loggers.For<AlterPartitionSender>(), background);
@@ -126,6 +131,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
             background);
         var fetchers = new ReplicaFetchers(context, new LeaderWire(cluster, this), loggers.For<ReplicaFetchers>());
         var replicator = new Replicator(context, replicas, fetchers, loggers.For<Replicator>());
+        Tiering = TieringParts.Create(World, cluster, this, context, _metadata, loggers);
         _membership = NewMembership(loggers, background);
         cluster.Pulses?.Start(this, _incarnationId, () => Image, replicator: replicator, directory: _directory);
         Begin(FollowMetadataAsync);
@@ -137,6 +143,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     protected override void OnDone()
     {
         cluster.Disks?.Look(this);
+        cluster.Tiers?.Look(this);
         if (_directory?.Failure is { } failure && cluster.Disks is { } disks)
         {
             // As DirectoryWatch has it: a node ends with its last directory.
@@ -175,7 +182,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     {
         LastEpoch = Math.Max(LastEpoch, _membership?.Epoch ?? -1);
         (_directory, _metadata, _membership, _controllers, _service, Replicas) = (null, null, null, null, null, null);
-        _replicator = null;
+        (_replicator, Tiering) = (null, null);
         _isSyncPlanned = IsServing = false;
     }
 
@@ -256,6 +263,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         IsServing = true;
         World.History.Note($"broker {Id} serves in epoch {membership.Epoch}");
         RepairParts.Start(cluster, this, replicator.Context, loggers);
+        TieringParts.Start(World, cluster, this, loggers);
         PlanCheckpoint();
         PlanLookForDamage();
     }
@@ -352,6 +360,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         var listener = request.Listeners.Add();
         (listener.Name, listener.Host, listener.Port) = ("PLAINTEXT", $"broker-{Id}", 9092);
         var features = FeatureLevels.Supported.Append(FeatureLevels.ReplicaReports);
+        features = Tiering is null ? features : features.Append(FeatureLevels.RemoteStore);
         foreach (var supported in cluster.Plan.HasPulses ? features.Append(FeatureLevels.Pulses) : features)
         {
             var feature = request.Features.Add();

@@ -3,6 +3,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Simulation.Machines;
+using FastLog.Simulation.Tiering;
 
 namespace FastLog.Simulation.Brokers;
 
@@ -66,6 +67,9 @@ internal sealed record BrokerPlan
 
     /// <summary>Whether bytes flip on the disks, so that brokers have something to scrub and repair.</summary>
     public bool HasRot { get; init; }
+
+    /// <summary>Null where no topic is tiered.</summary>
+    public TieringPlan? Tiering { get; init; }
 
     public required int CommitJournalBytes { get; init; }
 

@@ -39,7 +39,7 @@ internal sealed class BrokerService(
                 new WaitingFetch(cluster, broker, replicas, answer).Begin(fetch, _sessions);
                 break;
             case ListOffsetsRequest list:
-                answer(Handle(_listOffsets, list));
+                broker.Begin(async () => answer(await HandleAsync(_listOffsets, list)));
                 break;
             case MetadataRequest metadata:
                 answer(Describe(metadata));
@@ -58,11 +58,11 @@ internal sealed class BrokerService(
     /// <summary>The broker has read more of the metadata.</summary>
     public void OnMetadata() => _groups.Follow();
 
-    private static IResponse Handle(IMessageHandler handler, ListOffsetsRequest request)
+    private static async Task<IResponse> HandleAsync(IMessageHandler handler, ListOffsetsRequest request)
     {
         var header = new RequestHeader(request.ApiKey, ApiCatalog.Get(request.ApiKey).MaxSentVersion, 0, "client");
         var context = RequestContext.WithoutConnection(header, KafkaPrincipal.Anonymous);
-        return handler.AnswerAsync(context, request).AsTask().GetAwaiter().GetResult();
+        return await handler.AnswerAsync(context, request);
     }
 
     private void Produce(ProduceRequest request, Action<IResponse?> answer)

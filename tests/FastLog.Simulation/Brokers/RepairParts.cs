@@ -11,7 +11,10 @@ internal static class RepairParts
 {
     /// <summary>Who reads a broker's log where it has reason for errors; null elsewhere.</summary>
     public static ILogger? LogReaderOf(SimulatedWorld world, BrokerCluster cluster, BrokerMachine broker) =>
-        cluster.Disks?.LogReaderOf(broker) ?? (cluster.Plan.HasRot ? new LogLines(world, broker, () => true) : null);
+        cluster.Disks?.LogReaderOf(broker)
+        ?? (cluster.Plan.HasRot ? new LogLines(world, broker, () => true)
+            : cluster.Tiers is { } tiers ? new LogLines(world, broker, () => tiers.HadUncleanElection)
+            : null);
 
     public static void Start(
         BrokerCluster cluster, BrokerMachine broker, ReplicationContext context, MachineLoggers loggers)

@@ -18,9 +18,13 @@ internal sealed class IdempotentProducer(
     private long _producerId = cluster.NewProducerId();
     private int _sequence;
     private int _written;
+    private long _timestampMs = ManualClock.StartMs;
 
     /// <summary>Batches that were acknowledged.</summary>
     public int AcknowledgedCount { get; private set; }
+
+    /// <summary>How often it sends a batch again although it was acknowledged, as if the answer was lost.</summary>
+    public double RepeatChance { get; init; }
 
     // A start learns of producers from the headers of batches, and reads no checksum for that.
     private bool HasRot => Cluster.Disks is { Damage: { } damage } disks
@@ -31,6 +35,12 @@ internal sealed class IdempotentProducer(
         while (!Cluster.IsEnding)
         {
             await PauseAsync(World.Random.Next(Cluster.Plan.ProduceMsMax + 1));
+            if (Cluster.Tiers is not null)
+            {
+                // Times go back now and then, as those of several producers do.
+                _timestampMs = World.Clock.NowMs - World.Random.Next(300);
+            }
+
             await WriteAsync($"{Id}:{++_written}", World.Random.Next(1, RecordsMax + 1));
             AcknowledgedCount++;
         }
@@ -47,6 +57,12 @@ internal sealed class IdempotentProducer(
             {
                 case ErrorCode.None:
                     OnAcknowledged(answer.BaseOffset, text, count);
+                    if (RepeatChance > 0 && !Cluster.IsEnding && World.Happens(RepeatChance))
+                    {
+                        break;
+                    }
+
+                    _sequence += count;
                     return;
                 case ErrorCode.OutOfOrderSequenceNumber
                     when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge || HasRot:
@@ -69,13 +85,16 @@ internal sealed class IdempotentProducer(
 
     private void OnAcknowledged(long baseOffset, string text, int count)
     {
-        _sequence += count;
         var acks = isAcksAll ? "all" : "1";
         World.History.Note($"{topic}-{partition}: {text} is acknowledged at {baseOffset}, acks={acks}");
-        if (isAcksAll)
+        string[] values = isAcksAll ? [.. Enumerable.Range(0, count).Select(index => $"{text}/{index}")] : [];
+        if (Cluster.Tiers is { } tiers)
         {
-            Cluster.CheckOf(topic, partition)
-                .OnAcknowledged(baseOffset, [.. Enumerable.Range(0, count).Select(index => $"{text}/{index}")]);
+            tiers.LedgerOf(partition).OnAcknowledged(baseOffset, values, _place!.LeaderEpoch);
+        }
+        else
+        {
+            Cluster.CheckOf(topic, partition).OnAcknowledged(baseOffset, values);
         }
     }
 
@@ -89,6 +108,7 @@ internal sealed class IdempotentProducer(
         entry.Records = new RecordsField(TestBatches.Make(
             count,
             text,
+            timestampOf: index => _timestampMs + (Cluster.Tiers is null ? 0 : index - count),
             producerId: _producerId,
             producerEpoch: 0,
             baseSequence: _sequence,

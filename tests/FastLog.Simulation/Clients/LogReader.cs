@@ -14,6 +14,22 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
     private long _offset;
     private int _lastEpoch = -1;
 
+    /// <summary>A consumer's fetch, of a size and patience that are drawn.</summary>
+    public static FetchRequest NewRequest(
+        SimulatedWorld world, PartitionPlace place, int partition, long offset, int lastEpoch)
+    {
+        var request = new FetchRequest { MaxWaitMs = world.Random.Next(1, 500), MinBytes = 1 };
+        var topicEntry = request.Topics.Add();
+        topicEntry.TopicId = place.TopicId;
+        var entry = topicEntry.Partitions.Add();
+        entry.Partition = partition;
+        entry.CurrentLeaderEpoch = place.LeaderEpoch;
+        entry.FetchOffset = offset;
+        entry.LastFetchedEpoch = lastEpoch;
+        entry.PartitionMaxBytes = world.Random.Next(100, 10_000);
+        return request;
+    }
+
     protected override async Task RunAsync()
     {
         while (!Cluster.IsEnding)
@@ -21,7 +37,7 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
             _place ??= await FindAsync(topic, partition);
             var brokerId = World.Happens(0.4) ? World.Pick(_place.Replicas) : _place.Leader;
             var wasGarbled = IsGarbled(brokerId);
-            var response = await AskAsync(brokerId, NewRequest(_place));
+            var response = await AskAsync(brokerId, NewRequest(World, _place, partition, _offset, _lastEpoch));
             if (response is not { Responses: [{ Partitions: [var found] }] }
                 || wasGarbled || IsGarbled(brokerId) || !TryTake(brokerId, found))
             {
@@ -60,7 +76,7 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
             return false;
         }
 
-        foreach (var (offset, value, epoch) in RecordText.Read(found.Records.Bytes))
+        foreach (var (offset, value, epoch, _) in RecordText.Read(found.Records.Bytes))
         {
             if (offset > _offset && !check.MayDiverge)
             {
@@ -76,19 +92,5 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
         }
 
         return true;
-    }
-
-    private FetchRequest NewRequest(PartitionPlace place)
-    {
-        var request = new FetchRequest { MaxWaitMs = World.Random.Next(1, 500), MinBytes = 1 };
-        var topicEntry = request.Topics.Add();
-        topicEntry.TopicId = place.TopicId;
-        var entry = topicEntry.Partitions.Add();
-        entry.Partition = partition;
-        entry.CurrentLeaderEpoch = place.LeaderEpoch;
-        entry.FetchOffset = _offset;
-        entry.LastFetchedEpoch = _lastEpoch;
-        entry.PartitionMaxBytes = World.Random.Next(100, 10_000);
-        return request;
     }
 }

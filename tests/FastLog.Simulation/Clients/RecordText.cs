@@ -6,15 +6,18 @@ using FastLog.Storage;
 
 namespace FastLog.Simulation.Clients;
 
+/// <summary>A record as <see cref="RecordText"/> has it, with the epoch in which it was written.</summary>
+internal readonly record struct ReadRecord(long Offset, string Value, int Epoch, long TimestampMs);
+
 /// <summary>Records as a word each: their value and their key, which together nobody else writes.</summary>
 internal static class RecordText
 {
     private const int BatchBytesMax = 1 << 20;
 
-    /// <summary>The records of whole batches, with the epoch in which each was written.</summary>
-    public static List<(long Offset, string Value, int Epoch)> Read(in ReadOnlySequence<byte> batches)
+    /// <summary>The records of whole batches.</summary>
+    public static List<ReadRecord> Read(in ReadOnlySequence<byte> batches)
     {
-        var found = new List<(long, string, int)>();
+        var found = new List<ReadRecord>();
         using var scratch = new PooledBufferWriter();
         var bytes = batches.ToArray().AsSpan();
         while (RecordBatchHeader.TryRead(bytes, out var header) && header.TotalSizeInBytes <= bytes.Length)
@@ -28,7 +31,7 @@ internal static class RecordText
             foreach (var record in new RecordBatchView(batch).Records(scratch, BatchBytesMax))
             {
                 var value = $"{Encoding.UTF8.GetString(record.Value)}/{Encoding.UTF8.GetString(record.Key)}";
-                found.Add((record.Offset, value, header.PartitionLeaderEpoch));
+                found.Add(new(record.Offset, value, header.PartitionLeaderEpoch, record.TimestampMs));
             }
 
             bytes = bytes[batch.Length..];

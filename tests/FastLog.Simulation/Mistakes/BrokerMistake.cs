@@ -32,6 +32,17 @@ internal class BrokerMistake
     /// <summary>The log of a coordinator.</summary>
     public virtual ICoordinatorLog Keep(ICoordinatorLog log) => log;
 
+    /// <summary>What the object store gets of an object.</summary>
+    public virtual byte[] Upload(string name, byte[] bytes) => bytes;
+
+    /// <summary>Whether an object that is to be deleted is.</summary>
+    public virtual bool Deletes(string name) => true;
+
+    /// <summary>A broker is about to delete its old segments.</summary>
+    public virtual void BeforeRetention(BrokerMachine broker)
+    {
+    }
+
     /// <summary>A request on its way out.</summary>
     public virtual void Ask(SimulatedMachine caller, IRequest request)
     {

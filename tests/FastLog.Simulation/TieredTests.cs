@@ -1,0 +1,54 @@
+using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
+using FastLog.Simulation.Tiering;
+
+namespace FastLog.Simulation;
+
+/// <summary>Clusters with a tiered topic, whose object store fails as their machines do.</summary>
+public sealed class TieredTests
+{
+    private const int HistoriesCount = 25;
+    private const int HistoriesMax = 200;
+
+    [Fact]
+    public void A_seed_tells_the_same_history_every_time()
+    {
+        for (var seed = 1; seed <= 2; seed++)
+        {
+            Assert.Equal(Tell(seed), Tell(seed));
+        }
+    }
+
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public void Every_offset_reads_the_same_from_every_tier_and_nothing_is_leaked()
+    {
+        var failures = HistoryRuns.Run(1, HistoriesCount, seed => TieredHistory.FindFailure(seed, BrokerMistake.None));
+
+        Assert.True(failures.Count == 0, string.Join('\n', failures.Take(10).Select(failure =>
+            $"./tools/simulate.sh tiered 1 {failure.Key} tells how it came to this: {failure.Value}")));
+    }
+
+    [Fact]
+    public void A_segment_that_goes_before_it_is_uploaded_is_noticed() =>
+        AssertNoticed(new RetentionBeforeUpload(), "has deleted its records");
+
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public void A_replica_that_is_filled_without_producers_is_noticed() =>
+        AssertNoticed(new UploadWithoutProducers(), "is there twice");
+
+    [Fact]
+    public void An_object_that_is_left_behind_is_noticed() => AssertNoticed(new IndexesLeftBehind(), "has leaked");
+
+    private static void AssertNoticed(BrokerMistake mistake, string wanted) => Assert.Contains(
+        HistoryRuns.Run(1, HistoriesMax, seed => TieredHistory.FindFailure(seed, mistake), wanted).Values,
+        failure => failure.Contains(wanted, StringComparison.Ordinal));
+
+    private static List<string> Tell(int seed)
+    {
+        List<string> lines = [];
+        lines.Add(TieredHistory.FindFailure(seed, BrokerMistake.None, lines.Add) ?? "nothing failed");
+        return lines;
+    }
+}

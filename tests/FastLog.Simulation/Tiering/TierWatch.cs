@@ -1,0 +1,225 @@
+using System.Buffers;
+using FastLog.Metadata.Images;
+using FastLog.Replication.Partitions;
+using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Clients;
+using FastLog.Simulation.Machines;
+using FastLog.Tiering;
+using FastLog.Tiering.Objects;
+
+namespace FastLog.Simulation.Tiering;
+
+/// <summary>Holds the store, the metadata and the brokers' logs against each other whenever one changes.</summary>
+internal sealed class TierWatch
+{
+    // A batch of one record, which has the most bytes for each.
+    private const int RecordBytesMax = 80;
+
+    private static readonly string[] Suffixes = [ObjectNames.Log, ObjectNames.Indexes, ObjectNames.Manifest];
+
+    private readonly SimulatedWorld _world;
+    private readonly BrokerCluster _cluster;
+    private readonly Watched[] _partitions;
+    private long _clockErrorMsMax;
+
+    public TierWatch(SimulatedWorld world, BrokerCluster cluster)
+    {
+        (_world, _cluster, Store) = (world, cluster, new SimulatedStore(world));
+        _partitions = [.. Enumerable.Range(0, cluster.Plan.PartitionsCount)
+            .Select(index => new Watched(index, new PartitionLedger(world, $"{BrokerCluster.Topic}-{index}")))];
+        Store.Deleted += OnDeleted;
+    }
+
+    public SimulatedStore Store { get; }
+
+    public bool HadUncleanElection => _partitions.Any(partition => partition.Ledger.HadUncleanElection);
+
+    private TieringPlan Plan => _cluster.Plan.Tiering!;
+
+    private TopicImage? Topic => _cluster.Journal.Image.FindTopic(BrokerCluster.Topic);
+
+    public PartitionLedger LedgerOf(int partition) => _partitions[partition].Ledger;
+
+    /// <summary>Something was committed to the metadata log.</summary>
+    public void OnMetadata()
+    {
+        foreach (var partition in _partitions)
+        {
+            var (before, remote) = (partition.Remote, Topic?.Remote?.LogOf(partition.Index));
+            partition.Remote = remote;
+            if (before is not null && before.Folder != remote?.Folder)
+            {
+                _world.History.Note($"{partition.Ledger.Name} has given up {before.Folder.Prefix}");
+                partition.Ledger.WasSwitchedOff = true;
+                partition.Ledger.AllowStart(before.EndOffset);
+                before = null;
+            }
+
+            if (remote is not null && !ReferenceEquals(remote, before))
+            {
+                OnRecorded(partition, before?.EndOffset ?? 0, remote);
+            }
+
+            if (Topic?.Partitions[partition.Index].UncleanEpoch is { } epoch && epoch > partition.UncleanEpoch
+                && Plan.UncleanElections != UncleanElections.Never)
+            {
+                _world.History.Note($"{partition.Ledger.Name} has had an unclean election");
+                partition.UncleanEpoch = epoch;
+                partition.Ledger.OnUncleanElection(epoch, remote!.EndOffset);
+                _cluster.CheckOf(BrokerCluster.Topic, partition.Index).MayDiverge = true;
+            }
+        }
+    }
+
+    /// <summary>A broker has done something: its disk has let go of nothing that the store lacks.</summary>
+    public void Look(BrokerMachine broker)
+    {
+        _clockErrorMsMax = Math.Max(_clockErrorMsMax, broker.ClockErrorMs);
+        foreach (var partition in _partitions)
+        {
+            if (ReplicaOf(broker, partition.Index)?.Log is not { } log)
+            {
+                continue;
+            }
+
+            partition.EndOffsetMax = Math.Max(partition.EndOffsetMax, log.LogEndOffset);
+            if (Math.Max(partition.Ledger.StartMax, partition.Remote?.EndOffset ?? 0) is var end
+                && log.LogStartOffset > end)
+            {
+                _world.Fail($"{partition.Ledger.Name}: broker {broker.Id} has deleted its records below "
+                    + $"{log.LogStartOffset}, and the store ends at {end}");
+            }
+        }
+    }
+
+    /// <summary>Each replica, with the store, has all that was committed, and the same as all others.</summary>
+    public void CheckReplicas()
+    {
+        foreach (var partition in _partitions)
+        {
+            var stored = partition.Remote?.Segments.SelectMany(segment => RecordsOf(partition, segment)).ToList();
+            foreach (var broker in _cluster.Brokers)
+            {
+                if (ReplicaOf(broker, partition.Index) is not { } replica)
+                {
+                    continue;
+                }
+
+                var records = (stored ?? []).ToDictionary(record => record.Offset);
+                using var batches = replica.Log.ReadBatches(replica.Log.LogStartOffset, replica.HighWatermark);
+                while (batches.MoveNext())
+                {
+                    RecordText.Read(new ReadOnlySequence<byte>(batches.Batch.ToArray()))
+                        .ForEach(record => records[record.Offset] = record);
+                }
+
+                partition.Ledger.CheckAll(broker.Id, replica.LogStartOffset, records);
+            }
+        }
+    }
+
+    /// <summary>What keeps the store from holding all records and exactly what the metadata records.</summary>
+    public string? FindLeak()
+    {
+        var image = _cluster.Journal.Image;
+        var unwanted = Store.Names
+            .Where(name => !name.StartsWith(image.ClusterFolder!.Prefix, StringComparison.Ordinal))
+            .ToHashSet();
+        foreach (var partition in _partitions.Where(partition => partition.Remote is not null))
+        {
+            var (remote, names) = (partition.Remote!, partition.Names);
+            var end = _cluster.Brokers.Max(broker => ReplicaOf(broker, partition.Index)?.Log.LogEndOffset);
+            if (remote.EndOffset != end)
+            {
+                return $"{partition.Ledger.Name} is uploaded to {remote.EndOffset} of {end}";
+            }
+
+            if (remote.StartOffset > 0 && !unwanted.Remove(names.OfStart(remote.StartOffset)))
+            {
+                return $"the store lacks {names.OfStart(remote.StartOffset)}";
+            }
+
+            unwanted.ExceptWith(remote.Segments.SelectMany(one => Suffixes.Select(suffix => names.Of(one, suffix))));
+            // What an unclean election has left beyond the log's end waits until the log has grown past it.
+            unwanted.RemoveWhere(name => partition.Ledger.HadUncleanElection
+                && name.StartsWith(names.Prefix, StringComparison.Ordinal)
+                && ObjectNames.Parse(name)?.EndOffset > end);
+        }
+
+        return unwanted.Min(StringComparer.Ordinal) is { } leaked ? $"the store has leaked {leaked}"
+            : image.RetiredFolders.FirstOrDefault() is { } retired ? $"{retired.Prefix} is not forgotten"
+            : null;
+    }
+
+    private static Replica? ReplicaOf(BrokerMachine broker, int partition) =>
+        broker.Replicas?.FindReplica(new(BrokerCluster.Topic, partition));
+
+    private void OnRecorded(Watched partition, long endBefore, RemoteLog remote)
+    {
+        var ledger = partition.Ledger;
+        _world.History.Note($"{ledger.Name} has {remote.StartOffset} to {remote.EndOffset} in the store");
+        foreach (var segment in remote.Segments.Skip(remote.IndexOf(endBefore)))
+        {
+            var manifest = SegmentManifest.Decode(Read(partition, segment, ObjectNames.Manifest));
+            var indexes = SegmentIndexes.Decode(Read(partition, segment, ObjectNames.Indexes));
+            var records = RecordsOf(partition, segment);
+            var first = ledger.MaySkipTo(records[0].Offset) ? records[0].Offset : segment.FirstOffset;
+            ledger.HasGap |= first > segment.FirstOffset;
+            if (manifest.Segment != segment
+                || indexes.Chunks.Sum(chunk => chunk.SizeInBytes) != segment.SizeInBytes
+                || records.Count != segment.EndOffset - first
+                || records.Exists(record => record.TimestampMs > segment.MaxTimestampMs
+                    || (record.Offset >= remote.StartOffset && record.Epoch != remote.EpochOf(record.Offset))))
+            {
+                throw _world.Fail($"{ledger.Name}: the store has something else than {segment}");
+            }
+
+            ledger.OnStored(segment, records);
+        }
+
+        if (remote.StartOffset > ledger.StartMax && !IsExpired(partition, remote.StartOffset))
+        {
+            throw _world.Fail($"{ledger.Name}: its records below {remote.StartOffset} are deleted without a reason");
+        }
+
+        ledger.AllowStart(remote.StartOffset);
+    }
+
+    private bool IsExpired(Watched partition, long start) => Plan.RetentionBytes >= 0
+        ? (partition.EndOffsetMax - start) * RecordBytesMax >= Plan.RetentionBytes
+        : Plan.RetentionMs >= 0 && partition.Ledger.Firm().All(record =>
+            record.Offset < partition.Ledger.StartMax || record.Offset >= start
+            || record.TimestampMs < _world.Clock.NowMs + _clockErrorMsMax - Plan.RetentionMs);
+
+    private List<ReadRecord> RecordsOf(Watched partition, RemoteSegment segment) =>
+        RecordText.Read(new ReadOnlySequence<byte>(Read(partition, segment, ObjectNames.Log)))
+            .FindAll(record => record.Offset >= segment.FirstOffset);
+
+    private byte[] Read(Watched partition, RemoteSegment segment, string suffix) =>
+        Store.Find(partition.Names.Of(segment, suffix))
+        ?? throw _world.Fail($"{partition.Names.Of(segment, suffix)} is recorded, and the store lacks it");
+
+    private void OnDeleted(string name)
+    {
+        foreach (var partition in _partitions)
+        {
+            if (partition.Remote is { } remote && name.StartsWith(partition.Names.Prefix, StringComparison.Ordinal)
+                && RemoteRules.IsRecorded(remote, ObjectNames.Parse(name)!.Value))
+            {
+                _world.Fail($"{name} is recorded, and was deleted");
+            }
+        }
+    }
+
+    private sealed record Watched(int Index, PartitionLedger Ledger)
+    {
+        /// <summary>What the metadata log says, whoever knows it yet.</summary>
+        public RemoteLog? Remote { get; set; }
+
+        public int UncleanEpoch { get; set; } = -1;
+
+        public long EndOffsetMax { get; set; }
+
+        public ObjectNames Names => new(Remote!.Folder, Index);
+    }
+}
