@@ -30,6 +30,7 @@ type Member = {
   clientId: string;
   host: string;
   assignment: TopicPartition[];
+  streams: { activeTasks: string[]; standbyTasks: string[] } | null;
 };
 
 const some = (names: string[], max: number) =>
@@ -111,7 +112,7 @@ export function Group({ id }: { id: string }) {
             keep={{ id }}
             tabs={{
               Lag: <Lag {...state} />,
-              Members: <Members id={id} />,
+              Members: <Members id={id} hasTasks={state.group.type === "streams"} />,
               ...(state.group.type === "share" && { "Dead letters": <DeadLetters id={id} /> }),
               "Reset offsets": <Reset id={id} topics={state.group.topics} />,
               Configuration: <Configs type="group" name={id} />,
@@ -182,7 +183,12 @@ function Lag({ group, partitions, history, queue }: GroupDetails) {
   );
 }
 
-const Members = ({ id }: { id: string }) => (
+const tasks: Column<Member>[] = [
+  ["Active tasks", (member) => some(member.streams?.activeTasks ?? [], 12), "wrap"],
+  ["Standby tasks", (member) => some(member.streams?.standbyTasks ?? [], 12), "wrap"],
+];
+
+const Members = ({ id, hasTasks }: { id: string; hasTasks: boolean }) => (
   <List<Member>
     label="members"
     path="group/members"
@@ -201,6 +207,7 @@ const Members = ({ id }: { id: string }) => (
       ],
       ["Host", (member) => member.host],
       ["Assignment", (member) => partitionNames(member.assignment), "wrap"],
+      ...(hasTasks ? tasks : []),
     ]}
   />
 );
