@@ -33,7 +33,8 @@ public static class ClusterMetrics
     {
         ArgumentNullException.ThrowIfNull(meter);
         ArgumentNullException.ThrowIfNull(node);
-        AttachTopics(meter, new PartitionGauges(node.Replicas, TopicSeriesMax, PartitionSeriesMax));
+        var figures = new PartitionGauges(node.Replicas, TopicSeriesMax, PartitionSeriesMax);
+        AttachTopics(meter, figures);
         AttachHealth(meter, new ClusterHealth(node));
         AttachCluster(meter, node);
         HealthMetrics.Attach(meter, node);
@@ -41,6 +42,11 @@ public static class ClusterMetrics
         {
             AttachReplication(meter, replication);
             RepairMetrics.Attach(meter, replication.Scrubber, replication.Repairs);
+        }
+
+        if (node.Tiering is { } tiering)
+        {
+            TieringMetrics.Attach(meter, node, tiering, figures);
         }
     }
 
@@ -62,7 +68,7 @@ public static class ClusterMetrics
             "Bytes of records returned to fetches, by topic.");
         meter.CreateObservableGauge(
             "fastlog.topic.size", () => figures.ByTopic(partition => partition.Log.SizeInBytes), "By",
-            "Bytes of all segments led here, by topic.");
+            "Bytes of all local segments led here, by topic.");
         meter.CreateObservableGauge(
             "fastlog.topic.partitions", () => figures.ByTopic(_ => 1), null, "Partitions led here, by topic.");
         meter.CreateObservableGauge(
@@ -72,7 +78,7 @@ public static class ClusterMetrics
             "Topics whose series are hidden because there are too many.");
         meter.CreateObservableGauge(
             "fastlog.partition.size", () => figures.ByPartition(partition => partition.Log.SizeInBytes), "By",
-            "Bytes of all segments, by partition.");
+            "Bytes of all local segments, by partition.");
         meter.CreateObservableGauge(
             "fastlog.partition.segments", () => figures.ByPartition(partition => partition.Log.SegmentCount), null,
             "Segments, by partition.");

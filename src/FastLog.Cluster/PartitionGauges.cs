@@ -18,6 +18,13 @@ internal sealed class PartitionGauges(ReplicaRegistry replicas, int topicsMax, i
         TopicsInOrder().Take(topicsMax).Select(topic => new Measurement<long>(
             topic.Value.Sum(read), new KeyValuePair<string, object?>("topic", topic.Key)));
 
+    /// <summary>The same for tiered topics only.</summary>
+    public IEnumerable<Measurement<long>> ByTieredTopic(Func<Replica, long> read) => TopicsInOrder()
+        .Where(topic => topic.Value[0].Replica.Remote is not null)
+        .Take(topicsMax)
+        .Select(topic => new Measurement<long>(
+            topic.Value.Sum(led => read(led.Replica)), new KeyValuePair<string, object?>("topic", topic.Key)));
+
     /// <summary>A figure for each partition; nothing when there are too many.</summary>
     public IEnumerable<Measurement<long>> ByPartition(Func<Partition, long> read) =>
         HiddenPartitionsCount > 0

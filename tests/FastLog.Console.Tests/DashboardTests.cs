@@ -66,7 +66,9 @@ public sealed class DashboardTests
     private static async Task<IReadOnlySet<string>> ExposedNamesAsync()
     {
         using var scratch = new ScratchDirectory();
-        await using var broker = await NodeHost.StartAsync(scratch.Path, []);
+        using var store = new ScratchDirectory();
+        await using var broker =
+            await NodeHost.StartAsync(scratch.Path, [$"fastlog.remote.storage.url=file://{store.Path}"]);
         var metrics = broker.Server.AttachMetrics();
         using var process = new ProcessMetrics(metrics);
         using var collector = new MetricsCollector(metrics, new RecordingLogger());

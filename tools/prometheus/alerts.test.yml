@@ -407,3 +407,33 @@ tests:
             exp_annotations:
               summary: "Automatic balancing cannot replace a broker, relieve a disk or finish its plan."
               action: "Read the reason with 'fastlog cluster auto-balance status'."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_remote_failing{job="fastlog",instance="a"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogRemoteStorageFailing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "Tiered storage fails on a."
+              action: "Read the cause with 'fastlog cluster health', and try the store with 'fastlog doctor'."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_remote_upload_lag_seconds{job="fastlog",instance="a"}
+        values: 0x9 60+60x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogUploadsLagging
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "Segments on a wait for upload, and its disks keep them meanwhile."
+              action: "'fastlog cluster health' names the partitions. Look for an open transaction or a slow store."

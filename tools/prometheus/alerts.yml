@@ -238,3 +238,21 @@ groups:
         annotations:
           summary: "Automatic balancing cannot replace a broker, relieve a disk or finish its plan."
           action: "Read the reason with 'fastlog cluster auto-balance status'."
+
+      - alert: FastLogRemoteStorageFailing
+        expr: fastlog_remote_failing > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tiered storage fails on {{ $labels.instance }}."
+          action: "Read the cause with 'fastlog cluster health', and try the store with 'fastlog doctor'."
+
+      - alert: FastLogUploadsLagging
+        expr: fastlog_remote_upload_lag_seconds > 900
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Segments on {{ $labels.instance }} wait for upload, and its disks keep them meanwhile."
+          action: "'fastlog cluster health' names the partitions. Look for an open transaction or a slow store."

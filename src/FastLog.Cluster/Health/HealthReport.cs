@@ -95,6 +95,7 @@ public sealed record HealthReport(
         TroubledReplica.CheckDamaged([.. facts.Troubled.Where(one => one.IsDamaged).Select(NameOf)]),
         TroubledReplica.CheckRefusing([.. facts.Troubled.Where(one => one.RefusesLeader).Select(NameOf)]),
         .. DamageChecks.Of(facts.Damage),
+        .. UploadFacts.Check(facts.Uploads is { } uploads ? [uploads] : []),
     ];
 
     private static string NameOf(TroubledReplica replica) => replica.Partition.ToString();

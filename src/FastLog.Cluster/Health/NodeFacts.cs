@@ -39,6 +39,9 @@ public sealed record NodeFacts(
     /// <summary>Offsets that are wrong in replicas here which are served.</summary>
     public IReadOnlyList<DamageFact> Damage { get; init; } = [];
 
+    /// <summary>How its work with the object store goes; null without one.</summary>
+    public UploadFacts? Uploads { get; init; }
+
     /// <summary>Reads them from a running node. No other node is asked.</summary>
     public static NodeFacts Read(ClusterNode node)
     {
@@ -70,6 +73,7 @@ public sealed record NodeFacts(
             Troubled = TroubledReplica.FindAll(node),
             Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
             Damage = [.. node.Scrubber?.Reports.Select(report => DamageFact.Of(node.NodeId, report)) ?? []],
+            Uploads = UploadFacts.Read(node),
         };
     }
 

@@ -2,6 +2,8 @@ using FastLog.Cluster.Health;
 using FastLog.Metadata.Images;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Tiering;
+using FastLog.Tiering.Stores;
 using static FastLog.Cluster.KafkaNames.KafkaInstruments;
 
 namespace FastLog.Cluster.KafkaNames;
@@ -34,6 +36,11 @@ public static class JmxNames
             AttachBroker(names, node, health);
             AttachPartitions(names, node.Replicas);
             AttachReplication(names, node.Replication);
+        }
+
+        if (node.Tiering is { } tiering)
+        {
+            AttachTiering(names, node.Replicas, tiering);
         }
     }
 
@@ -111,7 +118,7 @@ public static class JmxNames
             ClusterHealth.IsAtMinIsr(partition) ? 1 : 0);
         OfLogs("size", "Bytes of the replica's segments.", replica => replica.Log.SizeInBytes);
         OfLogs("numlogsegments", "Segments of the replica.", replica => replica.Log.SegmentCount);
-        OfLogs("logstartoffset", "The replica's log start offset.", replica => replica.Log.LogStartOffset);
+        OfLogs("logstartoffset", "The replica's log start offset.", replica => replica.LogStartOffset);
         OfLogs("logendoffset", "The replica's log end offset.", replica => replica.Log.LogEndOffset);
 
         void OfLeaders(string name, string help, Func<Partition, long> read) =>
@@ -132,5 +139,34 @@ public static class JmxNames
             replication?.FetchedBytes ?? 0);
         names.Gauge("kafka_server_replicafetchermanager_maxlag", "Largest lag of a follower here, in records.", () =>
             [Series(replication?.LagMax ?? 0, ("clientId", "Replica"))]);
+    }
+
+    private static void AttachTiering(KafkaInstruments names, ReplicaRegistry replicas, RemoteLogManager tiering)
+    {
+        const string Remote = "kafka_server_brokertopicmetrics_remote";
+        var store = tiering.Store;
+        OfTopics("logsizebytes", "Bytes in the object store.", replica => replica.Remote?.SizeInBytes ?? 0);
+        OfTopics("logmetadatacount", "Segments in the object store.", replica => replica.Remote?.Segments.Count ?? 0);
+        OfTopics("copylagbytes", "Bytes that wait for upload.", replica => tiering.LagOf(replica).SizeInBytes);
+        OfTopics("copylagsegments", "Segments that wait for upload.", replica => tiering.LagOf(replica).SegmentsCount);
+        names.Counter(Remote + "copybytes", "Bytes written to the object store.", () => store.UploadedBytes);
+        names.Counter(Remote + "fetchbytes", "Bytes read from the object store.", () => store.DownloadedBytes);
+        OfRequests("copy", "Writes to the object store", StoreRequest.Put);
+        OfRequests("fetch", "Reads from the object store", StoreRequest.Get);
+        OfRequests("delete", "Deletions in the object store", StoreRequest.Delete);
+
+        void OfTopics(string name, string help, Func<Replica, long> read) => names.Gauge(Remote + name, help, () =>
+        {
+            var topics = replicas.Partitions.Where(led => led.Replica.Remote is not null)
+                .GroupBy(led => led.Topic, led => read(led.Replica)).ToList();
+            return topics.Select(topic => Series(topic.Sum(), ("topic", topic.Key)))
+                .Prepend(Series(topics.Sum(topic => topic.Sum())));
+        });
+
+        void OfRequests(string name, string what, StoreRequest kind)
+        {
+            names.Counter($"{Remote}{name}requests", $"{what}.", () => store.RequestsCountOf(kind));
+            names.Counter($"{Remote}{name}errors", $"{what} that failed.", () => store.FailuresCountOf(kind));
+        }
     }
 }

@@ -1,5 +1,6 @@
 using FastLog.Metadata.Images;
 using FastLog.Replication.Tiering;
+using FastLog.Storage;
 using FastLog.Tiering;
 
 namespace FastLog.Replication.Partitions;
@@ -21,6 +22,19 @@ public sealed partial class Replica
 
     /// <summary>The broker's tiered storage; null when it has none.</summary>
     internal RemoteLogManager? Tiering { get; init; }
+
+    /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
+    public long MeasureLocalOnlyBytes()
+    {
+        try
+        {
+            return Log.RangesFrom(_remote?.EndOffset ?? 0).Sum(range => (long)range.SizeInBytes);
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        {
+            return Log.SizeInBytes;
+        }
+    }
 
     /// <summary>
     /// Where reading may begin. What lies between the store's end and a follower's disk may be on the leader's, so a

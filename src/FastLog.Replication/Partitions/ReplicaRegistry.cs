@@ -107,7 +107,7 @@ public sealed partial class ReplicaRegistry
     public string? FindTopicName(Guid topicId) => Volatile.Read(ref _image)?.FindTopic(topicId)?.Name;
 
     /// <summary>This broker's copy, whoever leads; null when there is none, or its log could not be opened.</summary>
-    internal Replica? FindReplica(TopicPartition partition) =>
+    public Replica? FindReplica(TopicPartition partition) =>
         _byName.TryGetValue(partition.Topic, out var found) ? found.Find(partition.Partition) : null;
 
     /// <summary>Whether the newest metadata gives this broker a replica of a partition.</summary>

@@ -36,6 +36,8 @@ public sealed class RemoteLogManager : IAsyncDisposable
     private ITimer? _timer;
     private Tuple<string, long>? _readProblem;
     private long _remindAtMs = long.MinValue;
+    private bool _hadProblem;
+    private bool _isFailureTold;
 
     /// <summary>Serves the registry's tiered replicas, which is not opened yet. The store is disposed with it.</summary>
     internal RemoteLogManager(
@@ -191,6 +193,7 @@ public sealed class RemoteLogManager : IAsyncDisposable
         {
             if (!_stopping.IsCancellationRequested && Image.ClusterFolder is not null)
             {
+                TellOfRecovery();
                 Reader.Tidy();
                 LookAtReplicas();
                 LookAtRetired();
@@ -252,6 +255,17 @@ public sealed class RemoteLogManager : IAsyncDisposable
         }
     }
 
+    private void TellOfRecovery()
+    {
+        var hasProblem = Problem is not null;
+        if (_hadProblem && !hasProblem && Interlocked.Exchange(ref _isFailureTold, false))
+        {
+            Logger.LogInformation(ClusterEvents.Of("remote-storage-recovered"), "Tiered storage works again");
+        }
+
+        _hadProblem = hasProblem;
+    }
+
     private void OnReadFailed(string name, Exception failure)
     {
         Volatile.Write(ref _readProblem, Tuple.Create($"Reading {name} fails: {failure.Message}", Context.NowMs));
@@ -265,8 +279,14 @@ public sealed class RemoteLogManager : IAsyncDisposable
         var isExpected = failure is IOException or TimeoutException or InvalidDataException or LogUnavailableException;
         var isDue = nowMs >= remindAtMs
             && Interlocked.CompareExchange(ref _remindAtMs, nowMs + RemindMs, remindAtMs) == remindAtMs;
+        if (isDue)
+        {
+            Volatile.Write(ref _isFailureTold, true);
+        }
+
         Logger.Log(
             !isExpected ? LogLevel.Error : isDue ? LogLevel.Warning : LogLevel.Debug,
+            isDue ? ClusterEvents.Of("remote-storage-failing") : default,
             isExpected ? null : failure,
             "{Work} fails, and is tried again: {Problem}",
             title,

@@ -25,13 +25,15 @@ public sealed class MonitoringTests
     [Fact]
     public async Task Every_query_returns_series_from_a_cluster_under_load()
     {
-        await using var cluster = await ServerCluster.StartCombinedAsync(2, "http.listeners=http://127.0.0.1:0");
+        using var store = new DataDirectory();
+        await using var cluster = await ServerCluster.StartCombinedAsync(
+            2, "http.listeners=http://127.0.0.1:0", $"fastlog.remote.storage.url=file://{store.Path}");
         await Wait.UntilAsync(() => cluster.Nodes.All(node => HttpAddresses(node).Length > 0));
         await using var prometheus = PrometheusProcess.Start([.. cluster.Nodes.SelectMany(HttpAddresses)]);
         await prometheus.WaitForAsync("sum(fastlog_ready)", ready => ready == 2);
 
         // Each broker leads one partition, so neither knows the group's lag alone.
-        await ShellAsync("$fastlog topic create t --replica-assignment 1:2,2:1");
+        await ShellAsync("$fastlog topic create t --replica-assignment 1:2,2:1 --config remote.storage.enable=true");
         await cluster.UntilInSyncAsync("t");
         await ShellAsync("""
             for partition in 0 1; do seq 1000 | $fastlog produce t --partition $partition; done
