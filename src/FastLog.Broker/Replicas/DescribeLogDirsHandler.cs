@@ -4,7 +4,9 @@ using FastLog.Cluster.Health;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Raft.Log;
+using FastLog.Replication.Partitions;
 using FastLog.Replication.Repair;
+using FastLog.Replication.Tiering;
 using FastLog.Storage;
 
 namespace FastLog.Broker.Replicas;
@@ -26,6 +28,11 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         foreach (var path in node.LogDirectoryPaths)
         {
             Describe(response.Results.Add(), path, asked);
+        }
+
+        if (request.IncludeTiers && node.Tiering is { } tiering)
+        {
+            DescribeTiers(response, tiering);
         }
 
         foreach (var replica in request.IncludeTroubles ? TroubledReplica.FindAll(node) : [])
@@ -64,6 +71,38 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
             (entry.FirstOffset, entry.EndOffset) = (report.FirstOffset, report.EndOffset);
             entry.State = (sbyte)report.State;
             entry.Brokers.AddRange([.. report.Brokers]);
+        }
+    }
+
+    private static void DescribeTiers(
+        DescribeLogDirsResponse.DescribeLogDirsPartition told, Replica replica, RemoteLogManager tiering)
+    {
+        if (replica.Remote is not { } remote)
+        {
+            return;
+        }
+
+        (told.RemoteSize, told.RemoteSegments) = (remote.SizeInBytes, remote.Segments.Count);
+        (told.RemoteEndOffset, told.LocalStartOffset) = (remote.EndOffset, replica.LocalStartOffset);
+        told.LocalOnlySize = replica.MeasureLocalOnlyBytes();
+        if (replica.Leading is not null)
+        {
+            (told.UploadLagSegments, told.UploadLagBytes, told.UploadLagMs) = tiering.LagOf(replica);
+        }
+    }
+
+    private void DescribeTiers(DescribeLogDirsResponse response, RemoteLogManager tiering)
+    {
+        response.RemoteProblem = tiering.Problem ?? "";
+        foreach (var topic in response.Results.SelectMany(directory => directory.Topics))
+        {
+            foreach (var told in topic.Partitions.Where(partition => !partition.IsFutureKey))
+            {
+                if (node.Replicas.FindReplica(new(topic.Name, told.PartitionIndex)) is { } replica)
+                {
+                    DescribeTiers(told, replica, tiering);
+                }
+            }
         }
     }
 

@@ -55,7 +55,7 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<LogDirectoryDescription>> DescribeLogDirsAsync(
         int brokerId, IReadOnlyCollection<string>? topics = null, CancellationToken cancellationToken = default)
     {
-        DescribeLogDirsRequest request = new() { Topics = topics is null ? null : [] };
+        DescribeLogDirsRequest request = new() { Topics = topics is null ? null : [], IncludeTiers = true };
         foreach (string name in topics ?? [])
         {
             TopicMetadata topic = await DescribeTopicAsync(name, cancellationToken).ConfigureAwait(false);
@@ -108,6 +108,9 @@ public sealed partial class AdminClient
                 new TopicAndPartition(topic.Name, partition.PartitionIndex),
                 partition.PartitionSize,
                 partition.OffsetLag,
-                partition.IsFutureKey))),
+                partition.IsFutureKey)
+            {
+                Tiers = TiersOf(partition),
+            })),
         ]);
 }

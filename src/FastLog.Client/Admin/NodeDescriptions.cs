@@ -79,8 +79,12 @@ public sealed record LogDirectoryDescription(
 
 /// <summary>A partition in a log directory.</summary>
 /// <param name="Partition">Topic and number.</param>
-/// <param name="SizeInBytes">Size of its segments.</param>
+/// <param name="SizeInBytes">Size of its segments in this directory.</param>
 /// <param name="OffsetLag">How far its end is behind what it should be: the high watermark, or the replica that it is to
 /// take the place of.</param>
 /// <param name="IsFuture">Whether it is a copy under way to another directory.</param>
-public sealed record StoredReplica(TopicAndPartition Partition, long SizeInBytes, long OffsetLag, bool IsFuture);
+public sealed record StoredReplica(TopicAndPartition Partition, long SizeInBytes, long OffsetLag, bool IsFuture)
+{
+    /// <summary>What it has in the object store; null unless its topic is tiered and the broker is FastLog.</summary>
+    public ReplicaTiers? Tiers { get; init; }
+}

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
@@ -17,7 +18,8 @@ internal sealed record TopicRequest(
 /// <summary>How many partitions a topic is to have in all.</summary>
 internal sealed record PartitionsRequest(int Count);
 
-/// <summary>A partition. Its leader is -1 while it is offline; what cannot be read is null.</summary>
+/// <summary>A partition. Its leader is -1 while it is offline; what cannot be read is null. Its size is that on
+/// the leader's disk, and only a tiered topic has 'tiers'.</summary>
 internal sealed record PartitionRow(
     int Partition,
     int Leader,
@@ -25,7 +27,8 @@ internal sealed record PartitionRow(
     IReadOnlyList<int> Isr,
     long? StartOffset,
     long? EndOffset,
-    long? SizeBytes);
+    long? SizeBytes,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ReplicaTiers? Tiers);
 
 /// <summary>A topic with a page of its partitions.</summary>
 internal sealed record TopicState(TopicRow Topic, Paged<PartitionRow> Partitions);
@@ -101,7 +104,8 @@ internal static class TopicApi
             partition.Isr,
             starts.GetValueOrDefault(KeyOf(partition)),
             ends.GetValueOrDefault(KeyOf(partition)),
-            ClusterView.SizeOf(topic, partition, sizes)))));
+            ClusterView.SizeOf(topic, partition, sizes),
+            sizes.TiersOf(KeyOf(partition), partition)))));
 
         TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic, partition.Index);
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Operations.Moves;
 
@@ -14,7 +15,12 @@ internal sealed record TopicRow(
     int Offline,
     long? SizeBytes,
     long? Records = null,
-    double? RecordsPerSecond = null);
+    double? RecordsPerSecond = null)
+{
+    /// <summary>What it has in the object store. Only a tiered topic has this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RemoteBytes { get; init; }
+}
 
 /// <summary>A broker, and what it holds of the topics that the user may see.</summary>
 internal sealed record BrokerRow(
@@ -94,7 +100,12 @@ internal sealed record ClusterView(
         topic.Partitions.Min(partition => partition.Replicas.Count),
         topic.Partitions.Count(partition => partition.Isr.Count < partition.Replicas.Count),
         topic.Partitions.Count(partition => partition.LeaderId < 0),
-        topic.Partitions.Aggregate((long?)0, (sum, partition) => sum + SizeOf(topic.Name, partition, sizes)));
+        topic.Partitions.Aggregate((long?)0, (sum, partition) => sum + SizeOf(topic.Name, partition, sizes)))
+    {
+        RemoteBytes = topic.Partitions
+            .Select(partition => sizes.TiersOf(new(topic.Name, partition.Index), partition)?.RemoteBytes)
+            .Aggregate((sum, bytes) => sum + bytes),
+    };
 
     public static long? SizeOf(string topic, PartitionMetadata partition, ReplicaSizes sizes) =>
         sizes.Of(new(topic, partition.Index), partition) is >= 0 and var size ? size : null;

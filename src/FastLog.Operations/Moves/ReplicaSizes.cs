@@ -7,13 +7,13 @@ public sealed class ReplicaSizes
 {
     private const long Unknown = -1;
 
-    private readonly Dictionary<(int BrokerId, TopicAndPartition Partition), long> _bytes;
+    private readonly Dictionary<(int BrokerId, TopicAndPartition Partition), StoredReplica> _replicas;
 
     /// <summary>Knows what is given.</summary>
-    public ReplicaSizes(IEnumerable<LogDirectoryDescription> directories) => _bytes = directories
+    public ReplicaSizes(IEnumerable<LogDirectoryDescription> directories) => _replicas = directories
         .SelectMany(directory => directory.Replicas
             .Where(replica => !replica.IsFuture)
-            .Select(replica => ((directory.BrokerId, replica.Partition), replica.SizeInBytes)))
+            .Select(replica => ((directory.BrokerId, replica.Partition), replica)))
         .DistinctBy(replica => replica.Item1)
         .ToDictionary();
 
@@ -21,14 +21,21 @@ public sealed class ReplicaSizes
     public static async Task<ReplicaSizes> ReadAsync(AdminClient admin, CancellationToken cancellationToken)
     {
         var cluster = await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
-        return new(
-            (await Task.WhenAll(cluster.Brokers.Select(AskAsync)).ConfigureAwait(false)).SelectMany(found => found));
+        return await ReadAsync(admin, cluster.Brokers.Select(broker => broker.NodeId), null, cancellationToken)
+            .ConfigureAwait(false);
+    }
 
-        async Task<IReadOnlyList<LogDirectoryDescription>> AskAsync(BrokerMetadata broker)
+    /// <summary>Asks some brokers for some topics, or with null for all.</summary>
+    public static async Task<ReplicaSizes> ReadAsync(
+        AdminClient admin, IEnumerable<int> brokerIds, string[]? topics, CancellationToken cancellationToken)
+    {
+        return new((await Task.WhenAll(brokerIds.Select(AskAsync)).ConfigureAwait(false)).SelectMany(found => found));
+
+        async Task<IReadOnlyList<LogDirectoryDescription>> AskAsync(int brokerId)
         {
             try
             {
-                return await admin.DescribeLogDirsAsync(broker.NodeId, null, cancellationToken).ConfigureAwait(false);
+                return await admin.DescribeLogDirsAsync(brokerId, topics, cancellationToken).ConfigureAwait(false);
             }
             catch (KafkaException)
             {
@@ -37,21 +44,30 @@ public sealed class ReplicaSizes
         }
     }
 
-    /// <summary>The size of a partition: that of its leader's replica, or the largest known one; -1 when none
-    /// is.</summary>
+    /// <summary>The size of a partition on a disk: that of its leader's replica, or the largest known one; -1 when
+    /// none is.</summary>
     public long Of(TopicAndPartition partition, PartitionMetadata metadata) =>
-        _bytes.TryGetValue((metadata.LeaderId, partition), out var size)
-            ? size
-            : metadata.Replicas.Max(id => _bytes.GetValueOrDefault((id, partition), Unknown));
+        Find(partition, metadata)?.SizeInBytes ?? Unknown;
+
+    /// <summary>What that same replica has in the object store; null unless it is known to be tiered.</summary>
+    public ReplicaTiers? TiersOf(TopicAndPartition partition, PartitionMetadata metadata) =>
+        Find(partition, metadata)?.Tiers;
 
     /// <summary>What must still be copied until all of the wanted replicas are in sync; -1 when the size is not
     /// known.</summary>
     public long BytesToCopy(TopicAndPartition partition, PartitionMetadata metadata, IEnumerable<int> wanted)
     {
-        var size = Of(partition, metadata);
-        return size == Unknown
-            ? Unknown
-            : wanted.Except(metadata.Isr)
-                .Sum(id => Math.Max(0, size - _bytes.GetValueOrDefault((id, partition))));
+        return Find(partition, metadata) is { } source
+            ? wanted.Except(metadata.Isr)
+                .Sum(id => Math.Max(0, Copied(source) - Copied(_replicas.GetValueOrDefault((id, partition)))))
+            : Unknown;
+
+        // What is in the object store is not copied.
+        static long Copied(StoredReplica? replica) => replica?.Tiers?.LocalOnlyBytes ?? replica?.SizeInBytes ?? 0;
     }
+
+    private StoredReplica? Find(TopicAndPartition partition, PartitionMetadata metadata) =>
+        _replicas.GetValueOrDefault((metadata.LeaderId, partition))
+        ?? metadata.Replicas.Select(id => _replicas.GetValueOrDefault((id, partition)))
+            .MaxBy(replica => replica?.SizeInBytes);
 }

@@ -90,7 +90,7 @@ internal static class TopicCommand
         };
         var (server, json) = (ClientCommand.BootstrapServer(), Json());
         var command = new Command(
-            "describe", "Show partitions, leaders, replicas, offsets and the configs that were set.")
+            "describe", "Show partitions, leaders, replicas, offsets, tiers and the configs that were set.")
         {
             names, server, json,
         };

@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
@@ -15,6 +16,9 @@ internal sealed record TopicDescription(
     public IReadOnlyList<PartitionState> States { get; init; } =
         [.. Topic.Partitions.Select(partition => new PartitionState(partition))];
 
+    /// <summary>What the leaders of a tiered topic hold; null for other topics.</summary>
+    public ReplicaSizes? Sizes { get; init; }
+
     /// <summary>Asks for what metadata do not say, and names the leaders that do not answer.</summary>
     public static async Task<TopicDescription> ReadAsync(
         AdminClient admin, TopicMetadata topic, CancellationToken cancellationToken)
@@ -26,10 +30,19 @@ internal sealed record TopicDescription(
         var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
         var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
         Notices.Tell(survey.Missing.Select(missing => missing.Message));
+        var isTiered = configs.Any(config =>
+            config.Name == "remote.storage.enable" && bool.TryParse(config.Value, out var isOn) && isOn);
+        var leaders = topic.Partitions
+            .Where(partition => ends.ContainsKey(KeyOf(partition))).Select(partition => partition.LeaderId).Distinct();
         return new TopicDescription(
             topic,
             [.. topic.Partitions.Select(KeyOf).Select(Range)],
-            [.. configs.Where(config => config.Source == ConfigSource.DynamicTopic)]);
+            [.. configs.Where(config => config.Source == ConfigSource.DynamicTopic)])
+        {
+            Sizes = isTiered
+                ? await ReplicaSizes.ReadAsync(admin, leaders, [topic.Name], cancellationToken).ConfigureAwait(false)
+                : null,
+        };
 
         TopicAndPartition KeyOf(PartitionMetadata partition) => new(topic.Name, partition.Index);
 

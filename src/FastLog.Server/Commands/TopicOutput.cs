@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Records;
 using FastLog.Server.Commands.Output;
@@ -80,6 +81,31 @@ internal static class TopicOutput
         }
 
         table.WriteTo(writer, indent: "  ");
+        if (topic.Partitions.Any(partition => partition.Tiers is not null))
+        {
+            WriteTiers(topic, writer);
+        }
+    }
+
+    private static void WriteTiers(DescribedDocument topic, TextWriter writer)
+    {
+        var table = new TextTable()
+            .Number("PARTITION").Number("LOCAL START").Number("LOCAL").Number("REMOTE END").Number("REMOTE")
+            .Text("UPLOAD LAG");
+        foreach (var partition in topic.Partitions)
+        {
+            var tiers = partition.Tiers;
+            table.Row(
+                partition.Partition,
+                tiers?.LocalStartOffset,
+                ByteSize.Show(tiers?.LocalBytes ?? -1),
+                tiers?.RemoteEndOffset,
+                ByteSize.Show(tiers?.RemoteBytes ?? -1),
+                TiersDocument.ShowLag(tiers?.UploadLagBytes, tiers?.UploadLagMs));
+        }
+
+        writer.WriteLine();
+        table.WriteTo(writer, indent: "  ");
     }
 
     private static string Note(PartitionDocument partition)
@@ -119,9 +145,14 @@ internal static class TopicOutput
                     state.RemovingReplicas,
                     state.Has(PartitionTrouble.UnderReplicated),
                     state.Has(PartitionTrouble.UnderMinIsr),
-                    state.Outage?.Note)),
+                    state.Outage?.Note,
+                    TiersOf(new(topic.Name, state.Partition.Index), state.Partition))),
             ],
             topic.Partitions.Count);
+
+        TiersDocument? TiersOf(TopicAndPartition key, PartitionMetadata partition) => description.Sizes is { } sizes
+            ? TiersDocument.Of(sizes.TiersOf(key, partition), sizes.Of(key, partition))
+            : null;
     }
 
     private static int ReplicationFactor(TopicMetadata topic) => topic.Partitions.Max(partition => partition.Replicas.Count);
@@ -154,5 +185,6 @@ internal static class TopicOutput
         IReadOnlyList<int> RemovingReplicas,
         bool UnderReplicated,
         bool UnderMinIsr,
-        string? Outage);
+        string? Outage,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TiersDocument? Tiers);
 }

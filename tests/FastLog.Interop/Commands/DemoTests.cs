@@ -43,6 +43,24 @@ public sealed partial class DemoTests : IDisposable
     }
 
     [Fact]
+    public async Task History_goes_to_the_store_and_comes_back_and_what_is_suggested_works()
+    {
+        await using var demo = Start("--nodes", "1", "--tiered");
+        var (servers, _) = await ReadyAsync(demo, "1 broker ready");
+
+        Assert.Matches(@"from offset 0, \d{5} of them from the store", await LineAsync(demo, "  Read all "));
+        foreach (var (start, shown) in (ValueTuple<string, string>[])
+            [("  fastlog topic ", "UPLOAD LAG"), ("  fastlog consume ", "0: a line"), ("  fastlog log-dirs", "REMOTE")])
+        {
+            var words = (await LineAsync(demo, start)).Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            Assert.Contains(shown, (await FastLogAsync([.. words[1..], "-b", servers])).Text, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(0, await demo.TerminateAsync());
+        Assert.Empty(DataOfDemos());
+    }
+
+    [Fact]
     public async Task The_sample_lives_and_what_is_suggested_works()
     {
         await using var demo = Start("--nodes", "1", "--sample");

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Protocol;
 using FastLog.Server.Commands.Output;
@@ -37,25 +38,43 @@ internal static class LogDirsOutput
                         replica.Partition.Partition,
                         replica.SizeInBytes,
                         replica.OffsetLag,
-                        replica.IsFuture)),
+                        replica.IsFuture,
+                        TiersDocument.Of(replica.Tiers, replica.SizeInBytes))),
             ]
-            : null);
+            : null,
+        directory.Replicas.Any(replica => replica.Tiers is not null) ? SumUp(directory) : null);
+
+    // Replicas share what is in the store, so it is counted where the leader lies.
+    private static LedTiersDocument SumUp(LogDirectoryDescription directory)
+    {
+        var led = directory.Replicas.Select(replica => replica.Tiers).OfType<ReplicaTiers>()
+            .Where(tiers => tiers.UploadLag is not null).ToList();
+        return new LedTiersDocument(
+            led.Sum(tiers => tiers.RemoteBytes),
+            led.Sum(tiers => tiers.UploadLag!.SizeInBytes),
+            led.Select(tiers => tiers.UploadLag!.AgeMs).DefaultIfEmpty().Max());
+    }
 
     private static void WriteForPeople(List<DirectoryDocument> directories, TextWriter writer)
     {
         var table = new TextTable()
             .Number("BROKER").Text("PATH").Text("STATE").Number("PARTITIONS").Number("SIZE").Number("DISK").Number("FREE");
+        var hasTiers = directories.Exists(directory => directory.Tiers is not null);
+        table = hasTiers ? table.Number("REMOTE").Text("UPLOAD LAG") : table;
         foreach (var directory in directories)
         {
-            var isOnline = directory.State == "online";
+            var (isOnline, tiers) = (directory.State == "online", directory.Tiers);
             table.Row(
+            [
                 directory.Broker,
                 directory.Path,
                 directory.State,
                 isOnline ? directory.Partitions : null,
                 isOnline ? ByteSize.Show(directory.SizeBytes) : null,
                 ByteSize.Show(directory.TotalBytes),
-                ByteSize.Show(directory.UsableBytes));
+                ByteSize.Show(directory.UsableBytes),
+                .. hasTiers ? Remote(tiers?.RemoteBytes, tiers?.UploadLagBytes, tiers?.UploadLagMs) : [],
+            ]);
         }
 
         table.WriteTo(writer);
@@ -63,16 +82,29 @@ internal static class LogDirsOutput
         {
             writer.WriteLine();
             writer.WriteLine($"{ShownText.Of(directory.Path)} of broker {directory.Broker}");
-            var replicas = new TextTable().Text("TOPIC").Number("PARTITION").Number("SIZE").Number("LAG").Text("FUTURE");
-            foreach (var replica in directory.Replicas!)
-            {
-                replicas.Row(
-                    replica.Topic, replica.Partition, ByteSize.Show(replica.SizeBytes), replica.OffsetLag, replica.Future);
-            }
-
-            replicas.WriteTo(writer, indent: "  ");
+            WriteReplicas(directory.Replicas!, hasTiers, writer);
         }
     }
+
+    private static void WriteReplicas(IReadOnlyList<ReplicaDocument> replicas, bool hasTiers, TextWriter writer)
+    {
+        var table = new TextTable().Text("TOPIC").Number("PARTITION").Number("SIZE").Number("LAG").Text("FUTURE");
+        table = hasTiers ? table.Number("LOCAL START").Number("REMOTE").Text("UPLOAD LAG") : table;
+        foreach (var replica in replicas)
+        {
+            var tiers = replica.Tiers;
+            object?[] more = hasTiers
+                ? [tiers?.LocalStartOffset, .. Remote(tiers?.RemoteBytes, tiers?.UploadLagBytes, tiers?.UploadLagMs)]
+                : [];
+            var size = ByteSize.Show(replica.SizeBytes);
+            table.Row([replica.Topic, replica.Partition, size, replica.OffsetLag, replica.Future, .. more]);
+        }
+
+        table.WriteTo(writer, indent: "  ");
+    }
+
+    private static object?[] Remote(long? bytes, long? lagBytes, long? lagMs) =>
+        [ByteSize.Show(bytes ?? -1), TiersDocument.ShowLag(lagBytes, lagMs)];
 
     // Sizes are -1 where the broker does not say; without --details there are no replicas.
     private sealed record DirectoryDocument(
@@ -83,7 +115,16 @@ internal static class LogDirsOutput
         long UsableBytes,
         int Partitions,
         long SizeBytes,
-        IReadOnlyList<ReplicaDocument>? Replicas);
+        IReadOnlyList<ReplicaDocument>? Replicas,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] LedTiersDocument? Tiers);
 
-    private sealed record ReplicaDocument(string Topic, int Partition, long SizeBytes, long OffsetLag, bool Future);
+    private sealed record LedTiersDocument(long RemoteBytes, long UploadLagBytes, long UploadLagMs);
+
+    private sealed record ReplicaDocument(
+        string Topic,
+        int Partition,
+        long SizeBytes,
+        long OffsetLag,
+        bool Future,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TiersDocument? Tiers);
 }

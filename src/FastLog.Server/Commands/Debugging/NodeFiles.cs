@@ -41,7 +41,7 @@ internal static class NodeFiles
 
         if (settings is var (config, warnings))
         {
-            await bundle.Add("doctor.json", () => DoctorCommand.Examine(new(config, warnings), path))
+            await bundle.AddAsync("doctor.json", () => DoctorCommand.ExamineAsync(new(config, warnings), path, default))
                 .ConfigureAwait(false);
             await bundle.Add("storage.json", () => StorageInfo.Read(config, new PosixFileSystem()))
                 .ConfigureAwait(false);

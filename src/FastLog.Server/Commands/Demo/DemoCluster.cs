@@ -46,6 +46,9 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>Where the first node serves the schema registry.</summary>
     public string RegistryAddress => $"http://127.0.0.1:{_registry[0]}";
 
+    /// <summary>The directory that is the object store; null without one.</summary>
+    public string? Store { get; private init; }
+
     /// <summary>The nodes.</summary>
     public IReadOnlyList<DemoNode> Nodes => _nodes;
 
@@ -54,18 +57,23 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <param name="firstPort">The first of two ports for each node; 0 for free ones, the console's too; null for
     /// the usual port if it is free, and free ones for the rest.</param>
     /// <param name="data">Where the data lies and stays; null for a directory that is removed at the end.</param>
+    /// <param name="isTiered">Whether the brokers get an object store. Data that had one keeps it.</param>
     /// <exception cref="IOException">The directory cannot be used, or is that of another number of nodes.</exception>
-    public static DemoCluster Start(int count, int? firstPort, string? data)
+    public static DemoCluster Start(int count, int? firstPort, string? data, bool isTiered)
     {
         var directory = data ?? Directory.CreateTempSubdirectory("fastlog-demo-").FullName;
         var clusterId = FindClusterId(directory, count) ?? UuidText.Format(StorageFormatter.NewId());
         var layout = new LoopbackCluster(
             clusterId, count, firstPort == 0 ? null : firstPort, firstPort is null ? UsualBrokerPort : 0);
+        var store = Path.Combine(directory, "object-store");
         var cluster = new DemoCluster(
             layout,
             Reserve(UsualConsolePort, firstPort, count),
             Reserve(UsualRegistryPort, firstPort, count),
-            data is null ? directory : null);
+            data is null ? directory : null)
+        {
+            Store = isTiered || Directory.Exists(store) ? Directory.CreateDirectory(store).FullName : null,
+        };
         for (var id = 1; id <= count; id++)
         {
             var home = HomeOf(directory, id);
@@ -79,6 +87,7 @@ internal sealed class DemoCluster : IAsyncDisposable
                 $"schema.registry.listeners={(id == 1 ? cluster.RegistryAddress : "")}",
                 $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",
+                .. cluster.Store is null ? [] : TieredTour.PropertiesOf(store),
             ]);
             cluster._nodes.Add(DemoNode.Start(id, properties, Path.Combine(home, "server.log"), cluster._removed));
         }

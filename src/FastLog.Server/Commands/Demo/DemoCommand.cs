@@ -34,9 +34,14 @@ internal static class DemoCommand
         {
             Description = "Keep a little traffic going: orders, a group that lags, and a queue with a worker.",
         };
+        var tiered = new Option<bool>("--tiered")
+        {
+            Description = "Show tiered storage: move a topic's history to a directory that stands for an object "
+                + "store, and read it back.",
+        };
         var command = new Command("demo", "Run a trial cluster on this machine until Ctrl-C.")
         {
-            nodes, port, data, sample,
+            nodes, port, data, sample, tiered,
         };
         command.SetRun((parsed, cancellationToken) =>
             RunAsync(
@@ -44,12 +49,13 @@ internal static class DemoCommand
                 parsed.GetValue(port),
                 parsed.GetValue(data)?.FullName,
                 parsed.GetValue(sample),
+                parsed.GetValue(tiered),
                 cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        int count, int? port, string? data, bool hasSample, CancellationToken cancellationToken)
+        int count, int? port, string? data, bool hasSample, bool isTiered, CancellationToken cancellationToken)
     {
         if (count is < 1 or > NodesCountMax)
         {
@@ -63,7 +69,7 @@ internal static class DemoCommand
         }
 
         var started = Stopwatch.GetTimestamp();
-        await using var cluster = DemoCluster.Start(count, port, data);
+        await using var cluster = DemoCluster.Start(count, port, data, isTiered);
         await cluster.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
         var took = Stopwatch.GetElapsedTime(started).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         await using var sample = hasSample
@@ -73,7 +79,12 @@ internal static class DemoCommand
             $"{(count == 1 ? "1 broker" : $"{count} brokers")} ready in {took} s: "
             + $"connect to {cluster.BootstrapServers}   "
             + $"(processes {string.Join(", ", cluster.Nodes.Select(node => node.ProcessId))}; Ctrl-C ends them)");
-        Console.WriteLine(NextSteps.Of(cluster, hasSample));
+        if (isTiered)
+        {
+            await TieredTour.RunAsync(cluster, Console.Out, cancellationToken).ConfigureAwait(false);
+        }
+
+        Console.WriteLine(NextSteps.Of(cluster, hasSample, isTiered));
         var running = cluster.Nodes.ToDictionary(node => node.Ended);
         while (running.Count > 0)
         {

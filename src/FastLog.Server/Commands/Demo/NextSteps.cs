@@ -19,10 +19,18 @@ internal static class NextSteps
         ($"fastlog share describe {SampleTraffic.Workers}", "the workers of a queue"),
     ];
 
+    private static readonly (string Command, string Why)[] WithTiers =
+    [
+        ($"fastlog topic describe {TieredTour.Topic}", "local and remote bytes, and the upload's lag"),
+        ($"fastlog consume {TieredTour.Topic} --count 3", "these come from the store"),
+        ("fastlog log-dirs --details", "how little each broker keeps"),
+    ];
+
     /// <summary>The console's address, and commands that can be pasted into a shell.</summary>
-    public static string Of(DemoCluster cluster, bool hasSample)
+    public static string Of(DemoCluster cluster, bool hasSample, bool isTiered)
     {
-        List<(string Command, string Why)> steps = [.. hasSample ? WithSample : WithoutSample];
+        List<(string Command, string Why)> steps =
+            [.. isTiered ? WithTiers : [], .. hasSample ? WithSample : isTiered ? [] : WithoutSample];
         if (cluster.Nodes is [_, _, .., var last])
         {
             steps.Add(($"kill -9 {last.ProcessId}", $"node {last.Id} dies, and the others take over"));

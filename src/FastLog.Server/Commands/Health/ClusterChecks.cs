@@ -107,6 +107,18 @@ internal static class ClusterChecks
             range.BrokerId, $"{range.Partition}", range.FirstOffset, range.EndOffset, range.State, range.Brokers)),
     ]);
 
+    /// <summary>What a broker's log directories tell of its uploads.</summary>
+    public static UploadFacts Uploads(int brokerId, string? problem, IEnumerable<LogDirectoryDescription> told) =>
+        new(
+            brokerId,
+            problem,
+            [
+                .. from replica in told.SelectMany(directory => directory.Replicas)
+                   let lag = replica.Tiers?.UploadLag
+                   where lag is not null
+                   select ($"{replica.Partition}", lag.AgeMs),
+            ]);
+
     /// <summary>Whether a log directory is online and has room; null when the broker does not say.</summary>
     public static HealthCheck? Directory(LogDirectoryDescription directory)
     {

@@ -77,6 +77,7 @@ internal static class ClusterHealthCommand
         List<ReplicaTrouble> troubles = [];
         HashSet<NodeAilment> ailments = [];
         List<DamagedRecords> damage = [];
+        List<UploadFacts> uploads = [];
         IReadOnlyList<ConfigEntry>? configs = null;
         foreach (var broker in brokers.Where(broker => !broker.IsFenced))
         {
@@ -90,6 +91,9 @@ internal static class ClusterHealthCommand
                 ailments.UnionWith(await AskAsync("ailments", seen).ConfigureAwait(false) ?? []);
                 var described = admin.DescribeDamageAsync(broker.NodeId, cancellationToken);
                 damage.AddRange((await AskAsync("damaged-records", described).ConfigureAwait(false))?.Ranges ?? []);
+                var failing = admin.DescribeRemoteStorageProblemAsync(broker.NodeId, cancellationToken);
+                var problem = await AskAsync("remote-storage", failing).ConfigureAwait(false);
+                uploads.Add(ClusterChecks.Uploads(broker.NodeId, problem, directories));
                 configs ??= await ReadConfigsAsync(admin, broker.NodeId, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -97,6 +101,7 @@ internal static class ClusterHealthCommand
         checks.AddRange(ClusterChecks.Replicas(troubles));
         checks.AddRange(ailments.Select(ailment => AilmentCheck.Of(ailment.Kind, ailment.Text)));
         checks.AddRange(ClusterChecks.Damage(damage));
+        checks.AddRange(UploadFacts.Check(uploads));
         checks.AddRange(ClusterChecks.NewTopics(brokers.Count, configs ?? []));
         return CheckReport.Of(checks);
 
@@ -107,7 +112,7 @@ internal static class ClusterHealthCommand
         }
 
         async Task<T?> AskAsync<T>(string name, Task<T> answer)
-            where T : class
+            where T : class?
         {
             try
             {
@@ -117,7 +122,7 @@ internal static class ClusterHealthCommand
             {
                 checks.Add(HealthCheck.Failed(
                     name, e.Message, "Check that the nodes run, and that this user may describe the cluster."));
-                return null;
+                return default;
             }
         }
     }

@@ -29,11 +29,11 @@ internal static class DoctorCommand
         var (fromEnvironment, json) = (GivenConfig.FromEnvironment(), ClientCommand.Json());
         var command = new Command(
             "doctor",
-            "Check kernel settings, limits, clock, disks, listeners and certificates, and say what to change.")
+            "Check kernel, limits, clock, disks, object store, listeners and certificates, and say what to change.")
         {
             file, overrides, fromEnvironment, json,
         };
-        command.SetRun((parsed, _) =>
+        command.SetRun(async (parsed, cancellationToken) =>
         {
             var path = parsed.GetValue(file) ?? (File.Exists(InstalledFile) ? InstalledFile : null);
             var settings = NodeSettings.Read(new(path)
@@ -44,12 +44,23 @@ internal static class DoctorCommand
             var read = settings.WhyNotStart is { } reason
                 ? throw new ConfigException(reason)
                 : new BrokerConfigResult(settings.Config, settings.Warnings);
-            return Task.FromResult(Examine(read, path).Write(parsed.GetValue(json)));
+            var report = await ExamineAsync(read, path, cancellationToken).ConfigureAwait(false);
+            return report.Write(parsed.GetValue(json));
         });
         return command;
     }
 
     /// <summary>Makes all checks; a broker may run meanwhile.</summary>
+    public static async Task<CheckReport> ExamineAsync(
+        BrokerConfigResult read, string? path, CancellationToken cancellationToken)
+    {
+        var machine = Examine(read, path);
+        return await StoreCheck.OfAsync(read.Config, cancellationToken).ConfigureAwait(false) is { } store
+            ? CheckReport.Of([.. machine.Checks, store])
+            : machine;
+    }
+
+    /// <summary>Makes the checks of this machine.</summary>
     public static CheckReport Examine(BrokerConfigResult read, string? path)
     {
         var config = read.Config;

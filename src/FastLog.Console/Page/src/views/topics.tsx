@@ -1,8 +1,8 @@
 import { type Paged, send, useApi } from "../api";
-import { bytes, compact, count, optionalNumber, pairs, plural } from "../format";
+import { bytes, compact, count, duration, optionalNumber, pairs, plural } from "../format";
 import { Action, Check, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
-import { Filter, List, PagedTable } from "../parts/tables";
+import { type Column, Filter, List, PagedTable } from "../parts/tables";
 import { go, link, route } from "../route";
 import { rescan } from "../scan";
 import type { ClusterState } from "./cluster";
@@ -20,7 +20,9 @@ type TopicRow = {
   sizeBytes: number | null;
   records: number | null;
   recordsPerSecond: number | null;
+  remoteBytes?: number;
 };
+type UploadLag = { sizeInBytes: number; ageMs: number };
 type Consumer = { id: string; type: string; state: string; lag: number | null };
 type Partition = {
   partition: number;
@@ -30,7 +32,22 @@ type Partition = {
   startOffset: number | null;
   endOffset: number | null;
   sizeBytes: number | null;
+  tiers?: { localStartOffset: number; remoteBytes: number; uploadLag: UploadLag | null };
 };
+
+const sizeOf = ({ sizeBytes, remoteBytes }: TopicRow) =>
+  remoteBytes == null ? bytes(sizeBytes) : `${bytes(sizeBytes)} local, ${bytes(remoteBytes)} remote`;
+
+const lagOf = (lag?: UploadLag | null) =>
+  !lag ? "–" : lag.sizeInBytes ? `${bytes(lag.sizeInBytes)} for ${duration(lag.ageMs)}` : "None";
+
+const sizeColumns: Column<Partition>[] = [["Size", (row) => bytes(row.sizeBytes), "number"]];
+const tierColumns: Column<Partition>[] = [
+  ["First local offset", (row) => count(row.tiers?.localStartOffset), "number"],
+  ["Local", (row) => bytes(row.sizeBytes), "number"],
+  ["Remote", (row) => bytes(row.tiers?.remoteBytes), "number"],
+  ["Upload lag", (row) => lagOf(row.tiers?.uploadLag), "number"],
+];
 
 function Health({ offline, underReplicated }: TopicRow) {
   if (offline) return <Badge tone="bad">{offline} offline</Badge>;
@@ -99,7 +116,7 @@ export function Topics() {
             ({ recordsPerSecond: rate }) => <span class={rate ? "" : "muted"}>{compact(rate)}</span>,
             "number",
           ],
-          ["Size", (topic) => bytes(topic.sizeBytes), "number"],
+          ["Size", sizeOf, "number"],
         ]}
       />
     </>
@@ -176,7 +193,7 @@ export function Topic({ id }: { id: string }) {
           topic && (
             <>
               <Health {...topic} /> {plural(topic.partitions, "partition")} · {plural(topic.replicas, "replica")} ·{" "}
-              {bytes(topic.sizeBytes)}
+              {sizeOf(topic)}
             </>
           )
         }
@@ -300,7 +317,7 @@ const Partitions = ({ topic, paged }: { topic: TopicRow; paged: Paged<Partition>
         ["In sync", (row) => `${row.isr.length} of ${row.replicas.length}`],
         ["First offset", (row) => count(row.startOffset), "number"],
         ["End offset", (row) => count(row.endOffset), "number"],
-        ["Size", (row) => bytes(row.sizeBytes), "number"],
+        ...(paged.items.some((row) => row.tiers) ? tierColumns : sizeColumns),
         ["Actions", (row) => <MovePartition topic={topic.name} {...row} />, "actions"],
       ]}
     />
