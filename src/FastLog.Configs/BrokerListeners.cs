@@ -142,9 +142,18 @@ internal sealed class BrokerListeners
         var others = _values.Get(key).Value is null ? Opened.Concat(OfController) : OfController;
         given.AddRange(others
             .Where(listener => given.TrueForAll(other => other.Name != listener.Name))
+            .Select(AtVoterAddress)
             .Select(listener => listener.IsOnEveryInterface ? listener with { Host = machineHostName } : listener));
         return given;
     }
+
+    // Other nodes reach a static voter at that address, and may not know its machine's name. As in Kafka, this holds
+    // for the first of controller.listener.names, which is the one that they use.
+    private Listener AtVoterAddress(Listener listener) =>
+        listener.IsOnEveryInterface && ControllerNames is [var first, ..] && listener.Name == first
+        && _roles.OwnVoterAddress is { } address
+            ? listener with { Host = address.Host, Port = address.Port }
+            : listener;
 
     private void CheckAdvertised()
     {

@@ -39,6 +39,12 @@ internal sealed class ClusterRoles
     /// <summary>Whether the node is a controller only because there is no other.</summary>
     public bool IsControllerUnasked { get; }
 
+    /// <summary>Where the static voters say that other nodes find this one; null when they do not. A single voter on
+    /// the loopback says nothing of that: nodes that are added to it may be on other machines.</summary>
+    public HostAndPort? OwnVoterAddress => Voters is [var only] && IsLoopback(only.Address.Host)
+        ? null
+        : Voters.FirstOrDefault(voter => voter.NodeId == _nodeId)?.Address;
+
     private bool NamesQuorum { get; }
 
     /// <exception cref="ConfigException">The keys contradict each other.</exception>
@@ -97,9 +103,11 @@ internal sealed class ClusterRoles
         }
     }
 
+    private static bool IsLoopback(string host) =>
+        host is "localhost" or "::1" || host.StartsWith("127.", StringComparison.Ordinal);
+
     private static bool IsHere(string host, Listener own, string machineHostName) =>
-        host is "localhost" or "::1"
-        || host.StartsWith("127.", StringComparison.Ordinal)
+        IsLoopback(host)
         || string.Equals(host, own.Host, StringComparison.OrdinalIgnoreCase)
         || string.Equals(host, machineHostName, StringComparison.OrdinalIgnoreCase);
 

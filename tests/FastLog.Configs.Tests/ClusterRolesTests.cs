@@ -48,6 +48,24 @@ public sealed class ClusterRolesTests
         Assert.Null(config.InterBrokerListenerName);
     }
 
+    [Theory]
+    [InlineData("1@a:7000,2@b:7001", "C://:9093,D://:9094", "C://b:7001 D://box:9094")]
+    [InlineData("1@127.0.0.1:7000,2@127.0.0.1:7001", "C://0.0.0.0:9093", "C://127.0.0.1:7001")]
+    [InlineData("2@b:9093", "C://:9093", "C://b:9093")]
+    [InlineData("2@127.0.0.1:9093", "C://:9093", "C://box:9093")]
+    [InlineData("2@0.0.0.0:9093", "C://:9093", "C://box:9093")]
+    [InlineData("1@a:9093,2@b:9093", "C://own:9093", "C://own:9093")]
+    [InlineData("1@a:9093,2@b:9093", "C://:9093\nadvertised.listeners=C://told:9093", "C://told:9093")]
+    public void A_static_voter_on_every_interface_advertises_the_address_that_the_voters_name(
+        string voters, string listeners, string expected)
+    {
+        var config = Parse(
+            $"node.id=2\nprocess.roles=controller\ncontroller.quorum.voters={voters}\n"
+            + $"controller.listener.names=C,D\nlisteners={listeners}");
+
+        Assert.Equal(expected, string.Join(' ', config.AdvertisedControllerListeners));
+    }
+
     [Fact]
     public void A_broker_alone_finds_its_controllers_and_has_no_listener_for_them()
     {
