@@ -34,6 +34,7 @@ public sealed partial class SharePartition
                 break;
             }
 
+            // Kafka hands markers out. Java's consumer then fetches no more until its poll times out, so we do not.
             if (batch.FirstOffset > offset || !batch.IsDeliverable)
             {
                 Skip(offset, batch.IsDeliverable ? batch.FirstOffset - 1 : batch.LastOffset);
