@@ -13,6 +13,7 @@ using FastLog.Network;
 using FastLog.Raft;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Tiering;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -35,7 +36,8 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         TestController controller,
         ReplicationConfig? options = null,
         string? rack = null,
-        ILoggerFactory? loggers = null)
+        ILoggerFactory? loggers = null,
+        Func<ReplicationContext, ReplicaRegistry, RemoteLogManager>? tiering = null)
     {
         NodeId = id;
         _controller = controller;
@@ -52,10 +54,12 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         Replicas = new ReplicaRegistry(
             id, store, LiveBrokerConfig.Defaults.TopicSettingsIn, loggers.CreateLogger<ReplicaRegistry>());
         _replication = new BrokerReplication(id, () => options, Replicas, controller, time, loggers);
+        Tiering = tiering?.Invoke(_replication.Replicator.Context, Replicas);
         _listener = new SocketListener(new NetworkOptions(), new RequestDispatcher(Handlers(time)), _blocks);
         _listener.Start("PLAINTEXT", "127.0.0.1", 0);
         _wheel.Run();
         controller.Start(id, _listener.LocalEndPoint.Port, Replicas.Apply, rack, image => Replicas.Open(() => image));
+        Tiering?.Start();
     }
 
     public int NodeId { get; }
@@ -63,6 +67,8 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
     public LogDirectory Directory { get; }
 
     public ReplicaRegistry Replicas { get; }
+
+    public RemoteLogManager? Tiering { get; }
 
     public MetadataImage Image => _controller.Image;
 
@@ -74,6 +80,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await (Tiering?.DisposeAsync() ?? default);
         await _replication.DisposeAsync();
         _wheel.Stop();
         await _listener.DisposeAsync();

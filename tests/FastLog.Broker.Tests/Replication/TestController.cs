@@ -15,6 +15,9 @@ internal sealed class TestController : IControllerChannel
     private readonly Lock _lock = new();
     private readonly Dictionary<int, Action<MetadataDelta>> _followers = [];
 
+    /// <summary>The records of a change, when the brokers have followed it.</summary>
+    public event Action<IMetadataRecord[]>? Applied;
+
     public MetadataImage Image { get; private set; } = MetadataImage.Empty("TestClusterAAAAAAAAAAA");
 
     /// <summary>The partition as it is now.</summary>
@@ -123,6 +126,18 @@ internal sealed class TestController : IControllerChannel
         }
     }
 
+    /// <summary>Applies any records, which are decided on the newest image.</summary>
+    public void Decide(Func<MetadataImage, IEnumerable<IMetadataRecord>> decide)
+    {
+        lock (_lock)
+        {
+            if (decide(Image).ToArray() is [_, ..] records)
+            {
+                Apply(records);
+            }
+        }
+    }
+
     public Task<TResponse> SendAsync<TResponse>(
         IRequest<TResponse> request, TimeSpan timeout, CancellationToken cancellation = default)
         where TResponse : class, IResponse, new() =>
@@ -224,5 +239,7 @@ internal sealed class TestController : IControllerChannel
         {
             follower(delta);
         }
+
+        Applied?.Invoke(records);
     }
 }

@@ -1,0 +1,156 @@
+using FastLog.Broker.Tests.Harness;
+using FastLog.Protocol;
+using FastLog.Replication.Partitions;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Stores;
+
+namespace FastLog.Broker.Tests.Tiering;
+
+public sealed class TieredReplicaTests : TieredTests
+{
+    [Fact]
+    public async Task Only_a_follower_is_told_that_an_offset_has_moved_to_the_store()
+    {
+        Create([1, 2]);
+        await StopAsync(2);
+        await WriteHistoryAsync(3);
+        var request = RecordRequests.Fetch().From(ReplicaOn(1).TopicId, 0);
+        request.ReplicaId = 2;
+
+        Assert.Equal(ErrorCode.OffsetMovedToTieredStorage, Client.Send(request, 14).Only().ErrorCode);
+        Assert.Equal(Values(0, 3), Client.Consume());
+    }
+
+    [Fact]
+    public async Task A_new_replica_copies_only_the_tail_and_still_knows_a_duplicate()
+    {
+        Create([1, 2]);
+        await StopAsync(2);
+        var batch = TestBatch.Idempotent(producerId: 7, epoch: 0, baseSequence: 0, "v000");
+        Client.Produce("t", batch);
+        await WriteHistoryAsync(3, 4);
+        Write(2);
+        await JoinAsync(2);
+        Assert.Equal(8, ReplicaOn(2).Log.LogStartOffset);
+        Assert.Empty(Store.Asked(StoreRequest.Get, ObjectNames.Log));
+
+        await StopAsync(1);
+        await StopAsync(2);
+        Start(2);
+        Controller.Elect("t", 2, isr: [2]);
+        Assert.Equal(0, Client.Produce("t", batch));
+        Assert.Equal(Values(0, 10), Client.Consume());
+    }
+
+    // AutoMQ 3177
+    [Fact]
+    public async Task A_store_that_throttles_a_new_replica_only_delays_it()
+    {
+        Create([1, 2]);
+        await StopAsync(2);
+        await WriteHistoryAsync(3);
+        Store.Refuse(StoreRequest.Get);
+        Start(2);
+        await Wait.UntilAsync(() => Store.Asked(StoreRequest.Get, ObjectNames.Indexes).Count >= 3);
+        Assert.Contains("SlowDown", Broker(2).Tiering!.Problem, StringComparison.Ordinal);
+        Write(1);
+        Assert.Equal([1], Controller["t"].Isr);
+
+        Store.Fault = null;
+        await Wait.UntilAsync(() => Controller["t"].Isr.Length == 2 && Broker(2).Tiering!.Problem is null);
+        await ElectAsync(2);
+        Assert.Equal(Values(0, 4), Client.Consume());
+    }
+
+    // KAFKA-15181, KAFKA-17980, KAFKA-17766
+    [Fact]
+    public async Task A_broker_knows_its_history_at_once_and_starts_and_stops_while_the_store_hangs()
+    {
+        Create([1]);
+        await WriteHistoryAsync(3, 3);
+        await StopAsync(1);
+        Store.Hold(StoreRequest.Get);
+        Start(1);
+        Controller.Elect("t", 1, isr: [1]);
+
+        Assert.Equal((0, 0), Client.Find(OffsetQueries.Earliest));
+        Assert.Equal((5, 0), Client.Find(OffsetQueries.LatestTiered));
+        Assert.Equal(ErrorCode.None, Client.FetchOne("t", 0).ErrorCode);
+        Write(1);
+        await Wait.UntilAsync(() => Store.Asked(StoreRequest.Get, ObjectNames.Indexes).Count > 0);
+        await StopAsync(1).WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
+    public async Task An_unclean_leader_behind_the_store_goes_on_at_its_end()
+    {
+        Create([1, 2]);
+        Write(2);
+        await StopAsync(2);
+        await WriteHistoryAsync(4);
+        Write(2, prefix: "lost");
+        await StopAsync(1);
+        Start(2);
+        ElectUnclean(2);
+        Assert.Equal((0, 6), Client.EndOfEpoch(0));
+        Assert.Equal((Controller["t"].LeaderEpoch, 6), Client.EndOfEpoch(Controller["t"].LeaderEpoch));
+
+        Write(3);
+        await JoinAsync(1);
+        Assert.Equal(Values(0, 9), Client.Consume());
+        await ElectAsync(1);
+        Assert.Equal(Values(0, 9), Client.Consume());
+    }
+
+    // KAFKA-15241
+    [Fact]
+    public async Task An_unclean_leader_with_other_records_than_the_store_gives_them_up()
+    {
+        Create([1, 2]);
+        Write(2);
+        await StopAsync(2);
+        Controller.Change("t", record => record.Isr = [1, 2]);
+        Client.TryProduce("t", TestBatch.Of([.. Values(2, 9, "never")]), acks: 1);
+        await StopAsync(1);
+        Start(2);
+        Controller.Elect("t", 2);
+        await WriteHistoryAsync(3);
+        await StopAsync(2);
+        Start(1);
+        ElectUnclean(1);
+        await WriteHistoryAsync(2);
+
+        Assert.Equal(Values(0, 7), Client.Consume());
+    }
+
+    [Fact]
+    public async Task A_follower_does_not_skip_records_that_only_its_leader_has()
+    {
+        // Switching off leaves the replicas with different starts.
+        Create([1, 2]);
+        Write(3);
+        Roll();
+        Write(3);
+        await UploadAsync();
+        await FreeDiskAsync(2);
+        SwitchOff();
+        Write(1);
+        Store.Fault = (_, name, _) =>
+            ObjectNames.Parse(name)?.FirstOffset > 0 ? throw new IOException("503 SlowDown") : Task.CompletedTask;
+        SwitchOn();
+        await Wait.UntilAsync(() => ReplicaOn(2) is { Remote.EndOffset: 3, HighWatermark: 7 });
+
+        // Clients go back to the leader for this error.
+        Assert.Equal(ErrorCode.OffsetOutOfRange, ClientOf(2).FetchHistory(3).ErrorCode);
+        Assert.Equal(Values(0, 7), Client.Consume());
+        Store.Fault = null;
+        await Wait.UntilAsync(() => ReplicaOn(2).Remote!.EndOffset == 6);
+        Assert.Equal(Values(0, 7), ClientOf(2).Consume());
+    }
+
+    private Task JoinAsync(int id)
+    {
+        Start(id);
+        return Wait.UntilAsync(() => Controller["t"].Isr.Contains(id));
+    }
+}
