@@ -8,6 +8,7 @@
 #   ./runbench.sh --versus [--quick]
 #   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
+#   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
 #
 # --help says all, --list the scenarios, those of a cluster with --cluster.
 #
@@ -25,5 +26,11 @@ case " $* " in
   *) publish src/FastLog.Server server ;;
 esac
 
+command=suite
+if [ "${1:-}" = --tiered ]; then
+  command=tiered
+  shift
+fi
+
 # In this shell's place, so that a signal to it reaches the program that cleans up.
-exec artifacts/bench/loadgen/FastLog.LoadGen suite "$@"
+exec artifacts/bench/loadgen/FastLog.LoadGen "$command" "$@"

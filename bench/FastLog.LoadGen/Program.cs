@@ -3,8 +3,12 @@ using FastLog.Load.Commands;
 using FastLog.LoadGen.Clients;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite;
+using FastLog.LoadGen.Tiered;
 
-var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.") { SuiteCommand.Create() };
+var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.")
+{
+    SuiteCommand.Create(), TieredCommand.Create(),
+};
 foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()).Append(ClientsCommand.Create()))
 {
     root.Subcommands.Add(load);

@@ -47,7 +47,7 @@ internal static class SuiteCommand
         Description = "Print the table only; leave perf-reports/ alone.",
     };
 
-    private static readonly Option<string> DataDirectory = new("--data-dir")
+    public static readonly Option<string> DataDirectory = new("--data-dir")
     {
         Description = "Keep the broker's log in a fresh folder below this one.",
         DefaultValueFactory = _ => "artifacts/bench",
@@ -91,7 +91,7 @@ internal static class SuiteCommand
         HelpName = "PROGRAM",
     };
 
-    private static readonly Option<string> Server = new("--server")
+    public static readonly Option<string> Server = new("--server")
     {
         Description = "The executable of the broker.",
         DefaultValueFactory = _ => "artifacts/bench/server/fastlog",
@@ -173,6 +173,13 @@ internal static class SuiteCommand
             return 0;
         }
 
+        return await RunUntilStoppedAsync(stopping => new SuiteRun(Read(parsed)).RunAsync(stopping), cancellationToken);
+    }
+
+    /// <summary>Lets a signal end a benchmark in order, and says in one line why one fails.</summary>
+    public static async Task<int> RunUntilStoppedAsync(
+        Func<CancellationToken, Task<int>> runAsync, CancellationToken cancellationToken)
+    {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         void Stop(PosixSignalContext context)
         {
@@ -185,7 +192,7 @@ internal static class SuiteCommand
         using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
         try
         {
-            return await new SuiteRun(Read(parsed)).RunAsync(stopping.Token);
+            return await runAsync(stopping.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
