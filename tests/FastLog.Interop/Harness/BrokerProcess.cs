@@ -46,6 +46,9 @@ internal sealed class BrokerProcess : IAsyncDisposable
     /// <summary>Memory and CPU time of the process that runs now.</summary>
     public ProcessFigures Figures => ProcessFigures.Of(_process.Id);
 
+    /// <summary>The kernel's list of what the process has mapped, assemblies included.</summary>
+    public string MappedFiles => File.ReadAllText($"/proc/{_process.Id}/maps");
+
     /// <summary>Starts a broker on an empty directory and waits until it takes connections.</summary>
     /// <param name="overrides">Properties as <c>key=value</c>, on top of port and directory; there is no HTTP unless
     /// <c>http.listeners</c> is among them.</param>

@@ -24,7 +24,8 @@ internal static class LogCommand
     {
         var directory = new Argument<string>("dir")
         {
-            Description = "A log directory with all its partitions, or the directory of one partition.",
+            Description = "A log directory with all its partitions, the directory of one partition, or one .log file, "
+                + "such as an object of tiered storage.",
             HelpName = "DIR",
         };
         var records = new Option<bool>("--records") { Description = "Show the records of the batches." };

@@ -16,14 +16,20 @@ internal sealed class LogDump(PosixFileSystem files, LogDumpOptions options, Dum
 {
     private readonly BatchDump _batches = new(options, output);
 
-    /// <summary>Prints a log directory with all its partitions, or one partition's directory.</summary>
+    /// <summary>Prints a log directory with all its partitions, one partition's directory, or one segment.</summary>
     public void Run(string directory)
     {
+        if (directory.EndsWith(".log", StringComparison.Ordinal) && files.FileExists(directory))
+        {
+            DumpBatches(directory, options.BatchesMax);
+            return;
+        }
+
         if (!files.DirectoryExists(directory))
         {
             throw new DirectoryNotFoundException(
                 files.FileExists(directory)
-                    ? $"{directory}: is a file; give its directory, and --from-offset to begin at a segment"
+                    ? $"{directory}: is a file, and not a segment's .log; give its directory"
                     : $"{directory}: no such directory");
         }
 
