@@ -12,7 +12,10 @@ internal static class UploadRow
         await using var stand = await TieredStand.StartAsync(options, nodesCount: 1, usesProxy: false, cancellation);
         var (plain, tiered, sizeInBytes) = (new Figure(), new Figure(), options.BytesOf(gigabytes: 1.5));
 
-        // Loads the SDK and compiles what is hot.
+        // The runtime compiles code anew after 30 calls, and again later. Small segments get that done for requests.
+        var small = await TieredTopic.CreateAsync(stand, sizeInBytes: 0, staysLocal: true);
+        await small.WriteLargeAsync(sizeInBytes / 8);
+        await small.UploadAllAsync();
         await CpuSecondsPerGigabyteAsync(stand, sizeInBytes / 2, isTiered: true);
         for (var run = 0; run < options.RunsCount; run++)
         {
