@@ -50,7 +50,8 @@ internal sealed class FolderSweeper
         var settledMs = Volatile.Read(ref _doubtedMs) + _manager.Options.GraceMs;
         return (sweptMs < settledMs && settledMs <= nowMs)
             || nowMs - sweptMs >= _manager.Options.SweepPeriodMs
-            || (nowMs - sweptMs >= _manager.Options.GraceMs && remote.EndOffset >= Volatile.Read(ref _undecidedEndOffset));
+            || (nowMs - sweptMs >= _manager.Options.GraceMs
+                && remote.EndOffset >= Volatile.Read(ref _undecidedEndOffset));
     }
 
     private async Task<bool> SweepAsync()
@@ -60,7 +61,8 @@ internal sealed class FolderSweeper
             return false;
         }
 
-        var (beganMs, isWhole, mark) = (_manager.Context.NowMs, IsWholeSweepDue(remote), _names.OfStart(remote.StartOffset));
+        var (beganMs, isWhole) = (_manager.Context.NowMs, IsWholeSweepDue(remote));
+        var mark = _names.OfStart(remote.StartOffset);
         try
         {
             // First, so that a restore neither brings deleted records back nor uses their offsets again.

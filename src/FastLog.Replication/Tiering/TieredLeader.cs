@@ -118,7 +118,8 @@ internal sealed class TieredLeader
             && start > remote.StartOffset)
         {
             await _manager.RaiseStartAsync(_partition, _leaderEpoch, _folder, start, _end).ConfigureAwait(false);
-            _manager.Logger.LogInformation("{Partition}: retention has deleted the offsets below {Start}", _partition, start);
+            _manager.Logger.LogInformation(
+                "{Partition}: retention has deleted the offsets below {Start}", _partition, start);
         }
 
         return false;

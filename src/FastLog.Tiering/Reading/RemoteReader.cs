@@ -109,7 +109,8 @@ public sealed class RemoteReader(
                 return StatusOf(found);
             }
 
-            foreach (var entry in indexes.Chunks.Where(one => one.MaxTimestampMs >= timestampMs && one.EndOffset > start))
+            var candidates = indexes.Chunks.Where(one => one.MaxTimestampMs >= timestampMs && one.EndOffset > start);
+            foreach (var entry in candidates)
             {
                 var piece = new Piece(names, segment, entry);
                 using var chunk = (found = _cache.Get(piece, source.Waiter)).Chunk;
@@ -176,7 +177,8 @@ public sealed class RemoteReader(
     private static TimestampedOffset FindTime(DownloadedChunk chunk, long timestampMs, long startOffset)
     {
         using PooledBufferWriter scratch = new();
-        for (var at = chunk.PositionOf(startOffset); chunk.HeaderAt(at) is { } header; at += (int)header.TotalSizeInBytes)
+        var first = chunk.PositionOf(startOffset);
+        for (var at = first; chunk.HeaderAt(at) is { } header; at += (int)header.TotalSizeInBytes)
         {
             if (header.MaxTimestamp < timestampMs)
             {

@@ -39,6 +39,7 @@ internal sealed class TestController : IControllerChannel
             };
             var endPoint = record.EndPoints.Add();
             (endPoint.Name, endPoint.Host, endPoint.Port) = ("PLAINTEXT", "127.0.0.1", (ushort)port);
+            record.Features.Add().Name = FeatureLevels.RemoteStore.Name;
             Apply(record);
             onRegistered(Image);
             _followers[brokerId] = onChanged;
