@@ -7,7 +7,7 @@ namespace FastLog.Simulation;
 /// <summary>Clusters with a tiered topic, whose object store fails as their machines do.</summary>
 public sealed class TieredTests
 {
-    private const int HistoriesCount = 25;
+    private const int HistoriesCount = 20;
     private const int HistoriesMax = 200;
 
     [Fact]

@@ -107,6 +107,12 @@ public sealed partial class Partition
     public EpochEndOffset EndOffsetForEpoch(int epoch)
     {
         var local = Log.EndOffsetForEpoch(epoch);
+        if (local.Epoch < 0 && Replica.Remote is { Epochs: [.., var last] } stored && epoch >= 0 && epoch <= last.Epoch)
+        {
+            // A follower that began behind the store knows no epoch until it is sent a batch.
+            return RemoteRules.EndOffsetForEpoch(stored, epoch, new(epoch, stored.EndOffset));
+        }
+
         var isBeforeDisk = Log.EpochOf(local.EndOffset - 1) < 0 && epoch < Log.EpochOf(local.EndOffset);
         return Replica.Remote is { } remote && isBeforeDisk
             ? RemoteRules.EndOffsetForEpoch(remote, epoch, local)

@@ -32,9 +32,13 @@ internal sealed class HistoryReader(
 
         var choice = World.Random.Next(100);
         _offset = -1;
-        while (!await StepAsync(mayAskTime: false, place => place.Replicas[choice % place.Replicas.Length]))
+        while (!await StepAsync(mayAskTime: false, PickOne))
         {
         }
+
+        // After a switch a follower may start later than its leader.
+        int PickOne(PartitionPlace place) =>
+            Ledger.WasSwitchedOff ? place.Leader : place.Replicas[choice % place.Replicas.Length];
     }
 
     /// <returns>Whether it has read all.</returns>
@@ -115,6 +119,12 @@ internal sealed class HistoryReader(
         if (await AskAsync(brokerId, request) is not { Responses: [{ Partitions: [var found] }] })
         {
             return null;
+        }
+
+        if (World.History.IsTold && found.Records.Bytes.IsEmpty && _offset != found.HighWatermark)
+        {
+            World.History.Note($"{Ledger.Name}: broker {brokerId} gives reader {Id} nothing at {_offset} after epoch "
+                + $"{_lastEpoch}: {found.ErrorCode}, diverging at {found.DivergingEpoch.EndOffset}");
         }
 
         if (found.DivergingEpoch.EndOffset >= 0 || found.ErrorCode == ErrorCode.OffsetOutOfRange)
