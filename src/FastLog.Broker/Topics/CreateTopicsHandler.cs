@@ -18,8 +18,7 @@ internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfi
         RequestContext context, CreateTopicsRequest request)
     {
         var response = new CreateTopicsResponse();
-        request.Topics.RemoveAll(topic => IsRefused(context, topic.Name, response));
-        var wanted = request.Topics.Select(ToNewTopic).ToList();
+        var wanted = request.Topics.Select(topic => Admit(context, topic, response)).OfType<NewTopic>().ToList();
         var results = await controller
             .CreateTopicsAsync(wanted, request.ValidateOnly, context.MayChangePartitions, CancellationToken.None)
             .ConfigureAwait(false);
@@ -34,24 +33,43 @@ internal sealed class CreateTopicsHandler(Controller controller, LiveBrokerConfi
         return response;
     }
 
-    private static bool IsRefused(in RequestContext context, string name, CreateTopicsResponse response)
+    // Null for a topic that is refused here, without the controller.
+    private static NewTopic? Admit(
+        in RequestContext context, CreateTopicsRequest.CreatableTopic topic, CreateTopicsResponse response)
     {
-        // Nodes make the topics of the coordinators and of the schema registry, and need no right but to be nodes.
-        if ((InternalTopics.IsInternal(name) || name == InternalTopics.Schemas) && context.MayBeNode())
+        var refusal = Authorize(context, topic);
+        var message = refusal.Message();
+        try
         {
-            return false;
+            if (refusal == ErrorCode.None)
+            {
+                return topic.Restored.IsEmpty ? ToNewTopic(topic) : ToRestoredTopic(topic);
+            }
         }
-
-        var refusal = context.Check(AclResourceType.Topic, name);
-        if (refusal == ErrorCode.None)
+        catch (ProtocolException fault)
         {
-            return false;
+            (refusal, message) = (ErrorCode.InvalidRequest, $"The topic cannot be restored: {fault.Message}");
         }
 
         var entry = response.Topics.Add();
-        (entry.Name, entry.ErrorCode, entry.ErrorMessage) = (name, refusal, refusal.Message());
+        (entry.Name, entry.ErrorCode, entry.ErrorMessage) = (topic.Name, refusal, message);
         entry.Configs = null;
-        return true;
+        return null;
+    }
+
+    private static ErrorCode Authorize(in RequestContext context, CreateTopicsRequest.CreatableTopic topic) =>
+        // Who restores can read any folder of the object store, and have it deleted.
+        !topic.Restored.IsEmpty && !context.Allows(AclOperation.Alter, AclResourceType.Cluster, AclBinding.ClusterName)
+            ? ErrorCode.ClusterAuthorizationFailed
+        // Nodes make the topics of the coordinators and of the schema registry, and need no right but to be nodes.
+        : (InternalTopics.IsInternal(topic.Name) || topic.Name == InternalTopics.Schemas) && context.MayBeNode()
+            ? ErrorCode.None
+        : context.Check(AclResourceType.Topic, topic.Name);
+
+    private static NewTopic ToRestoredTopic(CreateTopicsRequest.CreatableTopic topic)
+    {
+        var restored = RestoredTopic.Decode(topic.Name, topic.Restored);
+        return ToNewTopic(topic) with { PartitionsCount = restored.Logs.Count, Restored = restored };
     }
 
     private static NewTopic ToNewTopic(CreateTopicsRequest.CreatableTopic topic) => new()

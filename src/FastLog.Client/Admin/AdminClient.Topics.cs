@@ -9,14 +9,21 @@ public sealed partial class AdminClient
     /// <summary>Creates a topic.</summary>
     /// <exception cref="KafkaException">TopicAlreadyExists, InvalidTopicException, InvalidPartitions,
     /// InvalidReplicationFactor, InvalidConfig, ...</exception>
-    public async Task<CreatedTopic> CreateTopicAsync(
-        NewTopic topic, bool validateOnly = false, CancellationToken cancellationToken = default)
+    public Task<CreatedTopic> CreateTopicAsync(
+        NewTopic topic, bool validateOnly = false, CancellationToken cancellationToken = default) =>
+        CreateTopicAsync(topic, ReadOnlyMemory<byte>.Empty, validateOnly, cancellationToken);
+
+    /// <summary>Creates a topic; with <paramref name="restored"/> one that takes over a folder of the object store,
+    /// as <c>fastlog cluster restore</c> has found it.</summary>
+    internal async Task<CreatedTopic> CreateTopicAsync(
+        NewTopic topic, ReadOnlyMemory<byte> restored, bool validateOnly, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(topic);
         CreateTopicsRequest request = new() { TimeoutMs = _options.RequestTimeoutMs, ValidateOnly = validateOnly };
         CreateTopicsRequest.CreatableTopic item = request.Topics.Add();
         item.Name = topic.Name;
-        item.NumPartitions = topic.PartitionsCount;
+        // A node that does not know the field must refuse the topic, not make an empty one.
+        (item.Restored, item.NumPartitions) = (restored, restored.IsEmpty ? topic.PartitionsCount : 0);
         item.ReplicationFactor = topic.ReplicationFactor;
         for (var partition = 0; partition < topic.Replicas.Count; partition++)
         {

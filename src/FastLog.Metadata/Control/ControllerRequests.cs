@@ -20,6 +20,9 @@ public sealed record NewTopic
 
     /// <summary>Configuration of the topic; null values are refused.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> Configs { get; init; } = [];
+
+    /// <summary>What it takes over in the object store; null for a topic without a past.</summary>
+    public RestoredTopic? Restored { get; init; }
 }
 
 /// <summary>Where the replicas of a partition shall be.</summary>

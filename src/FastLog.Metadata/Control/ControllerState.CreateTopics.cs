@@ -56,8 +56,10 @@ public sealed partial class ControllerState
         made = null;
         var overrides = new Dictionary<string, string>(StringComparer.Ordinal);
         int[][] replicas = [];
-        var refusal = names.Check(topic.Name)
+        var refusal = CheckRestored(image, topic, records)
+            ?? names.Check(topic.Name)
             ?? CheckConfigs(image, topic, overrides)
+            ?? CheckRestoredIsTiered(topic, overrides)
             ?? TryPlace(image, topic, partitionsLeft, out replicas);
         if (refusal is not null)
         {
@@ -77,8 +79,15 @@ public sealed partial class ControllerState
         {
             records.Add(TopicConfig(topic.Name, name, value));
         }
-        AddPartitionRecords(records, image, directories, id, firstIndex: 0, replicas);
-        FollowTiering(records, image, topic.Name, id, overrides);
+        AddPartitionRecords(records, image, directories, id, firstIndex: 0, replicas, topic.Restored?.LeaderEpoch ?? 0);
+        if (topic.Restored is { } restored)
+        {
+            AddRestored(records, image, topic.Name, id, restored);
+        }
+        else
+        {
+            FollowTiering(records, image, topic.Name, id, overrides);
+        }
         made = new CreateTopicResult
         {
             Name = topic.Name,

@@ -48,17 +48,19 @@ public sealed partial class ControllerState
         DirectoryPlacement directories,
         Guid topicId,
         int firstIndex,
-        int[][] replicas)
+        int[][] replicas,
+        int leaderEpoch = 0)
     {
         for (var i = 0; i < replicas.Length; i++)
         {
-            var partition = NewPartition(image, directories, replicas[i]);
+            var partition = NewPartition(image, directories, replicas[i], leaderEpoch);
             PartitionRecord record = PartitionRecords.ToRecord(topicId, firstIndex + i, partition);
             records.Add(RecordVersions.Versioned(record));
         }
     }
 
-    private static PartitionImage NewPartition(MetadataImage image, DirectoryPlacement directories, int[] replicas)
+    private static PartitionImage NewPartition(
+        MetadataImage image, DirectoryPlacement directories, int[] replicas, int leaderEpoch)
     {
         var isr = Array.FindAll(replicas, id => image.FindBroker(id) is { IsActive: true });
         Invariant.Check(isr.Length > 0, "a new partition has a live replica");
@@ -67,7 +69,7 @@ public sealed partial class ControllerState
             Replicas = replicas,
             Isr = isr,
             Leader = isr[0],
-            LeaderEpoch = 0,
+            LeaderEpoch = leaderEpoch,
             PartitionEpoch = 0,
             Directories = Array.ConvertAll(replicas, directories.Place),
         };

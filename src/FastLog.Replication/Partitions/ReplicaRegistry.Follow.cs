@@ -358,7 +358,7 @@ public sealed partial class ReplicaRegistry
         }
     }
 
-    private TopicSettings? SettingsOf(MetadataImage cluster, TopicImage topic)
+    internal TopicSettings? SettingsOf(MetadataImage cluster, TopicImage topic)
     {
         try
         {

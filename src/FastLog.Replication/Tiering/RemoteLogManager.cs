@@ -33,6 +33,7 @@ public sealed class RemoteLogManager : IAsyncDisposable
     private readonly IControllerChannel _controller;
     private readonly Func<TieringConfig> _config;
     private readonly ByteRate _uploadRate;
+    private readonly ClusterDescriber _describer;
     private ITimer? _timer;
     private Tuple<string, long>? _readProblem;
     private long _remindAtMs = long.MinValue;
@@ -59,6 +60,7 @@ public sealed class RemoteLogManager : IAsyncDisposable
         Sweepers = NewPool(() => Config.ExpirersCount);
         Trimmers = NewPool(() => Config.ExpirersCount);
         Followers = NewPool(() => Config.ReadersCount);
+        _describer = new ClusterDescriber(this, replicas, _stopping.Token);
         replicas.Tiering = this;
 
         ChorePool NewPool(Func<int> workersMax) => new(context, workersMax, Options.BackoffMsMax, OnFailed);
@@ -73,6 +75,7 @@ public sealed class RemoteLogManager : IAsyncDisposable
     /// <summary>What fails, and why; null when nothing does. A read counts for a minute.</summary>
     public string? Problem =>
         _tiered.Select(pair => pair.Value.Problem).Concat(_retired.Select(pair => pair.Value.Problem))
+            .Append(_describer.Problem)
             .OfType<string>()
             .Min(StringComparer.Ordinal)
         ?? (Volatile.Read(ref _readProblem) is var (text, atMs) && Context.NowMs - atMs < RemindMs ? text : null);
@@ -196,7 +199,7 @@ public sealed class RemoteLogManager : IAsyncDisposable
                 TellOfRecovery();
                 Reader.Tidy();
                 LookAtReplicas();
-                LookAtRetired();
+                LookAtCluster();
             }
         }
         finally
@@ -238,11 +241,12 @@ public sealed class RemoteLogManager : IAsyncDisposable
         }
     }
 
-    // Any broker could empty them; the first that is alive does.
-    private void LookAtRetired()
+    // Any broker could describe the cluster and empty retired folders; the first that is alive does.
+    private void LookAtCluster()
     {
         var image = Image;
         var isInCharge = Array.Find(image.Brokers.ToArray(), broker => broker.IsActive)?.Id == Context.NodeId;
+        _describer.Look(image, isInCharge);
         var folders = isInCharge ? image.RetiredFolders : [];
         foreach (var gone in _retired.Keys.Except(folders))
         {

@@ -1,3 +1,4 @@
+using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Replication.Partitions;
 using FastLog.Tiering.Objects;
@@ -94,8 +95,9 @@ internal sealed class TieredReplica : IDisposable
             return false;
         }
 
+        // A restored leader does not know the lost cluster's producers either, and new ones may have their ids.
         ReadOnlyMemory<byte> producers = default;
-        if (remote.Segments is [.., var newest])
+        if (remote.Segments is [.., var newest] && _leaderEpoch - newest.LeaderEpoch < RestoredTopic.LeaderEpochMargin)
         {
             var bytes = await _manager.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end).ConfigureAwait(false);
             producers = DecodeOrNothing(bytes, newest);

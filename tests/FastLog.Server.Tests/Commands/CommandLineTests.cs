@@ -131,7 +131,7 @@ public class CommandLineTests
     [InlineData("consume t --nonsense", "unknown option --nonsense")]
     [InlineData("consume t --count x", "Cannot parse argument 'x' for option '--count'")]
     [InlineData("cluster", "a command is missing: describe, health, events, safe-to-stop, quorum, elect, reassign, "
-        + "drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, features, "
+        + "drain, balance, auto-balance, cordon, uncordon, verify, skip-damage, restore, features, "
         + "add-controller, remove-controller, unregister, clients, demo")]
     public void A_mistake_is_named(string line, string mistake) => Assert.Equal(mistake, CommandLine.Mistake(Root.Parse(line)));
 

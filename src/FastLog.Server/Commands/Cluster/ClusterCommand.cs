@@ -4,6 +4,7 @@ using FastLog.Server.Commands.Demo;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Repair;
+using FastLog.Server.Commands.Restore;
 
 namespace FastLog.Server.Commands;
 
@@ -28,6 +29,7 @@ internal static class ClusterCommand
         CordonCommand.Uncordon(),
         VerifyCommand.Create(),
         SkipDamageCommand.Create(),
+        RestoreCommand.Create(),
         FeaturesCommand.Create(),
         AddControllerCommand.Create(),
         RemoveControllerCommand.Create(),

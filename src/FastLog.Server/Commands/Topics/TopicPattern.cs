@@ -26,6 +26,9 @@ internal sealed class TopicPattern
     /// <summary>The expression.</summary>
     public string Text { get; }
 
+    /// <summary>Whether a name matches.</summary>
+    public bool Matches(string name) => _pattern.Matches(name);
+
     /// <summary>The topics that match now, sorted by name.</summary>
     public async Task<List<TopicMetadata>> FindAsync(
         AdminClient admin, bool withInternal, CancellationToken cancellationToken) =>

@@ -1,0 +1,70 @@
+using System.Globalization;
+using FastLog.Client;
+using FastLog.Configs;
+using FastLog.Tiering.Objects;
+
+namespace FastLog.Server.Commands.Restore;
+
+/// <summary>The configs of the brokers that topics are restored to.</summary>
+internal sealed class NewBrokers(List<Dictionary<string, string?>> brokers)
+{
+    /// <summary>Asks each.</summary>
+    /// <exception cref="ConfigException">One uses another store than the one that is restored from.</exception>
+    public static async Task<NewBrokers> DescribeAsync(
+        AdminClient admin, string url, CancellationToken cancellationToken)
+    {
+        List<Dictionary<string, string?>> brokers = [];
+        foreach (var broker in (await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
+        {
+            var id = broker.NodeId.ToString(CultureInfo.InvariantCulture);
+            var configs = await admin.DescribeConfigsAsync(ConfigResourceType.Broker, id, cancellationToken)
+                .ConfigureAwait(false);
+            brokers.Add(configs.ToDictionary(config => config.Name, config => config.Value));
+
+            // A drill reads a copy of the store. Brokers that use the original would take it away from its cluster.
+            var used = brokers[^1].GetValueOrDefault(TieringConfig.UrlKey);
+            if (used?.TrimEnd('/') != url.TrimEnd('/'))
+            {
+                throw new ConfigException(
+                    $"broker {id} uses {(string.IsNullOrEmpty(used) ? "no object store" : used)}, not {url}: "
+                    + $"give every broker and this command the same {TieringConfig.UrlKey}");
+            }
+        }
+
+        return new NewBrokers(brokers);
+    }
+
+    /// <summary>Counts on configs that have been set for all of them, or would be.</summary>
+    public void Take(IEnumerable<RestoredConfig> configs)
+    {
+        foreach (var config in configs)
+        {
+            brokers.ForEach(broker => broker[config.Name] = config.Value);
+        }
+    }
+
+    /// <summary>The limits that a topic had and of which a broker has a lower default. The old brokers' files are lost
+    /// with them, and a lower limit would delete the history as soon as it is back.</summary>
+    public IEnumerable<KeyValuePair<string, string>> RetentionToKeep(TopicManifest old)
+    {
+        if (brokers.Exists(broker => KeepsLess(RetentionMsOf(broker), old.RetentionMs)))
+        {
+            yield return new("retention.ms", old.RetentionMs.ToString(CultureInfo.InvariantCulture));
+        }
+
+        if (brokers.Exists(broker => KeepsLess(Number(broker, "log.retention.bytes"), old.RetentionBytes)))
+        {
+            yield return new("retention.bytes", old.RetentionBytes.ToString(CultureInfo.InvariantCulture));
+        }
+    }
+
+    private static bool KeepsLess(long? now, long before) => now >= 0 && (before < 0 || now < before);
+
+    private static long? RetentionMsOf(Dictionary<string, string?> broker) =>
+        Number(broker, "log.retention.ms")
+        ?? Number(broker, "log.retention.minutes") * TimeSpan.MillisecondsPerMinute
+        ?? Number(broker, "log.retention.hours") * TimeSpan.MillisecondsPerHour;
+
+    private static long? Number(Dictionary<string, string?> broker, string name) =>
+        long.TryParse(broker.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : null;
+}
