@@ -29,11 +29,11 @@ public sealed class TieredTopicTests
 
         await Wait.UntilAsync(async () =>
             PartitionOf(await console.GetAsync("topics/t"))["tiers"] is { } told
-            && (long)told["localStartOffset"]! == 4 && (long)told["remoteEndOffset"]! == 5);
+            && (long)told["localStartOffset"]! == 4 && (long)told["remoteEndOffset"]! == 5
+            && (long)told["uploadLag"]!["sizeInBytes"]! == 0);
 
         var state = await console.GetAsync("topics/t");
         Assert.Equal(0, (long)PartitionOf(state)["startOffset"]!);
-        Assert.Equal(0, (long)PartitionOf(state)["tiers"]!["uploadLag"]!["sizeInBytes"]!);
         Assert.Equal((long)state["topic"]!["sizeBytes"]! / 2 * 5, (long)state["topic"]!["remoteBytes"]!);
         Assert.DoesNotMatch("tiers|remote", (await console.SendAsync("GET topics/plain")).Text);
         Assert.Equal([1], await OffsetsAsync("from=newest&search=number1"));

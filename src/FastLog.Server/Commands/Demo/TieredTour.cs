@@ -13,7 +13,7 @@ internal static class TieredTour
 {
     public const string Topic = "history";
 
-    private const int RecordsCount = 100_000;
+    private const int RecordsCount = 50_000;
     private const int SegmentBytes = 1 << 20;
     private const string Filler = "a line of history that is too old to be worth a broker's disk, but may be read";
 

@@ -93,7 +93,7 @@ internal static class StoreCheck
             {
                 cancellation.ThrowIfCancellationRequested();
                 var cause = limit.IsCancellationRequested ? "no answer" : e.Message;
-                return $"the {step} of {name} failed after {watch.ElapsedMilliseconds} ms: {cause}";
+                return $"the {step} of a probe object failed after {watch.ElapsedMilliseconds} ms: {cause}";
             }
         }
     }

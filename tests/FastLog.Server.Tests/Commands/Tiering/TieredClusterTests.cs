@@ -53,7 +53,8 @@ public sealed class TieredClusterTests : IAsyncLifetime
         });
         await _cluster.AgreeAsync();
         await WriteAsync(6);
-        await Wait.UntilAsync(async () => await TiersAsync(1) is { RemoteEndOffset: 5, LocalStartOffset: 4 });
+        await Wait.UntilAsync(async () =>
+            await TiersAsync(1) is { RemoteEndOffset: 5, LocalStartOffset: 4, UploadLag.SegmentsCount: 0 });
     }
 
     public async Task DisposeAsync()

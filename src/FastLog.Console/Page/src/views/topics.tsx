@@ -2,7 +2,7 @@ import { type Paged, send, useApi } from "../api";
 import { bytes, compact, count, duration, optionalNumber, pairs, plural } from "../format";
 import { Action, Check, Field, type Values } from "../parts/forms";
 import { Badge, Card, Heading, Loaded, Replicas, Tabs } from "../parts/layout";
-import { type Column, Filter, List, PagedTable } from "../parts/tables";
+import { type Column, Filter, List, PagedTable, Table } from "../parts/tables";
 import { go, link, route } from "../route";
 import { rescan } from "../scan";
 import type { ClusterState } from "./cluster";
@@ -41,8 +41,8 @@ const sizeOf = ({ sizeBytes, remoteBytes }: TopicRow) =>
 const lagOf = (lag?: UploadLag | null) =>
   !lag ? "–" : lag.sizeInBytes ? `${bytes(lag.sizeInBytes)} for ${duration(lag.ageMs)}` : "None";
 
-const sizeColumns: Column<Partition>[] = [["Size", (row) => bytes(row.sizeBytes), "number"]];
 const tierColumns: Column<Partition>[] = [
+  ["Partition", (row) => `Partition ${row.partition}`],
   ["First local offset", (row) => count(row.tiers?.localStartOffset), "number"],
   ["Local", (row) => bytes(row.sizeBytes), "number"],
   ["Remote", (row) => bytes(row.tiers?.remoteBytes), "number"],
@@ -230,7 +230,21 @@ export function Topic({ id }: { id: string }) {
             keep={{ id }}
             tabs={{
               Records: <Records topic={id} path={`${path}/records`} />,
-              Partitions: <Partitions topic={topic} paged={partitions} />,
+              Partitions: (
+                <>
+                  <Partitions topic={topic} paged={partitions} />
+                  {partitions.items.some((row) => row.tiers) && (
+                    <Card title="Tiered storage">
+                      <Table
+                        label="Tiers"
+                        rows={partitions.items}
+                        keyOf={(row) => row.partition}
+                        columns={tierColumns}
+                      />
+                    </Card>
+                  )}
+                </>
+              ),
               Consumers: <Consumers path={path} />,
               Configuration: <Configs type="topic" name={id} />,
             }}
@@ -317,7 +331,7 @@ const Partitions = ({ topic, paged }: { topic: TopicRow; paged: Paged<Partition>
         ["In sync", (row) => `${row.isr.length} of ${row.replicas.length}`],
         ["First offset", (row) => count(row.startOffset), "number"],
         ["End offset", (row) => count(row.endOffset), "number"],
-        ...(paged.items.some((row) => row.tiers) ? tierColumns : sizeColumns),
+        ["Size", (row) => bytes(row.sizeBytes), "number"],
         ["Actions", (row) => <MovePartition topic={topic.name} {...row} />, "actions"],
       ]}
     />
