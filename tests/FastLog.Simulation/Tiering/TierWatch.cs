@@ -113,7 +113,9 @@ internal sealed class TierWatch
                         .ForEach(record => records[record.Offset] = record);
                 }
 
-                partition.Ledger.CheckAll(broker.Id, replica.LogStartOffset, records);
+                // The broker may not have heard of the newest start yet.
+                var start = Math.Max(replica.LogStartOffset, partition.Remote?.StartOffset ?? 0);
+                partition.Ledger.CheckAll(broker.Id, start, records);
             }
         }
     }
