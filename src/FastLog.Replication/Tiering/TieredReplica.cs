@@ -23,6 +23,7 @@ internal sealed class TieredReplica : IDisposable
     private readonly Chore _skip;
     private readonly Chore _drop;
     private volatile bool _hasSeenStore;
+    private byte[]? _damagedIndexes;
 
     public TieredReplica(RemoteLogManager manager, Replica replica, RemoteFolder folder, TieredReplica? before)
     {
@@ -120,8 +121,16 @@ internal sealed class TieredReplica : IDisposable
         {
             return SegmentIndexes.Decode(indexes).ProducerSnapshot;
         }
-        catch (InvalidDataException damage) when (_skip.BackoffMs >= _manager.Options.BackoffMsMax)
+        catch (InvalidDataException damage)
         {
+            // The pause alone does not tell: an outage makes it long too.
+            var isSame = indexes.AsSpan().SequenceEqual(_damagedIndexes);
+            _damagedIndexes = indexes;
+            if (!isSame || _skip.BackoffMs < _manager.Options.BackoffMsMax)
+            {
+                throw;
+            }
+
             _manager.Logger.LogError(
                 "{Partition} starts without knowing its producers: {Object} is damaged: {Problem}",
                 _replica,
