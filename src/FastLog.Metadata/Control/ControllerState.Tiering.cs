@@ -33,7 +33,7 @@ public sealed partial class ControllerState
         }
 
         var (brokers, feature) = (image.Brokers.ToArray(), FeatureLevels.TieredStorageVersion);
-        return isTiered ? null
+        return isTiered || WasAsked(image.FindTopic(topic)) ? null
             : InternalTopics.IsInternal(topic) ? "Internal topics cannot be tiered."
             : Array.Find(brokers, broker => !broker.HasRemoteStore) is { } lacking
                 ? $"Tiered storage is off on broker {lacking.Id}. Every broker needs this release of FastLog and "
@@ -43,6 +43,9 @@ public sealed partial class ControllerState
                 ? $"Controller {old.Id} knows no tiered storage. Upgrade it; if it is gone, raise {feature} to 1."
             : null;
     }
+
+    // Kafka or an early release may have left the key on. No other change is to tier such a topic by the way.
+    private static bool WasAsked(TopicImage? topic) => topic is not null && TieringRules.IsAskedBy(topic.Overrides);
 
     private static ErrorCode CheckRemoteLog(
         MetadataImage image, AssignReplicasToDirsRequest request, RemoteLogRecord change)
@@ -77,7 +80,7 @@ public sealed partial class ControllerState
         {
             RetireFolder(records, image, topicId);
         }
-        else if (image.FindTopic(topicId)?.Remote is null)
+        else if (!WasAsked(image.FindTopic(topicId)))
         {
             BeginFolder(records, image, new RemoteFolder(_newId(), topic), topicId);
         }

@@ -120,7 +120,7 @@ public sealed partial class Partition
     }
 
     private ErrorCode WhyNotDeleted(long offset) =>
-        !(Log.Config.IsTiered ? Settings.IsDeleted : Log.Config.IsDeleted) ? ErrorCode.PolicyViolation
+        Log.Config is { IsCompacted: true, IsDeleted: false } ? ErrorCode.PolicyViolation
         : offset < 0 || offset > HighWatermark ? ErrorCode.OffsetOutOfRange
         : ErrorCode.None;
 

@@ -21,12 +21,14 @@ public sealed class RemoteLogManager : IAsyncDisposable
 {
     private const int LookMsMax = 1_000;
     private const int RemindMs = 60_000;
+    private const int LostObjectsToldMax = 1_000;
 
     private static readonly TimeSpan ControllerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _looking = new();
     private readonly ConcurrentDictionary<Replica, TieredReplica> _tiered = new();
     private readonly ConcurrentDictionary<RemoteFolder, RetiredFolder> _retired = new();
+    private readonly ConcurrentDictionary<string, bool> _lostObjects = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stopping = new();
     private readonly ReplicaRegistry _replicas;
     private readonly MetadataPublisher _metadata;
@@ -245,7 +247,8 @@ public sealed class RemoteLogManager : IAsyncDisposable
     private void LookAtCluster()
     {
         var image = Image;
-        var isInCharge = Array.Find(image.Brokers.ToArray(), broker => broker.IsActive)?.Id == Context.NodeId;
+        var isInCharge = Context.NodeId
+            == Array.Find(image.Brokers.ToArray(), broker => broker is { IsActive: true, HasRemoteStore: true })?.Id;
         _describer.Look(image, isInCharge);
         var folders = isInCharge ? image.RetiredFolders : [];
         foreach (var gone in _retired.Keys.Except(folders))
@@ -272,8 +275,17 @@ public sealed class RemoteLogManager : IAsyncDisposable
 
     private void OnReadFailed(string name, Exception failure)
     {
-        Volatile.Write(ref _readProblem, Tuple.Create($"Reading {name} fails: {failure.Message}", Context.NowMs));
-        OnFailed($"Reading {name}", failure);
+        var title = failure.Message.Contains(name, StringComparison.Ordinal) ? "Reading history" : $"Reading {name}";
+        Volatile.Write(ref _readProblem, Tuple.Create($"{title} fails: {failure.Message}", Context.NowMs));
+        OnFailed(title, failure);
+
+        // Its readers only stall, and the warning of this minute may be about something else.
+        if (failure is InvalidDataException or FileNotFoundException
+            && _lostObjects.Count < LostObjectsToldMax
+            && _lostObjects.TryAdd(name, true))
+        {
+            Logger.LogError("The object {Name} is damaged or missing: {Problem}", name, failure.Message);
+        }
     }
 
     // A store that is down fails for every partition.

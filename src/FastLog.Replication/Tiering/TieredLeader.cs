@@ -59,11 +59,13 @@ internal sealed class TieredLeader
         : long.MinValue;
 
     /// <summary>Begins what is due. One caller at a time.</summary>
-    public void Look(RemoteLog remote)
+    /// <param name="remote">What the partition has in the store.</param>
+    /// <param name="hasSeenStore">This broker finds it there, so its uploads will not go to another store.</param>
+    public void Look(RemoteLog remote, bool hasSeenStore)
     {
         var waiting = _partition.Log.RangesFrom(remote.EndOffset);
         NoteClosed(waiting);
-        _manager.Copiers.Offer(_upload, Uploadable(waiting).Any());
+        _manager.Copiers.Offer(_upload, hasSeenStore && Uploadable(waiting).Any());
         _manager.Trimmers.Offer(_trim, StartAfterRetention(remote, waiting) > remote.StartOffset);
         _manager.Trimmers.Offer(_roll, IsIdleAndOld(waiting));
         _sweeper.Look(remote);

@@ -22,14 +22,14 @@ internal sealed class TieredReplica : IDisposable
     private readonly Chore _check;
     private readonly Chore _skip;
     private readonly Chore _drop;
-    private volatile bool _hasSeenStore;
     private byte[]? _damagedIndexes;
+    private long _seenEndOffset;
 
     public TieredReplica(RemoteLogManager manager, Replica replica, RemoteFolder folder, TieredReplica? before)
     {
         (_manager, _replica, _folder, _end) = (manager, replica, folder, _ended.Token);
         (_leading, _leaderEpoch) = (replica.Leading, replica.Image.LeaderEpoch);
-        _hasSeenStore = before is { _hasSeenStore: true } && before._folder == folder;
+        _seenEndOffset = before?._folder == folder ? Volatile.Read(ref before._seenEndOffset) : 0;
         _check = new Chore($"Finding {replica} in the store", CheckAsync, _end);
         _skip = new Chore($"Starting {replica} from the store", SkipAsync, _end);
         _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end);
@@ -57,11 +57,12 @@ internal sealed class TieredReplica : IDisposable
             return;
         }
 
-        _manager.Followers.Offer(_check, !_hasSeenStore && !remote.Segments.IsEmpty);
-        _manager.Followers.Offer(_skip, _replica.Following is not null && _replica.Log.LogEndOffset < remote.EndOffset);
+        _manager.Followers.Offer(_check, FindUnseen(remote) is not null);
+        _manager.Followers.Offer(
+            _skip, _replica.Following is not null && _replica.Log.LogEndOffset < remote.EndOffset);
         _manager.Trimmers.Offer(_drop, DroppableEnd(remote) > _replica.Log.LogStartOffset);
-        _replica.ReleaseUploaded(_folder, _hasSeenStore ? remote.EndOffset : remote.StartOffset);
-        Leader?.Look(remote);
+        _replica.ReleaseUploaded(_folder, SpareEnd(remote));
+        Leader?.Look(remote, hasSeenStore: FindUnseen(remote) is null);
     }
 
     public void Dispose()
@@ -70,23 +71,30 @@ internal sealed class TieredReplica : IDisposable
         _ended.Dispose();
     }
 
+    // The disk needs nothing below it: that is deleted, or this broker has found it in the store.
+    private long SpareEnd(RemoteLog remote) => Math.Max(remote.StartOffset, Volatile.Read(ref _seenEndOffset));
+
     // What is deleted goes at once. So does damage that the store has a whole copy of: other replicas may have none.
     private long DroppableEnd(RemoteLog remote) => Math.Min(
         _replica.HighWatermark,
-        _hasSeenStore && _replica.Log.Damage.Offset is { } damaged && damaged < remote.EndOffset
-            ? remote.EndOffset
-            : remote.StartOffset);
+        SpareEnd(remote) is var end && _replica.Log.Damage.Offset < end ? end : remote.StartOffset);
 
-    // A broker that was given another store than the leader's would delete records that it could not read back.
+    private RemoteSegment? FindUnseen(RemoteLog remote) =>
+        Math.Max(SpareEnd(remote), _replica.Log.LogStartOffset) is var offset && offset < remote.EndOffset
+            ? remote.Segments[remote.IndexOf(offset)]
+            : null;
+
+    // Each segment, since any leader may have been given another store than this broker.
     private async Task<bool> CheckAsync()
     {
-        if (Remote is { Segments: [.., var newest] })
+        if (Remote is not { } remote || FindUnseen(remote) is not { } segment)
         {
-            await _manager.Store.GetAsync(Names.Of(newest, ObjectNames.Manifest), _end).ConfigureAwait(false);
-            _hasSeenStore = true;
+            return false;
         }
 
-        return false;
+        await _manager.Store.GetAsync(Names.Of(segment, ObjectNames.Manifest), _end).ConfigureAwait(false);
+        Volatile.Write(ref _seenEndOffset, segment.EndOffset);
+        return true;
     }
 
     private async Task<bool> SkipAsync()

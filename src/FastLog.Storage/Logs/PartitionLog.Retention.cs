@@ -133,9 +133,9 @@ public sealed partial class PartitionLog
         if (end <= LogStartOffset)
             return "they are below the log start offset";
         if (config.IsDeleted && config.RetentionBytes >= 0 && logSizeInBytes - config.RetentionBytes >= segment.SizeInBytes)
-            return "retention.bytes is exceeded";
+            return config.IsTiered ? "they are uploaded, and local.retention.bytes is exceeded" : "retention.bytes is exceeded";
         if (config.IsDeleted && config.RetentionMs >= 0 && nowMs - AgeFromMs(segment, nowMs - config.RetentionMs) > config.RetentionMs)
-            return "retention.ms has passed";
+            return config.IsTiered ? "they are uploaded, and local.retention.ms has passed" : "retention.ms has passed";
         return null;
     }
 

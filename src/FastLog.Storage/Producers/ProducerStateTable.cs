@@ -130,7 +130,8 @@ internal sealed partial class ProducerStateTable
                 then.TransactionFirstOffset = producer.TransactionFirstOffset;
             if (producer.Batches.NewestBefore(offset) is { } batch)
                 then.Batches.Add(batch);
-            if (then.Batches.Count > 0 || then.TransactionFirstOffset != ProducerState.NoTransaction)
+            // One without any batch still fences the epochs before that of its last marker.
+            if (then.Batches.Count > 0 || producer.Batches.Count == 0 || then.TransactionFirstOffset != ProducerState.NoTransaction)
                 earlier.Restore(then);
         }
         return earlier;

@@ -33,12 +33,11 @@ public sealed record SegmentChain(RemoteLog Log, IReadOnlyList<OffsetRange> Left
             .Append([.. chain.Select(one => one.Segment)], chain.SelectMany(one => one.Epochs))
             .StartAt(start);
 
-        // Without a mark the log may have begun anywhere: tiering can be switched on for an old topic.
-        var first = markedStart ?? current.Min(one => (long?)one.Name.FirstOffset) ?? 0;
-        var end = current.Where(one => one.IsFinished).Max(one => (long?)one.Name.EndOffset) ?? first;
+        var end = current.Where(one => one.IsFinished).Max(one => (long?)one.Name.EndOffset) ?? start;
         // When nothing is whole, new records still must not get the offsets of old ones.
         log = chain.Count == 0 && current.Exists(one => one.IsFinished) ? log.StartAt(end) : log;
-        OffsetRange[] around = [new(first, log.StartOffset), new(Math.Max(first, log.EndOffset), end)];
+        // A leader marks every start above 0, so what lies between the mark and the oldest segment is missing.
+        OffsetRange[] around = [new(start, log.StartOffset), new(Math.Max(start, log.EndOffset), end)];
         return new SegmentChain(log, [.. around.Where(range => range.FirstOffset < range.EndOffset)]);
     }
 

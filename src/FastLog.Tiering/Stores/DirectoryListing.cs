@@ -39,6 +39,9 @@ internal sealed class DirectoryListing(IFileSystem files, Func<string, string> p
         }
     }
 
+    // What file systems keep at the root of a mount, often closed to this user.
+    private static bool IsOurs(string folder) => folder is not ("lost+found" or ".snapshot" or ".zfs");
+
     private bool IsWanted(string name) => name.StartsWith(prefix, StringComparison.Ordinal)
         && (string.CompareOrdinal(name, after) > 0
             || (name.EndsWith('/') && after.StartsWith(name, StringComparison.Ordinal)));
@@ -51,7 +54,7 @@ internal sealed class DirectoryListing(IFileSystem files, Func<string, string> p
             string[] entries =
             [
                 .. files.ListFiles(pathOf(folder)).Where(IsObject).Select(file => folder + file),
-                .. files.ListDirectories(pathOf(folder)).Select(below => $"{folder}{below}/"),
+                .. files.ListDirectories(pathOf(folder)).Where(IsOurs).Select(below => $"{folder}{below}/"),
             ];
             _entriesCount += entries.Length;
             return entries;

@@ -45,6 +45,9 @@ internal static partial class S3Failure
             $"the server answered {(int)refusal.StatusCode} {refusal.ErrorCode}".TrimEnd() + AdviceFor(refusal),
         HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } or EndOfStreamException =>
             "the connection closed before the whole answer had come",
+        // Its own message names the proxy with its password.
+        HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError } tunnel =>
+            $"the proxy refused the connection {(int?)tunnel.StatusCode}",
         HttpRequestException { InnerException: SocketException } => failure.Message,
         HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } or XmlException => NotS3,
         AuthenticationException => $"TLS could not be set up. {failure.GetBaseException().Message}",

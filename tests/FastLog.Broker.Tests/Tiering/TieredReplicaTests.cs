@@ -153,4 +153,21 @@ public sealed class TieredReplicaTests : TieredTests
         Start(id);
         return Wait.UntilAsync(() => Controller["t"].Isr.Contains(id));
     }
+
+    [Fact]
+    public async Task A_replica_keeps_a_segment_that_it_does_not_find_in_the_store_although_it_finds_others()
+    {
+        Create([1, 2]);
+        await WriteHistoryAsync(2);
+        Write(3);
+        Store.Fault = (kind, name, _) => kind == StoreRequest.Get && ObjectNames.Parse(name)?.FirstOffset == 2
+            ? throw new FileNotFoundException("there is no such object")
+            : Task.CompletedTask;
+        await UploadAsync();
+        await Wait.UntilAsync(() => Broker(2).Tiering!.Problem is not null);
+
+        Assert.Equal(0, ReplicaOn(2).Log.DeleteOldSegments(highWatermark: 5));
+        Store.Fault = null;
+        await FreeDiskAsync(2);
+    }
 }

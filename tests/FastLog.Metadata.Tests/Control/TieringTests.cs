@@ -58,6 +58,20 @@ public sealed class TieringTests
     }
 
     [Fact]
+    public void A_key_that_Kafka_left_on_neither_blocks_other_changes_nor_tiers_the_topic()
+    {
+        _cluster.Create(new NewTopic { Name = "t" });
+        var type = (sbyte)ConfigResourceType.Topic;
+        _cluster.Apply([new(new ConfigRecord { ResourceType = type, ResourceName = "t", Name = Key, Value = "true" }, 0)]);
+
+        Assert.Equal(ErrorCode.None, Set("retention.ms", "5").Error);
+        Assert.Null(Topic.Remote);
+        Set(Key, "false");
+        Set(Key, "true");
+        Assert.NotNull(Topic.Remote);
+    }
+
+    [Fact]
     public void An_internal_topic_is_never_tiered() =>
         Assert.Equal(ErrorCode.InvalidConfig, _cluster.Create(NewTiered(InternalTopics.ConsumerOffsets)).Error);
 

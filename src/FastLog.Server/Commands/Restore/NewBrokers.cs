@@ -11,7 +11,7 @@ internal sealed class NewBrokers(List<Dictionary<string, string?>> brokers)
     /// <summary>Asks each.</summary>
     /// <exception cref="ConfigException">One uses another store than the one that is restored from.</exception>
     public static async Task<NewBrokers> DescribeAsync(
-        AdminClient admin, string url, CancellationToken cancellationToken)
+        AdminClient admin, TieringConfig store, CancellationToken cancellationToken)
     {
         List<Dictionary<string, string?>> brokers = [];
         foreach (var broker in (await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
@@ -22,13 +22,8 @@ internal sealed class NewBrokers(List<Dictionary<string, string?>> brokers)
             brokers.Add(configs.ToDictionary(config => config.Name, config => config.Value));
 
             // A drill reads a copy of the store. Brokers that use the original would take it away from its cluster.
-            var used = brokers[^1].GetValueOrDefault(TieringConfig.UrlKey);
-            if (used?.TrimEnd('/') != url.TrimEnd('/'))
-            {
-                throw new ConfigException(
-                    $"broker {id} uses {(string.IsNullOrEmpty(used) ? "no object store" : used)}, not {url}: "
-                    + $"give every broker and this command the same {TieringConfig.UrlKey}");
-            }
+            CheckSame(id, configs, TieringConfig.UrlKey, store.Url, "no object store");
+            CheckSame(id, configs, S3Config.EndpointKey, store.S3.Endpoint?.OriginalString, "Amazon's endpoint");
         }
 
         return new NewBrokers(brokers);
@@ -55,6 +50,25 @@ internal sealed class NewBrokers(List<Dictionary<string, string?>> brokers)
         if (brokers.Exists(broker => KeepsLess(Number(broker, "log.retention.bytes"), old.RetentionBytes)))
         {
             yield return new("retention.bytes", old.RetentionBytes.ToString(CultureInfo.InvariantCulture));
+        }
+    }
+
+    private static void CheckSame(
+        string id, IEnumerable<Client.ConfigEntry> configs, string key, string? wanted, string unset)
+    {
+        var entry = configs.FirstOrDefault(config => config.Name == key);
+        var used = string.IsNullOrEmpty(entry?.Value) ? null : entry.Value;
+        if (used is null && entry is { IsSensitive: true })
+        {
+            throw new ConfigException(
+                $"broker {id} hides {key}, so it cannot be compared: write it into the broker's file for the restore");
+        }
+
+        if (used?.TrimEnd('/') != wanted?.TrimEnd('/'))
+        {
+            throw new ConfigException(
+                $"broker {id} uses {used ?? unset}, not {wanted ?? unset}: "
+                + $"give every broker and this command the same {key}");
         }
     }
 

@@ -123,7 +123,7 @@ internal sealed class RestoreCommand
 
         var source = contents.Choose(parsed.GetValue(_from), url);
         await using var admin = ClientCommand.Connect(parsed);
-        var brokers = await NewBrokers.DescribeAsync(admin, url, cancellationToken).ConfigureAwait(false);
+        var brokers = await NewBrokers.DescribeAsync(admin, config, cancellationToken).ConfigureAwait(false);
         var run = new RestoreRun(admin, survey, contents, source, options);
         RestoreReport report;
         using (ProgressLine.Start(_ => run.Progress, () => survey.ManifestsCount, plainPeriodMs: PlainProgressMs))

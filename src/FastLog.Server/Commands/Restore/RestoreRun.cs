@@ -137,11 +137,12 @@ internal sealed class RestoreRun(
                 return report;
             }
 
+            var kept = brokers.RetentionToKeep(old).Where(limit => configs.TryAdd(limit.Key, limit.Value)).ToList();
+
             // Asked first, so that no folder is read whose topic is restored already or would be refused.
             var empty = new RestoredTopic(folder.Id, 0, 0, [new RemoteLog(folder)]);
             await admin.CreateTopicAsync(topic, empty.Encode(), validateOnly: true, cancellationToken)
                 .ConfigureAwait(false);
-            var kept = brokers.RetentionToKeep(old).Where(limit => configs.TryAdd(limit.Key, limit.Value)).ToList();
             var notes = kept.Select(limit => $"gets {limit.Key}={limit.Value}, because the new brokers keep less");
             var found = await survey.ReadTopicAsync(folder, old.PartitionsCount, cancellationToken)
                 .ConfigureAwait(false);

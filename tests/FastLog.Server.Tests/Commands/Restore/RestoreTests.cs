@@ -162,8 +162,11 @@ public sealed class RestoreTests : IAsyncLifetime
             [all, all with { Operation = AclOperation.Alter, Permission = AclPermissionType.Deny }]);
 
         var (exitCode, _, errors) = await new Executable(_scratch.Path).RunAsync("fastlog cluster restore --execute");
+        var store = LiveBrokerConfig.Defaults.Given.Tiering with { Url = Url };
         var otherStore = await Assert.ThrowsAsync<ConfigException>(
-            () => NewBrokers.DescribeAsync(_admin, $"{Url}-copy", Wait.Timeout()));
+            () => NewBrokers.DescribeAsync(_admin, store with { Url = $"{Url}-copy" }, Wait.Timeout()));
+        await Assert.ThrowsAsync<ConfigException>(() => NewBrokers.DescribeAsync(
+            _admin, store with { S3 = new() { Endpoint = new Uri("http://127.0.0.1:1") } }, Wait.Timeout()));
         var denied = Assert.Single((await RestoreAsync(Executing)).Topics);
 
         Assert.Equal(2, exitCode);
@@ -269,6 +272,6 @@ public sealed class RestoreTests : IAsyncLifetime
         var survey = new StoreSurvey(store, TimeSpan.Zero);
         var contents = await StoreContents.ReadAsync(survey, Wait.Timeout());
         var run = new RestoreRun(_admin, survey, contents, contents.Choose(from?.ToString("N"), Url), options);
-        return await run.RunAsync(await NewBrokers.DescribeAsync(_admin, Url, Wait.Timeout()), Wait.Timeout());
+        return await run.RunAsync(await NewBrokers.DescribeAsync(_admin, config, Wait.Timeout()), Wait.Timeout());
     }
 }
