@@ -14,7 +14,7 @@ internal static class TieringMetrics
         (StoreRequest.Delete, "delete"),
     ];
 
-    public static void Attach(Meter meter, ClusterNode node, RemoteLogManager tiering, PartitionGauges figures)
+    public static void Attach(Meter meter, ClusterNode node, TieredStorage tiering, PartitionGauges figures)
     {
         meter.CreateObservableGauge(
             "fastlog.remote.size", () => figures.ByTieredTopic(replica => replica.Remote?.SizeInBytes ?? 0), "By",

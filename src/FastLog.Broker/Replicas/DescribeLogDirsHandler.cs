@@ -75,7 +75,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
     }
 
     private static void DescribeTiers(
-        DescribeLogDirsResponse.DescribeLogDirsPartition told, Replica replica, RemoteLogManager tiering)
+        DescribeLogDirsResponse.DescribeLogDirsPartition told, Replica replica, TieredStorage tiering)
     {
         if (replica.Remote is not { } remote)
         {
@@ -91,7 +91,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         }
     }
 
-    private void DescribeTiers(DescribeLogDirsResponse response, RemoteLogManager tiering)
+    private void DescribeTiers(DescribeLogDirsResponse response, TieredStorage tiering)
     {
         response.RemoteProblem = tiering.Problem ?? "";
         foreach (var topic in response.Results.SelectMany(directory => directory.Topics))

@@ -141,7 +141,7 @@ public static class JmxNames
             [Series(replication?.LagMax ?? 0, ("clientId", "Replica"))]);
     }
 
-    private static void AttachTiering(KafkaInstruments names, ReplicaRegistry replicas, RemoteLogManager tiering)
+    private static void AttachTiering(KafkaInstruments names, ReplicaRegistry replicas, TieredStorage tiering)
     {
         const string Remote = "kafka_server_brokertopicmetrics_remote";
         var store = tiering.Store;

@@ -115,7 +115,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     public Scrubber? Scrubber => _parts.Replication?.Scrubber;
 
     /// <summary>What keeps their history in the object store; null on a node that has none.</summary>
-    public RemoteLogManager? Tiering => _parts.Tiering;
+    public TieredStorage? Tiering => _parts.Tiering;
 
     /// <summary>The metadata quorum.</summary>
     public IMetadataQuorum Quorum => _parts.Quorum;

@@ -40,7 +40,7 @@ internal sealed class NodeParts
     public required BrokerReplication? Replication { get; init; }
 
     /// <summary>Keeps history in the object store; null on a node that has none, or is no broker.</summary>
-    public required RemoteLogManager? Tiering { get; init; }
+    public required TieredStorage? Tiering { get; init; }
 
     /// <summary>Moves replicas between the log directories.</summary>
     public required ReplicaMoves Moves { get; init; }
@@ -127,14 +127,14 @@ internal sealed class NodeParts
             Controller = controller,
             Replicas = replicas,
             Replication = replication,
-            Tiering = objects is null ? null : new RemoteLogManager(
+            Tiering = objects is null ? null : new TieredStorage(
                 replication!.Replicator.Context,
                 replicas,
                 metadata,
                 channel,
                 objects,
                 () => live.In(metadata.Current).Tiering,
-                loggers.CreateLogger<RemoteLogManager>()),
+                loggers.CreateLogger<TieredStorage>()),
             Moves = moves,
             Cleaner = cleaner,
             Maintenance = new NodeMaintenance(opened, replicas, loggers.CreateLogger<NodeMaintenance>()),

@@ -21,7 +21,7 @@ public sealed partial class Replica
     public long LocalStartOffset => Math.Max(Log.LogStartOffset, _remote?.StartOffset ?? 0);
 
     /// <summary>The broker's tiered storage; null when it has none.</summary>
-    internal RemoteLogManager? Tiering { get; init; }
+    internal TieredStorage? Tiering { get; init; }
 
     /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
     public long MeasureLocalOnlyBytes()

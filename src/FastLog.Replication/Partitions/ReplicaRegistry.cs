@@ -141,7 +141,7 @@ public sealed partial class ReplicaRegistry
     }
 
     /// <summary>The broker's tiered storage, set before <see cref="Open"/>; null when it has none.</summary>
-    internal RemoteLogManager? Tiering { get; set; }
+    internal TieredStorage? Tiering { get; set; }
 
     /// <summary>Where the replicas lie.</summary>
     internal IReadOnlyList<LogDirectory> Directories => _store.Directories;

@@ -14,21 +14,21 @@ internal sealed class ClusterDescriber
     // Every upload makes a new image, and comparing one costs time for each topic.
     private const long PauseMsPerTopic = 10;
 
-    private readonly RemoteLogManager _manager;
+    private readonly TieredStorage _tiering;
     private readonly ReplicaRegistry _replicas;
     private readonly CancellationToken _end;
     private readonly Chore _chore;
     private volatile Described? _described;
 
-    public ClusterDescriber(RemoteLogManager manager, ReplicaRegistry replicas, CancellationToken end)
+    public ClusterDescriber(TieredStorage tiering, ReplicaRegistry replicas, CancellationToken end)
     {
-        (_manager, _replicas, _end) = (manager, replicas, end);
+        (_tiering, _replicas, _end) = (tiering, replicas, end);
         _chore = new Chore("Writing the cluster's manifest", DescribeAsync, end);
     }
 
     public string? Problem => _chore.Problem;
 
-    private long NowMs => _manager.Context.NowMs;
+    private long NowMs => _tiering.Context.NowMs;
 
     /// <summary>Begins what is due.</summary>
     public void Look(MetadataImage image, bool isInCharge)
@@ -38,7 +38,7 @@ internal sealed class ClusterDescriber
             _described = null;
         }
 
-        _manager.Sweepers.Offer(_chore, isInCharge && IsDue(image));
+        _tiering.Sweepers.Offer(_chore, isInCharge && IsDue(image));
     }
 
     private bool IsDue(MetadataImage image) => _described is not { } last
@@ -46,11 +46,11 @@ internal sealed class ClusterDescriber
         || (image.LastOffset != last.Offset && NowMs - last.ComparedMs >= PauseMsOf(image));
 
     private long PauseMsOf(MetadataImage image) =>
-        Math.Min(_manager.Config.TaskIntervalMs, image.TopicsCount * PauseMsPerTopic);
+        Math.Min(_tiering.Config.TaskIntervalMs, image.TopicsCount * PauseMsPerTopic);
 
     private async Task<bool> DescribeAsync()
     {
-        var (image, last) = (_manager.Image, _described);
+        var (image, last) = (_tiering.Image, _described);
         var manifest = ClusterManifest.Of(image, topic => _replicas.SettingsOf(image, topic));
         var now = new Described(manifest.Encode(), image.LastOffset, NowMs, NowMs);
         if (last is not null && NowMs - last.WrittenMs < RefreshMs && last.Content.AsSpan().SequenceEqual(now.Content))
@@ -61,8 +61,8 @@ internal sealed class ClusterDescriber
 
         // A write that fails may arrive all the same.
         _described = null;
-        manifest = manifest with { TimeMs = _manager.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() };
-        await _manager.Store.PutAsync(manifest.NameIn(image.ClusterFolder!, now.Offset), manifest.Encode(), _end)
+        manifest = manifest with { TimeMs = _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() };
+        await _tiering.Store.PutAsync(manifest.NameIn(image.ClusterFolder!, now.Offset), manifest.Encode(), _end)
             .ConfigureAwait(false);
         await DeleteOlderAsync(image.ClusterFolder!).ConfigureAwait(false);
         _described = now;
@@ -71,11 +71,11 @@ internal sealed class ClusterDescriber
 
     private async Task DeleteOlderAsync(RemoteFolder folder)
     {
-        await foreach (var page in _manager.Store.ListPagesAsync(folder.Prefix, _end).ConfigureAwait(false))
+        await foreach (var page in _tiering.Store.ListPagesAsync(folder.Prefix, _end).ConfigureAwait(false))
         {
             // The newest is another broker's when this one's metadata lags.
             var newest = page.LastOrDefault(name => name.EndsWith(ClusterManifest.Suffix, StringComparison.Ordinal));
-            await _manager.Store.DeleteAsync([.. page.Where(name => string.CompareOrdinal(name, newest) < 0)], _end)
+            await _tiering.Store.DeleteAsync([.. page.Where(name => string.CompareOrdinal(name, newest) < 0)], _end)
                 .ConfigureAwait(false);
         }
     }

@@ -11,7 +11,7 @@ namespace FastLog.Replication.Tiering;
 /// </summary>
 internal sealed class FolderSweeper
 {
-    private readonly RemoteLogManager _manager;
+    private readonly TieredStorage _tiering;
     private readonly ObjectNames _names;
     private readonly int _leaderEpoch;
     private readonly Func<RemoteLog?> _remote;
@@ -24,11 +24,11 @@ internal sealed class FolderSweeper
     private volatile bool _hasFailed;
 
     public FolderSweeper(
-        RemoteLogManager manager, ObjectNames names, int leaderEpoch, Func<RemoteLog?> remote, CancellationToken end)
+        TieredStorage tiering, ObjectNames names, int leaderEpoch, Func<RemoteLog?> remote, CancellationToken end)
     {
-        (_manager, _names, _leaderEpoch, _remote, _end) = (manager, names, leaderEpoch, remote, end);
+        (_tiering, _names, _leaderEpoch, _remote, _end) = (tiering, names, leaderEpoch, remote, end);
         _chore = new Chore($"Deleting objects in {names.Prefix}", SweepAsync, end);
-        _sweptMs = _doubtedMs = manager.Context.NowMs;
+        _sweptMs = _doubtedMs = tiering.Context.NowMs;
     }
 
     public string? Problem => _chore.Problem;
@@ -37,20 +37,20 @@ internal sealed class FolderSweeper
     public void ExpectLeftovers()
     {
         _hasFailed = true;
-        Volatile.Write(ref _doubtedMs, _manager.Context.NowMs);
+        Volatile.Write(ref _doubtedMs, _tiering.Context.NowMs);
     }
 
     /// <summary>Begins a sweep if one is due.</summary>
-    public void Look(RemoteLog remote) => _manager.Sweepers.Offer(
+    public void Look(RemoteLog remote) => _tiering.Sweepers.Offer(
         _chore, remote.StartOffset > Volatile.Read(ref _sweptStartOffset) || IsWholeSweepDue(remote));
 
     private bool IsWholeSweepDue(RemoteLog remote)
     {
-        var (nowMs, sweptMs) = (_manager.Context.NowMs, Volatile.Read(ref _sweptMs));
-        var settledMs = Volatile.Read(ref _doubtedMs) + _manager.Options.GraceMs;
+        var (nowMs, sweptMs) = (_tiering.Context.NowMs, Volatile.Read(ref _sweptMs));
+        var settledMs = Volatile.Read(ref _doubtedMs) + _tiering.Options.GraceMs;
         return (sweptMs < settledMs && settledMs <= nowMs)
-            || nowMs - sweptMs >= _manager.Options.SweepPeriodMs
-            || (nowMs - sweptMs >= _manager.Options.GraceMs
+            || nowMs - sweptMs >= _tiering.Options.SweepPeriodMs
+            || (nowMs - sweptMs >= _tiering.Options.GraceMs
                 && remote.EndOffset >= Volatile.Read(ref _undecidedEndOffset));
     }
 
@@ -61,14 +61,14 @@ internal sealed class FolderSweeper
             return false;
         }
 
-        var (beganMs, isWhole) = (_manager.Context.NowMs, IsWholeSweepDue(remote));
+        var (beganMs, isWhole) = (_tiering.Context.NowMs, IsWholeSweepDue(remote));
         var mark = _names.OfStart(remote.StartOffset);
         try
         {
             // First, so that a restore neither brings deleted records back nor uses their offsets again.
             if (remote.StartOffset > _sweptStartOffset)
             {
-                await _manager.Store.PutAsync(mark, default, _end).ConfigureAwait(false);
+                await _tiering.Store.PutAsync(mark, default, _end).ConfigureAwait(false);
             }
         }
         catch (IOException)
@@ -93,7 +93,7 @@ internal sealed class FolderSweeper
     private async Task<long> DeleteAsync(RemoteLog remote, string mark, long firstOffsetMax)
     {
         var undecidedEnd = long.MaxValue;
-        await foreach (var page in _manager.Store.ListPagesAsync(_names.Prefix, _end).ConfigureAwait(false))
+        await foreach (var page in _tiering.Store.ListPagesAsync(_names.Prefix, _end).ConfigureAwait(false))
         {
             var (unwanted, isDone) = (new List<string>(), false);
             foreach (var name in page)
@@ -116,7 +116,7 @@ internal sealed class FolderSweeper
                 }
             }
 
-            await _manager.Store.DeleteAsync(unwanted, _end).ConfigureAwait(false);
+            await _tiering.Store.DeleteAsync(unwanted, _end).ConfigureAwait(false);
             if (isDone)
             {
                 break;

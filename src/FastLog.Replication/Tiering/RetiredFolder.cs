@@ -6,42 +6,42 @@ namespace FastLog.Replication.Tiering;
 /// <summary>Empties a folder that no topic uses any more: at once, and again when late uploads have arrived.</summary>
 internal sealed class RetiredFolder
 {
-    private readonly RemoteLogManager _manager;
+    private readonly TieredStorage _tiering;
     private readonly RemoteFolder _folder;
     private readonly CancellationToken _end;
     private readonly Chore _chore;
     private readonly long _settledMs;
     private volatile bool _wasEmptied;
 
-    public RetiredFolder(RemoteLogManager manager, RemoteFolder folder, CancellationToken end)
+    public RetiredFolder(TieredStorage tiering, RemoteFolder folder, CancellationToken end)
     {
-        (_manager, _folder, _end) = (manager, folder, end);
+        (_tiering, _folder, _end) = (tiering, folder, end);
         _chore = new Chore($"Deleting {folder.Prefix}", WipeAsync, end);
-        _settledMs = manager.Context.NowMs + manager.Options.GraceMs;
+        _settledMs = tiering.Context.NowMs + tiering.Options.GraceMs;
     }
 
     public string? Problem => _chore.Problem;
 
-    private bool IsSettled => _manager.Context.NowMs >= _settledMs;
+    private bool IsSettled => _tiering.Context.NowMs >= _settledMs;
 
     /// <summary>Begins what is due.</summary>
-    public void Look() => _manager.Sweepers.Offer(_chore, !_wasEmptied || IsSettled);
+    public void Look() => _tiering.Sweepers.Offer(_chore, !_wasEmptied || IsSettled);
 
     private async Task<bool> WipeAsync()
     {
         var isLastTime = IsSettled;
-        await foreach (var page in _manager.Store.ListPagesAsync(_folder.Prefix, _end).ConfigureAwait(false))
+        await foreach (var page in _tiering.Store.ListPagesAsync(_folder.Prefix, _end).ConfigureAwait(false))
         {
-            await _manager.Store.DeleteAsync(page, _end).ConfigureAwait(false);
+            await _tiering.Store.DeleteAsync(page, _end).ConfigureAwait(false);
         }
 
         _wasEmptied = true;
-        if (isLastTime && _manager.Image.RetiredFolders.Contains(_folder))
+        if (isLastTime && _tiering.Image.RetiredFolders.Contains(_folder))
         {
-            await _manager.RecordAsync(
+            await _tiering.RecordAsync(
                 RemoteRecords.Of(_folder, Guid.Empty, RemoteFolderState.Gone),
                 leaderEpoch: -1,
-                () => !_manager.Image.RetiredFolders.Contains(_folder),
+                () => !_tiering.Image.RetiredFolders.Contains(_folder),
                 _end).ConfigureAwait(false);
         }
 

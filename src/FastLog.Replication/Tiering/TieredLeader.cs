@@ -18,7 +18,7 @@ internal sealed class TieredLeader
     // One stream to S3 carries less than a busy partition is written.
     private const int SegmentsAtOnce = 4;
 
-    private readonly RemoteLogManager _manager;
+    private readonly TieredStorage _tiering;
     private readonly Partition _partition;
     private readonly int _leaderEpoch;
     private readonly RemoteFolder _folder;
@@ -32,10 +32,10 @@ internal sealed class TieredLeader
     private SegmentManifest? _unrecorded;
 
     public TieredLeader(
-        RemoteLogManager manager, Partition partition, int leaderEpoch, RemoteFolder folder, CancellationToken end)
+        TieredStorage tiering, Partition partition, int leaderEpoch, RemoteFolder folder, CancellationToken end)
     {
-        (_manager, _partition, _leaderEpoch, _folder, _end) = (manager, partition, leaderEpoch, folder, end);
-        _sweeper = new FolderSweeper(manager, Names, leaderEpoch, () => Remote, end);
+        (_tiering, _partition, _leaderEpoch, _folder, _end) = (tiering, partition, leaderEpoch, folder, end);
+        _sweeper = new FolderSweeper(tiering, Names, leaderEpoch, () => Remote, end);
         _upload = new Chore($"Uploading {partition}", UploadAsync, end);
         _trim = new Chore($"Retention of {partition}", TrimAsync, end);
         _roll = new Chore($"Rolling {partition}", RollAsync, end);
@@ -48,14 +48,14 @@ internal sealed class TieredLeader
         ? new UploadLag(closed.Count, closed.Sum(one => (long)one.Range.SizeInBytes), NowMs - oldest.SinceMs)
         : default;
 
-    private long NowMs => _manager.Context.NowMs;
+    private long NowMs => _tiering.Context.NowMs;
 
     private ObjectNames Names => new(_folder, _partition.Index);
 
     private RemoteLog? Remote => _partition.Replica.Remote is { } remote && remote.Folder == _folder ? remote : null;
 
     private long ExpiredBeforeMs => _partition.Settings is { IsDeleted: true, RetentionMs: >= 0 and var retentionMs }
-        ? _manager.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - retentionMs
+        ? _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - retentionMs
         : long.MinValue;
 
     /// <summary>Begins what is due. One caller at a time.</summary>
@@ -65,9 +65,9 @@ internal sealed class TieredLeader
     {
         var waiting = _partition.Log.RangesFrom(remote.EndOffset);
         NoteClosed(waiting);
-        _manager.Copiers.Offer(_upload, hasSeenStore && Uploadable(waiting).Any());
-        _manager.Trimmers.Offer(_trim, StartAfterRetention(remote, waiting) > remote.StartOffset);
-        _manager.Trimmers.Offer(_roll, IsIdleAndOld(waiting));
+        _tiering.Copiers.Offer(_upload, hasSeenStore && Uploadable(waiting).Any());
+        _tiering.Trimmers.Offer(_trim, StartAfterRetention(remote, waiting) > remote.StartOffset);
+        _tiering.Trimmers.Offer(_roll, IsIdleAndOld(waiting));
         _sweeper.Look(remote);
     }
 
@@ -103,8 +103,8 @@ internal sealed class TieredLeader
         _idle = _idle.EndOffset == active.EndOffset ? _idle : (active.EndOffset, NowMs);
         var settings = _partition.Settings;
         var ageMsMax = Math.Min(settings.SegmentMs, settings.LocalRetentionMs is >= 0 and var ms ? ms : long.MaxValue);
-        return NowMs - _idle.SinceMs >= _manager.Config.TaskIntervalMs
-            && _manager.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - active.MaxTimestampMs > ageMsMax;
+        return NowMs - _idle.SinceMs >= _tiering.Config.TaskIntervalMs
+            && _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - active.MaxTimestampMs > ageMsMax;
     }
 
     private Task<bool> RollAsync()
@@ -119,8 +119,8 @@ internal sealed class TieredLeader
             && StartAfterRetention(remote, _partition.Log.RangesFrom(remote.EndOffset, ExpiredBeforeMs)) is var start
             && start > remote.StartOffset)
         {
-            await _manager.RaiseStartAsync(_partition, _leaderEpoch, _folder, start, _end).ConfigureAwait(false);
-            _manager.Logger.LogInformation(
+            await _tiering.RaiseStartAsync(_partition, _leaderEpoch, _folder, start, _end).ConfigureAwait(false);
+            _tiering.Logger.LogInformation(
                 "{Partition}: retention has deleted the offsets below {Start}", _partition, start);
         }
 
@@ -167,7 +167,7 @@ internal sealed class TieredLeader
     {
         if (firstOffset < range.FirstOffset)
         {
-            _manager.Logger.LogWarning(
+            _tiering.Logger.LogWarning(
                 "{Partition}: neither the store nor this disk has the offsets from {First} to {End}; readers skip them",
                 _partition,
                 firstOffset,
@@ -175,23 +175,23 @@ internal sealed class TieredLeader
         }
 
         var segment = new RemoteSegment(
-            _manager.Options.NewId(), firstOffset, range.EndOffset, range.SizeInBytes, -1, _leaderEpoch);
-        return new SegmentUpload(_partition.Log, range, _manager.Options.ChunkBytes, _manager.Context.Background)
-            .RunAsync(_manager.Store, Names, segment, bytes => _manager.PaceUploadAsync(bytes, _end), _end);
+            _tiering.Options.NewId(), firstOffset, range.EndOffset, range.SizeInBytes, -1, _leaderEpoch);
+        return new SegmentUpload(_partition.Log, range, _tiering.Options.ChunkBytes, _tiering.Context.Background)
+            .RunAsync(_tiering.Store, Names, segment, bytes => _tiering.PaceUploadAsync(bytes, _end), _end);
     }
 
     private async Task RecordAsync(SegmentManifest manifest)
     {
         var (segment, topicId) = (manifest.Segment, _partition.Replica.TopicId);
         _unrecorded = manifest;
-        await _manager.Store.PutAsync(Names.Of(segment, ObjectNames.Manifest), manifest.Encode(), _end)
+        await _tiering.Store.PutAsync(Names.Of(segment, ObjectNames.Manifest), manifest.Encode(), _end)
             .ConfigureAwait(false);
-        await _manager.RecordAsync(
+        await _tiering.RecordAsync(
             RemoteRecords.Of(topicId, _folder, _partition.Index, startOffset: 0, [segment], manifest.Epochs),
             _leaderEpoch,
             () => !(Remote?.EndOffset < segment.EndOffset),
             _end).ConfigureAwait(false);
-        _manager.Logger.LogDebug(
+        _tiering.Logger.LogDebug(
             "{Partition}: offsets {First} to {End} are uploaded", _partition, segment.FirstOffset, segment.EndOffset);
     }
 }

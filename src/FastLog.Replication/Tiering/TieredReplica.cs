@@ -13,7 +13,7 @@ namespace FastLog.Replication.Tiering;
 internal sealed class TieredReplica : IDisposable
 {
     private readonly CancellationTokenSource _ended = new();
-    private readonly RemoteLogManager _manager;
+    private readonly TieredStorage _tiering;
     private readonly Replica _replica;
     private readonly RemoteFolder _folder;
     private readonly Partition? _leading;
@@ -25,15 +25,15 @@ internal sealed class TieredReplica : IDisposable
     private byte[]? _damagedIndexes;
     private long _seenEndOffset;
 
-    public TieredReplica(RemoteLogManager manager, Replica replica, RemoteFolder folder, TieredReplica? before)
+    public TieredReplica(TieredStorage tiering, Replica replica, RemoteFolder folder, TieredReplica? before)
     {
-        (_manager, _replica, _folder, _end) = (manager, replica, folder, _ended.Token);
+        (_tiering, _replica, _folder, _end) = (tiering, replica, folder, _ended.Token);
         (_leading, _leaderEpoch) = (replica.Leading, replica.Image.LeaderEpoch);
         _seenEndOffset = before?._folder == folder ? Volatile.Read(ref before._seenEndOffset) : 0;
         _check = new Chore($"Finding {replica} in the store", CheckAsync, _end);
         _skip = new Chore($"Starting {replica} from the store", SkipAsync, _end);
         _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end);
-        Leader = _leading is null ? null : new TieredLeader(manager, _leading, _leaderEpoch, folder, _end);
+        Leader = _leading is null ? null : new TieredLeader(tiering, _leading, _leaderEpoch, folder, _end);
     }
 
     /// <summary>What it does beyond that as the leader; null for a follower.</summary>
@@ -57,10 +57,10 @@ internal sealed class TieredReplica : IDisposable
             return;
         }
 
-        _manager.Followers.Offer(_check, FindUnseen(remote) is not null);
-        _manager.Followers.Offer(
+        _tiering.Followers.Offer(_check, FindUnseen(remote) is not null);
+        _tiering.Followers.Offer(
             _skip, _replica.Following is not null && _replica.Log.LogEndOffset < remote.EndOffset);
-        _manager.Trimmers.Offer(_drop, DroppableEnd(remote) > _replica.Log.LogStartOffset);
+        _tiering.Trimmers.Offer(_drop, DroppableEnd(remote) > _replica.Log.LogStartOffset);
         _replica.ReleaseUploaded(_folder, SpareEnd(remote));
         Leader?.Look(remote, hasSeenStore: FindUnseen(remote) is null);
     }
@@ -92,7 +92,7 @@ internal sealed class TieredReplica : IDisposable
             return false;
         }
 
-        await _manager.Store.GetAsync(Names.Of(segment, ObjectNames.Manifest), _end).ConfigureAwait(false);
+        await _tiering.Store.GetAsync(Names.Of(segment, ObjectNames.Manifest), _end).ConfigureAwait(false);
         Volatile.Write(ref _seenEndOffset, segment.EndOffset);
         return true;
     }
@@ -108,11 +108,11 @@ internal sealed class TieredReplica : IDisposable
         ReadOnlyMemory<byte> producers = default;
         if (remote.Segments is [.., var newest] && _leaderEpoch - newest.LeaderEpoch < RestoredTopic.LeaderEpochMargin)
         {
-            var bytes = await _manager.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end).ConfigureAwait(false);
+            var bytes = await _tiering.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end).ConfigureAwait(false);
             producers = DecodeOrNothing(bytes, newest);
         }
 
-        await _manager.OffSocketAsync(() =>
+        await _tiering.OffSocketAsync(() =>
         {
             if (Remote is not null)
             {
@@ -134,12 +134,12 @@ internal sealed class TieredReplica : IDisposable
             // The pause alone does not tell: an outage makes it long too.
             var isSame = indexes.AsSpan().SequenceEqual(_damagedIndexes);
             _damagedIndexes = indexes;
-            if (!isSame || _skip.BackoffMs < _manager.Options.BackoffMsMax)
+            if (!isSame || _skip.BackoffMs < _tiering.Options.BackoffMsMax)
             {
                 throw;
             }
 
-            _manager.Logger.LogError(
+            _tiering.Logger.LogError(
                 "{Partition} starts without knowing its producers: {Object} is damaged: {Problem}",
                 _replica,
                 Names.Of(segment, ObjectNames.Indexes),

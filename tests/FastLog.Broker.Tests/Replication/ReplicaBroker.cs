@@ -37,7 +37,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         ReplicationConfig? options = null,
         string? rack = null,
         ILoggerFactory? loggers = null,
-        Func<ReplicationContext, ReplicaRegistry, RemoteLogManager>? tiering = null)
+        Func<ReplicationContext, ReplicaRegistry, TieredStorage>? tiering = null)
     {
         NodeId = id;
         _controller = controller;
@@ -68,7 +68,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
 
     public ReplicaRegistry Replicas { get; }
 
-    public RemoteLogManager? Tiering { get; }
+    public TieredStorage? Tiering { get; }
 
     public MetadataImage Image => _controller.Image;
 

@@ -75,7 +75,7 @@ public abstract class TieredTests : IAsyncLifetime
             Path.Combine(_scratch.Path, "broker-" + id),
             Controller,
             Quick,
-            tiering: (context, replicas) => new RemoteLogManager(
+            tiering: (context, replicas) => new TieredStorage(
                 context, replicas, Recorder.Metadata, Recorder, Store, () => Config, NullLogger.Instance, Options));
         _running[id] = (broker, broker.Connect());
     }

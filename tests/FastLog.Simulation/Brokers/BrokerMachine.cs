@@ -42,7 +42,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     public ReplicaRegistry? Replicas { get; private set; }
 
     /// <summary>Its tiered storage; null while it is down, and where no topic is tiered.</summary>
-    public RemoteLogManager? Tiering { get; private set; }
+    public TieredStorage? Tiering { get; private set; }
 
     /// <summary>The metadata as far as this broker has read it.</summary>
     public MetadataImage Image => _metadata?.Current ?? MetadataImage.Empty(BrokerCluster.ClusterId);

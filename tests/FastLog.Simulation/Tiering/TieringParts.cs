@@ -14,20 +14,20 @@ internal static class TieringParts
     private const int RetentionMsMax = 500;
 
     /// <summary>Null where no topic is tiered.</summary>
-    public static RemoteLogManager? Create(
+    public static TieredStorage? Create(
         SimulatedWorld world,
         BrokerCluster cluster,
         BrokerMachine broker,
         ReplicationContext context,
         MetadataPublisher metadata,
-        MachineLoggers loggers) => cluster.Plan.Tiering is not { } plan ? null : new RemoteLogManager(
+        MachineLoggers loggers) => cluster.Plan.Tiering is not { } plan ? null : new TieredStorage(
             context,
             broker.Replicas!,
             metadata,
             new ControllerWire(world, cluster, broker),
             new StoreWire(world, cluster.Tiers!.Store, broker, cluster.Mistake),
             () => plan.Config,
-            loggers.For<RemoteLogManager>(),
+            loggers.For<TieredStorage>(),
             new TieringOptions
             {
                 ChunkBytes = plan.ChunkBytes,

@@ -17,7 +17,7 @@ namespace FastLog.Replication.Tiering;
 /// The tiered storage of one broker. Every second it has each tiered replica look what is due; the work is done in
 /// pools, so that a store that hangs holds up neither retention nor the next look.
 /// </summary>
-public sealed class RemoteLogManager : IAsyncDisposable
+public sealed class TieredStorage : IAsyncDisposable
 {
     private const int LookMsMax = 1_000;
     private const int RemindMs = 60_000;
@@ -43,7 +43,7 @@ public sealed class RemoteLogManager : IAsyncDisposable
     private bool _isFailureTold;
 
     /// <summary>Serves the registry's tiered replicas, which is not opened yet. The store is disposed with it.</summary>
-    internal RemoteLogManager(
+    internal TieredStorage(
         ReplicationContext context,
         ReplicaRegistry replicas,
         MetadataPublisher metadata,
