@@ -21,7 +21,8 @@ public static class TieringRules
     internal static string? WhyRefused(TopicSettings settings) => settings.IsCompacted
         ? "A compacted topic cannot be tiered: remote.storage.enable=true needs cleanup.policy=delete."
         : WhyRefused("ms", settings.LocalRetentionMs, settings.RetentionMs, settings.IsRemoteCopyDisabled)
-            ?? WhyRefused("bytes", settings.LocalRetentionBytes, settings.RetentionBytes, settings.IsRemoteCopyDisabled);
+            ?? WhyRefused(
+                "bytes", settings.LocalRetentionBytes, settings.RetentionBytes, settings.IsRemoteCopyDisabled);
 
     private static string? WhyRefused(string unit, long local, long total, bool isCopyDisabled) =>
         total >= 0 && (local < 0 || local > total)

@@ -108,7 +108,8 @@ internal sealed class TieredReplica : IDisposable
         ReadOnlyMemory<byte> producers = default;
         if (remote.Segments is [.., var newest] && _leaderEpoch - newest.LeaderEpoch < RestoredTopic.LeaderEpochMargin)
         {
-            var bytes = await _tiering.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end).ConfigureAwait(false);
+            var bytes = await _tiering.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end)
+                .ConfigureAwait(false);
             producers = DecodeOrNothing(bytes, newest);
         }
 

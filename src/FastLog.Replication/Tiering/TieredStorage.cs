@@ -42,7 +42,7 @@ public sealed class TieredStorage : IAsyncDisposable
     private bool _hadProblem;
     private bool _isFailureTold;
 
-    /// <summary>Serves the registry's tiered replicas, which is not opened yet. The store is disposed with it.</summary>
+    /// <summary>Serves a registry that is not opened yet. The store is disposed with it.</summary>
     internal TieredStorage(
         ReplicationContext context,
         ReplicaRegistry replicas,
@@ -127,7 +127,8 @@ public sealed class TieredStorage : IAsyncDisposable
             Copiers.WhenIdleAsync(), Sweepers.WhenIdleAsync(), Trimmers.WhenIdleAsync(), Followers.WhenIdleAsync());
 
         // A write to a share that hangs cannot be cancelled, and must not keep the broker from stopping.
-        await idle.WaitAsync(TimeSpan.FromSeconds(5), Context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await idle.WaitAsync(TimeSpan.FromSeconds(5), Context.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Store.Dispose();
     }
 

@@ -62,7 +62,8 @@ public sealed class TieringTests
     {
         _cluster.Create(new NewTopic { Name = "t" });
         var type = (sbyte)ConfigResourceType.Topic;
-        _cluster.Apply([new(new ConfigRecord { ResourceType = type, ResourceName = "t", Name = Key, Value = "true" }, 0)]);
+        var left = new ConfigRecord { ResourceType = type, ResourceName = "t", Name = Key, Value = "true" };
+        _cluster.Apply([new(left, 0)]);
 
         Assert.Equal(ErrorCode.None, Set("retention.ms", "5").Error);
         Assert.Null(Topic.Remote);
