@@ -16,12 +16,6 @@ public sealed partial class PartitionLog
     public ReadResult Read(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch)
     {
         _gatherRule.NoteRead();
-        return ReadOnce(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
-    }
-
-    /// <summary><see cref="Read"/> for one who does not follow the log's end, so that no append is cached for him.</summary>
-    public ReadResult ReadOnce(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch)
-    {
         while (true)
         {
             if (!IsUsable)

@@ -1,4 +1,5 @@
 using FastLog.Storage.Logs;
+using FastLog.Storage.Segments;
 using FastLog.Storage.Transactions;
 
 namespace FastLog.Storage;
@@ -42,6 +43,30 @@ public sealed partial class PartitionLog
         return ranges;
     }
 
+    /// <summary>Begins to read a closed range that <see cref="RangesFrom"/> has named.</summary>
+    /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    /// <exception cref="IOException">The log has that range no more.</exception>
+    public SegmentCopy OpenCopy(SegmentRange range)
+    {
+        SegmentCopy? copy = null;
+        RunLocked(() =>
+        {
+            var index = FloorIndex(_segments, range.FirstOffset);
+            var segment = _segments[index];
+            if (range.FirstOffset >= LogStartOffset
+                && _segments.ElementAtOrDefault(index + 1)?.BaseOffset == range.EndOffset
+                && PositionOf(segment, range.FirstOffset) is var position
+                && segment.SizeInBytes - position == range.SizeInBytes)
+            {
+                using var held = segment.Log.Acquire();
+                held.EnsureOpen();
+                copy = new SegmentCopy(this, ViewOf(_segments, index), position, range.FirstOffset);
+                segment.Log.Acquire();
+            }
+        });
+        return copy ?? throw new IOException($"{Partition} has changed at offset {range.FirstOffset}");
+    }
+
     /// <summary>The aborted transactions that reach into a range below the last stable offset.</summary>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
     public AbortedRange[] AbortedRanges(long firstOffset, long endOffset)
@@ -62,6 +87,18 @@ public sealed partial class PartitionLog
         }
 
         return snapshot!;
+    }
+
+    /// <summary>Whether a closed segment lacks records behind its last batch that another replica may have.</summary>
+    internal bool IsShort(LogSegment segment, long endOffset) => IsRefusedAtEndOf(segment, endOffset);
+
+    /// <summary>A copy met a wrong batch. In a segment that was cut or replaced meanwhile that is no damage.</summary>
+    internal void ReportDamage(LogSegment segment, int position, long offset)
+    {
+        if (position < segment.SizeInBytes && !IsBeingCut && Segments.Contains(segment))
+        {
+            Damage.ReportBatch(segment, position, offset);
+        }
     }
 
     // All that was uploaded is decided, and the markers may never come to this log: no transaction stays open.

@@ -25,6 +25,9 @@ internal sealed class VerifiedBytes(long createdMs, int soundFrom)
     private long _newerMark = Stamp(createdMs, (uint)soundFrom);
     private int _uncachedBelow;
 
+    /// <summary>The bytes below it are known not to be in the page cache.</summary>
+    public int UncachedBelow => Volatile.Read(ref _uncachedBelow);
+
     /// <summary>From where on the bytes of the newest segment are fresh. Readers note its size here, so that appends
     /// need not note their time.</summary>
     public int FreshFrom(int sizeInBytes, long nowMs)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using FastLog.Metadata.Images;
 using FastLog.Records;
 using FastLog.Storage;
@@ -17,7 +16,6 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
     private const int PartBytesMax = 1024 * 1024;
 
     private readonly List<Chunk> _chunks = [];
-    private byte[] _part = [];
     private long _nextOffset = range.FirstOffset;
     private int _position;
     private long _maxTimestampMs = RecordBatchHeader.NoTimestamp;
@@ -45,11 +43,9 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
         ];
         var (aborted, snapshot) =
             (log.AbortedRanges(range.FirstOffset, range.EndOffset), log.ProducerSnapshotAt(range.EndOffset));
+        using var copy = log.OpenCopy(range);
         await store.PutAsync(names.Of(segment, ObjectNames.Log), range.SizeInBytes, NextPartAsync, cancellation)
             .ConfigureAwait(false);
-
-        // Only after success: a request that was given up may still be reading it.
-        ReplacePart([]);
 
         // Retention takes the start away before it takes the aborted transactions behind it.
         if (_position != range.SizeInBytes || log.LogStartOffset > range.FirstOffset)
@@ -65,32 +61,14 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
         async Task<ReadOnlyMemory<byte>> NextPartAsync()
         {
             ReadOnlyMemory<byte> part = default;
-            await background.Run(() => paceAsync((part = ReadPart()).Length)).ConfigureAwait(false);
+            await background.Run(() =>
+            {
+                part = copy.Next(Math.Min(PartBytesMax, chunkBytes));
+                Index(part.Span);
+                return paceAsync(part.Length);
+            }).ConfigureAwait(false);
             return part;
         }
-    }
-
-    private ReadOnlyMemory<byte> ReadPart()
-    {
-        var read = log.ReadOnce(_nextOffset, Math.Min(PartBytesMax, chunkBytes), range.EndOffset, true);
-        var end = (long)_position + read.SizeInBytes;
-        if (read.SizeInBytes == 0 || end > range.SizeInBytes
-            || (end == range.SizeInBytes && read.NextOffset < range.EndOffset && !log.MayHaveGaps))
-        {
-            read.Lease?.Dispose();
-            var problem = read.Status == ReadStatus.Corrupt ? "is damaged" : "cannot be read";
-            throw new IOException($"{log.Partition} {problem} at offset {_nextOffset}");
-        }
-
-        if (_part.Length < read.SizeInBytes)
-        {
-            ReplacePart(ArrayPool<byte>.Shared.Rent(read.SizeInBytes));
-        }
-
-        read.ReadInto(_part);
-        Index(_part.AsSpan(0, read.SizeInBytes));
-        (_nextOffset, _position) = (read.NextOffset, (int)end);
-        return _part.AsMemory(0, read.SizeInBytes);
     }
 
     private void Index(ReadOnlySpan<byte> part)
@@ -100,34 +78,16 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
             _chunks.Add(new Chunk(_position, 0, _nextOffset, RecordBatchHeader.NoTimestamp, Crc: 0));
         }
 
-        var (chunk, endOffset) = (_chunks[^1], _nextOffset);
+        var chunk = _chunks[^1];
         var timestampMs = chunk.MaxTimestampMs;
-        for (var rest = part; !rest.IsEmpty;)
+        for (var rest = part; RecordBatchHeader.TryRead(rest, out var header);)
         {
-            // A cut may have put other bytes there since the log looked.
-            if (!RecordBatchHeader.TryRead(rest, out var header)
-                || header.TotalSizeInBytes < RecordBatchHeader.SizeInBytes
-                || header.TotalSizeInBytes > rest.Length)
-            {
-                throw new IOException($"{log.Partition} has changed at offset {endOffset}");
-            }
-
-            (endOffset, timestampMs) = (header.NextOffset, Math.Max(timestampMs, header.MaxTimestamp));
+            (_nextOffset, timestampMs) = (header.NextOffset, Math.Max(timestampMs, header.MaxTimestamp));
             rest = rest[(int)header.TotalSizeInBytes..];
         }
 
-        _maxTimestampMs = Math.Max(_maxTimestampMs, timestampMs);
+        (_position, _maxTimestampMs) = (_position + part.Length, Math.Max(_maxTimestampMs, timestampMs));
         _chunks[^1] = new Chunk(
-            chunk.Position, chunk.SizeInBytes + part.Length, endOffset, timestampMs, Crc32C.Append(chunk.Crc, part));
-    }
-
-    private void ReplacePart(byte[] next)
-    {
-        if (_part.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(_part);
-        }
-
-        _part = next;
+            chunk.Position, chunk.SizeInBytes + part.Length, _nextOffset, timestampMs, Crc32C.Append(chunk.Crc, part));
     }
 }
