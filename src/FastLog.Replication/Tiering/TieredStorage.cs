@@ -123,7 +123,7 @@ public sealed class TieredStorage : IAsyncDisposable
         }
 
         await Reader.DisposeAsync().ConfigureAwait(false);
-        Task idle = Task.WhenAll(
+        var idle = Task.WhenAll(
             Copiers.WhenIdleAsync(), Sweepers.WhenIdleAsync(), Trimmers.WhenIdleAsync(), Followers.WhenIdleAsync());
 
         // A write to a share that hangs cannot be cancelled, and must not keep the broker from stopping.

@@ -45,7 +45,7 @@ internal sealed class HistoryReader(
     private async Task<bool> StepAsync(bool mayAskTime, Func<PartitionPlace, int> pickBroker)
     {
         var place = _place ??= await FindAsync(BrokerCluster.Topic, partition);
-        long? end = _offset >= 0 ? await FetchAsync(place, pickBroker(place))
+        var end = _offset >= 0 ? await FetchAsync(place, pickBroker(place))
             : await (mayAskTime && World.Happens(0.6) ? SeekTimeAsync(place) : SeekStartAsync(place)) ? long.MaxValue
             : null;
         if (end is null)
