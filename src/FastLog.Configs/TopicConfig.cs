@@ -111,8 +111,8 @@ public sealed class TopicConfig
         FlushMs = Long("flush.ms"),
         RetentionMs = Long("retention.ms"),
         RetentionBytes = Long("retention.bytes"),
-        LocalRetentionMs = LocalOr("retention.ms"),
-        LocalRetentionBytes = LocalOr("retention.bytes"),
+        LocalRetentionMs = LocalOr("local.retention.ms", "retention.ms"),
+        LocalRetentionBytes = LocalOr("local.retention.bytes", "retention.bytes"),
         IsRemoteCopyDisabled = Flag("remote.log.copy.disable"),
         IsDeleted = List("cleanup.policy").Contains("delete"),
         IsCompacted = List("cleanup.policy").Contains("compact"),
@@ -142,8 +142,8 @@ public sealed class TopicConfig
         return TopicConfigDefinitions.Catalog[name].Parse(value);
     }
 
-    private long LocalOr(string total) =>
-        Long("local." + total) is not TieringRules.SameAsTotal and var local ? local : Long(total);
+    private long LocalOr(string local, string total) =>
+        Long(local) is not TieringRules.SameAsTotal and var value ? value : Long(total);
 
     private int Int(string name) => (int)(long)Read(name);
 
