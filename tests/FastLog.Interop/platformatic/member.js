@@ -5,6 +5,7 @@ import { kafka, options } from './client.js'
 
 const [address, groupId, topic, sessionTimeout, groupProtocol] = process.argv.slice(2)
 const ownedCheckMs = 50
+const commitWaitMsMax = 10000
 const tell = line => process.stdout.write(`${line}\n`)
 
 const consumer = new kafka.Consumer({
@@ -36,10 +37,13 @@ for (const event of ['consumer:heartbeat:error', 'consumer:group:rejoin', 'consu
 }
 
 let ending = false
+const commits = new Set()
 const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' })
 process.once('SIGTERM', async () => {
   ending = true
   clearInterval(watch)
+  // Closing drops the commits that have not been sent yet.
+  await Promise.race([Promise.all(commits), new Promise(resolve => setTimeout(resolve, commitWaitMsMax))])
   await stream.close()
   await consumer.close()
   process.exit(0)
@@ -49,6 +53,9 @@ for await (const message of stream) {
   tellOwned()
   tell(`read ${generation} ${message.partition} ${message.offset}=${message.value}`)
   // A partition that has moved on meanwhile is committed by its new owner.
-  message.commit()?.catch?.(error => console.error('commit', error.message))
+  const commit = Promise.resolve(message.commit())
+    .catch(error => console.error('commit', error.message))
+    .finally(() => commits.delete(commit))
+  commits.add(commit)
 }
 if (!ending) throw new Error('The stream ended by itself.')
