@@ -36,14 +36,27 @@ for (const event of ['consumer:heartbeat:error', 'consumer:group:rejoin', 'consu
   consumer.on(event, payload => console.error(event, payload?.error ?? ''))
 }
 
+// Only the newest record of each partition is committed: a request for every record queues up before the heartbeats.
+const uncommitted = new Map()
+let committing = null
+async function commitAll() {
+  while (uncommitted.size > 0) {
+    const messages = [...uncommitted.values()]
+    uncommitted.clear()
+    // A partition that has moved on meanwhile is committed by its new owner.
+    await Promise.all(messages.map(message =>
+      Promise.resolve(message.commit()).catch(error => console.error('commit', error.message))))
+  }
+  committing = null
+}
+
 let ending = false
-const commits = new Set()
 const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' })
 process.once('SIGTERM', async () => {
   ending = true
   clearInterval(watch)
   // Closing drops the commits that have not been sent yet.
-  await Promise.race([Promise.all(commits), new Promise(resolve => setTimeout(resolve, commitWaitMsMax))])
+  await Promise.race([committing, new Promise(resolve => setTimeout(resolve, commitWaitMsMax))])
   await stream.close()
   await consumer.close()
   process.exit(0)
@@ -52,10 +65,7 @@ process.once('SIGTERM', async () => {
 for await (const message of stream) {
   tellOwned()
   tell(`read ${generation} ${message.partition} ${message.offset}=${message.value}`)
-  // A partition that has moved on meanwhile is committed by its new owner.
-  const commit = Promise.resolve(message.commit())
-    .catch(error => console.error('commit', error.message))
-    .finally(() => commits.delete(commit))
-  commits.add(commit)
+  uncommitted.set(message.partition, message)
+  committing ??= commitAll()
 }
 if (!ending) throw new Error('The stream ended by itself.')
