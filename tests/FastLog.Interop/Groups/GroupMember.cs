@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using FastLog.Interop.Harness;
 
@@ -20,12 +21,16 @@ public enum GroupClient
 
     /// <summary>@confluentinc/kafka-javascript, which stands on librdkafka, the protocol of KIP-848.</summary>
     ConfluentConsumer,
+
+    /// <summary>The offset behind the last record that it read of a partition; null when it read none.</summary>
+    public long? PositionIn(int partition) => _lastOffsets.TryGetValue(partition, out long last) ? last + 1 : null;
 }
 
 /// <summary>A member of a group in a process of its own, and what it told of itself.</summary>
 internal sealed class GroupMember : IAsyncDisposable
 {
     private readonly ConsumedRecords _consumed;
+    private readonly ConcurrentDictionary<int, long> _lastOffsets = new();
     private RunningProgram _program = null!;
     private volatile int[] _partitions = [];
     private int _recordsCount;
@@ -98,7 +103,9 @@ internal sealed class GroupMember : IAsyncDisposable
                 foreach (string record in words.Skip(3))
                 {
                     string[] parts = record.Split('=', 2);
-                    _consumed.Add($"{Name} generation {words[1]}", Number(words[2]), long.Parse(parts[0], CultureInfo.InvariantCulture), parts[1]);
+                    long offset = long.Parse(parts[0], CultureInfo.InvariantCulture);
+                    _lastOffsets[Number(words[2])] = offset;
+                    _consumed.Add($"{Name} generation {words[1]}", Number(words[2]), offset, parts[1]);
                 }
 
                 Interlocked.Add(ref _recordsCount, words.Length - 3);

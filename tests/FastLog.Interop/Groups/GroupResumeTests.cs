@@ -14,6 +14,7 @@ public sealed class GroupResumeTests(GroupBroker fixture, ITestOutputHelper outp
         await stand.JoinAsync(2);
         await stand.UntilSharedAsync();
         await stand.UntilAllIsReadAsync();
+        await stand.UntilOwnersAreAtEndAsync();
         await stand.LeaveAsync(2);
         var ends = await stand.EndsAsync();
         Assert.Equal(ends, await stand.CommittedAsync());
@@ -23,6 +24,7 @@ public sealed class GroupResumeTests(GroupBroker fixture, ITestOutputHelper outp
         await stand.JoinAsync(2);
         await stand.UntilSharedAsync();
         var written = await stand.UntilAllIsReadAsync();
+        await stand.UntilOwnersAreAtEndAsync();
         await stand.LeaveAsync(2);
         Assert.All(written, record => Assert.True(record.Offset >= ends[record.Partition]));
         Assert.Equal(readsBefore, stand.Consumed.ReadsBelow(ends));

@@ -169,4 +169,15 @@ internal sealed class GroupStand : IAsyncDisposable
             await member.DisposeAsync();
         }
     }
+
+    /// <summary>
+    /// Waits until each partition's owner is at its end. That all is read does not say so: some clients read on in a
+    /// partition that they have lost, and its new owner may still be behind.
+    /// </summary>
+    public Task UntilOwnersAreAtEndAsync() => UntilAsync("every owner is at the end", async () =>
+    {
+        (long[] ends, long[] committed) = (await EndsAsync(), await CommittedAsync());
+        return Running.All(member =>
+            member.Partitions.All(partition => (member.PositionIn(partition) ?? committed[partition]) == ends[partition]));
+    });
 }

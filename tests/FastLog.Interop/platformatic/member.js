@@ -5,7 +5,6 @@ import { kafka, options } from './client.js'
 
 const [address, groupId, topic, sessionTimeout, groupProtocol] = process.argv.slice(2)
 const ownedCheckMs = 50
-const commitWaitMsMax = 10000
 const tell = line => process.stdout.write(`${line}\n`)
 
 const consumer = new kafka.Consumer({
@@ -36,27 +35,11 @@ for (const event of ['consumer:heartbeat:error', 'consumer:group:rejoin', 'consu
   consumer.on(event, payload => console.error(event, payload?.error ?? ''))
 }
 
-// Only the newest record of each partition is committed: a request for every record queues up before the heartbeats.
-const uncommitted = new Map()
-let committing = null
-async function commitAll() {
-  while (uncommitted.size > 0) {
-    const messages = [...uncommitted.values()]
-    uncommitted.clear()
-    // A partition that has moved on meanwhile is committed by its new owner.
-    await Promise.all(messages.map(message =>
-      Promise.resolve(message.commit()).catch(error => console.error('commit', error.message))))
-  }
-  committing = null
-}
-
 let ending = false
 const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' })
 process.once('SIGTERM', async () => {
   ending = true
   clearInterval(watch)
-  // Closing drops the commits that have not been sent yet.
-  await Promise.race([committing, new Promise(resolve => setTimeout(resolve, commitWaitMsMax))])
   await stream.close()
   await consumer.close()
   process.exit(0)
@@ -65,7 +48,7 @@ process.once('SIGTERM', async () => {
 for await (const message of stream) {
   tellOwned()
   tell(`read ${generation} ${message.partition} ${message.offset}=${message.value}`)
-  uncommitted.set(message.partition, message)
-  committing ??= commitAll()
+  // A partition that has moved on meanwhile is committed by its new owner.
+  message.commit()?.catch?.(error => console.error('commit', error.message))
 }
 if (!ending) throw new Error('The stream ended by itself.')
