@@ -21,9 +21,6 @@ public enum GroupClient
 
     /// <summary>@confluentinc/kafka-javascript, which stands on librdkafka, the protocol of KIP-848.</summary>
     ConfluentConsumer,
-
-    /// <summary>The offset behind the last record that it read of a partition; null when it read none.</summary>
-    public long? PositionIn(int partition) => _lastOffsets.TryGetValue(partition, out long last) ? last + 1 : null;
 }
 
 /// <summary>A member of a group in a process of its own, and what it told of itself.</summary>
@@ -52,6 +49,9 @@ internal sealed class GroupMember : IAsyncDisposable
 
     /// <summary>True until its process has ended.</summary>
     public bool IsRunning => _program.IsRunning;
+
+    /// <summary>The offset behind the last record that it read of a partition; null when it read none.</summary>
+    public long? PositionIn(int partition) => _lastOffsets.TryGetValue(partition, out long last) ? last + 1 : null;
 
     /// <summary>Starts a member.</summary>
     public static async Task<GroupMember> StartAsync(GroupClient client, string name, string[] arguments, ConsumedRecords consumed)
