@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Tiering;
@@ -15,8 +16,11 @@ public sealed class TieredTests
     {
         for (var seed = 1; seed <= 2; seed++)
         {
-            Assert.Equal(Tell(seed), Tell(seed));
+            Assert.Equal(Tell(seed).Select(WithoutStrayId), Tell(seed).Select(WithoutStrayId));
         }
+
+        // Storage names such a folder by chance, and nothing follows from the name.
+        static string WithoutStrayId(string line) => Regex.Replace(line, "[0-9a-f]{32}-stray", "ID-stray");
     }
 
     [Fact]

@@ -285,7 +285,8 @@ public sealed class TieredStorage : IAsyncDisposable
             && _lostObjects.Count < LostObjectsToldMax
             && _lostObjects.TryAdd(name, true))
         {
-            Logger.LogError("The object {Name} is damaged or missing: {Problem}", name, failure.Message);
+            Logger.LogWarning(
+                "The object {Name} is missing, or was downloaded damaged: {Problem}", name, failure.Message);
         }
     }
 
