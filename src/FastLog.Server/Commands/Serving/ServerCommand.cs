@@ -55,6 +55,7 @@ internal static class ServerCommand
         var log = loggers.CreateLogger(NodeHost.LoggerName);
         using var stop = new StopSignal();
         using var hangup = new HangupSignal(stop);
+        using var freedMemory = new FreedMemory();
         var systemd = new SystemdNotifier(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), log);
         try
         {
