@@ -2,6 +2,7 @@ using System.CommandLine;
 using FastLog.Load.Commands;
 using FastLog.Load.Results;
 using FastLog.LoadGen.Suite.Judging;
+using FastLog.LoadGen.Suite.Limits;
 using FastLog.LoadGen.Suite.Reports;
 using FastLog.LoadGen.Suite.Runs;
 using FastLog.LoadGen.Suite.Scenarios;
@@ -44,6 +45,24 @@ public sealed class ReplayTableTests
             GeneratorCpuSeconds = loadCpuSeconds,
         });
         Assert.Equal(limit, VersusRows.GoalOf(Judged("replay-64p-16k", own).Versus.Single())[^1]);
+    }
+
+    [Theory]
+    [InlineData(1, 4096)]
+    [InlineData(308_000, 155_648)]
+    [InlineData(40_000_000, 8 << 20)]
+    public void A_bare_commit_is_half_of_what_is_in_flight(int inFlightBytes, int commitBytes) =>
+        Assert.Equal(commitBytes, CommitProbe.CommitBytesOf(inFlightBytes));
+
+    [Fact]
+    public void Bare_commits_are_shown_and_decide_nothing()
+    {
+        var report = Judged("replay-1p-16k", Replayed(Own, 100));
+        report = report with { Results = [report.Results[0] with { BareCommits = new(155_648, 125) }] };
+        Assert.Equal(
+            "neither: disk at 60 %, cores at 30 %; "
+                + "the disk wrote 96 % of the 125 MB/s that it takes in bare commits of 156 KB",
+            VersusRows.GoalOf(report.Versus.Single())[^1]);
     }
 
     [Fact]

@@ -7,6 +7,9 @@ namespace FastLog.StorageBench.Disk;
 internal sealed partial class RawFile : IDisposable
 {
     private const int SetFlags = 4;
+    private const int KeepSize = 1;
+    private const int UseHugePages = 14;
+    private const int HugePageBytes = 2 << 20;
 
     private static readonly int Direct =
         RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x10000 : 0x4000;
@@ -26,6 +29,20 @@ internal sealed partial class RawFile : IDisposable
             Sync();
         }
     }
+
+    /// <summary>Memory for direct writes. A virtual disk takes it faster than ordinary pages.</summary>
+    public static Memory<byte> HugePages(int sizeInBytes)
+    {
+        int pagesBytes = (sizeInBytes + HugePageBytes - 1) / HugePageBytes * HugePageBytes;
+        byte[] memory = GC.AllocateUninitializedArray<byte>(pagesBytes + HugePageBytes, pinned: true);
+        nint address = Marshal.UnsafeAddrOfPinnedArrayElement(memory, 0);
+        int start = (int)(-address & (HugePageBytes - 1));
+        _ = Advise(address + start, pagesBytes, UseHugePages);
+        return memory.AsMemory(start, sizeInBytes);
+    }
+
+    /// <summary>Reserves blocks up to a length without writing them. False where the file system refuses.</summary>
+    public bool TryReserve(long length) => Allocate(_handle, KeepSize, 0, length) == 0;
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -53,6 +70,12 @@ internal sealed partial class RawFile : IDisposable
 
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(SafeFileHandle file, int command, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fallocate")]
+    private static partial int Allocate(SafeFileHandle file, int mode, long position, long length);
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    private static partial int Advise(nint address, nint length, int advice);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int SyncData(SafeFileHandle file);

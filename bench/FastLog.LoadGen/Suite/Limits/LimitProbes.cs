@@ -33,6 +33,18 @@ internal sealed class LimitProbes(string folder, Action settle, TimeSpan time, i
         };
     }
 
+    /// <summary>The median, as of the runs that are held against it.</summary>
+    public CommitRate MeasureCommits(double inFlightBytes)
+    {
+        int commitBytes = CommitProbe.CommitBytesOf(inFlightBytes);
+        IEnumerable<double> tries = Enumerable.Range(0, TriesCount).Select(_ =>
+        {
+            settle();
+            return CommitProbe.Run(folder, commitBytes, time);
+        });
+        return new CommitRate(commitBytes, tries.Order().ElementAt(TriesCount / 2));
+    }
+
     private ProbeFigures BestDisk(int writeBytes, int? writesPerSync) => Best(() =>
     {
         // Before each try, since each deletes its file.

@@ -52,6 +52,9 @@ internal static class ReportTexts
           second half of their time. `of disk` is what was acknowledged, times the replicas, as a share of that rate.
         - The disk is at its limit when it wrote 90 % of its sustained rate, and the cores when they were 90 % busy. A
           disk that is always busy with one small request is not at its limit.
+        - A load that waits for its responses bounds the size of a commit, and a disk takes less in small commits. Where
+          neither is at its limit, the table says what a bare loop gets in commits of half of what the load has in
+          flight: direct writes into one file, each with a sync, measured right after the load.
         - A goal of `speed` or `CPU` is a ratio to the peer named kafka. Without that peer it is not measured.
         """;
 }

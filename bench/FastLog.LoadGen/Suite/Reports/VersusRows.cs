@@ -112,7 +112,14 @@ internal static class VersusRows
         Saturated.Disk => "disk",
         Saturated.Cores => "cores",
         Saturated.Neither => $"neither: disk at {TableRows.Percent(verdict.Capacity.DeviceShare(verdict.Own!))}, "
-            + $"cores at {TableRows.Percent(verdict.Capacity.CoresShare(verdict.Own!))}",
+            + $"cores at {TableRows.Percent(verdict.Capacity.CoresShare(verdict.Own!))}{BareCommits(verdict)}",
         _ => "disk and cores",
     };
+
+    private static string BareCommits(VersusVerdict verdict) => verdict.Result.BareCommits is { } bare
+        ? "; the disk wrote "
+            + TableRows.Percent(verdict.Own!.Median(DeviceMegabytesPerSecond) / bare.MegabytesPerSecond)
+            + $" of the {bare.MegabytesPerSecond:N0} MB/s that it takes "
+            + $"in bare commits of {bare.CommitBytes / 1e3:N0} KB"
+        : "";
 }

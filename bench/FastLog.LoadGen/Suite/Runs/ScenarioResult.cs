@@ -14,6 +14,9 @@ internal sealed record ScenarioResult
     /// <summary>What the machine can do of it; null where that makes no sense.</summary>
     public LimitFigures? Limits { get; init; }
 
+    /// <summary>What the disk takes in commits of half of what a replay has in flight; null without syncs.</summary>
+    public CommitRate? BareCommits { get; init; }
+
     /// <summary>Why there are no figures, or not all.</summary>
     public string? Failure { get; init; }
 

@@ -86,6 +86,7 @@ internal sealed class ScenarioRunner(
         Dictionary<Target, string> filled = [];
         string? failure = null;
         LimitFigures? limit = null;
+        CommitRate? bareCommits = null;
         try
         {
             IReadOnlyList<Target> measured = guarded is not null ? [targets[0], guarded]
@@ -98,6 +99,13 @@ internal sealed class ScenarioRunner(
             {
                 progress.Say("limits of the machine");
                 limit = await Task.Run(() => limits.Measure(shape), cancellationToken);
+            }
+            else if (scenario.Load is { Replay: { } replay, IsReading: false, IsFsync: true }
+                && runs.Values.First()[0] is { RequestsCount: > 0 and var requestsCount } first)
+            {
+                progress.Say("bare commits of that size");
+                double inFlightBytes = first.BytesCount / requestsCount * replay.ConnectionsCount * replay.InFlightMax;
+                bareCommits = await Task.Run(() => limits.MeasureCommits(inFlightBytes), cancellationToken);
             }
         }
         catch (Exception e) when (e is SuiteException or KafkaException or ProcessGoneException or FormatException)
@@ -123,6 +131,7 @@ internal sealed class ScenarioRunner(
                 Runs = found.Value,
             })],
             Limits = limit,
+            BareCommits = bareCommits,
             Failure = failure,
         };
     }
