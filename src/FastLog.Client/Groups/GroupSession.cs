@@ -86,6 +86,9 @@ internal sealed class GroupSession : IDisposable
 
     private long NowMs => (long)_options.TimeProvider.GetElapsedTime(_startedAt).TotalMilliseconds;
 
+    /// <summary>The topics to ask metadata for; null for all.</summary>
+    private IReadOnlyCollection<string>? TopicsWanted => _pattern is null ? _membership.TopicsWanted : null;
+
     /// <summary>Changes what is read.</summary>
     /// <param name="subscription">The topics or the pattern.</param>
     /// <param name="pattern">The pattern when this side has to apply it, or null.</param>
@@ -239,7 +242,7 @@ internal sealed class GroupSession : IDisposable
                 dueMs = Math.Min(dueMs, deadlineMs);
             }
 
-            return (request, _pattern is null ? _membership.TopicsWanted : null, wantsMetadata, Math.Max(dueMs, nowMs + 1));
+            return (request, TopicsWanted, wantsMetadata, Math.Max(dueMs, nowMs + 1));
         }
     }
 
@@ -287,6 +290,13 @@ internal sealed class GroupSession : IDisposable
 
         lock (_gate)
         {
+            if (topics is not null && (TopicsWanted is not { } wanted || wanted.Except(topics).Any()))
+            {
+                // The subscription has changed meanwhile. A topic that nobody asked for would pass for one that is not
+                // there, until the metadata are old.
+                return;
+            }
+
             ClusterMetadata metadata = _cluster.Metadata;
             if (_pattern is { } pattern)
             {

@@ -95,6 +95,7 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
                 Complete(header, ApiVersions(), response);
                 break;
             case MetadataRequest metadata:
+                _cluster.OnMetadata?.Invoke(metadata);
                 Complete(header, Metadata(metadata), response);
                 break;
             case ProduceRequest produce:

@@ -52,6 +52,9 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Decides on each produce request; null for no faults. Called under <see cref="Gate"/>.</summary>
     public Func<ProduceFault>? NextFault { get; set; }
 
+    /// <summary>Sees each metadata request before it is answered. Called under <see cref="Gate"/>.</summary>
+    public Action<MetadataRequest>? OnMetadata { get; set; }
+
     public ErrorCode FaultError { get; set; } = ErrorCode.NotLeaderOrFollower;
 
     /// <summary>What InitProducerId without a transactional id is answered with.</summary>

@@ -48,7 +48,13 @@ internal sealed class Executable(string folder)
         try
         {
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-            await process.WaitForExitAsync().WaitAsync(4 * Wait.Limit);
+            var exit = process.WaitForExitAsync();
+            if (await Task.WhenAny(exit, Task.Delay(4 * Wait.Limit)) != exit)
+            {
+                process.Kill(entireProcessTree: true);
+                Assert.Fail($"{line} did not end: {await output}{await errors}");
+            }
+
             return (process.ExitCode, await output, await errors);
         }
         finally
