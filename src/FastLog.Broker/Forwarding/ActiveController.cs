@@ -19,8 +19,13 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
     // Who gives a controller no time wants not to wait for what the change leads to; the change itself is wanted.
     private const int TimeoutMsMin = 1_000;
 
-    // The metadata follows within milliseconds; a broker that is cut off from it answers all the same.
-    private static readonly TimeSpan NewsMax = TimeSpan.FromSeconds(1);
+    // The metadata follows within milliseconds, unless the controller is lost just after it has answered: then it comes
+    // from the next one. A broker that is cut off from it answers all the same.
+    private const int NewsMsMin = 1_000;
+    private const int NewsMsMax = 15_000;
+
+    /// <summary>Times the wait for metadata.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>What this broker tells clients of; null where nobody asks for it.</summary>
     public MetadataPublisher? Metadata { get; init; }
@@ -46,13 +51,17 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
             }
         }
 
+        var askedAt = Time.GetTimestamp();
         var forwarded = await ForwardAsync(context, request).ConfigureAwait(false);
         if (request is CreateTopicsRequest { ValidateOnly: false } && forwarded is CreateTopicsResponse created)
         {
-            // Clients look at once for what they have made, and on this broker.
+            // Clients look at once for what they have made, and on this broker. A quarter of their time is kept for the
+            // answer: who gets none takes the creation for failed.
             var made = created.Topics.Where(topic => topic.ErrorCode == ErrorCode.None).ToList();
-            await WhenKnownAsync(image => made.TrueForAll(topic => image.FindTopic(topic.Name) is not null))
-                .ConfigureAwait(false);
+            var leftMs = (request.TimeoutMs * 0.75) - Time.GetElapsedTime(askedAt).TotalMilliseconds;
+            await WhenKnownAsync(
+                image => made.TrueForAll(topic => image.FindTopic(topic.Name) is not null),
+                Math.Clamp(leftMs, NewsMsMin, NewsMsMax)).ConfigureAwait(false);
         }
 
         return forwarded;
@@ -60,15 +69,17 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
 
     /// <summary>Completes when this broker's metadata shows what the controller has done, or has had its time.
     /// </summary>
-    public async Task WhenKnownAsync(Func<MetadataImage, bool> isShownBy)
+    public Task WhenKnownAsync(Func<MetadataImage, bool> isShownBy) => WhenKnownAsync(isShownBy, NewsMsMin);
+
+    private async Task WhenKnownAsync(Func<MetadataImage, bool> isShownBy, double waitMsMax)
     {
         if (Metadata is not { } metadata)
         {
             return;
         }
 
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        end.CancelAfter(NewsMax);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(waitMsMax), Time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         await metadata.WhenAsync(isShownBy, end.Token).ConfigureAwait(false);
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using FastLog.Broker.Authorization;
 using FastLog.Broker.Configs;
 using FastLog.Broker.Forwarding;
 using FastLog.Broker.Loggers;
@@ -108,6 +109,42 @@ public sealed class ActiveControllerTests : IAsyncLifetime
         Assert.Equal(
             ErrorCode.NotController,
             _client.Receive<DeleteTopicsResponse>(ApiKey.DeleteTopics, 6).Responses[0].ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(0, 0, 1_000)]
+    [InlineData(8_000, 0, 6_000)]
+    [InlineData(8_000, 4_000, 6_000)]
+    [InlineData(8_000, 7_000, 8_000)]
+    [InlineData(60_000, 0, 15_000)]
+    public async Task A_broker_that_does_not_know_a_new_topic_yet_answers_when_the_clients_time_runs_out(
+        int timeoutMs, int controllerMs, int answeredAfterMs)
+    {
+        var clock = new ManualClock();
+        var controller = new ActiveController(new LocalController(() => false, []), _channel, _stopping.Token)
+        {
+            Metadata = new MetadataPublisher("cluster", _ => { }),
+            Time = clock,
+        };
+        var created = new CreateTopicsResponse();
+        created.Topics.Add().Name = "t";
+        _channel.Answer = _ =>
+        {
+            clock.Advance(controllerMs);
+            return Task.FromResult<IResponse>(created);
+        };
+        // The node's own request needs no connection, and no authorizer is asked.
+        var context = RequestContext.WithoutConnection(
+            new RequestHeader(ApiKey.CreateTopics, 7, 1, "client"),
+            KafkaPrincipal.Anonymous,
+            access: new AccessControl(ApiRights.OfControllers, null!));
+
+        var answer = controller.AskAsync(context.OfThisNode(), new CreateTopicsRequest { TimeoutMs = timeoutMs });
+
+        Assert.False(answer.IsCompleted);
+        Assert.True(clock.RunNext(ManualClock.StartMs + 60_000));
+        Assert.Equal(answeredAfterMs, clock.NowMs - ManualClock.StartMs);
+        Assert.Same(created, await answer);
     }
 
     [Fact]
