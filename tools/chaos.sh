@@ -27,7 +27,7 @@ while [[ ${1:-} == -* ]]; do
 done
 
 export FASTLOG_CHAOS_MINUTES="${1:-10}" FASTLOG_CHAOS_FAULTS="${3:-}" FASTLOG_CLUSTER_LINES
-if [ -n "${2:-}" ]; then export FASTLOG_TEST_SEED="$2"; fi
+export FASTLOG_TEST_SEED="${2:-${FASTLOG_TEST_SEED:-new}}"
 FASTLOG_CLUSTER_LINES=$(mktemp)
 trap 'kill "$tail_pid" 2>/dev/null; rm -f "$FASTLOG_CLUSTER_LINES"' EXIT
 

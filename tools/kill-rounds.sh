@@ -9,7 +9,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 
 export FASTLOG_KILL_ROUNDS="${1:-1000}" FASTLOG_KILL_LINES
-if [ "$#" -gt 1 ]; then export FASTLOG_TEST_SEED="$2"; fi
+export FASTLOG_TEST_SEED="${2:-${FASTLOG_TEST_SEED:-new}}"
 FASTLOG_KILL_LINES=$(mktemp)
 trap 'kill "$tail_pid" 2>/dev/null; rm -f "$FASTLOG_KILL_LINES"' EXIT
 

@@ -16,7 +16,7 @@ public sealed class RandomPropertiesTests
     [Fact]
     public void Random_files_start_a_broker_or_are_refused_in_one_line()
     {
-        int seed = Random.Shared.Next();
+        int seed = TestSeed.Value;
         var random = new Random(seed);
         int started = 0;
         for (int i = 0; i < Files; i++)
@@ -47,7 +47,7 @@ public sealed class RandomPropertiesTests
     [Fact]
     public void Random_values_of_a_topic_are_allowed_exactly_when_they_can_be_used()
     {
-        int seed = Random.Shared.Next();
+        int seed = TestSeed.Value;
         var random = new Random(seed);
         for (int i = 0; i < Files; i++)
         {

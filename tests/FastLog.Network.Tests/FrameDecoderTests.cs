@@ -26,7 +26,7 @@ public sealed class FrameDecoderTests
                 }
 
                 return buffer.IsEmpty;
-            }).QuickCheckThrowOnFailure();
+            }).CheckSeeded();
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Text;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace FastLog.Records.Tests;
@@ -43,7 +42,7 @@ public class Crc32CTests
 
     [Fact]
     public void Any_bytes_agree_with_the_bitwise_definition() =>
-        Prop.ForAll((byte[] bytes) => Crc32C.Compute(bytes) == ~Bitwise(~0u, bytes)).QuickCheckThrowOnFailure();
+        Prop.ForAll((byte[] bytes) => Crc32C.Compute(bytes) == ~Bitwise(~0u, bytes)).CheckSeeded();
 
     [Fact]
     public void Appending_parts_gives_the_checksum_of_the_whole() =>

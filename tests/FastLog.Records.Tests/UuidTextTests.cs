@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace FastLog.Records.Tests;
@@ -26,7 +25,7 @@ public class UuidTextTests
     [Fact]
     public void Any_uuid_comes_back() =>
         Prop.ForAll((Guid uuid) => UuidText.Parse(UuidText.Format(uuid)) == uuid && UuidText.Format(uuid).Length == UuidText.LengthChars)
-            .QuickCheckThrowOnFailure();
+            .CheckSeeded();
 
     [Theory]
     [InlineData(null)]

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace FastLog.Records.Tests;
@@ -30,7 +29,8 @@ public class VarintTests
     }
 
     [Fact]
-    public void Ints_come_back() => Prop.ForAll((int raw, byte shift) => IntComesBack(raw >> (shift % 32))).QuickCheckThrowOnFailure();
+    public void Ints_come_back() =>
+        Prop.ForAll((int raw, byte shift) => IntComesBack(raw >> (shift % 32))).CheckSeeded();
 
     [Fact]
     public void Longs_come_back() =>

@@ -30,7 +30,7 @@ public class ProducerFaultTests(ITestOutputHelper output)
     [Fact]
     public async Task Random_faults_lose_nothing_and_double_nothing()
     {
-        int seed = Environment.TickCount;
+        int seed = TestSeed.Value;
         output.WriteLine($"seed {seed}");
         for (int round = 0; round < 8; round++)
         {

@@ -22,7 +22,7 @@ public sealed class HistogramStateTests : IDisposable
     [Fact]
     public void Every_value_is_counted_once_in_the_first_bucket_whose_bound_it_does_not_exceed()
     {
-        int seed = Random.Shared.Next();
+        int seed = TestSeed.Value;
         var random = new Random(seed);
         using var collector = new MetricsCollector(_scope, new RecordingLogger());
         double[] values = [.. Enumerable.Range(0, 2_000).Select(_ => random.Next(4) == 0

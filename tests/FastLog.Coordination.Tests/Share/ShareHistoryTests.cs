@@ -7,7 +7,7 @@ public sealed class ShareHistoryTests
     [Trait("Speed", "Slow")]
     public void Every_record_is_delivered_until_it_is_finished_and_to_one_worker_at_a_time()
     {
-        foreach (var seed in Enumerable.Range(Setting("FASTLOG_FUZZ_SEED", 1), Setting("FASTLOG_FUZZ_OPERATIONS", 300)))
+        foreach (var seed in Enumerable.Range(TestSeed.Value, Setting("FASTLOG_FUZZ_OPERATIONS", 300)))
         {
             var failure = new ShareHistory(seed, ShareMistake.None).Run();
             Assert.True(failure is null, $"seed {seed}: {failure}");

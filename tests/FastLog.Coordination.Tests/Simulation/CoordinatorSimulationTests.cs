@@ -20,7 +20,7 @@ public sealed class CoordinatorSimulationTests(ITestOutputHelper output)
     internal void Groups_keep_their_promises_and_become_complete(int histories, SimulatedGroup.GroupKind kind)
     {
         histories = Setting("FASTLOG_FUZZ_OPERATIONS", histories);
-        var firstSeed = Setting("FASTLOG_FUZZ_SEED", Environment.TickCount);
+        var firstSeed = TestSeed.Value;
         output.WriteLine($"seeds {firstSeed} to {firstSeed + histories - 1}");
         for (var seed = firstSeed; seed < firstSeed + histories; seed++)
         {

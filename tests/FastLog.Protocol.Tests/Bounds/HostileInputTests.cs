@@ -15,7 +15,7 @@ public sealed class HostileInputTests
     /// <summary>What a message, its empty lists and a thrown exception cost whatever the input.</summary>
     private const long AllocatedBaseMax = 64 * 1024;
 
-    private static readonly int Seed = Environment.TickCount;
+    private static readonly int Seed = TestSeed.Value;
 
     private static readonly byte[][] Numbers =
     [

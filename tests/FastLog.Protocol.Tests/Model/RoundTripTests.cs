@@ -7,7 +7,7 @@ public sealed class RoundTripTests
 {
     private const int MessagesPerVersion = 12;
 
-    private static readonly int Seed = Environment.TickCount;
+    private static readonly int Seed = TestSeed.Value;
 
     public static TheoryData<string> MessageNames => new(Schemas.Messages.Select(m => m.Name));
 

@@ -15,7 +15,7 @@ public sealed class CompactionModelTests(ITestOutputHelper output)
     [Fact]
     public async Task Cleaning_agrees_with_the_model()
     {
-        int first = int.TryParse(Environment.GetEnvironmentVariable("FASTLOG_FUZZ_SEED"), out int given) ? given : Environment.TickCount;
+        int first = TestSeed.Value;
         output.WriteLine($"seeds from {first}");
         long dropped = 0;
         for (int seed = first; seed < first + Histories; seed++)

@@ -316,7 +316,7 @@ public sealed class GroupCommitTests
     [Fact]
     public async Task Cuts_between_group_commits_are_never_undone_by_a_crash()
     {
-        int seed = Environment.TickCount;
+        int seed = TestSeed.Value;
         for (int round = 0; round < 40; round++)
             await CutUnderCommits(seed + round);
     }

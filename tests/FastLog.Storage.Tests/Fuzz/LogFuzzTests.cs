@@ -15,7 +15,7 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public async Task Random_histories_agree_with_the_model()
     {
         int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories;
-        int firstSeed = Setting("FASTLOG_FUZZ_SEED", Environment.TickCount);
+        int firstSeed = TestSeed.Value;
         for (int seed = firstSeed; seed < firstSeed + Histories; seed++)
             await Run(seed, operations);
     }

@@ -23,7 +23,7 @@ public sealed class LogVerifierTests(ITestOutputHelper output)
     [Fact]
     public async Task Every_flipped_bit_of_a_log_is_found()
     {
-        int seed = Random.Shared.Next();
+        int seed = TestSeed.Value;
         output.WriteLine($"seed {seed}");
         Random random = new(seed);
         LogStand stand = await VerifiedLog.WriteAsync();
@@ -51,7 +51,7 @@ public sealed class LogVerifierTests(ITestOutputHelper output)
     [InlineData(SegmentNames.Snapshot)]
     public async Task Flipped_bits_beside_the_log_are_found(string suffix)
     {
-        int seed = Random.Shared.Next();
+        int seed = TestSeed.Value;
         output.WriteLine($"seed {seed}");
         Random random = new(seed);
         LogStand stand = await VerifiedLog.WriteAsync();

@@ -33,7 +33,7 @@ public sealed class KafkaDamageTests(ITestOutputHelper output)
     [Trait("Speed", "Slow")]
     public void Every_flipped_bit_is_found(string partition, string suffix)
     {
-        int seed = Random.Shared.Next();
+        int seed = TestSeed.Value;
         output.WriteLine($"seed {seed}");
         Random random = new(seed);
         using KafkaDataDirectory data = new("clean");

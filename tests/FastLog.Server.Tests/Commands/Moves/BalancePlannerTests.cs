@@ -1,6 +1,5 @@
 using FastLog.Client;
 using FastLog.Operations.Moves;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace FastLog.Server.Tests.Commands.Moves;
@@ -12,7 +11,7 @@ public class BalancePlannerTests
     {
         var layout = new RandomLayout(seed, racksMax: 3, sizeMax: 1000);
         return layout.IsSound(BalancePlanner.Plan(layout.Brokers, layout.Partitions, unevenBytesMin: 10));
-    }).QuickCheckThrowOnFailure();
+    }).CheckSeeded();
 
     [Fact]
     public void Replicas_and_leaders_become_even_by_the_fewest_copies() => Prop.ForAll((int seed) =>
@@ -21,7 +20,7 @@ public class BalancePlannerTests
         var planned = BalancePlanner.Plan(layout.Brokers, layout.Partitions);
         var leaders = layout.Counts(planned, areLeaders: true);
         return IsEven(layout.Counts(planned)) && IsEven(leaders) && layout.CopiesCount(planned) == CopiesMin(layout);
-    }).QuickCheckThrowOnFailure();
+    }).CheckSeeded();
 
     [Fact]
     public void Partitions_are_spread_over_as_many_racks_as_there_are() => Prop.ForAll((int seed) =>
@@ -30,7 +29,7 @@ public class BalancePlannerTests
         var racksCount = layout.Brokers.Select(broker => broker.Rack).Distinct().Count();
         return BalancePlanner.Plan(layout.Brokers, layout.Partitions, unevenBytesMin: 10)
             .All(partition => layout.RacksCount(partition) == Math.Min(layout.ReplicasCount, racksCount));
-    }).QuickCheckThrowOnFailure();
+    }).CheckSeeded();
 
     [Fact]
     public void A_second_plan_has_nothing_to_do() => Prop.ForAll((int seed) =>
@@ -38,7 +37,7 @@ public class BalancePlannerTests
         var layout = new RandomLayout(seed, racksMax: 3, sizeMax: 1000);
         var planned = BalancePlanner.Plan(layout.Brokers, layout.Partitions, unevenBytesMin: 10);
         return planned.SequenceEqual(BalancePlanner.Plan(layout.Brokers, planned, unevenBytesMin: 10));
-    }).QuickCheckThrowOnFailure();
+    }).CheckSeeded();
 
     [Fact]
     public void A_large_partition_changes_places_with_a_small_one()

@@ -1,5 +1,4 @@
 using FastLog.Operations.Moves;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace FastLog.Server.Tests.Commands.Moves;
@@ -17,7 +16,7 @@ public class DrainPlannerTests
                 ? !pair.First.Replicas.Contains(1)
                     && pair.First.Replicas.Except(pair.Second.Replicas).Count() == 1
                 : pair.First.Replicas.SequenceEqual(pair.Second.Replicas));
-    }).QuickCheckThrowOnFailure();
+    }).CheckSeeded();
 
     [Fact]
     public void No_other_broker_would_keep_a_partition_on_more_racks() => Prop.ForAll((int seed) =>
@@ -32,7 +31,7 @@ public class DrainPlannerTests
                     .Where(broker => broker.Id != 1 && !staying.Contains(broker.Id))
                     .Max(broker => layout.RacksCount(pair.Second with { Replicas = [.. staying, broker.Id] }));
             });
-    }).QuickCheckThrowOnFailure();
+    }).CheckSeeded();
 
     [Fact]
     public void What_a_broker_led_is_led_by_all_others()
