@@ -9,6 +9,7 @@
 #   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
+#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, and scrubbing
 #
 # --help says all, --list the scenarios, those of a cluster with --cluster.
 #
@@ -27,8 +28,8 @@ case " $* " in
 esac
 
 command=suite
-if [ "${1:-}" = --tiered ]; then
-  command=tiered
+if [ "${1:-}" = --tiered ] || [ "${1:-}" = --effects ]; then
+  command=${1#--}
   shift
 fi
 

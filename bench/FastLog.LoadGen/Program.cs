@@ -1,13 +1,14 @@
 using System.CommandLine;
 using FastLog.Load.Commands;
 using FastLog.LoadGen.Clients;
+using FastLog.LoadGen.Effects;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite;
 using FastLog.LoadGen.Tiered;
 
 var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.")
 {
-    SuiteCommand.Create(), TieredCommand.Create(),
+    SuiteCommand.Create(), TieredCommand.Create(), EffectsCommand.Create(),
 };
 foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()).Append(ClientsCommand.Create()))
 {

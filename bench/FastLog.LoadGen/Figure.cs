@@ -1,7 +1,7 @@
 using System.Globalization;
 using FastLog.LoadGen.Suite.Runs;
 
-namespace FastLog.LoadGen.Tiered;
+namespace FastLog.LoadGen;
 
 /// <summary>The values of one figure over several runs.</summary>
 internal sealed class Figure
@@ -9,6 +9,14 @@ internal sealed class Figure
     private readonly List<double> _values = [];
 
     public double Median => Medians.Of(_values) ?? double.NaN;
+
+    /// <summary>One value of each run.</summary>
+    public static Figure Of<T>(IEnumerable<T> runs, Func<T, double> value)
+    {
+        var figure = new Figure();
+        figure._values.AddRange(runs.Select(value));
+        return figure;
+    }
 
     /// <summary>Prints a line of the table.</summary>
     public static void Print(string what, string measured, string goal = "") =>
