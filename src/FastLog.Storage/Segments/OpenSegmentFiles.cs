@@ -22,6 +22,9 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
     // So much of what is open comes on top before the next look.
     private const int LookAgainShare = 8;
 
+    // For so many unsynced files that the hand has passed, one file comes on top before the next look.
+    private const int PassedPerOpenMax = 32;
+
     // The bound is half of what the process may open, so this leaves a quarter to connections and to the runtime.
     private readonly long _unsyncedMax = filesMax + Math.Max(filesMax / 2L, ExcessMin);
     private readonly Lock _lock = new();
@@ -104,17 +107,21 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
             TryKeepBound();
     }
 
-    // A look at all of them that finds nothing to close is not repeated for each file that is opened.
+    // A look at all of them that finds nothing to close is not repeated for each file that is opened. Nor is one
+    // that finds the few synced files among thousands: every open would cost as much as there are partitions.
     private bool TryKeepBound()
     {
-        CloseUntil(filesMax);
+        int unsyncedCount = CloseUntil(filesMax);
         bool isKept = _count <= filesMax;
-        _lookAgainCount = isKept ? 0 : _count + _count / LookAgainShare;
+        _lookAgainCount = _count + (isKept ? unsyncedCount / PassedPerOpenMax : _count / LookAgainShare);
         return isKept;
     }
 
-    private void CloseUntil(int countMax)
+    /// <returns>How many unsynced files the hand has passed.</returns>
+    private int CloseUntil(int countMax)
     {
+        int unsyncedCount = 0;
+
         // Two rounds: the first may do no more than forget who was used.
         for (int steps = _segments.Count * 2; steps > 0 && _count > countMax && _segments.Count > 0; steps--)
         {
@@ -122,10 +129,16 @@ internal sealed class OpenSegmentFiles(int filesMax, Action onCrowded, Action<Di
                 _hand = 0;
             SegmentFile segment = _segments[_hand];
             if (segment.TryCloseIdle(evenIfJustUsed: false))
+            {
                 Forget(segment);
-            else
-                _hand++;
+                continue;
+            }
+
+            unsyncedCount += segment.IsDirty ? 1 : 0;
+            _hand++;
         }
+
+        return unsyncedCount;
     }
 
     private void SyncAndCloseUntil(int countMax, int stepsMax)

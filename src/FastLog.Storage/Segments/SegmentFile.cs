@@ -54,6 +54,9 @@ public sealed class SegmentFile : IDisposable
 
     internal bool IsOpen => _log.IsOpen;
 
+    /// <summary>The log file has bytes that are not synced in it.</summary>
+    internal bool IsDirty => _records.IsDirty;
+
     /// <summary>The log has let go of it: a file that is not open will not be opened any more, its name may be another's.</summary>
     internal bool IsRetired => Volatile.Read(ref _isRetired);
 

@@ -168,6 +168,43 @@ public sealed class OpenFilesTests
     }
 
     [Fact]
+    public async Task Where_nearly_all_files_are_unsynced_a_search_for_the_others_serves_several_opens()
+    {
+        const int FilesMax = 200;
+        LogStand stand = new(logs: 300);
+        await stand.Directory.DisposeAsync();
+        stand.OpenFilesMax = FilesMax;
+        stand.Start();
+        Append(stand.Logs);
+        stand.Directory.RunCatchUp();
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Directory.CloseIdleFiles();
+        stand.Directory.CloseIdleFiles();
+        Append(stand.Logs.TakeWhile(_ => stand.Directory.OpenFilesCount < FilesMax - 4));
+
+        var openMax = stand.Logs[^100..].Max(log =>
+        {
+            Assert.Single(LogStand.ReadAll(log));
+            return stand.Directory.OpenFilesCount;
+        });
+
+        Assert.InRange(openMax, FilesMax + 1, FilesMax + (FilesMax / 16));
+        stand.Directory.CheckpointRecoveryPoints();
+        Assert.InRange(stand.Directory.OpenFilesCount, 0, FilesMax);
+
+        void Append(IEnumerable<PartitionLog> logs)
+        {
+            foreach (var log in logs)
+            {
+                var appended = log.Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, 0);
+                Assert.Equal(AppendError.None, appended.Error);
+            }
+
+            stand.Flush();
+        }
+    }
+
+    [Fact]
     public async Task Writers_that_outrun_the_syncs_leave_descriptors_to_others()
     {
         LogStand stand = new(logs: 300);
