@@ -169,7 +169,7 @@ internal sealed class ProduceOperation(
 
     private void Answer()
     {
-        if (wheel.Cancel(this))
+        if (_hasDeadline && wheel.Cancel(this))
         {
             Release();
         }

@@ -26,6 +26,9 @@ internal sealed class FetchSession(int id, bool usesTopicIds, bool privileged)
     /// <summary>When the session was last used, milliseconds of the cache's clock.</summary>
     public long LastUsedMs { get; set; }
 
+    /// <summary>Higher for a later session: of two that were used last at the same time, the older one goes.</summary>
+    public long Number { get; init; }
+
     /// <summary>Partitions that the cache counts for the session; guarded by the cache.</summary>
     public int CountedPartitions { get; set; }
 

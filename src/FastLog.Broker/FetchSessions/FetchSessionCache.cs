@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 
 namespace FastLog.Broker.FetchSessions;
@@ -22,9 +23,12 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     internal const int PartitionsMax = 262_144;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<int, FetchSession> _sessions = [];
+
+    // Changed under the lock. A fetch that goes on with the same partitions does not take it.
+    private readonly ConcurrentDictionary<int, FetchSession> _sessions = [];
     private readonly long _start = time.GetTimestamp();
     private int _partitionsCount;
+    private long _lastNumber;
 
     /// <summary>Sessions that exist at present.</summary>
     public int Count
@@ -55,8 +59,12 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
                 id = RandomNumberGenerator.GetInt32(1, int.MaxValue);
             }
             while (_sessions.ContainsKey(id));
-            var session = new FetchSession(id, usesTopicIds, privileged) { LastUsedMs = NowMs() };
-            _sessions.Add(id, session);
+            var session = new FetchSession(id, usesTopicIds, privileged)
+            {
+                LastUsedMs = NowMs(),
+                Number = ++_lastNumber,
+            };
+            _sessions[id] = session;
             return session;
         }
     }
@@ -64,15 +72,12 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     /// <summary>The session of that id, touched; null when there is none.</summary>
     internal FetchSession? Find(int id)
     {
-        lock (_lock)
+        if (_sessions.TryGetValue(id, out var session))
         {
-            if (_sessions.TryGetValue(id, out var session))
-            {
-                session.LastUsedMs = NowMs();
-            }
-
-            return session;
+            session.LastUsedMs = NowMs();
         }
+
+        return session;
     }
 
     /// <summary>Ends a session; unknown ids are ignored.</summary>
@@ -90,6 +95,11 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     /// </summary>
     internal bool TryResize(FetchSession session)
     {
+        if (session.Count == session.CountedPartitions)
+        {
+            return true;
+        }
+
         lock (_lock)
         {
             if (!_sessions.ContainsKey(session.Id))
@@ -106,7 +116,7 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
 
     private bool TryRemove(int id)
     {
-        if (!_sessions.Remove(id, out var session))
+        if (!_sessions.TryRemove(id, out var session))
         {
             return false;
         }
@@ -118,7 +128,7 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     private void RemoveIdle(long idleMsMax)
     {
         var nowMs = NowMs();
-        foreach (var session in _sessions.Values)
+        foreach (var (_, session) in _sessions)
         {
             if (nowMs - session.LastUsedMs > idleMsMax)
             {
@@ -131,16 +141,18 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
     {
         FetchSession? victim = null;
         var nowMs = NowMs();
-        foreach (var session in _sessions.Values)
+        foreach (var (_, session) in _sessions)
         {
             var evictable = nowMs - session.LastUsedMs > EvictableAfterMs || (privileged && !session.Privileged);
-            if (evictable && (victim is null || session.LastUsedMs < victim.LastUsedMs))
+            if (evictable && (victim is null || AgeOf(session).CompareTo(AgeOf(victim)) < 0))
             {
                 victim = session;
             }
         }
 
         return victim is not null && TryRemove(victim.Id);
+
+        static (long, long) AgeOf(FetchSession session) => (session.LastUsedMs, session.Number);
     }
 
     private long NowMs() => (long)time.GetElapsedTime(_start).TotalMilliseconds;

@@ -5,24 +5,32 @@ namespace FastLog.WebConsole.Collecting;
 
 /// <summary>
 /// A histogram's buckets: fixed from the start, so that a recording is a walk over a few bounds and two interlocked
-/// operations. 7 to 9 ns on a 2-core machine (AMD EPYC) from the instrument on; nothing is allocated.
+/// operations. Every request records several times, so each core has a row of its own, and a scrape adds them up.
+/// Only the first recording allocates.
 /// </summary>
 internal sealed class HistogramState : InstrumentState
 {
+    // Keeps two rows out of one cache line.
+    private const int GapCells = 8;
+
+    private static readonly int RowsCount = Math.Min(Environment.ProcessorCount, 64);
+
     // For instruments that say nothing about their buckets.
     private static readonly double[] DefaultBounds =
         [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000];
 
     private readonly double[] _bounds;
-    private readonly long[] _counts;
+    private readonly int _rowCells;
     private readonly string _labels;
-    private double _sum;
+
+    // A row has the bits of the sum, and then the count of each bucket.
+    private long[]? _cells;
 
     public HistogramState(Instrument instrument)
         : base(instrument)
     {
         _bounds = BoundsOf(instrument);
-        _counts = new long[_bounds.Length + 1];
+        _rowCells = 1 + _bounds.Length + 1 + GapCells;
         _labels = PrometheusNames.Labels(InstrumentTags);
     }
 
@@ -35,22 +43,33 @@ internal sealed class HistogramState : InstrumentState
             bucket++;
         }
 
-        Interlocked.Increment(ref _counts[bucket]);
-        double seen = Volatile.Read(ref _sum);
-        while (Interlocked.CompareExchange(ref _sum, seen + value, seen) is var found && !found.Equals(seen))
+        long[] cells = Volatile.Read(ref _cells)
+            ?? Interlocked.CompareExchange(ref _cells, new long[RowsCount * _rowCells], null)
+            ?? _cells!;
+        int row = Thread.GetCurrentProcessorId() % RowsCount * _rowCells;
+        Interlocked.Increment(ref cells[row + 1 + bucket]);
+        long seen, sum;
+        do
         {
-            seen = found;
+            seen = Volatile.Read(ref cells[row]);
+            sum = BitConverter.DoubleToInt64Bits(BitConverter.Int64BitsToDouble(seen) + value);
         }
+        while (Interlocked.CompareExchange(ref cells[row], sum, seen) != seen);
     }
 
     /// <summary>Adds the one series; none while nothing was recorded, so that APIs that nobody uses take no room.</summary>
     public override void AddTo(List<MetricSeries> series)
     {
-        double sum = Volatile.Read(ref _sum);
-        var counts = new long[_counts.Length];
-        for (int i = 0; i < counts.Length; i++)
+        long[] cells = Volatile.Read(ref _cells) ?? [];
+        double sum = 0;
+        var counts = new long[_bounds.Length + 1];
+        for (int row = 0; row < cells.Length; row += _rowCells)
         {
-            counts[i] = Volatile.Read(ref _counts[i]);
+            sum += BitConverter.Int64BitsToDouble(Volatile.Read(ref cells[row]));
+            for (int i = 0; i < counts.Length; i++)
+            {
+                counts[i] += Volatile.Read(ref cells[row + 1 + i]);
+            }
         }
 
         if (Array.Exists(counts, count => count > 0))
