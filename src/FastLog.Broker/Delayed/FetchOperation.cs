@@ -13,7 +13,8 @@ namespace FastLog.Broker.Delayed;
 /// </summary>
 /// <remarks>
 /// One thread at a time runs the operation. Wake-ups (a partition's flusher thread, the wheel) only mark it and, when
-/// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch.
+/// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. Records that may come from the
+/// disk are read by <see cref="DiskReaders"/>.
 /// </remarks>
 internal sealed class FetchOperation(
     OperationPool<FetchOperation> pool, TimerWheel wheel, ReplicaRegistry replicas, FetchResponses responses)
@@ -39,6 +40,7 @@ internal sealed class FetchOperation(
     private bool _expired;
     private bool _timed;
     private long _waitLeftMs;
+    private Action? _readFromDisk;
 
     /// <summary>What is read; the handler fills in the targets before <see cref="Start"/>.</summary>
     public FetchReads Reads => _reads;
@@ -68,14 +70,14 @@ internal sealed class FetchOperation(
             _reads.TellLeaders(replicas, _limits);
         }
 
-        Run();
+        Run(mayWaitForDisk: false);
     }
 
     void IThreadPoolWorkItem.Execute()
     {
         using var answer = FollowUp.Offer();
         StopWaiting();
-        Run();
+        Run(mayWaitForDisk: false);
     }
 
     void IOffsetWaiter.OnOffsetReached(Partition partition) => Wake(expired: false);
@@ -107,12 +109,18 @@ internal sealed class FetchOperation(
         pool.Return(this);
     }
 
-    private void Run()
+    private void ReadFromDisk()
+    {
+        using var answer = FollowUp.Offer();
+        Run(mayWaitForDisk: true);
+    }
+
+    private void Run(bool mayWaitForDisk)
     {
 #pragma warning disable CA1031 // Whatever a fetch meets ends its own connection, not the thread that many share.
         try
         {
-            if (!ReadOrWait())
+            if (!ReadOrWait(mayWaitForDisk))
             {
                 return;
             }
@@ -131,7 +139,7 @@ internal sealed class FetchOperation(
 
     /// <summary>True: there is something to answer. False: the operation waits, and belongs to whoever wakes
     /// it.</summary>
-    private bool ReadOrWait()
+    private bool ReadOrWait(bool mayWaitForDisk)
     {
         while (true)
         {
@@ -142,7 +150,15 @@ internal sealed class FetchOperation(
                 final = _expired;
             }
 
-            var satisfied = _reads.ReadAll(replicas, _limits);
+            var satisfied = _reads.ReadAll(replicas, _limits, mayWaitForDisk);
+            if (_reads.NeedsDisk)
+            {
+                _reads.ReleaseLeases();
+                _context.Response.MarkWaiting();
+                DiskReaders.Queue(_readFromDisk ??= ReadFromDisk);
+                return false;
+            }
+
             if (satisfied || final)
             {
                 return true;

@@ -22,6 +22,9 @@ internal sealed class FetchReads
     /// <summary>All partitions in serving order.</summary>
     public ReadOnlySpan<PartitionRead> All => _reads.AsSpan(0, _count);
 
+    /// <summary>The last <see cref="ReadAll"/> ended early, since it was not to wait for the disk.</summary>
+    public bool NeedsDisk { get; private set; }
+
     /// <summary>How many bytes of records were read.</summary>
     public long RecordsBytes
     {
@@ -126,8 +129,12 @@ internal sealed class FetchReads
     /// client must hear at once (an error, a diverging epoch), or nothing to wait for, or more records than one read
     /// gives, since it ends with its segment: more would come to no fetch that waited.
     /// </summary>
-    public bool ReadAll(ReplicaRegistry replicas, in FetchLimits limits)
+    /// <param name="replicas">Where the partitions are.</param>
+    /// <param name="limits">Those of the fetch.</param>
+    /// <param name="mayWaitForDisk">Without it, reading ends where it would: see <see cref="NeedsDisk"/>.</param>
+    public bool ReadAll(ReplicaRegistry replicas, in FetchLimits limits, bool mayWaitForDisk = true)
     {
+        NeedsDisk = false;
         var bytes = 0L;
         var urgent = _count == 0;
         for (var i = 0; i < _count; i++)
@@ -136,7 +143,16 @@ internal sealed class FetchReads
             Locate(ref read, replicas, limits);
             if (read.Error == ErrorCode.None)
             {
-                ReadRecords(ref read, (int)Math.Max(limits.MaxBytes - bytes, 0), atLeastOneBatch: bytes == 0, limits);
+                var bytesLeft = (int)Math.Max(limits.MaxBytes - bytes, 0);
+                var bytesMax = Math.Min(bytesLeft, read.Target.PartitionMaxBytes);
+                if (!mayWaitForDisk && (bytesMax > 0 || bytes == 0)
+                    && read.Partition!.MayReadFromDisk(read.Target.FetchOffset, bytesMax, limits.Isolation))
+                {
+                    NeedsDisk = true;
+                    return false;
+                }
+
+                ReadRecords(ref read, bytesMax, atLeastOneBatch: bytes == 0, limits);
 
                 // After the read, so that no record of the answer lies beyond what it tells.
                 read.LastStableOffset = read.Partition!.LastStableOffset;
@@ -206,7 +222,7 @@ internal sealed class FetchReads
         ? replicas.WhyMissing(topic, target.PartitionIndex)
         : replicas.WhyMissing(target.TopicId, target.PartitionIndex);
 
-    private static void ReadRecords(ref PartitionRead read, int bytesLeft, bool atLeastOneBatch, in FetchLimits limits)
+    private static void ReadRecords(ref PartitionRead read, int bytesMax, bool atLeastOneBatch, in FetchLimits limits)
     {
         var partition = read.Partition!;
         read.LogStartOffset = partition.LogStartOffset;
@@ -237,7 +253,6 @@ internal sealed class FetchReads
             return;
         }
 
-        var bytesMax = Math.Min(bytesLeft, read.Target.PartitionMaxBytes);
         bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
         read.Records = partition.Read(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch);
         read.UpperBound = read.Records.EndOffset;

@@ -36,6 +36,10 @@ public sealed partial class Partition
             : read;
     }
 
+    /// <summary>Whether <see cref="Read"/> may have to wait for this broker's disk.</summary>
+    public bool MayReadFromDisk(long offset, int bytesMax, ReadIsolation isolation) =>
+        offset < EndOffsetFor(isolation) && Log.MayReadFromDisk(offset, bytesMax);
+
     /// <summary>Waits until a consumer or a follower sees beyond an offset, where its last read ended.</summary>
     /// <returns>False if it does already: nothing was registered and nobody will be called.</returns>
     public bool TryWaitForRecords(IOffsetWaiter w, ReadIsolation isolation, long endOffset) => isolation switch

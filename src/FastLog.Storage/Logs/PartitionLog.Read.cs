@@ -35,6 +35,19 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>
+    /// Whether a <see cref="Read"/> may have to wait for the disk. It only tells which thread should read,
+    /// so it may be wrong. It does not touch the log file.
+    /// </summary>
+    public bool MayReadFromDisk(long offset, int maxBytes)
+    {
+        LogSegment[] segments = Segments;
+        if (offset >= segments[^1].NextOffset || offset < LogStartOffset)
+            return false;
+        int index = FloorIndex(segments, offset);
+        return !segments[index].IsReady || !SegmentReader.IsAtHand(ViewOf(segments, index), offset, maxBytes);
+    }
+
     private ReadStatus TryRead(
         LogSegment[] segments, long offset, int maxBytes, long limit, bool atLeastOneBatch, out ReadResult result)
     {

@@ -13,9 +13,7 @@ internal readonly record struct CheckedRun(int End, long NextOffset, bool IsDama
     public static bool IsSound(in SegmentView view, int start, int lastStart)
     {
         var (verified, size) = (view.Segment.Verified, view.SizeInBytes);
-        var freshFrom = view.IsSealed ? size : Math.Min(size, verified.FreshFrom(size, view.NowMs));
-        var end = (int)Math.Min(lastStart + 1L, freshFrom);
-        if (verified.FindUnchecked(start, end, view.NowMs) is not { } from)
+        if (FindUnchecked(view, start, lastStart, out var end) is not { } from)
         {
             return true;
         }
@@ -38,6 +36,20 @@ internal readonly record struct CheckedRun(int End, long NextOffset, bool IsDama
         }
 
         return true;
+    }
+
+    /// <summary>The first block between two positions that is neither fresh nor checked; null when there is none.
+    /// </summary>
+    /// <param name="view">The segment.</param>
+    /// <param name="start">The first position.</param>
+    /// <param name="last">The last one.</param>
+    /// <param name="end">Where the range ends without its fresh bytes.</param>
+    public static int? FindUnchecked(in SegmentView view, int start, long last, out int end)
+    {
+        var (verified, size) = (view.Segment.Verified, view.SizeInBytes);
+        var freshFrom = view.IsSealed ? size : Math.Min(size, verified.FreshFrom(size, view.NowMs));
+        end = (int)Math.Min(last + 1, freshFrom);
+        return verified.FindUnchecked(start, end, view.NowMs);
     }
 
     /// <summary>The longest run from a batch's start on that is sound, within a read's limits.</summary>

@@ -12,6 +12,8 @@ internal readonly record struct SegmentRegion(int Position, int SizeInBytes, lon
 /// <summary>Finds the run of batches that answers a read within one segment.</summary>
 internal static class SegmentReader
 {
+    private const int TailBytesMax = 1024 * 1024;
+
     /// <summary>
     /// Ok, or Corrupt with the damaged place as the region's position. Batches that may come from the disk
     /// (<see cref="VerifiedBytes"/>) are checked now, so what is in the region is as it was written. The caller holds a
@@ -53,6 +55,35 @@ internal static class SegmentReader
             segment.Hints.Remember(segment.Relative(after), end);
         region = new SegmentRegion(start, end - start, after, IsPastEnd: false);
         return ReadStatus.Ok;
+    }
+
+    /// <summary>Whether the bytes of a read are likely to be in memory, judged by hints and index alone.</summary>
+    public static bool IsAtHand(in SegmentView view, long offset, int maxBytes)
+    {
+        LogSegment segment = view.Segment;
+        if (!segment.Contains(offset))
+            return false;
+        if (!segment.Hints.TryFind(segment.Relative(offset), out int start))
+        {
+            // The index of a closed segment has to be opened first.
+            if (!segment.Log.IsOpen || !segment.Log.TryAcquire())
+                return false;
+            using SegmentFile held = segment.Log;
+            try
+            {
+                start = Math.Max(0, segment.Index.PositionAtOrBefore(offset));
+            }
+            catch (DiskException)
+            {
+                // The read meets it again, and reports it.
+                return false;
+            }
+        }
+
+        // The newest records of a quiet log are checked too, but their reader must not queue behind those of old ones.
+        bool isTail = !view.IsSealed && segment.Log.IsOpen && view.SizeInBytes - start <= TailBytesMax
+            && start >= Math.Max(segment.SoundFrom, segment.Verified.UncachedBelow);
+        return isTail || CheckedRun.FindUnchecked(view, start, (long)start + Math.Max(maxBytes, 0), out _) is null;
     }
 
     /// <summary>

@@ -17,6 +17,9 @@ internal sealed class FaultyFileSystem : IFileSystem
         set => _fault = value;
     }
 
+    /// <summary>Told of the file's name before every read.</summary>
+    public Action<string>? OnRead { get; set; }
+
     public IFile Open(string path, FileOpenMode mode)
     {
         if (mode is FileOpenMode.OpenOrCreate or FileOpenMode.CreateOrTruncate)
@@ -87,7 +90,11 @@ internal sealed class FaultyFileSystem : IFileSystem
 
         public long Length => file.Length;
 
-        public int Read(long position, Span<byte> buffer) => file.Read(position, buffer);
+        public int Read(long position, Span<byte> buffer)
+        {
+            owner.OnRead?.Invoke(Path);
+            return file.Read(position, buffer);
+        }
 
         public void Write(long position, ReadOnlySpan<byte> bytes)
         {

@@ -31,6 +31,29 @@ public sealed class ReadTests
     }
 
     [Fact]
+    public void Old_records_may_come_from_the_disk_until_they_are_checked_and_the_newest_do_not()
+    {
+        const int BytesMax = 300_000;
+        LogStand stand = new(options: LogStand.WritingThrough);
+        for (int i = 0; i < 40; i++)
+            stand.MustAppend(TestBatches.Make(1, new string('v', 100_000)));
+        Assert.False(stand.Log.MayReadFromDisk(0, BytesMax));
+
+        stand.Clock.Advance(2 * VerifiedBytes.TrustMs);
+        Assert.True(stand.Log.MayReadFromDisk(0, BytesMax));
+        Assert.False(stand.Log.MayReadFromDisk(40, BytesMax));
+
+        LogStand.Take(stand.Log.Read(0, 2 * BytesMax, long.MaxValue, atLeastOneBatch: true));
+        Assert.False(stand.Log.MayReadFromDisk(0, BytesMax));
+        Assert.True(stand.Log.MayReadFromDisk(10, BytesMax));
+
+        stand.MustAppend(TestBatches.Make(1));
+        stand.Clock.Advance(2 * VerifiedBytes.TrustMs);
+        Assert.True(stand.Log.MayReadFromDisk(0, BytesMax));
+        Assert.False(stand.Log.MayReadFromDisk(40, BytesMax));
+    }
+
+    [Fact]
     public void Both_ends_of_the_log_are_told_from_what_lies_beyond()
     {
         LogStand stand = Filled(4);
