@@ -65,7 +65,12 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
     }
 
     /// <summary>Starts all, which need each other to start.</summary>
-    public Task InitializeAsync() => Task.WhenAll(Enumerable.Range(1, count).Select(StartAsync));
+    public async Task InitializeAsync()
+    {
+        await Task.WhenAll(Enumerable.Range(1, count).Select(StartAsync));
+        // A node that is ready may not know yet that the others are.
+        await AgreeAsync();
+    }
 
     /// <summary>Starts a node.</summary>
     public async Task StartAsync(int id) => _hosts[id - 1] = await NodeHost.StartAsync(

@@ -156,6 +156,7 @@ internal sealed class ServerCluster : IAsyncDisposable
                 ["min.insync.replicas"] = inSyncMin.ToString(CultureInfo.InvariantCulture),
             },
         });
+        await UntilKnownAsync(topic);
         await UntilInSyncAsync(topic);
     }
 
@@ -167,6 +168,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             Replicas = [replicas],
             Configs = configs.Select(config => config.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]),
         });
+        await UntilKnownAsync(topic);
         await UntilInSyncAsync(topic);
     }
 
@@ -200,6 +202,18 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Waits until clients see so many brokers.</summary>
     public Task UntilSeenAsync(int count) => UntilAsync($"{count} brokers are seen", async () =>
         (await Admin.DescribeBrokersAsync()).Count(broker => !broker.IsFenced) == count);
+
+    /// <summary>Waits until every running broker knows a topic. Only the one that was asked to make it does so at
+    /// once.</summary>
+    public async Task UntilKnownAsync(string topic)
+    {
+        foreach (var broker in Brokers.Where(node => node.IsRunning))
+        {
+            await using var client = await broker.OpenAsync();
+            await UntilAsync($"node {broker.Id} knows {topic}", async () =>
+                (await client.TopicsAsync()).Contains(topic));
+        }
+    }
 
     /// <summary>Waits until every replica of a topic is in sync.</summary>
     public Task UntilInSyncAsync(string topic) => UntilAsync($"all replicas of {topic} are in sync", async () =>

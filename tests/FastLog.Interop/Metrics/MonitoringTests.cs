@@ -34,6 +34,7 @@ public sealed class MonitoringTests
 
         // Each broker leads one partition, so neither knows the group's lag alone.
         await ShellAsync("$fastlog topic create t --replica-assignment 1:2,2:1 --config remote.storage.enable=true");
+        await cluster.UntilKnownAsync("t");
         await cluster.UntilInSyncAsync("t");
         await ShellAsync("""
             for partition in 0 1; do seq 1000 | $fastlog produce t --partition $partition; done

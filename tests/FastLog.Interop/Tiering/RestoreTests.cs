@@ -30,6 +30,7 @@ public sealed class RestoreTests
                 ["local.retention.ms"] = "1",
             },
         });
+        await cluster.UntilKnownAsync(Topic);
         await cluster.UntilInSyncAsync(Topic);
         await WriteAsync(cluster, "old");
         string[] restore =
@@ -50,6 +51,7 @@ public sealed class RestoreTests
         await cluster.StartStoppedAsync();
         Assert.Empty(await cluster.Admin.ListTopicsAsync());
         var report = await RunAsync([.. restore, "--execute", "--old-cluster-is-gone"]);
+        await cluster.UntilKnownAsync(Topic);
         await cluster.UntilInSyncAsync(Topic);
         await WriteAsync(cluster, "new");
 
