@@ -49,8 +49,9 @@ public sealed class GroupLagTests(ITestOutputHelper output)
                     begin = Stopwatch.GetTimestamp();
                 }
 
+                bool isAllWritten = producer.IsCompleted;
                 lag = await LookAsync(broker, wire);
-                lag = producer.IsCompleted ? lag : long.MaxValue;
+                lag = isAllWritten ? lag : long.MaxValue;
                 looks++;
             }
 
