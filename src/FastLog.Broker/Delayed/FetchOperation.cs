@@ -14,7 +14,8 @@ namespace FastLog.Broker.Delayed;
 /// <remarks>
 /// One thread at a time runs the operation. Wake-ups (a partition's flusher thread, the wheel) only mark it and, when
 /// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. Records that may come from the
-/// disk are read by <see cref="DiskReaders"/>.
+/// disk are read by <see cref="DiskReaders"/>, except for a follower: producers wait for it, so it does not queue behind
+/// consumers of old records.
 /// </remarks>
 internal sealed class FetchOperation(
     OperationPool<FetchOperation> pool, TimerWheel wheel, ReplicaRegistry replicas, FetchResponses responses)
@@ -70,14 +71,14 @@ internal sealed class FetchOperation(
             _reads.TellLeaders(replicas, _limits);
         }
 
-        Run(mayWaitForDisk: false);
+        Run(mayWaitForDisk: _limits.IsFollower);
     }
 
     void IThreadPoolWorkItem.Execute()
     {
         using var answer = FollowUp.Offer();
         StopWaiting();
-        Run(mayWaitForDisk: false);
+        Run(mayWaitForDisk: _limits.IsFollower);
     }
 
     void IOffsetWaiter.OnOffsetReached(Partition partition) => Wake(expired: false);
@@ -111,6 +112,15 @@ internal sealed class FetchOperation(
 
     private void ReadFromDisk()
     {
+        // A client that gave up on a slow disk has sent its fetch again, which waits behind this one.
+        if (_context.Connection.IsClosed)
+        {
+            End();
+            _context.Response.CompleteWithoutResponse();
+            Release();
+            return;
+        }
+
         using var answer = FollowUp.Offer();
         Run(mayWaitForDisk: true);
     }

@@ -40,6 +40,7 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
     /// ones there are.</exception>
     public async ValueTask<IResponse> AskAsync(RequestContext context, IRequest request)
     {
+        var askedAt = Time.GetTimestamp();
         if (local.IsActive)
         {
             var answer = await local.AnswerAsync(context, request).ConfigureAwait(false);
@@ -51,7 +52,6 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
             }
         }
 
-        var askedAt = Time.GetTimestamp();
         var forwarded = await ForwardAsync(context, request).ConfigureAwait(false);
         if (request is CreateTopicsRequest { ValidateOnly: false } && forwarded is CreateTopicsResponse created)
         {

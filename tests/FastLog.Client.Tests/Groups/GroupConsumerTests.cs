@@ -5,7 +5,7 @@ using FastLog.Protocol;
 
 namespace FastLog.Client.Tests.Groups;
 
-public class GroupConsumerTests
+public partial class GroupConsumerTests
 {
     private static readonly TopicAndPartition First = new("t", 0);
 
@@ -354,31 +354,6 @@ public class GroupConsumerTests
         Task<List<ConsumedRecord>> reading = TakeAsync(consumer, 10);
         ConsumerTests.Fill(cluster.Create("t1")[0], 1, 10);
         Assert.All(await reading, record => Assert.Equal("t1", record.Topic));
-    }
-
-    [Fact]
-    public async Task A_pattern_that_comes_while_other_topics_are_asked_for_finds_its_own()
-    {
-        await using FakeCluster cluster = new();
-        cluster.Create("other");
-        ConsumerTests.Fill(cluster.Create("t1")[0], 1, 10);
-        // Another member leads, since a leader asks for metadata again in each rebalance.
-        await using Consumer leader = new(Options(cluster));
-        leader.Subscribe(["missing"]);
-        await Wait.UntilAsync(() => !leader.IsRebalancing);
-        await using Consumer consumer = new(Options(cluster));
-        cluster.OnMetadata = request =>
-        {
-            if (request.Topics is [{ Name: "other" }])
-            {
-                cluster.OnMetadata = null;
-                consumer.SubscribePattern("t[0-9]");
-            }
-        };
-
-        consumer.Subscribe(["other"]);
-
-        Assert.All(await TakeAsync(consumer, 10), record => Assert.Equal("t1", record.Topic));
     }
 
     [Fact]

@@ -49,13 +49,15 @@ internal static class ServerCommand
     private static async Task<int> RunAsync(NodeSources sources)
     {
         var started = Stopwatch.GetTimestamp();
+
+        // Before more threads start: with its ninth arena, glibc fixes their number for good.
+        using var freedMemory = new FreedMemory();
         SocketCompletions.RunInline();
         GivenConfig? given = null;
         using var loggers = NodeHost.CreateLoggers(Console.Error, () => given?.LogsJson == true);
         var log = loggers.CreateLogger(NodeHost.LoggerName);
         using var stop = new StopSignal();
         using var hangup = new HangupSignal(stop);
-        using var freedMemory = new FreedMemory();
         var systemd = new SystemdNotifier(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), log);
         try
         {
