@@ -14,8 +14,8 @@ namespace FastLog.Broker.Delayed;
 /// <remarks>
 /// One thread at a time runs the operation. Wake-ups (a partition's flusher thread, the wheel) only mark it and, when
 /// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. Records that may come from the
-/// disk are read by <see cref="DiskReaders"/>, except for a follower: producers wait for it, so it does not queue behind
-/// consumers of old records.
+/// disk are read by <see cref="DiskReaders"/>, except for a follower: producers wait for it, so it does not
+/// queue behind consumers of old records.
 /// </remarks>
 internal sealed class FetchOperation(
     OperationPool<FetchOperation> pool, TimerWheel wheel, ReplicaRegistry replicas, FetchResponses responses)
