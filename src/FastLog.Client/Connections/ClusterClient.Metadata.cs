@@ -118,15 +118,16 @@ internal sealed partial class ClusterClient
             .Where(error => error.Value is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId)
             .Select(error => error.Key)
             .ToHashSet(StringComparer.Ordinal);
-        ClusterMetadata known;
+        ClusterMetadata known, merged;
         do
         {
             known = _metadata;
+            merged = known.Merge(answer, forgotten);
         }
 #pragma warning disable CS0420 // The field is volatile wherever it is read without an interlocked operation.
-        while (Interlocked.CompareExchange(ref _metadata, known.Merge(answer, forgotten), known) != known);
+        while (Interlocked.CompareExchange(ref _metadata, merged, known) != known);
 #pragma warning restore CS0420
-        NoteReplaced(known, answer);
+        NoteReplaced(known, merged);
     }
 
     private static ClusterMetadata ToMetadata(MetadataResponse response) => new(

@@ -27,6 +27,7 @@ internal enum Verdict
 /// <param name="HasLaterInFlight">Batches after it, of the same epoch, are still to be answered.</param>
 /// <param name="HasLaterDelivered">A batch after it, of the same epoch, is stored.</param>
 /// <param name="IsExpired">Its delivery timeout has passed.</param>
+/// <param name="MayBeStored">An attempt may have stored it, and all before it.</param>
 internal readonly record struct BatchOutcome(
     ErrorCode Error,
     bool HasSequence,
@@ -34,7 +35,8 @@ internal readonly record struct BatchOutcome(
     bool HasEarlierFailed,
     bool HasLaterInFlight,
     bool HasLaterDelivered,
-    bool IsExpired);
+    bool IsExpired,
+    bool MayBeStored = false);
 
 /// <summary>
 /// The rules of retrying. A batch keeps its sequence number until the broker has said that it is not stored; only then
@@ -57,6 +59,11 @@ internal static class DeliveryRules
     public static bool IsOutOfOrder(ErrorCode error) =>
         error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId;
 
+    /// <summary>Whether the batch may be stored in spite of an error. Brokers say the others before they append.</summary>
+    public static bool LeavesDoubt(ErrorCode error) =>
+        error == ErrorCode.UnknownServerError
+        || (error.IsRetriable() && error is not (ErrorCode.NotEnoughReplicas or ErrorCode.CorruptMessage));
+
     private static Verdict JudgeOutOfOrder(in BatchOutcome outcome)
     {
         // Brokers store an epoch in order. One that has restarted knows a producer's last batch only, and refuses those
@@ -73,9 +80,10 @@ internal static class DeliveryRules
 
         // Expected while a batch before this one is being retried, or after one was given up. Otherwise the broker has
         // lost records that it acknowledged, and the caller must hear of it. Which it is, the answers to later batches
-        // may tell.
+        // may tell. A refusal does not undo an earlier attempt: it may come from a leader that was replaced, or from one
+        // that has forgotten the batch.
         return outcome.HasEarlierUnresolved || outcome.HasLaterInFlight ? Verdict.Retry
-            : outcome.HasEarlierFailed ? Verdict.RetryWithNewSequence
+            : outcome.HasEarlierFailed && !outcome.MayBeStored ? Verdict.RetryWithNewSequence
             : Verdict.Fail;
     }
 }

@@ -20,9 +20,9 @@ internal enum TakeResult
 /// What goes out, and what becomes of what comes back.
 /// <para>Order: batches are sent in the order of their numbers. Once a batch must be sent again, nothing else of the
 /// partition is sent until all that is in flight has come back; then everything goes on from the earliest.</para>
-/// <para>Sequence numbers: given when a batch is first sent. After a batch was given up, the later ones of the same
-/// epoch cannot be stored. Each is sent as it is until the broker has said so, and gets a number of the next epoch then.
-/// </para>
+/// <para>Sequence numbers: given when a batch is first sent. After a batch was given up, each later one of the same
+/// epoch is sent as it is until the broker has stored or refused it. A refused one gets a number of the next epoch, unless
+/// an earlier attempt may have stored it.</para>
 /// </content>
 internal sealed partial class PartitionQueue
 {
@@ -30,6 +30,9 @@ internal sealed partial class PartitionQueue
     private SequenceAssignment _planned = SequenceAssignment.None;
     private bool _isRetrying;
     private bool _hasGap;
+
+    // A batch of this epoch that was given up is not stored for certain, so none behind it can be.
+    private bool _isGapCertain;
 
     /// <summary>The broker has stored a batch of this epoch. One that has not takes any sequence number as the first, so
     /// a second batch could be stored before a first one that got lost; until then one is sent at a time. So it is again
@@ -79,7 +82,6 @@ internal sealed partial class PartitionQueue
             _isRetrying = false;
             _queue.Remove(next);
             _inFlight.Add(next);
-            next.Attempts++;
             batch = next;
             return TakeResult.Taken;
         }
@@ -98,6 +100,7 @@ internal sealed partial class PartitionQueue
             bool wasInFlight = _inFlight.Remove(batch);
             Invariant.Check(wasInFlight, "a batch came back that was not in flight");
             bool isOutOfOrder = DeliveryRules.IsOutOfOrder(error) && batch.Assignment.IsAssigned;
+            batch.MayBeStored |= DeliveryRules.LeavesDoubt(error);
             BatchOutcome outcome = new(
                 error,
                 batch.Assignment.IsAssigned,
@@ -105,7 +108,8 @@ internal sealed partial class PartitionQueue
                 HasEarlierFailed: _hasGap,
                 HasLaterInFlight: isOutOfOrder && HasLaterInFlight(batch),
                 HasLaterDelivered: batch.Number < _deliveredNumber && batch.Assignment.IsOfSameEpoch(_delivered),
-                IsExpired(batch, now));
+                IsExpired(batch, now),
+                MayBeStored: batch.MayBeStored && !_isGapCertain);
             Verdict verdict = DeliveryRules.Judge(outcome);
             switch (verdict)
             {
@@ -120,15 +124,14 @@ internal sealed partial class PartitionQueue
 
                     break;
                 case Verdict.Fail:
-                    _reporting.Add(batch);
-                    _hasGap |= batch.Assignment.IsAssigned;
+                    GiveUp(batch);
                     break;
                 case Verdict.Retry:
                     _isKnownToBroker &= !outcome.HasLaterInFlight;
                     Retry(batch, now);
                     break;
                 case Verdict.RetryWithNewSequence:
-                    batch.Assignment = SequenceAssignment.None;
+                    (batch.Assignment, batch.MayBeStored) = (SequenceAssignment.None, false);
                     Retry(batch, now);
                     break;
             }
@@ -155,11 +158,16 @@ internal sealed partial class PartitionQueue
             }
 
             _queue.Remove(first);
-            _reporting.Add(first);
-            // It was sent and may be stored, or not: those after it must not count on either.
-            _hasGap |= first.Assignment.IsAssigned;
+            GiveUp(first);
             return first;
         }
+    }
+
+    private void GiveUp(ProducerBatch batch)
+    {
+        _reporting.Add(batch);
+        _hasGap |= batch.Assignment.IsAssigned;
+        _isGapCertain |= batch.Assignment.IsAssigned && !batch.MayBeStored;
     }
 
     private void Retry(ProducerBatch batch, long now)
@@ -237,7 +245,7 @@ internal sealed partial class PartitionQueue
             {
                 // Another transaction: everything of the one before has its answer.
                 _next = first;
-                _hasGap = false;
+                _hasGap = _isGapCertain = false;
                 _isKnownToBroker = false;
                 _failures = 0;
             }
@@ -286,7 +294,7 @@ internal sealed partial class PartitionQueue
             _next = SequenceAssignment.None;
         }
 
-        _hasGap = false;
+        _hasGap = _isGapCertain = false;
         _isKnownToBroker = false;
         return true;
     }

@@ -27,8 +27,8 @@ internal sealed class ProducerBatch : IDisposable
     /// <summary>When its first record came, as a timestamp of the clock.</summary>
     public long OpenedAt { get; private set; }
 
-    /// <summary>How often it was sent.</summary>
-    public int Attempts { get; set; }
+    /// <summary>Whether it was sent under its sequence number without an answer that says what became of it.</summary>
+    public bool MayBeStored { get; set; }
 
     /// <summary>Bytes of buffer memory held for it.</summary>
     public long ReservedBytes { get; set; }
@@ -69,7 +69,7 @@ internal sealed class ProducerBatch : IDisposable
         Handler = handler;
         Number = number;
         OpenedAt = openedAt;
-        Attempts = 0;
+        MayBeStored = false;
         Assignment = SequenceAssignment.None;
         _builtWith = planned;
         _builder.Begin(

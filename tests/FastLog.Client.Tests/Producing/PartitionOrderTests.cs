@@ -57,6 +57,30 @@ public sealed class PartitionOrderTests : IAsyncDisposable
         Assert.Equal(Verdict.RetryWithNewSequence, Return(third, ErrorCode.OutOfOrderSequenceNumber));
     }
 
+    [Theory]
+    [InlineData(ErrorCode.NetworkException)]
+    [InlineData(ErrorCode.NotLeaderOrFollower)]
+    [InlineData(ErrorCode.NotEnoughReplicasAfterAppend)]
+    public async Task What_an_earlier_attempt_may_have_stored_is_never_sent_under_another_number(ErrorCode first)
+    {
+        var (second, third) = await SendAsync();
+        Assert.Equal(Verdict.Retry, Return(second, first));
+        Assert.Equal(Verdict.Retry, Return(third, first));
+
+        Assert.Equal(Verdict.Fail, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
+        Assert.Equal(Verdict.Fail, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
+    }
+
+    [Fact]
+    public async Task Nothing_is_stored_behind_a_batch_that_never_was()
+    {
+        var (second, third) = await SendAsync();
+        Assert.Equal(Verdict.Fail, Return(second, ErrorCode.InvalidRecord));
+        Assert.Equal(Verdict.Retry, Return(third, ErrorCode.NetworkException));
+
+        Assert.Equal(Verdict.RetryWithNewSequence, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
+    }
+
     public async ValueTask DisposeAsync()
     {
         _batches.Dispose();
