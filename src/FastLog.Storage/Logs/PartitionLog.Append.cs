@@ -159,6 +159,8 @@ public sealed partial class PartitionLog
     private AppendResult? Judge(in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin)
     {
         RecordBatchHeader header = admission.First;
+        if (origin == AppendOrigin.Client && _producers.FindForgetful(header) is { } producer)
+            RecallEarlierBatches(producer);
         ProducerBatch duplicate = default;
         SequenceCheck check = origin == AppendOrigin.Client
             ? _producers.Check(header, out duplicate)

@@ -26,6 +26,15 @@ internal struct ProducerBatches
 
     public readonly ProducerBatch Newest => _slots[_newest];
 
+    public readonly ProducerBatch Oldest => _slots[(_newest - Count + 1 + Capacity) % Capacity];
+
+    /// <summary>Puts a batch before the oldest one, if there is room.</summary>
+    public void AddOldest(in ProducerBatch batch)
+    {
+        if (Count < Capacity)
+            _slots[(_newest - Count++ + Capacity) % Capacity] = batch;
+    }
+
     public void Add(in ProducerBatch batch)
     {
         _newest = Count == 0 ? 0 : (_newest + 1) % Capacity;

@@ -65,6 +65,7 @@ internal static class ProducerSnapshot
             LastTimestampMs = BinaryPrimitives.ReadInt64BigEndian(entry[26..]),
             CoordinatorEpoch = BinaryPrimitives.ReadInt32BigEndian(entry[34..]),
             TransactionFirstOffset = BinaryPrimitives.ReadInt64BigEndian(entry[38..]),
+            LacksEarlierBatches = true,
         };
         int lastSequence = BinaryPrimitives.ReadInt32BigEndian(entry[10..]);
         long lastOffset = BinaryPrimitives.ReadInt64BigEndian(entry[14..]);

@@ -32,6 +32,9 @@ internal sealed class ProducerState(long producerId)
     /// <summary>Timestamp of the newest batch, markers included: idle producers are forgotten by it.</summary>
     public long LastTimestampMs { get; set; } = -1;
 
+    /// <summary>Whether it comes from a snapshot, and nobody has looked for its earlier batches in the log yet.</summary>
+    public bool LacksEarlierBatches { get; set; }
+
     public ref ProducerBatches Batches => ref _batches;
 }
 

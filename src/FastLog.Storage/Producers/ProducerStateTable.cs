@@ -58,6 +58,15 @@ internal sealed partial class ProducerStateTable
         return SequenceCheck.Accepted;
     }
 
+    /// <summary>The producer of a batch that may be stored before all that are remembered of it; else null.</summary>
+    public ProducerState? FindForgetful(in RecordBatchHeader header) =>
+        _producers.TryGetValue(header.ProducerId, out var producer)
+        && producer is { LacksEarlierBatches: true, Batches.Count: > 0 and < ProducerBatches.Capacity }
+        && producer.Epoch == header.ProducerEpoch
+        && RecordBatchHeader.IsSequenceAfter(producer.Batches.Oldest.FirstSequence, header.LastSequence)
+            ? producer
+            : null;
+
     /// <summary>Whether a batch leaves a gap behind what its producer has written, which may be nothing.</summary>
     public bool LacksBatchBefore(in RecordBatchHeader header)
     {

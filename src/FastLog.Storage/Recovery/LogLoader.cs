@@ -321,8 +321,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
         ProducerStateTable producers = new();
-        _scannedBytes += ProducerReplay.Rebuild(
-            store, names, segments, start, end, producers, MakeReady, request.IsClean, _unindexed);
+        _scannedBytes += ProducerReplay.Rebuild(store, names, segments, start, end, producers, MakeReady, _unindexed);
         FlushTransactions();
         if (_isChanged)
             store.SyncDirectory();

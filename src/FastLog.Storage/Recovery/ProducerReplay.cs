@@ -3,9 +3,7 @@ using FastLog.Records;
 namespace FastLog.Storage;
 
 /// <summary>
-/// Producer state of a log from a sound snapshot and the batches behind it. A snapshot holds one batch per producer, but
-/// a producer that was cut off may send five again. So unless the stop was clean the replay begins one snapshot earlier
-/// than it could, and comes by the batches before the newest one of every producer. A segment whose headers cannot be
+/// Producer state of a log from the newest sound snapshot and the batches behind it. A segment whose headers cannot be
 /// believed is put in doubt (<see cref="LogSegment.IsInDoubt"/>), because no repair of its records mends the state.
 /// </summary>
 internal static class ProducerReplay
@@ -18,7 +16,6 @@ internal static class ProducerReplay
     /// <param name="logEndOffset">Where the segments end.</param>
     /// <param name="table">Is emptied and filled.</param>
     /// <param name="makeReady">Sees to a segment's indexes before they are used.</param>
-    /// <param name="isClean">The stop was clean, so the newest snapshot is as good as the batches before it.</param>
     /// <param name="unindexed">Base offsets of segments whose transaction index was reset and is to be filled too.</param>
     /// <returns>Bytes walked over.</returns>
     public static long Rebuild(
@@ -29,23 +26,12 @@ internal static class ProducerReplay
         long logEndOffset,
         ProducerStateTable table,
         Action<LogSegment> makeReady,
-        bool isClean = false,
         IReadOnlySet<long>? unindexed = null)
     {
         List<long> snapshots = FindSnapshots(store, names, logEndOffset);
         long firstUnindexed = unindexed is { Count: > 0 } ? unindexed.Min() : long.MaxValue;
         List<long> olderSnapshots = snapshots.FindAll(offset => offset <= firstUnindexed);
-        long from = LoadNewest(store, snapshots, table);
-        // Where nobody was known, nobody's earlier batches are missing.
-        if (!isClean && table.Count > 0)
-        {
-            // The earlier one tells no less only if nothing between the two is gone.
-            int loaded = snapshots.IndexOf(from);
-            long earlier = loaded > 0 ? snapshots[loaded - 1] : 0;
-            if (earlier >= logStartOffset)
-                from = LoadNewest(store, snapshots[..loaded], table);
-        }
-        from = Math.Max(from, logStartOffset);
+        long from = Math.Max(LoadNewest(store, snapshots, table), logStartOffset);
         if (from <= firstUnindexed)
             return Replay(segments, from, table, makeReady, unindexed);
         // What the newest snapshot knows may be more than the batches before it still tell: two walks, not one.

@@ -64,6 +64,46 @@ public sealed class ProducerReplayTests
         Assert.Equal(batches, stand.MustAppend(Batch(batches)).BaseOffset);
     }
 
+    [Theory]
+    [InlineData(0, 500)]
+    [InlineData(3, 500)]
+    [InlineData(100, 5_000)]
+    [InlineData(300, 1 << 20)]
+    public async Task Five_batches_in_flight_are_known_again_after_a_clean_stop(int othersBetween, int segmentBytes)
+    {
+        LogStand stand = new(config: new LogConfig { SegmentBytes = segmentBytes });
+        List<long> offsets = [];
+        for (int sequence = 0; sequence < 8; sequence++)
+        {
+            offsets.Add(stand.MustAppend(Batch(sequence)).BaseOffset);
+            for (int other = 0; other < othersBetween; other++)
+                stand.MustAppend(TestBatches.Make(3));
+        }
+
+        await stand.RestartCleanly();
+        offsets.Add(stand.MustAppend(Batch(8)).BaseOffset);
+
+        for (int sequence = 4; sequence < 9; sequence++)
+        {
+            AppendResult again = stand.Append(Batch(sequence));
+            Assert.Equal((AppendError.None, true, offsets[sequence]), (again.Error, again.IsDuplicate, again.BaseOffset));
+        }
+        Assert.Equal(AppendError.OutOfOrderSequenceNumber, stand.Append(Batch(3)).Error);
+        Assert.False(stand.MustAppend(Batch(9)).IsDuplicate);
+    }
+
+    [Fact]
+    public async Task A_batch_before_the_first_that_a_log_has_of_its_producer_is_not_taken_for_stored()
+    {
+        LogStand stand = new();
+        stand.MustAppend(TestBatches.Make(producerId: Producer + 1, producerEpoch: 0, baseSequence: 0));
+        stand.MustAppend(Batch(1));
+
+        await stand.RestartCleanly();
+
+        Assert.Equal(AppendError.OutOfOrderSequenceNumber, stand.Append(Batch(0)).Error);
+    }
+
     // The places lie in the magic byte, the attributes, the producer's id (twice), its epoch and the sequence number.
     [Theory]
     [InlineData(16, 0)]
@@ -87,6 +127,7 @@ public sealed class ProducerReplayTests
                 }
                 stand.Flush();
                 stand.Directory.CheckpointRecoveryPoints();
+                stand.Files.DeleteFile(stand.LogPath(4, SegmentNames.Snapshot));
                 stand.Simulation!.FlipBit(stand.LogPath(0, SegmentNames.Log), damaged * Batch(0).Length + place, bit);
 
                 if (isCut)

@@ -1,0 +1,55 @@
+namespace FastLog.Storage;
+
+/// <content>
+/// A snapshot holds one batch of each producer, but one that has lost its answers sends five again. Refused as out of
+/// order, it would write them a second time under a new epoch. So the log reads the others when one of them comes.
+/// </content>
+public sealed partial class PartitionLog
+{
+    // Batches that were in flight together lie close to each other, and appends wait while they are looked for.
+    private const long RecalledBytesMax = 64 << 20;
+    private const int RecalledOffsetsMin = 64;
+
+    private void RecallEarlierBatches(ProducerState producer)
+    {
+        var (end, bytes) = (producer.Batches.Oldest.FirstOffset, 0L);
+        for (long count = RecalledOffsetsMin;
+            end > _segments[0].BaseOffset && bytes < RecalledBytesMax && producer.Batches.Count < ProducerBatches.Capacity;
+            count *= 2)
+        {
+            var segment = _segments[FloorIndex(_segments, end - 1)];
+            var start = Math.Max(segment.BaseOffset, end - count);
+            bytes += RecallBetween(segment, start, end, producer);
+            end = start;
+        }
+
+        producer.LacksEarlierBatches = false;
+    }
+
+    // Returns the bytes that were walked over.
+    private long RecallBetween(LogSegment segment, long start, long end, ProducerState producer)
+    {
+        using var held = segment.Log.Acquire();
+        MakeReady(segment);
+        var scanner = BatchScanner.From(segment, stackalloc byte[BatchScanner.WindowBytes], start, segment.SizeInBytes);
+        var startPosition = scanner.NextPosition;
+        var found = new Stack<ProducerBatch>();
+        while (scanner.MoveNext() && scanner.Header is var header && header.LastOffset < end)
+        {
+            if (header.LastOffset >= start
+                && (header.ProducerId, header.ProducerEpoch) == (producer.ProducerId, producer.Epoch)
+                && !header.IsControl
+                && scanner.HasValidCrc())
+            {
+                found.Push(new(header.LastSequence, header.LastOffset, header.LastOffsetDelta, header.MaxTimestamp));
+            }
+        }
+
+        foreach (var batch in found)
+        {
+            producer.Batches.AddOldest(batch);
+        }
+
+        return scanner.Position - startPosition;
+    }
+}
