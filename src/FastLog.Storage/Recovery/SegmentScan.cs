@@ -68,6 +68,7 @@ internal static class SegmentScan
         int lastEpoch = -1;
         bool isOutOfOrder = false;
         bool endsAfterGap = false;
+        long gapStart = 0;
         EpochEntry? witness = null;
         while (scanner.MoveNext())
         {
@@ -75,7 +76,8 @@ internal static class SegmentScan
             bool isFresh = header.LastOffset >= crcFromOffset;
             problem = FindProblem(header, segment.BaseOffset, nextOffset)
                 ?? (isFresh && !crc.IsValid(header, scanner.Position) ? "the CRC is wrong" : null);
-            isOutOfOrder |= endsAfterGap && header.BaseOffset < nextOffset;
+            // An offset within the gap tells against the batch before. A lower one is wrong itself, as when a write is torn.
+            isOutOfOrder |= endsAfterGap && header.BaseOffset >= gapStart && header.BaseOffset < nextOffset;
             if (problem is not null)
                 return EndAt(scanner.Position);
             isOutOfOrder |= isFresh && header.PartitionLeaderEpoch < lastEpoch;
@@ -83,6 +85,7 @@ internal static class SegmentScan
                 witness = new EpochEntry(lastEpoch, nextOffset - 1);
             lastEpoch = header.PartitionLeaderEpoch;
             endsAfterGap = header.BaseOffset > (scanner.Position > start || start == 0 ? nextOffset : lastIndexed);
+            gapStart = nextOffset;
             if (isFresh && checkedFrom < 0)
                 checkedFrom = scanner.Position;
             if (isFresh)

@@ -152,7 +152,7 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
     {
         // The others are replicated with gaps here, which a log takes for damage. And a crash while a log begins anew
         // may leave two starts noted.
-        Assert.True(!stand.Config.IsCompacted || Log.Damage.Offset is null || Log.Damage.HasLostStart, $"log {number}: taken for damaged");
+        Assert.True(!stand.Config.IsCompacted || Log.Damage.Offset is null || Log.Damage.HasLostStart, $"log {number}: taken for damaged at {Log.Damage.Offset}, in doubt at {Log.Damage.DoubtedOffset}");
         List<string> found = Describe(LogStand.ReadAll(Log));
         List<string> expected = Describe(Model.Batches.Select(batch => batch.Bytes));
         if (found.SequenceEqual(expected))

@@ -23,6 +23,9 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
+    [Fact]
+    public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
+
     private async Task Run(int seed, int operations)
     {
         LogFuzz fuzz = new(seed);
