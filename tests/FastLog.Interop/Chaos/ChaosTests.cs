@@ -15,6 +15,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     private const int Partitions = 3;
     private const int GroupSessionTimeoutMs = 6_000;
     private const int BadDisksPerTopic = 15;
+    private const int FailuresToldMax = 20;
 
     // A test run has no time for long sessions. A long run keeps the defaults, which is what users have.
     private static readonly string[] ShortTimes =
@@ -64,6 +65,11 @@ public sealed class ChaosTests(ITestOutputHelper output)
 
             // When all nodes are down for long, a client may give up: what it sent then may be there or not.
             _lines.Tell($"topic {topic}: {verdict}; {load.History.Failures.Count} given up by clients");
+            foreach (var failure in load.History.Failures.Take(FailuresToldMax))
+            {
+                _lines.Tell($"  given up: {failure}");
+            }
+
             verdict.AssertNothingWrong();
             await cluster.Admin.DeleteTopicAsync($"chaos-{topic}");
         }

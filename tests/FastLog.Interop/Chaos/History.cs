@@ -69,7 +69,7 @@ internal sealed class History
         Add(new HistoryEvent(HistoryKind.GivenUp, who, partition, Value: value));
         lock (_lock)
         {
-            _failures.Add($"{value} to partition {partition}: {reason}");
+            _failures.Add($"{DateTime.UtcNow:HH:mm:ss} {value} to partition {partition}: {reason}");
         }
     }
 
