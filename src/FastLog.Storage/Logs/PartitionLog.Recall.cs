@@ -12,15 +12,25 @@ public sealed partial class PartitionLog
 
     private void RecallEarlierBatches(ProducerState producer)
     {
-        var (end, bytes) = (producer.Batches.Oldest.FirstOffset, 0L);
-        for (long count = RecalledOffsetsMin;
-            end > _segments[0].BaseOffset && bytes < RecalledBytesMax && producer.Batches.Count < ProducerBatches.Capacity;
-            count *= 2)
+        var (end, count, bytes) = (producer.Batches.Oldest.FirstOffset, (long)RecalledOffsetsMin, 0L);
+        while (end > _segments[0].BaseOffset
+            && bytes < RecalledBytesMax
+            && producer.Batches is { Count: < ProducerBatches.Capacity, Oldest.FirstSequence: not 0 })
         {
             var segment = _segments[FloorIndex(_segments, end - 1)];
             var start = Math.Max(segment.BaseOffset, end - count);
-            bytes += RecallBetween(segment, start, end, producer);
-            end = start;
+            try
+            {
+                bytes += Math.Max(BatchScanner.WindowBytes, RecallBetween(segment, start, end, producer));
+            }
+            catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
+            {
+                // One old segment is no reason to take the directory offline.
+                ReportIfUnreadable(_segments, segment, failure);
+                break;
+            }
+
+            (end, count) = (start, Math.Min(count * 2, int.MaxValue));
         }
 
         producer.LacksEarlierBatches = false;
@@ -50,6 +60,6 @@ public sealed partial class PartitionLog
             producer.Batches.AddOldest(batch);
         }
 
-        return scanner.Position - startPosition;
+        return scanner.NextPosition - startPosition;
     }
 }

@@ -104,6 +104,30 @@ public sealed class ProducerReplayTests
         Assert.Equal(AppendError.OutOfOrderSequenceNumber, stand.Append(Batch(0)).Error);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_look_for_earlier_batches_ends_among_many_segments_and_at_one_that_cannot_be_read(bool isUnreadable)
+    {
+        LogStand stand = new();
+        for (int segment = 0; segment < 70; segment++)
+        {
+            stand.MustAppend(TestBatches.Make());
+            stand.Log.Roll();
+        }
+        long offset = stand.MustAppend(Batch(7)).BaseOffset;
+        stand.MustAppend(Batch(8));
+        await stand.RestartCleanly();
+        stand.Simulation!.Fault = (call, path) =>
+            isUnreadable && call == "pread" && path == stand.LogPath(0, SegmentNames.Log) ? DiskException.InputOutputError : 0;
+
+        AppendResult again = stand.Append(Batch(7));
+
+        Assert.Equal((true, offset), (again.IsDuplicate, again.BaseOffset));
+        Assert.Equal(isUnreadable, stand.Log.Damage.Offset is not null);
+        Assert.False(stand.Directory.IsOffline);
+    }
+
     // The places lie in the magic byte, the attributes, the producer's id (twice), its epoch and the sequence number.
     [Theory]
     [InlineData(16, 0)]
