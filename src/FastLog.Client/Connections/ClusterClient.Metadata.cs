@@ -8,6 +8,12 @@ namespace FastLog.Client;
 /// <content>Asking for metadata.</content>
 internal sealed partial class ClusterClient
 {
+    private readonly Lock _rememberGate = new();
+    private LeaderEpochGuard? _epochs;
+
+    // The broker that last told of the past.
+    private BrokerEndpoint? _outdated;
+
     /// <summary>
     /// Asks any broker for brokers and the given topics (null: all topics; none: brokers only), and remembers the answer.
     /// </summary>
@@ -32,20 +38,20 @@ internal sealed partial class ClusterClient
             }
         }
 
-        MetadataResponse response = await AskAnyAsync(
+        (MetadataResponse response, BrokerEndpoint source) = await AskAnyAsync(
             async (connection, token) =>
             {
                 ThrowIfController(connection);
                 MetadataResponse answer = await connection.RequestAsync(request, token).ConfigureAwait(false);
                 return answer.ErrorCode == ErrorCode.None
-                    ? answer
+                    ? (answer, connection.Endpoint)
                     : throw KafkaException.For(answer.ErrorCode, connection.Endpoint.ToString());
             },
             cancellationToken).ConfigureAwait(false);
         FrozenDictionary<string, ErrorCode> errors = response.Topics
             .Where(topic => topic.ErrorCode != ErrorCode.None && topic.Name is not null)
             .ToFrozenDictionary(topic => topic.Name!, topic => topic.ErrorCode, StringComparer.Ordinal);
-        Remember(ToMetadata(response), errors);
+        Remember(ToMetadata(response), errors, source);
         return errors;
     }
 
@@ -107,27 +113,25 @@ internal sealed partial class ClusterClient
     /// <summary>Forgets what is known of topics; the brokers stay.</summary>
     public void ForgetTopics()
     {
-        ClusterMetadata known = _metadata;
-        _metadata = new ClusterMetadata(known.ClusterId, known.ControllerId, known.Brokers, []);
+        lock (_rememberGate)
+            _metadata = new ClusterMetadata(_metadata.ClusterId, _metadata.ControllerId, _metadata.Brokers, []);
     }
 
-    private void Remember(ClusterMetadata answer, FrozenDictionary<string, ErrorCode> errors)
+    private void Remember(ClusterMetadata answer, FrozenDictionary<string, ErrorCode> errors, BrokerEndpoint source)
     {
         // A topic without an answer stays as it was, except that a deleted one must not be produced to for ever.
         HashSet<string> forgotten = errors
             .Where(error => error.Value is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId)
             .Select(error => error.Key)
             .ToHashSet(StringComparer.Ordinal);
-        ClusterMetadata known, merged;
-        do
+        lock (_rememberGate)
         {
-            known = _metadata;
-            merged = known.Merge(answer, forgotten);
+            ClusterMetadata known = _metadata;
+            ClusterMetadata corrected = (_epochs ??= new LeaderEpochGuard(_options.TimeProvider)).Correct(known, answer);
+            _outdated = corrected == answer ? _outdated : source;
+            _metadata = known.Merge(corrected, forgotten);
+            NoteReplaced(known, corrected);
         }
-#pragma warning disable CS0420 // The field is volatile wherever it is read without an interlocked operation.
-        while (Interlocked.CompareExchange(ref _metadata, merged, known) != known);
-#pragma warning restore CS0420
-        NoteReplaced(known, merged);
     }
 
     private static ClusterMetadata ToMetadata(MetadataResponse response) => new(

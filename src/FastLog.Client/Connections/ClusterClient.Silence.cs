@@ -66,12 +66,14 @@ internal sealed partial class ClusterClient
                 .ConfigureAwait(false);
     }
 
-    /// <summary>Whom to ask, in this order: brokers with an open connection, the others, those that are late.</summary>
+    /// <summary>Whom to ask, in this order: brokers with an open connection, the others, one whose metadata were
+    /// outdated, those that are late.</summary>
     private IEnumerable<BrokerEndpoint> Candidates()
     {
         HashSet<BrokerEndpoint> late = _leavesSilentBrokers ? [.. LateSlots().Select(slot => slot.Endpoint)] : [];
         return _metadata.Brokers.Select(broker => broker.Endpoint).Concat(_bootstrap).Distinct()
             .OrderBy(late.Contains)
+            .ThenBy(endpoint => endpoint == _outdated)
             .ThenBy(endpoint => _slots.GetValueOrDefault((endpoint, ConnectionUse.Requests))?.Open is null);
     }
 

@@ -69,34 +69,12 @@ public sealed class ClusterMetadata
             ? known.Partitions[partition].LeaderId
             : -1;
 
-    /// <summary>
-    /// What <paramref name="answer"/> says, with the topics of this one that it does not speak of. A partition never goes
-    /// back to an earlier leader epoch (KIP-320): a broker that was paused or cut off still takes itself for the leader,
-    /// and would refuse a producer's batches for good because it lacks those before them.
+    /// <summary>The same brokers as <paramref name="answer"/>, with the topics of this one that it does not speak of.
     /// </summary>
-    internal ClusterMetadata Merge(ClusterMetadata answer, IReadOnlySet<string> forgotten)
-    {
-        var isOutdated = answer.ClusterId == ClusterId
-            && answer.Topics.Any(topic => topic.Partitions.Any(partition => FindLater(topic, partition) is not null));
-        var topics = !isOutdated ? answer.Topics : answer.Topics.Select(topic => topic with
-        {
-            Partitions = [.. topic.Partitions.Select(partition => FindLater(topic, partition) ?? partition)],
-        });
-        return new(
+    internal ClusterMetadata Merge(ClusterMetadata answer, IReadOnlySet<string> forgotten) =>
+        new(
             answer.ClusterId,
             answer.ControllerId,
-            isOutdated ? Brokers.UnionBy(answer.Brokers, broker => broker.NodeId) : answer.Brokers,
-            topics.Concat(Topics.Where(t => answer.Topic(t.Name) is null && !forgotten.Contains(t.Name))));
-    }
-
-    // Epochs begin anew with a topic of the same name, and only its id tells.
-    private PartitionMetadata? FindLater(TopicMetadata topic, PartitionMetadata told) =>
-        Topic(topic.Name) is { } known
-        && known.Id == topic.Id
-        && topic.Id != Guid.Empty
-        && told.LeaderEpoch >= 0
-        && known.Partitions.ElementAtOrDefault(told.Index) is { } partition
-        && partition.LeaderEpoch > told.LeaderEpoch
-            ? partition
-            : null;
+            answer.Brokers,
+            answer.Topics.Concat(Topics.Where(t => answer.Topic(t.Name) is null && !forgotten.Contains(t.Name))));
 }

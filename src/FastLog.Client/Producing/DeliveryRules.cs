@@ -66,7 +66,7 @@ internal static class DeliveryRules
 
     private static Verdict JudgeOutOfOrder(in BatchOutcome outcome)
     {
-        // Brokers store an epoch in order. One that has restarted knows a producer's last batch only, and refuses those
+        // Brokers store an epoch in order. After a restart Kafka knows a producer's last batch only, and refuses those
         // before it, which it has too.
         if (outcome.HasLaterDelivered)
         {

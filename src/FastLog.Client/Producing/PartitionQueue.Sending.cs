@@ -31,8 +31,8 @@ internal sealed partial class PartitionQueue
     private bool _isRetrying;
     private bool _hasGap;
 
-    // A batch of this epoch that was given up is not stored for certain, so none behind it can be.
-    private bool _isGapCertain;
+    // The first batch of this epoch that has ended and is certainly not stored: none behind it can be.
+    private long _unstoredNumber = long.MaxValue;
 
     /// <summary>The broker has stored a batch of this epoch. One that has not takes any sequence number as the first, so
     /// a second batch could be stored before a first one that got lost; until then one is sent at a time. So it is again
@@ -109,7 +109,7 @@ internal sealed partial class PartitionQueue
                 HasLaterInFlight: isOutOfOrder && HasLaterInFlight(batch),
                 HasLaterDelivered: batch.Number < _deliveredNumber && batch.Assignment.IsOfSameEpoch(_delivered),
                 IsExpired(batch, now),
-                MayBeStored: batch.MayBeStored && !_isGapCertain);
+                MayBeStored: batch.MayBeStored && batch.Number < _unstoredNumber);
             Verdict verdict = DeliveryRules.Judge(outcome);
             switch (verdict)
             {
@@ -131,6 +131,7 @@ internal sealed partial class PartitionQueue
                     Retry(batch, now);
                     break;
                 case Verdict.RetryWithNewSequence:
+                    NoteIfUnstored(batch);
                     (batch.Assignment, batch.MayBeStored) = (SequenceAssignment.None, false);
                     Retry(batch, now);
                     break;
@@ -167,7 +168,15 @@ internal sealed partial class PartitionQueue
     {
         _reporting.Add(batch);
         _hasGap |= batch.Assignment.IsAssigned;
-        _isGapCertain |= batch.Assignment.IsAssigned && !batch.MayBeStored;
+        NoteIfUnstored(batch);
+    }
+
+    private void NoteIfUnstored(ProducerBatch batch)
+    {
+        if (batch.Assignment.IsAssigned && !batch.MayBeStored)
+        {
+            _unstoredNumber = Math.Min(_unstoredNumber, batch.Number);
+        }
     }
 
     private void Retry(ProducerBatch batch, long now)
@@ -245,7 +254,7 @@ internal sealed partial class PartitionQueue
             {
                 // Another transaction: everything of the one before has its answer.
                 _next = first;
-                _hasGap = _isGapCertain = false;
+                (_hasGap, _unstoredNumber) = (false, long.MaxValue);
                 _isKnownToBroker = false;
                 _failures = 0;
             }
@@ -294,7 +303,7 @@ internal sealed partial class PartitionQueue
             _next = SequenceAssignment.None;
         }
 
-        _hasGap = _isGapCertain = false;
+        (_hasGap, _unstoredNumber) = (false, long.MaxValue);
         _isKnownToBroker = false;
         return true;
     }

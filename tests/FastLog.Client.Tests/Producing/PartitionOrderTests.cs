@@ -81,6 +81,16 @@ public sealed class PartitionOrderTests : IAsyncDisposable
         Assert.Equal(Verdict.RetryWithNewSequence, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
     }
 
+    [Fact]
+    public async Task A_batch_that_was_never_stored_says_nothing_of_those_before_it()
+    {
+        var (second, third) = await SendAsync();
+        Assert.Equal(Verdict.Retry, Return(second, ErrorCode.RequestTimedOut));
+        Assert.Equal(Verdict.Fail, Return(third, ErrorCode.MessageTooLarge));
+
+        Assert.Equal(Verdict.Fail, Return(Take()!, ErrorCode.OutOfOrderSequenceNumber));
+    }
+
     public async ValueTask DisposeAsync()
     {
         _batches.Dispose();
