@@ -7,7 +7,7 @@ namespace FastLog.Client;
 /// <param name="time">The clock.</param>
 internal sealed class LeaderEpochGuard(TimeProvider time)
 {
-    /// <summary>When all answers about a topic are outdated for so long, the cluster was restored from a backup.</summary>
+    /// <summary>When all answers about a topic are outdated for so long, a backup was restored.</summary>
     public static readonly TimeSpan DisbeliefMax = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, long> _outdatedSince = new(StringComparer.Ordinal);
