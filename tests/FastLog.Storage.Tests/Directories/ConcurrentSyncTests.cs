@@ -219,7 +219,8 @@ public sealed class ConcurrentSyncTests
         {
             foreach (var (was, log) in before.Zip(after))
             {
-                Assert.InRange(LogStand.ReadAll(log).Count, was.DurableEndOffset, was.LogEndOffset);
+                // The append whose write failed is not counted by the log, and may be whole on the disk all the same.
+                Assert.InRange(LogStand.ReadAll(log).Count, was.DurableEndOffset, was.LogEndOffset + 1);
             }
         }
     }
