@@ -53,7 +53,14 @@ public sealed class PosixFileSystem : IFileSystem
     /// <inheritdoc/>
     public void DeleteFile(string path) => Run("unlink", path, () =>
     {
-        File.Delete(path);
+        try
+        {
+            File.Delete(path);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // It went with its folder, as a deleted segment does when its topic is deleted before the delay is over.
+        }
         return true;
     });
 

@@ -71,6 +71,7 @@ public sealed class PosixFileSystemTests : IDisposable
         _files.SyncDirectory(folder);
         Assert.Equal(["b"], _files.ListFiles(folder));
         Assert.Equal(["folder"], _files.ListDirectories(_root));
+        _files.DeleteFile(Path.Combine(folder, "gone", "b"));
         _files.DeleteFile(Path.Combine(folder, "b"));
         _files.DeleteFile(Path.Combine(folder, "b"));
         _files.DeleteDirectory(folder);
