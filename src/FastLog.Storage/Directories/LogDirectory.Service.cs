@@ -176,15 +176,16 @@ public sealed partial class LogDirectory
     }
 
     // A few logs at a time, so that a group commit never waits for the device to take more than these.
-    private void SyncFiles(PartitionLog[] logs)
+    private void SyncFiles(PartitionLog[] logs, SegmentCatchUp.Pace? pace = null)
     {
         SyncThreads threads = new("catch-up " + DirectoryPath, Math.Min(_syncThreadsMax, 1 + logs.Length / CatchUpLogsMax));
         try
         {
-            // One that moved away was synced before.
-            IEnumerable<PartitionLog> behind = logs.Where(log => log.Home == this && log.LogEndOffset > log.RecoveryPoint);
-            foreach (PartitionLog[] some in behind.Chunk(CatchUpLogsMax))
+            logs = Array.FindAll(logs, IsBehind);
+            for (int done = 0, end; done < logs.Length; done = end)
             {
+                end = Math.Min(done + CatchUpLogsMax, pace?.Invoke(done, logs.Length) ?? logs.Length);
+                PartitionLog[] some = Array.FindAll(logs[done..end], IsBehind);
                 Array.ForEach(some, log => log.CurrentSegments[^1].Appender.StartSync());
                 threads.Run(some.Length, number => some[number].CatchUp());
             }
@@ -195,6 +196,9 @@ public sealed partial class LogDirectory
         }
         _openFiles.KeepBound();
     }
+
+    // One that moved away was synced before.
+    private bool IsBehind(PartitionLog log) => log.Home == this && log.LogEndOffset > log.RecoveryPoint;
 
     // Once the directory failed its logs are not synced any more, so nothing of the journal is free.
     private void FreeHalf(long number)

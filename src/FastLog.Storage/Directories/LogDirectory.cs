@@ -77,7 +77,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _syncThreadsMax = startsThreads ? options.SyncThreadsMax : 1;
         _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
         if (_journal is not null)
-            _journal.OnHalfFull = _catchUp.Enqueue;
+            (_journal.OnHalfFull, _catchUp.FilledShare) = (_catchUp.Enqueue, () => _journal.FilledShare);
         _flusher = new GroupCommitFlusher(path, this, _journal, _syncThreadsMax, SyncRootIfDirty, Fail) { BackoffMs = options.FlushBackoffMs };
         _removal = new DelayedRemoval(files, time, logger, () => IsFull);
         _reserve = new SpaceReserve(files, path, options.SpaceReserveBytes, logger);

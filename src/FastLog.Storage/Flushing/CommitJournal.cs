@@ -27,12 +27,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private long _sequence = 1;
     private int _half;
     private int _usedBytes;
+    private int _otherBytes = 1;
     private bool _otherIsFree = true;
 
     /// <summary>The most bytes of one log that go through the journal: of more, a sync of its own costs no more.</summary>
     public static int DataBytesMax => 128 * 1024;
 
     public string FilePath { get; } = Path.Combine(directory, FileName);
+
+    /// <summary>How much the half in use holds, as a share of what the other one held. Asks for no lock.</summary>
+    public double FilledShare => (double)Volatile.Read(ref _usedBytes) / Volatile.Read(ref _otherBytes);
 
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>
     public Action<long, PartitionLog[]>? OnHalfFull { get; set; }
@@ -178,7 +182,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         Sync();
         int full = _half;
         _half = next;
-        _usedBytes = start.Length;
+        (_otherBytes, _usedBytes) = (Math.Max(1, _usedBytes), start.Length);
         _firstSequences[next] = _sequence++;
         _logs[next].Clear();
         _otherIsFree = false;

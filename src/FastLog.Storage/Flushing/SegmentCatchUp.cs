@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
 
@@ -6,12 +8,21 @@ namespace FastLog.Storage;
 /// Syncs the files of logs whose bytes the journal holds, behind the flusher's back: nobody waits for it but the journal
 /// for its room. The thread is made at the first need.
 /// </summary>
-internal sealed class SegmentCatchUp(string name, Action<PartitionLog[]> sync, Action<long> onDone, Action<Exception> onFailure)
+internal sealed class SegmentCatchUp(
+    string name, Action<PartitionLog[], SegmentCatchUp.Pace?> sync, Action<long> onDone, Action<Exception> onFailure)
 {
+    private const int LookMs = 2;
+
     private readonly object _gate = new();
     private readonly Queue<(long Number, PartitionLog[] Logs)> _waiting = [];
     private Thread? _thread;
     private bool _isStopping;
+
+    /// <summary>Waits until more logs are due than are synced, and says how many are due.</summary>
+    public delegate int Pace(int syncedCount, int logsCount);
+
+    /// <summary>How much of the journal's half is used, from 0 to 1; null for no journal.</summary>
+    public Func<double>? FilledShare { get; set; }
 
     /// <summary>Whether a thread is to do the work; without, a test calls <see cref="RunWaiting"/>.</summary>
     public bool StartsThread { get; init; } = true;
@@ -66,8 +77,27 @@ internal sealed class SegmentCatchUp(string name, Action<PartitionLog[]> sync, A
 
     private void Do((long Number, PartitionLog[] Logs) next)
     {
-        sync(next.Logs);
+        long begunAt = Stopwatch.GetTimestamp();
+        bool isPaced = StartsThread && next.Number != 0;
+        sync(next.Logs, isPaced ? (syncedCount, logsCount) => WaitUntilDue(syncedCount, logsCount, begunAt) : null);
         onDone(next.Number);
+    }
+
+    // A stop, and whoever needs open files back, do not wait for the pace.
+    private int WaitUntilDue(int syncedCount, int logsCount, long begunAt)
+    {
+        lock (_gate)
+        {
+            while (!_isStopping && _waiting.Count == 0)
+            {
+                double elapsedMs = Stopwatch.GetElapsedTime(begunAt).TotalMilliseconds;
+                int dueCount = CatchUpPace.DueCount(logsCount, FilledShare!(), elapsedMs);
+                if (dueCount > syncedCount)
+                    return dueCount;
+                Monitor.Wait(_gate, LookMs);
+            }
+            return logsCount;
+        }
     }
 
     private bool TryTake(bool waits, out (long Number, PartitionLog[] Logs) next)
