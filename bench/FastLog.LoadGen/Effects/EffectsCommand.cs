@@ -1,6 +1,5 @@
 using System.CommandLine;
 using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Reports;
 
 namespace FastLog.LoadGen.Effects;
 
@@ -14,24 +13,6 @@ internal static class EffectsCommand
         ("scrub", "throughput with and without scrubbing", ScrubRow.RunAsync),
     ];
 
-    private static readonly Option<string[]> Names = new Option<string[]>("--scenario")
-    {
-        Description = "Run only this scenario; may be repeated. "
-            + string.Join(' ', Rows.Select(row => $"{row.Name}: {row.Title}.")),
-    }.AcceptOnlyFromAmong([.. Rows.Select(row => row.Name)]);
-
-    private static readonly Option<int> RunsCount = new("--runs")
-    {
-        Description = "Runs per load; the figures are medians.",
-        DefaultValueFactory = _ => 3,
-    };
-
-    private static readonly Option<double> Scale = new("--records-scale")
-    {
-        Description = "Factor for the sizes and durations of all scenarios.",
-        DefaultValueFactory = _ => 1,
-    };
-
     private static readonly Option<string> MemoryDirectory = new("--memory-dir")
     {
         Description = "A folder on a tmpfs with 4 GB of free space, for the scenario cores.",
@@ -42,21 +23,19 @@ internal static class EffectsCommand
     {
         var command = new Command("effects", "Measure what more cores, old reads and scrubbing do to one broker.")
         {
-            Names, RunsCount, Scale, MemoryDirectory, SuiteCommand.DataDirectory, SuiteCommand.Server,
+            MemoryDirectory,
         };
-        command.SetAction((parsed, cancellationToken) =>
-            SuiteCommand.RunUntilStoppedAsync(stopping => RunAsync(parsed, stopping), cancellationToken));
-        return command;
+        return FiguresCommand.Complete(command, Rows, ReadOptions);
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static EffectsOptions ReadOptions(ParseResult parsed)
     {
         var options = new EffectsOptions(
             Path.GetFullPath(parsed.GetRequiredValue(SuiteCommand.Server)),
             Path.GetFullPath(parsed.GetRequiredValue(SuiteCommand.DataDirectory)),
             Path.GetFullPath(parsed.GetRequiredValue(MemoryDirectory)),
-            parsed.GetValue(RunsCount),
-            parsed.GetValue(Scale));
+            parsed.GetValue(FiguresCommand.RunsCount),
+            parsed.GetValue(FiguresCommand.Scale));
         if (options is not { RunsCount: > 0, Scale: > 0 })
         {
             throw new FormatException("--runs and --records-scale must be above 0");
@@ -67,14 +46,6 @@ internal static class EffectsCommand
             throw new SuiteException($"{options.Server} is missing: give the executable with --server");
         }
 
-        var (machine, names) = (Machine.Describe(), parsed.GetValue(Names) ?? []);
-        Console.WriteLine($"{machine.CpusCount} CPUs, {machine.CpuModel}; medians of {options.RunsCount} run(s)\n");
-        Console.WriteLine("| figure | measured | goal |\n|---|---|---|");
-        foreach (var row in Rows.Where(row => names.Length == 0 || names.Contains(row.Name)))
-        {
-            await row.RunAsync(options, cancellationToken);
-        }
-
-        return 0;
+        return options;
     }
 }

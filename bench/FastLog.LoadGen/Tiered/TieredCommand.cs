@@ -1,6 +1,5 @@
 using System.CommandLine;
 using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Suite.Reports;
 
 namespace FastLog.LoadGen.Tiered;
 
@@ -15,24 +14,6 @@ internal static class TieredCommand
         ("move", "moving a large partition to another broker", MoveRow.RunAsync),
         ("segments", "start and memory with many remote segments", SegmentsRow.RunAsync),
     ];
-
-    private static readonly Option<string[]> Names = new Option<string[]>("--scenario")
-    {
-        Description = "Run only this scenario; may be repeated. "
-            + string.Join(' ', Rows.Select(row => $"{row.Name}: {row.Title}.")),
-    }.AcceptOnlyFromAmong([.. Rows.Select(row => row.Name)]);
-
-    private static readonly Option<int> RunsCount = new("--runs")
-    {
-        Description = "Runs per load; the figures are medians.",
-        DefaultValueFactory = _ => 3,
-    };
-
-    private static readonly Option<double> Scale = new("--records-scale")
-    {
-        Description = "Factor for the sizes and durations of all scenarios.",
-        DefaultValueFactory = _ => 1,
-    };
 
     private static readonly Option<double> MoveGigabytes = new("--move-gigabytes")
     {
@@ -50,21 +31,19 @@ internal static class TieredCommand
     {
         var command = new Command("tiered", "Measure tiered storage against a MinIO that is started on loopback.")
         {
-            Names, RunsCount, Scale, MoveGigabytes, Minio, SuiteCommand.DataDirectory, SuiteCommand.Server,
+            MoveGigabytes, Minio,
         };
-        command.SetAction((parsed, cancellationToken) =>
-            SuiteCommand.RunUntilStoppedAsync(stopping => RunAsync(parsed, stopping), cancellationToken));
-        return command;
+        return FiguresCommand.Complete(command, Rows, ReadOptions);
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static TieredOptions ReadOptions(ParseResult parsed)
     {
         var options = new TieredOptions(
             Path.GetFullPath(parsed.GetRequiredValue(SuiteCommand.Server)),
             Path.GetFullPath(parsed.GetRequiredValue(Minio)),
             Path.GetFullPath(parsed.GetRequiredValue(SuiteCommand.DataDirectory)),
-            parsed.GetValue(RunsCount),
-            parsed.GetValue(Scale),
+            parsed.GetValue(FiguresCommand.RunsCount),
+            parsed.GetValue(FiguresCommand.Scale),
             parsed.GetValue(MoveGigabytes));
         if (options is not { RunsCount: > 0, Scale: > 0, MoveGigabytes: > 0 })
         {
@@ -76,14 +55,6 @@ internal static class TieredCommand
             throw new SuiteException($"{options.Minio} is missing: run tools/test.sh with micromamba, or give --minio");
         }
 
-        var (machine, names) = (Machine.Describe(), parsed.GetValue(Names) ?? []);
-        Console.WriteLine($"{machine.CpusCount} CPUs, {machine.CpuModel}; medians of {options.RunsCount} run(s)\n");
-        Console.WriteLine("| figure | measured | goal |\n|---|---|---|");
-        foreach (var row in Rows.Where(row => names.Length == 0 || names.Contains(row.Name)))
-        {
-            await row.RunAsync(options, cancellationToken);
-        }
-
-        return 0;
+        return options;
     }
 }
