@@ -9,6 +9,9 @@ internal enum Guard
     /// <summary>Connections are encrypted.</summary>
     Tls,
 
+    /// <summary>The same, and clients resume a session of TLS 1.2, which takes no key exchange.</summary>
+    ResumedTls,
+
     /// <summary>An authorizer with <see cref="Targets.GuardedBroker.AclsCount"/> ACLs is asked.</summary>
     Acls,
 }

@@ -149,10 +149,13 @@ internal static class ScenarioTable
         {
             Type = LoadType.Consume, RecordsCount = 1_500_000, WarmupRecordsCount = 300_000, RecordSizeBytes = 1000,
         }),
-        Tls("tls-handshakes", "16 clients connect and leave again: plaintext, and with TLS", new LoadShape
+        Tls("tls-handshakes", "16 clients connect and leave again: plaintext, and with TLS (ECDSA)", Connections()),
+        new()
         {
-            Type = LoadType.Connections, RecordsCount = 20_000, WarmupRecordsCount = 2_000, ProducersCount = 16,
-        }),
+            Name = "tls-resumptions",
+            Title = "16 clients connect and leave again: plaintext, and resuming a session of TLS 1.2",
+            Load = Connections() with { Guard = Guard.ResumedTls },
+        },
         new()
         {
             Name = "acls-requests",
@@ -212,6 +215,14 @@ internal static class ScenarioTable
                 RestingIdsCount = restingIdsCount,
             },
         };
+
+    private static LoadShape Connections() => new()
+    {
+        Type = LoadType.Connections,
+        RecordsCount = 20_000,
+        WarmupRecordsCount = 2_000,
+        ProducersCount = 16,
+    };
 
     private static Scenario Tls(string name, string title, LoadShape load) =>
         new() { Name = name, Title = title, Load = load with { Guard = Guard.Tls } };

@@ -16,10 +16,10 @@ internal sealed class GuardedBroker : IAsyncDisposable
 
     private readonly BrokerProcess _process;
 
-    private GuardedBroker(BrokerProcess process, string name, string? commandConfig)
+    private GuardedBroker(BrokerProcess process, string name, string address, string? commandConfig)
     {
         _process = process;
-        Target = new Target(name, process.Address, [process.Pid], IsPeer: true) { CommandConfig = commandConfig };
+        Target = new Target(name, address, [process.Pid], IsPeer: true) { CommandConfig = commandConfig };
     }
 
     /// <summary>Where loads find it.</summary>
@@ -38,21 +38,31 @@ internal sealed class GuardedBroker : IAsyncDisposable
     {
         var address = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{FreePort.Find(1)[0]}");
         var keys = Path.Combine(folder, "tls");
-        if (guard == Guard.Tls)
+        var commandConfig = Path.Combine(keys, "client.properties");
+        var isEncrypted = guard is Guard.Tls or Guard.ResumedTls;
+        if (isEncrypted)
         {
             await RunAsync(program, ["tls", "dev", keys], cancellationToken);
+        }
+
+        var clientsAddress = address;
+        if (guard == Guard.ResumedTls)
+        {
+            // The runtime keeps sessions for a host's name, and none for an address.
+            clientsAddress = address.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+            await File.AppendAllLinesAsync(commandConfig, ["ssl.enabled.protocols=TLSv1.2"], cancellationToken);
         }
 
         var process = BrokerProcess.Start(
             program,
             address,
-            guard == Guard.Tls
+            isEncrypted
                 ? BrokerSettings.WithTls(address, Path.Combine(folder, "log"), keys)
                 : BrokerSettings.WithAuthorizer(address, Path.Combine(folder, "log")),
             Path.Combine(outputFolder, $"broker-{guard}.txt".ToLowerInvariant()));
-        GuardedBroker broker = guard == Guard.Tls
-            ? new(process, "FastLog-TLS", Path.Combine(keys, "client.properties"))
-            : new(process, "FastLog-ACLs", commandConfig: null);
+        GuardedBroker broker = isEncrypted
+            ? new(process, "FastLog-TLS", clientsAddress, commandConfig)
+            : new(process, "FastLog-ACLs", clientsAddress, commandConfig: null);
         try
         {
             await process.WaitUntilReadyAsync(cancellationToken);
