@@ -31,14 +31,22 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
         Await(partition => FindLeaderless(partition) ?? FindBehind(partition));
 
         // Scrubbing finds what no reader has met. Reading all disks after each event would take too long.
-        for (var waitedMs = 0; waitedMs < QuietMsMax && !disks.Partitions.All(IsWholeAndEqual); waitedMs += LookMs)
+        var untilMs = world.NowMs + QuietMsMax;
+        bool IsScrubbingOver() => world.NowMs >= untilMs || disks.Partitions.All(IsWholeAndEqual);
+        do
         {
-            world.RunUntil(world.NowMs + LookMs, () => false);
-        }
+            while (!IsScrubbingOver())
+            {
+                world.RunUntil(world.NowMs + LookMs, () => false);
+            }
 
-        // A replica that was found in doubt just now is given up within a second.
-        world.RunUntil(world.NowMs + LookMs, () => false);
-        Await(partition => FindLeaderless(partition) ?? FindBehind(partition));
+            // A replica that was found in doubt just now is given up within a second. A leader that was alone with its
+            // rot may get followers back meanwhile, and only then can it be mended.
+            world.RunUntil(world.NowMs + LookMs, () => false);
+            Await(partition => FindLeaderless(partition) ?? FindBehind(partition));
+        }
+        while (!IsScrubbingOver());
+
         foreach (var partition in disks.Partitions.Where(partition => !IsBlockedByRot(partition)))
         {
             CheckRecords(partition);
