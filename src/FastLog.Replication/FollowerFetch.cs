@@ -5,11 +5,15 @@ namespace FastLog.Replication;
 /// <summary>What a follower's fetch tells the leader about one partition.</summary>
 /// <param name="ReplicaId">The follower's broker id.</param>
 /// <param name="BrokerEpoch">Its broker epoch; -1 when its version of Fetch carries none.</param>
-/// <param name="DurableEnd">All below this offset is on the follower's disk: where it fetches from.</param>
+/// <param name="DurableEnd">All below this offset is on the follower's disk.</param>
 /// <param name="LogStartOffset">Its log's start; -1 when not told.</param>
 /// <param name="CleanedOffset">How far it has compacted its log; -1 when not told.</param>
 public readonly record struct FollowerFetch(
-    int ReplicaId, long BrokerEpoch, long DurableEnd, long LogStartOffset, long CleanedOffset = -1);
+    int ReplicaId, long BrokerEpoch, long DurableEnd, long LogStartOffset, long CleanedOffset = -1)
+{
+    /// <summary>Where it fetches from: beyond its durable end while a sync is under way.</summary>
+    public long FetchOffset { get; init; } = DurableEnd;
+}
 
 /// <summary>What the metadata says of a broker that follows.</summary>
 /// <param name="Epoch">The epoch of its registration; -1 when it has none.</param>

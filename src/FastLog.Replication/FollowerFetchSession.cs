@@ -65,6 +65,7 @@ internal sealed class FollowerFetchSession
         partition.Partition = replica.Index;
         partition.CurrentLeaderEpoch = ask.LeaderEpoch;
         partition.FetchOffset = ask.Offset;
+        partition.DurableOffset = ask.DurableOffset;
         partition.LastFetchedEpoch = ask.LastEpoch;
         partition.LogStartOffset = ask.LogStartOffset;
         partition.CleanedOffset = ask.CleanedOffset;

@@ -10,6 +10,9 @@ internal sealed class FollowerProgress
     private long _lastFetchMs = Never;
     private long _leaderEndAtLastFetch = long.MaxValue;
 
+    // The follower has fetched all that the leader had at this time, and has yet to say that it is synced.
+    private (long LeaderEnd, long AtMs)? _awaitedSync;
+
     /// <summary>All below is on the follower's disk; -1 before its first fetch.</summary>
     public long DurableEnd { get; private set; } = Unknown;
 
@@ -19,7 +22,7 @@ internal sealed class FollowerProgress
     /// <summary>Epoch of the broker that fetched last; -1 when not known.</summary>
     public long BrokerEpoch { get; private set; } = Unknown;
 
-    /// <summary>When the follower last had all that the leader had.</summary>
+    /// <summary>When the leader last had no more than what is on the follower's disk.</summary>
     public long CaughtUpMs { get; private set; } = Never;
 
     /// <summary>When it last fetched.</summary>
@@ -30,7 +33,7 @@ internal sealed class FollowerProgress
     public long CleanedOffset { get; private set; }
 
     /// <summary>It left the in-sync replicas: that it kept up before counts no more.</summary>
-    public void FallBehind() => (CaughtUpMs, _leaderEndAtLastFetch) = (Never, long.MaxValue);
+    public void FallBehind() => (CaughtUpMs, _leaderEndAtLastFetch, _awaitedSync) = (Never, long.MaxValue, null);
 
     /// <summary>A leader begins, or the follower joined: it has its time to show that it keeps up.</summary>
     public void GiveTime(long nowMs) => CaughtUpMs = Math.Max(CaughtUpMs, nowMs);
@@ -38,15 +41,15 @@ internal sealed class FollowerProgress
     /// <summary>The follower fetched.</summary>
     public void OnFetch(in FollowerFetch fetch, long leaderEndOffset, long nowMs)
     {
-        if (fetch.DurableEnd >= leaderEndOffset)
+        if (_awaitedSync is { } awaited)
         {
-            CaughtUpMs = Math.Max(CaughtUpMs, nowMs);
+            _awaitedSync = null;
+            Credit(fetch, awaited.LeaderEnd, awaited.AtMs);
         }
-        else if (fetch.DurableEnd >= _leaderEndAtLastFetch)
-        {
-            // Under a steady load it is never at the end, but it has what was the end when it fetched before.
-            CaughtUpMs = Math.Max(CaughtUpMs, _lastFetchMs);
-        }
+
+        // Under a steady load it is never at the end, but it has what was the end when it fetched before.
+        Credit(fetch, _leaderEndAtLastFetch, _lastFetchMs);
+        Credit(fetch, leaderEndOffset, nowMs);
 
         DurableEnd = fetch.DurableEnd;
         LogStartOffset = fetch.LogStartOffset;
@@ -59,4 +62,17 @@ internal sealed class FollowerProgress
     /// <summary>Whether the follower has all, or had it no longer ago than replica.lag.time.max.ms.</summary>
     public bool IsCaughtUp(long leaderEndOffset, long nowMs, long lagMsMax) =>
         DurableEnd == leaderEndOffset || nowMs - CaughtUpMs <= lagMsMax;
+
+    private void Credit(in FollowerFetch fetch, long leaderEnd, long atMs)
+    {
+        if (fetch.DurableEnd >= leaderEnd)
+        {
+            CaughtUpMs = Math.Max(CaughtUpMs, atMs);
+        }
+        else if (fetch.FetchOffset >= leaderEnd)
+        {
+            // The oldest stays: a follower that always fetches ahead would never reach the newest.
+            _awaitedSync ??= (leaderEnd, atMs);
+        }
+    }
 }

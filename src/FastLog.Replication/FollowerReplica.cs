@@ -93,7 +93,8 @@ internal sealed class FollowerReplica : ILogListener
     /// <summary>What to fetch next; null while it pauses, or is stopped.</summary>
     /// <param name="nowMs">The time.</param>
     /// <param name="retryAtMs">Lowered to the time at which a pause ends.</param>
-    public FetchAsk? Next(long nowMs, ref long retryAtMs)
+    /// <param name="isAhead">Whether the fetch may go beyond what is on the disk.</param>
+    public FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false)
     {
         lock (_gate)
         {
@@ -108,17 +109,17 @@ internal sealed class FollowerReplica : ILogListener
                 return null;
             }
 
-            var (start, end) = (Log.LogStartOffset, Log.LogEndOffset);
-            if (Log.DurableEndOffset < end)
+            var (start, end, durableEnd) = (Log.LogStartOffset, Log.LogEndOffset, Log.DurableEndOffset);
+            var isDiskSlow = durableEnd < end && _context.Ailments.Find(Replica.Image, _context.NodeId) is not null;
+            if (isDiskSlow || (durableEnd < end && !isAhead))
             {
-                // The leader takes the offset for what is on this disk. What was appended just before, by the leader
-                // that this broker was or by the partition's other fetcher, may not be there yet.
-                var isDiskSlow = _context.Ailments.Find(Replica.Image, _context.NodeId) is not null;
+                // The leader takes the offset for what is on this disk. What this broker appended as a leader, or the
+                // partition's other fetcher, may not be there yet. More for a slow disk would hold up the other disks.
                 retryAtMs = Math.Min(retryAtMs, nowMs + (isDiskSlow ? SlowDiskPauseMs : 1));
                 return null;
             }
 
-            if (_leaderLogStart > start && _leaderLogStart <= end)
+            if (_leaderLogStart > start && _leaderLogStart <= Math.Min(end, durableEnd))
             {
                 // What the leader deleted goes here too.
                 Guarded(() => Log.AdvanceLogStart(_leaderLogStart));
@@ -132,7 +133,8 @@ internal sealed class FollowerReplica : ILogListener
                 end,
                 end > start ? Log.EpochOf(end - 1) : -1,
                 Replica.LogStartOffset,
-                isCleanedOffsetWanted ? Log.Compaction.CleanedOffset : -1);
+                isCleanedOffsetWanted ? Log.Compaction.CleanedOffset : -1,
+                durableEnd < end ? durableEnd : -1);
         }
     }
 
@@ -161,7 +163,8 @@ internal sealed class FollowerReplica : ILogListener
             };
             var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, Log.EndOffsetForEpoch, _context.NowMs);
             // Where the logs part, the leader's offsets are those of other records.
-            var agrees = data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0;
+            var agrees = data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0
+                && step.Kind != FollowerStepKind.AskAgain;
             if (agrees)
             {
                 Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
@@ -423,6 +426,8 @@ internal sealed class FollowerReplica : ILogListener
             _state.LeaderEpoch,
             Log.LogEndOffset);
         var highWatermark = Partition.HighWatermark;
+        // The flusher may not have told of its last sync yet, and after the cut it would tell of a lower end.
+        Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
         Guarded(() => cut(Log, offset));
         if (Log.LogEndOffset < highWatermark)
         {

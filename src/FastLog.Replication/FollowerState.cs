@@ -62,9 +62,11 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
             return FollowerStep.None;
         }
 
+        // The fetcher waits for the sync of all that was appended, and none would come for what is cut.
+        FollowerStep? putOff = asked.DurableOffset >= 0 ? new FollowerStep(FollowerStepKind.AskAgain) : null;
         if (answer.Error == ErrorCode.OffsetOutOfRange)
         {
-            return new FollowerStep(FollowerStepKind.AskOffsets);
+            return putOff ?? new FollowerStep(FollowerStepKind.AskOffsets);
         }
 
         if (answer.Error != ErrorCode.None)
@@ -77,7 +79,8 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
         if (answer.Diverging.EndOffset >= 0)
         {
             var own = endOfEpoch(answer.Diverging.Epoch);
-            return new FollowerStep(FollowerStepKind.Truncate, CommonEnd(answer.Diverging, own, logEndOffset));
+            var commonEnd = CommonEnd(answer.Diverging, own, logEndOffset);
+            return putOff ?? new FollowerStep(FollowerStepKind.Truncate, commonEnd);
         }
 
         // A log that ends among the removed tombstones keeps what they deleted, unless it was copied since they went.
@@ -86,7 +89,7 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
         var mayMissAny = answer.TombstonesGoneBelow > answer.KnownGoneBelow || answer.HasOpenTransaction;
         if (logEndOffset < answer.TombstonesGoneBelow && mayMissAny && !_copiesFromStart)
         {
-            return new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset);
+            return putOff ?? new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset);
         }
 
         if (!answer.HasRecords)

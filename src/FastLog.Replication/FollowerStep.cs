@@ -5,12 +5,13 @@ namespace FastLog.Replication;
 
 /// <summary>What a follower asks its leader for.</summary>
 /// <param name="LeaderEpoch">The epoch it follows in.</param>
-/// <param name="Offset">The end of its log, which is on its disk.</param>
+/// <param name="Offset">The end of its log.</param>
 /// <param name="LastEpoch">Epoch of the last record it has; -1 for none.</param>
 /// <param name="LogStartOffset">The start of its log.</param>
 /// <param name="CleanedOffset">How far it has compacted; -1 where the leader is not to be told.</param>
+/// <param name="DurableOffset">How far its log is on its disk; -1 when all of it is.</param>
 internal readonly record struct FetchAsk(
-    int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1);
+    int LeaderEpoch, long Offset, int LastEpoch, long LogStartOffset, long CleanedOffset = -1, long DurableOffset = -1);
 
 /// <summary>What the leader answered for one partition, but for the records themselves.</summary>
 /// <param name="Error">NONE, or why there are no records.</param>
@@ -48,6 +49,9 @@ internal enum FollowerStepKind
 
     /// <summary>Ask the leader where its log starts and ends.</summary>
     AskOffsets,
+
+    /// <summary>Take nothing of the answer: it calls for a cut, which waits until the log is synced.</summary>
+    AskAgain,
 }
 
 /// <summary>What a follower has to do with its log before it fetches on.</summary>

@@ -110,7 +110,16 @@ internal sealed class LeaderReplication : ILogListener
         Volatile.Read(ref _startWaiters)?.Fail(reason);
     }
 
-    /// <summary>A follower fetched: all below its offset is on its disk.</summary>
+    /// <summary>How much of the log counts as on a follower's disk; -1 when that is not known.</summary>
+    public long DurableEndOf(int followerId)
+    {
+        lock (_lock)
+        {
+            return _state.Followers.GetValueOrDefault(followerId)?.DurableEnd ?? -1;
+        }
+    }
+
+    /// <summary>A follower fetched, and told what is on its disk.</summary>
     /// <returns>NONE, or why it is refused.</returns>
     public ErrorCode OnFetch(in FollowerFetch fetch)
     {

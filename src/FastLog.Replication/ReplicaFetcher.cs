@@ -11,7 +11,8 @@ namespace FastLog.Replication;
 /// Fetches for many partitions from one leader over one connection, round after round. Each leader has one for every
 /// <see cref="FetchLane"/>. A partition changes over when the other fetcher begins a round, so that nothing waits for a
 /// long poll.
-/// <para>A round ends when what it brought is on the disk: the next one's offsets say so to the leader.</para>
+/// <para>Each fetch tells the leader what is on the disk. <see cref="FetchWindow"/> says whether the next one waits for
+/// the sync of what came, or goes ahead of it.</para>
 /// </summary>
 internal sealed class ReplicaFetcher : IAsyncDisposable
 {
@@ -29,6 +30,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly HashSet<FollowerReplica> _arrivals = [];
     private readonly FollowerFetchSession _session = new();
+    private readonly FetchWindow _window = new();
     private readonly FetchRequest _request = new();
     private readonly FetchResponse _response = new();
     private List<FollowerReplica> _followers = [];
@@ -114,6 +116,12 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         while (!_stopping.IsCancellationRequested)
         {
+            if (_window.NextWait() is { } sync)
+            {
+                await sync.ConfigureAwait(false);
+                continue;
+            }
+
             if (_connection is { IsOpen: false })
             {
                 // The leader closes the connection of a lane that had nothing to fetch for long. That is no failure.
@@ -123,6 +131,12 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             var retryAtMs = long.MaxValue;
             TakeArrivals();
             Plan(ref retryAtMs);
+            if (_session.Count == 0 && _window.IsAhead)
+            {
+                _window.OnNothingToAsk();
+                continue;
+            }
+
             if (_session.Count == 0)
             {
                 await WaitForNewsAsync(retryAtMs).ConfigureAwait(false);
@@ -190,11 +204,13 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                 }
             }
 
+            // Not for one that changes over: this fetch could reach the leader last, and take back a sync's news.
+            var isAhead = _window.IsAhead && lane == _lane;
             if (isOverQuota && follower.IsThrottled)
             {
                 retryAtMs = Math.Min(retryAtMs, nowMs + ThrottledPauseMs);
             }
-            else if (follower.Next(nowMs, ref retryAtMs) is { } ask)
+            else if (follower.Next(nowMs, ref retryAtMs, isAhead) is { } ask)
             {
                 var bytesMax = follower.IsThrottled ? ReplicationConfig.ThrottledFetchBytesMax : int.MaxValue;
                 _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax));
@@ -240,11 +256,10 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
         Complete(_request, connection.FetchVersion, retryAtMs);
         List<FollowerReplica> outOfRange = [];
-        var barrier = new CommitBarrier(_context.Background);
         using (await connection.FetchAsync(_request, _response).ConfigureAwait(false))
         {
             _session.OnResponse(_response);
-            Apply(barrier, outOfRange);
+            Apply(outOfRange);
         }
 
         if (_response.SessionId == 0)
@@ -254,7 +269,6 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             _followers.RemoveAt(0);
         }
 
-        await barrier.WhenCommitted().ConfigureAwait(false);
         foreach (var follower in outOfRange)
         {
             await AskOffsetsAsync(connection, follower).ConfigureAwait(false);
@@ -265,7 +279,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         var options = _context.Options;
         // Whoever pauses is not to wait for news of the others as well.
-        var waitMs = Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax);
+        var waitMs = _window.IsAhead ? 0 : Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax);
         request.MaxWaitMs = (int)(_lane == FetchLane.CatchUp ? Math.Min(waitMs, CatchUpWaitMs) : waitMs);
         request.MinBytes = options.FetchBytesMin;
         request.MaxBytes = options.FetchBytesMax;
@@ -280,8 +294,9 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    private void Apply(CommitBarrier barrier, List<FollowerReplica> outOfRange)
+    private void Apply(List<FollowerReplica> outOfRange)
     {
+        var barrier = new CommitBarrier(_context.Background);
         using var together = OneCommit.Begin();
         foreach (var topic in _response.Responses)
         {
@@ -311,6 +326,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                 }
             }
         }
+
+        _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore);
     }
 
     private async Task AskOffsetsAsync(ILeaderConnection connection, FollowerReplica follower)
@@ -362,6 +379,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private async Task DisconnectAsync()
     {
         _session.Reset();
+        _window.Reset();
         if (Interlocked.Exchange(ref _connection, null) is { } connection)
         {
             await connection.DisposeAsync().ConfigureAwait(false);

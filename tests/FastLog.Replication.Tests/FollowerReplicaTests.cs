@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Configs;
+using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -18,6 +19,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     private readonly SimulatedFileSystem _files = new(seed: 1);
     private readonly LogDirectory _directory;
     private readonly PartitionLog _log;
+    private Ailments _ailments = Ailments.None;
     private bool _isCompacted;
 
     public FollowerReplicaTests()
@@ -147,6 +149,59 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         Assert.Equal(10, _log.LogEndOffset);
     }
 
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    public void A_log_that_is_not_synced_is_fetched_for_only_ahead_and_not_on_a_slow_disk(
+        bool isAhead, bool isDiskSlow, bool asks)
+    {
+        _ailments = isDiskSlow ? new Ailments([new(2, AilmentKind.SlowDisk)]) : Ailments.None;
+        var follower = Follow();
+        using var keptFromFlusher = OneCommit.Begin();
+        Answer(follower, new() { Records = new RecordsField(Batches([5])) });
+
+        var retryAtMs = long.MaxValue;
+        var ask = follower.Next(nowMs: 0, ref retryAtMs, isAhead);
+
+        Assert.Equal(asks ? new FetchAsk(Epoch, 10, Epoch, 0, DurableOffset: 0) : null, ask);
+        Assert.Equal(asks, retryAtMs == long.MaxValue);
+    }
+
+    [Fact]
+    public void An_answer_that_is_put_off_until_the_sync_releases_no_tombstones()
+    {
+        _isCompacted = true;
+        var follower = Follow();
+        using var keptFromFlusher = OneCommit.Begin();
+        _log.Append(TestBatches.Sequence(Batches([3])), AppendOrigin.Replication, leaderEpoch: -1);
+        var goneBelow = _log.Compaction.TombstonesGoneBelow;
+
+        follower.OnAnswer(
+            new FetchAsk(Epoch, 10, 3, 0, CleanedOffset: 0, DurableOffset: 0), new() { TombstonesGoneBelow = 31 });
+
+        Assert.Equal((10, goneBelow), (_log.LogEndOffset, _log.Compaction.TombstonesGoneBelow));
+    }
+
+    [Fact]
+    public async Task A_cut_tells_of_the_sync_before_it_if_the_flusher_has_not_yet()
+    {
+        var follower = Follow();
+        _log.Listener = null;
+        var barrier = new CommitBarrier(BackgroundWork.OnPool);
+        barrier.Add(follower.Partition, endOffset: 30);
+        var sync = barrier.WhenCommitted();
+        await HaveThreeBatchesAsync();
+        Assert.False(sync.IsCompleted);
+        var diverging = new FetchResponse.PartitionData();
+        (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
+
+        Answer(follower, diverging);
+
+        Assert.Equal(10, _log.LogEndOffset);
+        await Wait.UntilAsync(() => sync.IsCompleted);
+    }
+
     private static byte[] Batches(int[] epochs) =>
         [.. epochs.SelectMany((epoch, index) => TestBatches.Stored(TestBatches.Make(10), index * 10, epoch))];
 
@@ -177,7 +232,10 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
 
         // A follower asks for no change of the in-sync replicas.
         var context = new ReplicationContext(
-            nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, new ManualClock());
+            nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, new ManualClock())
+        {
+            Ailments = _ailments,
+        };
         return new FollowerReplica(
             new Replica("t", _log.TopicId, 0, _log, image, settings, highWatermark), context, NullLogger.Instance);
     }

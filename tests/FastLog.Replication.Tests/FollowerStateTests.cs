@@ -67,6 +67,24 @@ public sealed class FollowerStateTests
         Assert.Equal(FollowerStepKind.Append, step.Kind);
     }
 
+    [Theory]
+    [InlineData(ErrorCode.OffsetOutOfRange, -1, 0, "AskOffsets")]
+    [InlineData(ErrorCode.None, 2, 0, "Truncate")]
+    [InlineData(ErrorCode.None, -1, 9, "Restart")]
+    public void A_log_is_cut_only_when_it_is_synced(ErrorCode error, long divergingEnd, long goneBelow, string cut)
+    {
+        var state = new FollowerState(0, BackoffMsMax);
+        var answer = new FetchAnswer(error, HasRecords: true, new(0, divergingEnd)) { TombstonesGoneBelow = goneBelow };
+
+        Assert.Equal(("AskAgain", cut), (Step(durableOffset: 3), Step(durableOffset: -1)));
+
+        string Step(long durableOffset)
+        {
+            var asked = new FetchAsk(0, Offset: 5, LastEpoch: 0, LogStartOffset: 0, DurableOffset: durableOffset);
+            return state.OnAnswer(asked, answer, logEndOffset: 5, _ => new(0, 5), nowMs: 0).Kind.ToString();
+        }
+    }
+
     [Fact]
     public void A_follower_keeps_up_from_the_high_watermark_on_until_something_goes_wrong()
     {

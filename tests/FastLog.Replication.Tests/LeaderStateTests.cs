@@ -265,6 +265,45 @@ public sealed class LeaderStateTests
         Assert.Equal(9, leader.CleanedEverywhere(9, absentMsMax: 5_000, nowMs: 9_001));
     }
 
+    [Fact]
+    public void What_a_follower_has_fetched_ahead_is_neither_committed_nor_lets_it_join()
+    {
+        var leader = Lead([1, 2], [1, 2, 3]);
+        _end = 30;
+        leader.OnDurable(30, nowMs: 0);
+
+        FetchAhead(leader, 2, durableEnd: 15, fetchOffset: 30);
+        FetchAhead(leader, 3, durableEnd: 14, fetchOffset: 30);
+
+        Assert.Equal(15, leader.HighWatermark);
+        Assert.Null(leader.TryExpand(3));
+    }
+
+    [Fact]
+    public void A_follower_that_always_fetches_ahead_stays_in_sync_as_long_as_its_disk_follows()
+    {
+        var leader = Lead([1, 2]);
+        for (var nowMs = 0; nowMs < 5 * LagMsMax; nowMs += 100)
+        {
+            _end += 10;
+            FetchAhead(leader, 2, durableEnd: Math.Max(0, _end - 30), fetchOffset: _end - 10, nowMs);
+            Assert.Null(leader.TryShrink(_end, nowMs));
+        }
+    }
+
+    [Fact]
+    public void A_follower_that_fetches_all_and_syncs_nothing_leaves()
+    {
+        var leader = Lead([1, 2]);
+        for (var nowMs = 0; nowMs <= LagMsMax + 100; nowMs += 100)
+        {
+            _end += 10;
+            FetchAhead(leader, 2, durableEnd: 10, fetchOffset: _end, nowMs);
+        }
+
+        Assert.NotNull(leader.TryShrink(_end, LagMsMax + 100));
+    }
+
     // All is committed, and then the controller takes one of three out of the in-sync replicas.
     private LeaderState LeadWithout(int former)
     {
@@ -286,6 +325,12 @@ public sealed class LeaderStateTests
     private void Fetch(LeaderState leader, int id, long durableEnd, long nowMs = 0) =>
         Assert.Equal(
             ErrorCode.None, leader.OnFetch(new FollowerFetch(id, _brokers[id].Epoch, durableEnd, 0), _end, nowMs));
+
+    private void FetchAhead(LeaderState leader, int id, long durableEnd, long fetchOffset, long nowMs = 0)
+    {
+        var fetch = new FollowerFetch(id, _brokers[id].Epoch, durableEnd, 0) { FetchOffset = fetchOffset };
+        Assert.Equal(ErrorCode.None, leader.OnFetch(fetch, _end, nowMs));
+    }
 
     private static PartitionImage Image(int[] isr, int[] replicas, int partitionEpoch = 0) =>
         new() { Replicas = replicas, Isr = isr, Leader = 1, LeaderEpoch = 0, PartitionEpoch = partitionEpoch };

@@ -23,6 +23,9 @@ public sealed class BrokerMistakeTests(ITestOutputHelper output)
     public void A_written_end_told_by_a_follower_is_noticed() => AssertNoticed<WrittenEndOfFollower>();
 
     [Fact]
+    public void A_fetch_ahead_that_counts_as_synced_is_noticed() => AssertNoticed<FetchAheadUntold>();
+
+    [Fact]
     public void A_shrink_that_is_not_waited_for_is_noticed() => AssertNoticed<ShrinkNotAwaited>();
 
     [Fact]

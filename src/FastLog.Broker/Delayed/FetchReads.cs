@@ -25,6 +25,9 @@ internal sealed class FetchReads
     /// <summary>The last <see cref="ReadAll"/> ended early, since it was not to wait for the disk.</summary>
     public bool NeedsDisk { get; private set; }
 
+    /// <summary>Whether a follower has more to fetch than was read for it.</summary>
+    public bool HasMoreForFollower { get; private set; }
+
     /// <summary>How many bytes of records were read.</summary>
     public long RecordsBytes
     {
@@ -114,12 +117,15 @@ internal sealed class FetchReads
             if (!Diverges(ref read, isFollower: true) && target.FetchOffset >= read.LogStartOffset
                 && target.FetchOffset <= partition.EndOffsetFor(ReadIsolation.LogEnd))
             {
-                read.Refusal = partition.OnFollowerFetch(new FollowerFetch(
-                    limits.FollowerId,
-                    limits.FollowerEpoch,
-                    target.FetchOffset,
-                    target.LogStartOffset,
-                    target.CleanedOffset));
+                var durableEnd = target.DurableOffset < 0
+                    ? target.FetchOffset
+                    : Math.Min(target.DurableOffset, target.FetchOffset);
+                var fetch = new FollowerFetch(
+                    limits.FollowerId, limits.FollowerEpoch, durableEnd, target.LogStartOffset, target.CleanedOffset)
+                {
+                    FetchOffset = target.FetchOffset,
+                };
+                read.Refusal = partition.OnFollowerFetch(fetch);
             }
         }
     }
@@ -137,6 +143,7 @@ internal sealed class FetchReads
         NeedsDisk = false;
         var bytes = 0L;
         var urgent = _count == 0;
+        var hasMore = false;
         for (var i = 0; i < _count; i++)
         {
             ref var read = ref _reads[i];
@@ -166,8 +173,12 @@ internal sealed class FetchReads
                 bytes += read.Records.SizeInBytes;
                 urgent |= read.Records.SizeInBytes > 0 && read.Records.NextOffset < read.UpperBound;
             }
+
+            var nextOffset = read.Records.SizeInBytes > 0 ? read.Records.NextOffset : read.Target.FetchOffset;
+            hasMore |= read.Error == ErrorCode.None && nextOffset < read.UpperBound;
         }
 
+        HasMoreForFollower = hasMore && limits.IsFollower;
         return urgent || bytes >= limits.MinBytes;
     }
 

@@ -57,6 +57,7 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
     internal static bool Fill(FetchResponse response, in FetchContext session, FetchReads reads, short version)
     {
         response.ErrorCode = session.Error;
+        response.HasMore = reads.HasMoreForFollower;
         if (session.Session is not { } live)
         {
             return AddPartitions(response, session, reads, version);

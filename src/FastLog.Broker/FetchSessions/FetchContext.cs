@@ -45,7 +45,8 @@ internal readonly record struct FetchContext(FetchSession? Session, bool Increme
             partition.CurrentLeaderEpoch,
             partition.LastFetchedEpoch,
             partition.LogStartOffset,
-            partition.CleanedOffset);
+            partition.CleanedOffset,
+            partition.DurableOffset);
 
     private static FetchContext OpenSession(
         FetchRequest request, bool usesTopicIds, FetchSessionCache sessions, bool follower)

@@ -10,6 +10,7 @@ namespace FastLog.Broker.FetchSessions;
 /// <param name="LastFetchedEpoch">Epoch of the last record the fetcher has, -1 if none.</param>
 /// <param name="LogStartOffset">Start of a follower's log, -1 if none.</param>
 /// <param name="CleanedOffset">How far a follower has compacted its log, -1 if it does not say.</param>
+/// <param name="DurableOffset">How far a follower has synced its log, -1 if up to the fetch offset.</param>
 internal readonly record struct FetchTarget(
     string? Topic,
     Guid TopicId,
@@ -19,4 +20,5 @@ internal readonly record struct FetchTarget(
     int CurrentLeaderEpoch,
     int LastFetchedEpoch,
     long LogStartOffset = -1,
-    long CleanedOffset = -1);
+    long CleanedOffset = -1,
+    long DurableOffset = -1);

@@ -54,6 +54,25 @@ public sealed class ReplicationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_follower_is_told_of_what_its_answer_lacks_and_a_consumer_is_not()
+    {
+        var id = _controller.Create("t", [1, 2]);
+        using var client = _brokers[1].Connect();
+        client.Produce("t", TestBatches.Make());
+        client.Produce("t", TestBatches.Make());
+        await AssertSameLogsAsync("t", 2);
+
+        Assert.Equal((true, false, false), (HasMore(2, offset: 0), HasMore(2, offset: 1), HasMore(-1, offset: 0)));
+
+        bool HasMore(int replicaId, long offset)
+        {
+            var request = RecordRequests.Fetch().From(id, offset);
+            (request.ReplicaState.ReplicaId, request.MaxBytes) = (replicaId, 1);
+            return client.Send(request, 17).HasMore;
+        }
+    }
+
+    [Fact]
     public async Task Followers_learn_the_high_watermark()
     {
         _controller.Create("t", [1, 2, 3]);

@@ -81,6 +81,8 @@ internal sealed class BrokerCluster
 
     public MetadataJournal Journal { get; } = new(ClusterId);
 
+    public SyncedRecordsCheck Synced { get; } = new();
+
     public IReadOnlyList<ControllerMachine> Controllers { get; }
 
     public IReadOnlyList<BrokerMachine> Brokers { get; }

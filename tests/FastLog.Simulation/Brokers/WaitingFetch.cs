@@ -39,6 +39,7 @@ internal sealed class WaitingFetch(
         if (isFollower)
         {
             _reads.TellLeaders(replicas, _limits);
+            cluster.Synced.OnFetchHeard(replicas, _limits.FollowerId);
         }
 
         if (!TryAnswer())

@@ -44,6 +44,21 @@ internal sealed class WrittenEndOfFollower : BrokerMistake
     public override void OnMetadata(BrokerMachine broker) => WrittenForDurable.Set(broker, isLeading: false);
 }
 
+/// <summary>A follower fetches ahead of its sync and does not say so, as if its leader were Kafka.</summary>
+internal sealed class FetchAheadUntold : BrokerMistake
+{
+    public override void Ask(SimulatedMachine caller, IRequest request)
+    {
+        if (request is FetchRequest fetch)
+        {
+            foreach (var partition in fetch.Topics.SelectMany(topic => topic.Partitions))
+            {
+                partition.DurableOffset = -1;
+            }
+        }
+    }
+}
+
 /// <summary>A follower serves consumers all that it has.</summary>
 internal sealed class ReadAboveHighWatermark : BrokerMistake
 {

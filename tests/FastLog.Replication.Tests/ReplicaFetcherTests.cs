@@ -1,0 +1,166 @@
+using System.Threading.Channels;
+using FastLog.Configs;
+using FastLog.Metadata.Configs;
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FastLog.Replication.Tests;
+
+/// <summary>Broker 2 gets ten records from a leader that has more. Its syncs and its clock wait for the test.</summary>
+public sealed class ReplicaFetcherTests : IAsyncLifetime
+{
+    private const int Epoch = 5;
+
+    private readonly SimulatedFileSystem _files = new(seed: 1);
+    private readonly TaskCompletionSource _maySync = new();
+    private readonly ManualClock _clock = new();
+    private readonly Leader _leader = new();
+    private readonly LogDirectory _directory;
+    private readonly PartitionLog _log;
+    private readonly ReplicationContext _context;
+    private readonly IReadOnlyList<ReplicaFetcher> _lanes;
+
+    public ReplicaFetcherTests()
+    {
+        var options = new LogDirectoryOptions { ClusterId = "cluster", NodeId = 2, CommitJournalBytes = 0 };
+        _directory = LogDirectory.Open("/data", options, _files, new ManualClock(), NullLogger.Instance);
+        _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
+        _context = new ReplicationContext(
+            nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, _clock);
+        _lanes = ReplicaFetcher.Start(leaderId: 1, _context, _leader, NullLogger.Instance);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        _maySync.TrySetResult();
+        await _leader.DisposeAsync();
+        foreach (var lane in _lanes)
+        {
+            await lane.DisposeAsync();
+        }
+
+        await _directory.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_fetch_goes_ahead_of_the_sync_and_does_not_wait_at_the_leader()
+    {
+        await GetRecordsAsync(highWatermark: 100);
+
+        var next = await _leader.NextFetchAsync();
+
+        Assert.Equal((10, 0, 0), (next.Offset, next.DurableOffset, next.WaitMsMax));
+    }
+
+    [Fact]
+    public async Task A_follower_that_may_not_fetch_ahead_goes_on_when_it_has_synced_and_does_not_pause()
+    {
+        _context.Ailments = new Ailments([new(2, AilmentKind.SlowDisk)]);
+        await GetRecordsAsync(highWatermark: 100);
+
+        _maySync.SetResult();
+        var next = await _leader.NextFetchAsync();
+
+        Assert.Equal((10, -1), (next.Offset, next.DurableOffset));
+    }
+
+    [Fact]
+    public async Task A_partition_that_changes_its_lane_is_not_fetched_ahead_for()
+    {
+        await GetRecordsAsync(highWatermark: 10);
+
+        _maySync.SetResult();
+        var fetching = _leader.NextFetchAsync();
+        await Wait.UntilAsync(() =>
+        {
+            _clock.Advance(1);
+            return fetching.IsCompleted;
+        });
+
+        var next = await fetching;
+        Assert.Equal((10, -1), (next.Offset, next.DurableOffset));
+    }
+
+    private async Task GetRecordsAsync(long highWatermark)
+    {
+        var image = new PartitionImage
+        {
+            Replicas = [1, 2],
+            Isr = [1],
+            Leader = 1,
+            LeaderEpoch = Epoch,
+            PartitionEpoch = 0,
+        };
+        var settings = LiveBrokerConfig.Defaults.In(MetadataImage.Empty("cluster")).TopicDefaults;
+        var replica = new Replica("t", _log.TopicId, 0, _log, image, settings, 0);
+        _lanes[(int)FetchLane.CatchUp].Add(new FollowerReplica(replica, _context, NullLogger.Instance));
+        var fetch = await _leader.NextFetchAsync();
+
+        _files.OnSyncing = path =>
+        {
+            if (path.EndsWith(".log", StringComparison.Ordinal))
+            {
+                _maySync.Task.Wait();
+            }
+        };
+        fetch.Response.HasMore = true;
+        var topic = fetch.Response.Responses.Add();
+        topic.TopicId = _log.TopicId;
+        var partition = topic.Partitions.Add();
+        partition.HighWatermark = highWatermark;
+        partition.Records = new RecordsField(TestBatches.Stored(TestBatches.Make(10), baseOffset: 0, Epoch));
+
+        // On a thread of the pool the fetcher goes on at once, and so has planned its next step when this returns.
+        await Task.Run(fetch.Answered.SetResult);
+    }
+
+    private sealed record Fetch(long Offset, long DurableOffset, int WaitMsMax, FetchResponse Response)
+    {
+        public TaskCompletionSource Answered { get; } = new();
+    }
+
+    private sealed class Leader : ILeaderConnector, ILeaderConnection, IDisposable
+    {
+        private readonly Channel<Fetch> _fetches = Channel.CreateUnbounded<Fetch>();
+        private readonly TaskCompletionSource _closed = new();
+
+        public short FetchVersion => 17;
+
+        public bool IsOpen => true;
+
+        public Task<Fetch> NextFetchAsync() => _fetches.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+
+        public Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation) =>
+            Task.FromResult<ILeaderConnection>(this);
+
+        public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
+        {
+            var asked = request.Topics[0].Partitions[0];
+            var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, request.MaxWaitMs, response);
+            _fetches.Writer.TryWrite(fetch);
+            var ending = await Task.WhenAny(fetch.Answered.Task, _closed.Task).ConfigureAwait(false);
+            return ending == _closed.Task ? throw new IOException("The connection is closed.") : this;
+        }
+
+        public Task<TResponse> RequestAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
+            where TResponse : class, IResponse, new() => throw new NotSupportedException();
+
+        public ValueTask DisposeAsync()
+        {
+            _closed.TrySetResult();
+            return ValueTask.CompletedTask;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}
