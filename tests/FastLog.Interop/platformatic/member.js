@@ -1,10 +1,12 @@
 // node member.js HOST:PORT GROUP TOPIC SESSION_TIMEOUT_MS PROTOCOL
 // A member of a group, in either protocol, that reads until it is asked to end (SIGTERM). It writes the same lines as
 // kafkajs/member.js.
+import { setTimeout as delay } from 'node:timers/promises'
 import { kafka, options } from './client.js'
 
 const [address, groupId, topic, sessionTimeout, groupProtocol] = process.argv.slice(2)
 const ownedCheckMs = 50
+const commitWaitMsMax = 15000
 const tell = line => process.stdout.write(`${line}\n`)
 
 const consumer = new kafka.Consumer({
@@ -13,6 +15,8 @@ const consumer = new kafka.Consumer({
   groupProtocol,
   autocommit: false,
   maxWaitTime: 200,
+  // The client decodes and hands out a backlog in one go, and on a busy machine its heartbeat would come too late.
+  maxBytes: 16384,
   retries: 50,
   retryDelay: 200,
   deserializers: kafka.stringDeserializers,
@@ -35,20 +39,31 @@ for (const event of ['consumer:heartbeat:error', 'consumer:group:rejoin', 'consu
   consumer.on(event, payload => console.error(event, payload?.error ?? ''))
 }
 
+// Closing waits only for the commit that is on its way. One that is queued behind it would follow the member's leave,
+// be refused, and end the program with an error.
+const commits = new Set()
+function commit(message) {
+  const done = message.commit().catch(error => console.error('commit', error.message)).then(() => commits.delete(done))
+  commits.add(done)
+}
+
 let ending = false
 const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' })
 process.once('SIGTERM', async () => {
   ending = true
   clearInterval(watch)
+  // The client does not send what was queued during a rebalance until the next record comes.
+  await Promise.race([Promise.all(commits), delay(commitWaitMsMax)])
   await stream.close()
   await consumer.close()
   process.exit(0)
 })
 
 for await (const message of stream) {
+  if (ending) continue
   tellOwned()
   tell(`read ${generation} ${message.partition} ${message.offset}=${message.value}`)
   // A partition that has moved on meanwhile is committed by its new owner.
-  message.commit()?.catch?.(error => console.error('commit', error.message))
+  commit(message)
 }
 if (!ending) throw new Error('The stream ended by itself.')
