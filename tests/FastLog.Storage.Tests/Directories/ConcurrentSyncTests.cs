@@ -183,7 +183,7 @@ public sealed class ConcurrentSyncTests
             isOver = stepsLeft >= 0;
             Assert.True(!isOver || logs.All(log => log.DurableEndOffset == 6));
             disk.Fault = null;
-            await AssertDurableSurvives(disk, logs, survival: steps % 3 * 0.5);
+            await AssertDurableSurvives(disk, logs, survival: steps % 3 * 0.5, failedAppendsMax: isOver ? 0 : 1);
         }
     }
 
@@ -211,7 +211,9 @@ public sealed class ConcurrentSyncTests
     private static void Append(PartitionLog log, byte[] batch) =>
         log.Append(TestBatches.Sequence(batch), AppendOrigin.Client, leaderEpoch: 0);
 
-    private static async Task AssertDurableSurvives(SimulatedFileSystem disk, PartitionLog[] before, double survival)
+    // An append whose write failed is not counted by its log, and may be whole on the disk all the same.
+    private static async Task AssertDurableSurvives(
+        SimulatedFileSystem disk, PartitionLog[] before, double survival, long failedAppendsMax = 0)
     {
         disk.Crash(survival);
         var (directory, after) = Open(disk, before.Length);
@@ -219,8 +221,9 @@ public sealed class ConcurrentSyncTests
         {
             foreach (var (was, log) in before.Zip(after))
             {
-                // The append whose write failed is not counted by the log, and may be whole on the disk all the same.
-                Assert.InRange(LogStand.ReadAll(log).Count, was.DurableEndOffset, was.LogEndOffset + 1);
+                var count = LogStand.ReadAll(log).Count;
+                Assert.InRange(count, was.DurableEndOffset, was.LogEndOffset + failedAppendsMax);
+                failedAppendsMax -= Math.Max(0, count - was.LogEndOffset);
             }
         }
     }
