@@ -27,7 +27,7 @@ internal sealed class NodeWatch
     private volatile byte[] _pulse = [];
     private volatile Verdict _verdict = Verdict.AllWell;
     private long _ticksCount;
-    private long _tickedMs;
+    private long? _tickedMs;
     private long? _handedOverMs;
 
     public NodeWatch(
@@ -39,7 +39,6 @@ internal sealed class NodeWatch
         _detector = new FailureDetector(node.NodeId, times);
         _remedies = new Remedies(node, () => _verdict, logger);
         _disks = [.. node.Disks.Select(disk => (disk, new DiskGauge()))];
-        _tickedMs = NowMs;
     }
 
     /// <summary>What this node makes of the cluster now.</summary>
@@ -57,7 +56,9 @@ internal sealed class NodeWatch
             var nowMs = NowMs;
             FollowMembers();
             var pulse = NewPulse(nowMs);
-            _verdict = _detector.Judge(pulse, nowMs - _tickedMs, _node.ControllerId);
+
+            // The ticks begin when the node learns of a peer. The wait for that is no pause of its process.
+            _verdict = _detector.Judge(pulse, nowMs - (_tickedMs ?? nowMs), _node.ControllerId);
             _tickedMs = nowMs;
             if (_ticksCount % (FailureDetector.PulseMs / FailureDetector.TickMs) == 0)
             {

@@ -1,0 +1,92 @@
+using FastLog.Cluster.Failover;
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using FastLog.Replication;
+using FastLog.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FastLog.Cluster.Tests.Failover;
+
+/// <summary>Node 1 of two brokers, whose peer sends one pulse and no more.</summary>
+public sealed class NodeWatchTests
+{
+    [Fact]
+    public void The_wait_for_the_first_peer_does_not_make_a_node_more_patient() =>
+        Assert.Equal(MsUntilPeerIsMissed(firstTickMs: 0), MsUntilPeerIsMissed(firstTickMs: 900));
+
+    [Fact]
+    public void A_pause_between_two_ticks_makes_it_more_patient() =>
+        Assert.Equal(MsUntilPeerIsMissed(firstTickMs: 0) + 600, MsUntilPeerIsMissed(firstTickMs: 0, pauseMs: 900));
+
+    private static long MsUntilPeerIsMissed(long firstTickMs, long pauseMs = FailureDetector.TickMs)
+    {
+        var clock = new ManualClock();
+        var watch = new NodeWatch(new Node(), new DetectionTimes(), clock, NullLogger.Instance, new InlineWork());
+        clock.Advance(firstTickMs);
+        watch.Tick();
+        clock.Advance(pauseMs);
+        watch.Tick();
+        watch.Answer(new NodePulse { ClusterId = Node.ClusterId, NodeId = 2, Number = 1 }.ToArray(0));
+
+        var heardMs = clock.NowMs;
+        while (watch.Verdict.CutOffFrom.Count == 0)
+        {
+            Assert.InRange(clock.NowMs - heardMs, 0, 10_000);
+            clock.Advance(FailureDetector.TickMs);
+            watch.Tick();
+        }
+
+        return clock.NowMs - heardMs;
+    }
+
+    private sealed class InlineWork : BackgroundWork
+    {
+        public override Task Run(Func<Task> work) => work();
+    }
+
+    private sealed class Node : IWatchedNode
+    {
+        public const string ClusterId = "c";
+
+        public int NodeId => 1;
+
+        public Guid IncarnationId => Guid.Empty;
+
+        public MetadataImage Image { get; } = WithBrokers(1, 2);
+
+        public int ControllerId => -1;
+
+        public IEnumerable<int> VoterIds => [];
+
+        public int InsyncReplicasMin => 1;
+
+        public IReadOnlyList<IWatchedDisk> Disks => [];
+
+        public Controller? Controller => null;
+
+        public Replicator? Replicator => null;
+
+        public Task<PulseAnswer> SendAsync(int nodeId, PulseRoute route, ReadOnlyMemory<byte> pulse) =>
+            Task.FromResult(default(PulseAnswer));
+
+        public void OnVoterAbsent(int nodeId) => Assert.Fail("There are no voters.");
+
+        public void Resign() => Assert.Fail("This node is no controller.");
+
+        private static MetadataImage WithBrokers(params int[] ids)
+        {
+            var draft = new MetadataDraft(MetadataImage.Empty(ClusterId));
+            foreach (var id in ids)
+            {
+                var record = new RegisterBrokerRecord { BrokerId = id, Fenced = false };
+                record.Features.Add().Name = FeatureLevels.Pulses.Name;
+                draft.Apply(record, offset: id, epoch: 1);
+            }
+
+            return draft.ToDelta().After;
+        }
+    }
+}
