@@ -12,17 +12,20 @@ internal sealed class LibrdkafkaWriter : IWriter
 
     private readonly History _history;
     private readonly Flow _flow;
+    private readonly TextWriter _log;
     private readonly IProducer<byte[], string> _producer;
     private readonly PeriodicTimer _pace = new(Stand.WritePace);
     private readonly Task _writing;
 
-    /// <summary>Begins to write.</summary>
-    public LibrdkafkaWriter(History history, Flow flow, string servers)
+    /// <summary>Begins to write. The log tells whom it asked for metadata, which explains a long stall.</summary>
+    public LibrdkafkaWriter(History history, Flow flow, string servers, string logPath)
     {
         _history = history;
         _flow = flow;
-        _producer = new ProducerBuilder<byte[], string>(new ProducerConfig { BootstrapServers = servers })
-            .SetLogHandler((_, _) => { })
+        _log = TextWriter.Synchronized(File.CreateText(logPath));
+        var config = new ProducerConfig { BootstrapServers = servers, Debug = "broker,metadata" };
+        _producer = new ProducerBuilder<byte[], string>(config)
+            .SetLogHandler((_, line) => _log.WriteLine($"{DateTime.UtcNow:HH:mm:ss.fff} {line.Message}"))
             .Build();
         _writing = Task.Run(WriteAsync);
     }
@@ -41,6 +44,7 @@ internal sealed class LibrdkafkaWriter : IWriter
         _pace.Dispose();
         await _writing;
         _producer.Dispose();
+        await _log.DisposeAsync();
     }
 
     private async Task WriteAsync()

@@ -39,7 +39,7 @@ internal sealed class Stand : IAsyncDisposable
         Load = new ClusterLoad(cluster, Topic, Partitions);
     }
 
-    /// <summary>Where the logs of all nodes lie in the end.</summary>
+    /// <summary>Where the logs of all nodes and of librdkafka lie in the end.</summary>
     public static string LogsPath { get; } = Path.Combine(Path.GetTempPath(), "logs");
 
     /// <summary>The network and the disks.</summary>
@@ -74,7 +74,8 @@ internal sealed class Stand : IAsyncDisposable
             var (cluster, load) = (stand.Cluster, stand.Load);
             await cluster.CreateTopicAsync(Topic, Partitions, inSyncMin: 2);
             load.Add(new AskingWriter(load.History, stand.Asking, cluster.Nodes));
-            load.Add(new LibrdkafkaWriter(load.History, stand.Librdkafka, cluster.BootstrapServers));
+            var logPath = Path.Combine(Directory.CreateDirectory(LogsPath).FullName, $"{name}-librdkafka.log");
+            load.Add(new LibrdkafkaWriter(load.History, stand.Librdkafka, cluster.BootstrapServers, logPath));
             await stand.UntilSteadyAsync();
             return stand;
         }
@@ -149,7 +150,6 @@ internal sealed class Stand : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        Directory.CreateDirectory(LogsPath);
         foreach (var node in Cluster.Nodes)
         {
             File.Copy(node.LogPath, Path.Combine(LogsPath, $"{_name}-node-{node.Id}.log"));
