@@ -8,16 +8,17 @@ namespace FastLog.LoadGen.Effects;
 
 /// <summary>Replayed produces without scrubbing, and beside a pass at the lowest and the highest default rate.
 /// </summary>
-/// <remarks>Runs on one disk differ by more than scrubbing costs, so the pass is also measured on an idle broker.
-/// </remarks>
+/// <remarks>Runs on one disk differ by more than scrubbing costs. So one warm broker takes many short turns, each is
+/// compared with its neighbour, and the pass is also measured on the idle broker.</remarks>
 internal static partial class ScrubRow
 {
     private const double RatioMin = 0.97;
+    private const int RoundsPerRun = 10;
     private const int Mebibyte = 1024 * 1024;
     private const string Load = "replay --partitions 64 --batch-records 125 --record-size-bytes 1000 --connections 16 "
-        + "--request-partitions 4 --warmup-records 100000";
+        + "--request-partitions 4 --warmup-records 400000";
 
-    // With a short period a pass begins after a second, and reads at the highest rate that it may.
+    // With a short period a pass begins during the warm-up, and reads at the highest rate that it may.
     private static readonly (string Title, string[] Settings)[] Cases =
     [
         ("without scrubbing", ["log.scrub.period.ms=-1"]),
@@ -31,33 +32,43 @@ internal static partial class ScrubRow
         await stand.StartAsync(Cases[0].Settings);
         await stand.WriteHistoryAsync(options.BytesOf(gigabytes: 3));
         var results = Array.ConvertAll(Cases, _ => new List<LoadResult>());
-        for (var run = 0; run < options.RunsCount; run++)
+        for (var round = 0; round < options.RunsCount * RoundsPerRun; round++)
         {
             // Each round begins with another case, as a disk gives more after a rest.
-            foreach (var index in Enumerable.Range(run, Cases.Length).Select(number => number % Cases.Length))
+            foreach (var index in Enumerable.Range(round, Cases.Length).Select(number => number % Cases.Length))
             {
-                await stand.StartAsync(Cases[index].Settings);
-                results[index].Add(await stand.RunOnceAsync($"{Load} --duration-seconds {options.SecondsOf(4)}"));
+                await stand.SetAsync(Cases[index].Settings);
+                results[index].Add(await stand.RunOnceAsync($"{Load} --duration-seconds {options.SecondsOf(2)}"));
             }
         }
 
-        var without = Figure.Of(results[0], run => run.MegabytesPerSecond);
         foreach (var ((title, _), runs) in Cases.Zip(results))
         {
             var rate = Figure.Of(runs, run => run.MegabytesPerSecond);
             var read = Figure.Of(runs, run => run.Measured.Broker!.ReadBytes / 1e6 / run.Measured.Seconds);
-            var ratio = rate.Median / without.Median;
+            var (ratio, error) = Compare(runs, results[0]);
             Figure.Print(
                 $"64 partitions, 128 KB batches, {title}",
-                $"{rate.Text("MB/s", "F0")}, {ratio:F2} times; the broker reads {read.Median:F1} MB/s",
+                $"{rate.Text("MB/s", "F0")}, {ratio:F3} times with a standard error of {error:F3}; "
+                + $"the broker reads {read.Median:F1} MB/s",
                 runs == results[0] ? "" : Figure.Goal($"at least {RatioMin} times", ratio >= RatioMin));
         }
 
         foreach (var (title, settings) in Cases)
         {
-            await stand.StartAsync(settings);
+            await stand.SetAsync(settings);
             Figure.Print($"an idle broker, {title}", await WatchAsync(stand.Pid, options, cancellation));
         }
+    }
+
+    // The geometric mean of the rounds' ratios, so that a lucky turn weighs as much as an unlucky one.
+    private static (double Ratio, double Error) Compare(List<LoadResult> runs, List<LoadResult> without)
+    {
+        var logs = runs.Zip(without, (one, other) => Math.Log(one.MegabytesPerSecond / other.MegabytesPerSecond))
+            .ToList();
+        var mean = logs.Average();
+        var variance = logs.Sum(log => (log - mean) * (log - mean)) / (logs.Count - 1);
+        return (Math.Exp(mean), Math.Exp(mean) * Math.Sqrt(variance / logs.Count));
     }
 
     private static string[] Scrubbing(int bytesPerSecond) =>
@@ -65,7 +76,7 @@ internal static partial class ScrubRow
 
     private static async Task<string> WatchAsync(int pid, EffectsOptions options, CancellationToken cancellation)
     {
-        // The runtime compiles for a while after the start.
+        // The broker takes a while to begin or end a pass.
         await Task.Delay(TimeSpan.FromSeconds(options.SecondsOf(4)), cancellation);
         var probe = new ProcessProbe(pid);
         var (readBytes, cpuSeconds, clock) = (probe.Take().Io.ReadBytes, CpuSecondsOf(pid), Stopwatch.StartNew());

@@ -42,6 +42,19 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
         await _broker.WaitUntilReadyAsync(cancellation);
     }
 
+    /// <summary>Changes settings of the running broker.</summary>
+    /// <param name="settings">Each as <c>key=value</c>.</param>
+    public async Task SetAsync(params string[] settings)
+    {
+        await using var admin = NewAdmin();
+        await admin.IncrementalAlterConfigsAsync(
+            ConfigResourceType.Broker,
+            "",
+            [.. settings.Select(setting => setting.Split('='))
+                .Select(parts => new ConfigChange(parts[0], ConfigChangeKind.Set, parts[1]))],
+            cancellationToken: cancellation);
+    }
+
     /// <summary>Runs a load of the generator, in a process of its own.</summary>
     /// <param name="topic">The load creates it if necessary.</param>
     /// <param name="load">Command and options, separated by spaces.</param>
@@ -59,7 +72,7 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
     {
         var topic = $"load-{Guid.NewGuid():N}";
         var result = await RunAsync(topic, load);
-        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = Endpoint.ToString() });
+        await using var admin = NewAdmin();
         await admin.DeleteTopicAsync(topic, cancellationToken: cancellation);
         while (Directory.EnumerateDirectories(LogFolder, $"{topic}*").Any())
         {
@@ -89,6 +102,8 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
 
         _folder.Dispose();
     }
+
+    private AdminClient NewAdmin() => new(new ClientOptions { BootstrapServers = Endpoint.ToString() });
 
     private void Settle() => new QuietDisk(_folder.FolderPath, SettleTimeMax).Settle();
 }
