@@ -25,6 +25,9 @@ internal sealed class SilentLeaderNotice(
     private const int TurnMs = 150;
     private const int TurnsCount = 3;
 
+    // A producer that was refused connects anew, and looks like any other client until it has sent its batch again.
+    private const int NewConnectionMs = 300;
+
     private static readonly int[] PausesMs = [0, 700, 2_000];
 
     private readonly ConcurrentDictionary<int, bool> _beingToldOf = new();
@@ -60,10 +63,13 @@ internal sealed class SilentLeaderNotice(
         var isFirstTime = true;
         foreach (var pauseMs in PausesMs)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), time).ConfigureAwait(false);
+            var ageMsMin = Math.Min(pauseMs, NewConnectionMs);
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs - ageMsMin), time).ConfigureAwait(false);
+            var oldEnough = connections().Where(IsOfLibrdkafka).ToList();
+            await Task.Delay(TimeSpan.FromMilliseconds(ageMsMin), time).ConfigureAwait(false);
             if (ailments().Any(ailment => ailment.Kind == AilmentKind.Silent && replaced.Contains(ailment.NodeId)))
             {
-                foreach (var connection in connections().Where(IsOfLibrdkafka))
+                foreach (var connection in oldEnough)
                 {
                     Tell(connection, isFirstTime);
                 }

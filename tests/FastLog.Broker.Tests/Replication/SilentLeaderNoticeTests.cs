@@ -64,6 +64,38 @@ public sealed class SilentLeaderNoticeTests
         Assert.Equal(1, again.TryProduce("t", TestBatches.Make(1), acks: 1).BaseOffset);
     }
 
+    [Fact]
+    public async Task A_client_that_has_just_connected_keeps_its_connection_because_it_may_be_a_producer()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        var controller = new TestController();
+        await using var broker = new ReplicaBroker(2, scratch.Path, controller);
+        MetadataDelta? replaced = null;
+        controller.Start(1, 1, delta => replaced = delta, null, _ => { });
+        controller.Create("t", [1, 2]);
+        controller.Elect("t", 2);
+        using var older = broker.Connect();
+        using var newer = broker.Connect();
+        Greet(older, "librdkafka");
+        var looksCount = 0;
+
+        await new SilentLeaderNotice(2, Look, () => broker.Connections, TimeProvider.System).FollowAsync(replaced!);
+
+        Assert.True(older.IsClosedByBroker());
+        Assert.Equal(ErrorCode.None, newer.TryProduce("t", TestBatches.Make(1), acks: 1).ErrorCode);
+
+        Ailment[] Look()
+        {
+            if (++looksCount != 2)
+            {
+                return [];
+            }
+
+            Greet(newer, "librdkafka");
+            return [new Ailment(1, AilmentKind.Silent)];
+        }
+    }
+
     private static void Greet(TestClient client, string name) => Assert.Equal(
         ErrorCode.None,
         client.Send(new ApiVersionsRequest { ClientSoftwareName = name, ClientSoftwareVersion = "1" }, 3).ErrorCode);
