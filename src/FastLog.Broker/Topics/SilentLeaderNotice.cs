@@ -26,7 +26,8 @@ internal sealed class SilentLeaderNotice(
     private const int TurnsCount = 3;
 
     // A producer that was refused connects anew, and looks like any other client until it has sent its batch again.
-    private const int NewConnectionMs = 300;
+    // That takes 100 ms. A consumer is back after 500 ms at most, and is old enough for the second look.
+    private const int NewConnectionMs = 200;
 
     private static readonly int[] PausesMs = [0, 700, 2_000];
 
@@ -63,7 +64,7 @@ internal sealed class SilentLeaderNotice(
         var isFirstTime = true;
         foreach (var pauseMs in PausesMs)
         {
-            var ageMsMin = Math.Min(pauseMs, NewConnectionMs);
+            var ageMsMin = isFirstTime ? 0 : NewConnectionMs;
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs - ageMsMin), time).ConfigureAwait(false);
             var oldEnough = connections().Where(IsOfLibrdkafka).ToList();
             await Task.Delay(TimeSpan.FromMilliseconds(ageMsMin), time).ConfigureAwait(false);

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Broker.Topics;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -78,21 +80,29 @@ public sealed class SilentLeaderNoticeTests
         using var newer = broker.Connect();
         Greet(older, "librdkafka");
         var looksCount = 0;
+        var sinceListed = new Stopwatch();
 
-        await new SilentLeaderNotice(2, Look, () => broker.Connections, TimeProvider.System).FollowAsync(replaced!);
+        await new SilentLeaderNotice(2, Look, List, TimeProvider.System).FollowAsync(replaced!);
 
         Assert.True(older.IsClosedByBroker());
         Assert.Equal(ErrorCode.None, newer.TryProduce("t", TestBatches.Make(1), acks: 1).ErrorCode);
 
+        IEnumerable<Connection> List()
+        {
+            sinceListed.Restart();
+            return broker.Connections;
+        }
+
         Ailment[] Look()
         {
-            if (++looksCount != 2)
+            if (++looksCount == 2)
             {
-                return [];
+                // librdkafka sends a refused batch again within 120 ms.
+                Assert.InRange(sinceListed.ElapsedMilliseconds, 120, long.MaxValue);
+                Greet(newer, "librdkafka");
             }
 
-            Greet(newer, "librdkafka");
-            return [new Ailment(1, AilmentKind.Silent)];
+            return looksCount <= 2 ? [new Ailment(1, AilmentKind.Silent)] : [];
         }
     }
 
