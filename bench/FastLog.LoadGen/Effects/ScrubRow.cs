@@ -18,7 +18,7 @@ internal static partial class ScrubRow
     private const string Load = "replay --partitions 64 --batch-records 125 --record-size-bytes 1000 --connections 16 "
         + "--request-partitions 4 --warmup-records 400000";
 
-    // With a short period a pass begins during the warm-up, and reads at the highest rate that it may.
+    // With a short period a pass begins at once, and reads at the highest rate that it may.
     private static readonly (string Title, string[] Settings)[] Cases =
     [
         ("without scrubbing", ["log.scrub.period.ms=-1"]),
@@ -38,6 +38,9 @@ internal static partial class ScrubRow
             foreach (var index in Enumerable.Range(round, Cases.Length).Select(number => number % Cases.Length))
             {
                 await stand.SetAsync(Cases[index].Settings);
+
+                // The scrubber sleeps for up to a second before it sees a new rate.
+                await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
                 results[index].Add(await stand.RunOnceAsync($"{Load} --duration-seconds {options.SecondsOf(2)}"));
             }
         }

@@ -23,11 +23,11 @@ public sealed class SegmentCatchUpTests : IDisposable
     };
 
     [Fact]
-    public void The_last_log_is_synced_once_the_other_half_has_filled()
+    public void All_logs_are_due_at_once_when_the_other_half_has_filled()
     {
-        BeginToWait(LogsCount - 1);
+        _filledShare = 1;
 
-        Volatile.Write(ref _filledShare, 1);
+        BeginToWait(syncedCount: 0);
 
         AssertSteps("100 due", "1 done");
     }
@@ -83,7 +83,7 @@ public sealed class SegmentCatchUpTests : IDisposable
             _steps.Add("waits");
         }
 
-        return Volatile.Read(ref _filledShare);
+        return _filledShare;
     }
 
     private void AssertSteps(params string[] expected)
