@@ -26,16 +26,9 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
 
     public int Pid => _broker!.Pid;
 
-    /// <summary>Starts the broker. One that runs is stopped first.</summary>
+    /// <summary>Starts the broker, once.</summary>
     public async Task StartAsync(params string[] settings)
     {
-        if (_broker is { } running)
-        {
-            await running.StopAsync();
-            _broker = null;
-            await running.DisposeAsync();
-        }
-
         var address = Endpoint.ToString();
         _broker = BrokerProcess.Start(
             server, address, [.. BrokerSettings.Alone(address, LogFolder), .. settings], _folder.Below("broker.txt"));
