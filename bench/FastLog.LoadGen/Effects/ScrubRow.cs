@@ -1,81 +1,107 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using FastLog.Load.Measuring;
-using FastLog.Load.Results;
 using FastLog.LoadGen.Suite;
 
 namespace FastLog.LoadGen.Effects;
 
-/// <summary>Replayed produces without scrubbing, and beside a pass at the lowest and the highest default rate.
-/// </summary>
-/// <remarks>Runs on one disk differ by more than scrubbing costs. So one warm broker takes many short turns, each is
-/// compared with its neighbour, and the pass is also measured on the idle broker.</remarks>
+/// <summary>Replayed produces without scrubbing, beside a pass with default settings, and beside a late pass.</summary>
+/// <remarks>Runs on one disk differ by more than scrubbing costs. So the settings take many short turns under one
+/// running load, each turn is compared with a neighbour, and the pass is also measured on the idle broker.</remarks>
 internal static partial class ScrubRow
 {
     private const double RatioMin = 0.97;
-    private const int RoundsPerRun = 10;
-    private const int Mebibyte = 1024 * 1024;
+    private const int TurnsPerLoad = 16;
     private const string Load = "replay --partitions 64 --batch-records 125 --record-size-bytes 1000 --connections 16 "
-        + "--request-partitions 4 --warmup-records 400000";
+        + "--request-partitions 4";
 
-    // With a short period a pass begins at once, and reads at the highest rate that it may.
-    private static readonly (string Title, string[] Settings)[] Cases =
-    [
-        ("without scrubbing", ["log.scrub.period.ms=-1"]),
-        ("scrubbing at 1 MiB/s, the default up to 300 GB", Scrubbing(Mebibyte)),
-        ("scrubbing at 32 MiB/s, the default from 10 TB on", Scrubbing(32 * Mebibyte)),
-    ];
+    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3);
+
+    // The scrubber sleeps for so long before it sees a new setting.
+    private static readonly TimeSpan SwitchTime = TimeSpan.FromSeconds(0.5);
+
+    private static readonly Case Off = new("without scrubbing", PeriodMs: -1);
+    private static readonly Case Default = new("scrubbing with default settings", PeriodMs: 604_800_000);
+
+    // With so short a period a pass begins at once and cannot yield. It goes on under the default period.
+    private static readonly Case Late = new("a late pass, at the highest default rate", PeriodMs: 1_000);
 
     public static async Task RunAsync(EffectsOptions options, CancellationToken cancellation)
     {
         await using var stand = new Stand(options.Server, options.DataFolder, cancellation);
-        await stand.StartAsync(Cases[0].Settings);
+        await stand.StartAsync(Off.Setting);
         await stand.WriteHistoryAsync(options.BytesOf(gigabytes: 3));
-        var results = Array.ConvertAll(Cases, _ => new List<LoadResult>());
-        for (var round = 0; round < options.RunsCount * RoundsPerRun; round++)
+        var turnTime = TimeSpan.FromSeconds(options.SecondsOf(2));
+        foreach (var (scrubbing, loadsPerRun) in new[] { (Default, 3), (Late, 1) })
         {
-            // Each round begins with another case, as a disk gives more after a rest.
-            foreach (var index in Enumerable.Range(round, Cases.Length).Select(number => number % Cases.Length))
+            List<Turn> turns = [];
+            for (var i = 0; i < options.RunsCount * loadsPerRun; i++)
             {
-                await stand.SetAsync(Cases[index].Settings);
-
-                // The scrubber sleeps for up to a second before it sees a new rate.
-                await Task.Delay(TimeSpan.FromSeconds(1), cancellation);
-                results[index].Add(await stand.RunOnceAsync($"{Load} --duration-seconds {options.SecondsOf(2)}"));
+                turns.AddRange(await TakeTurnsAsync(stand, scrubbing, turnTime, cancellation));
             }
+
+            Print(scrubbing, turns.ToLookup(turn => turn.Case));
         }
 
-        foreach (var ((title, _), runs) in Cases.Zip(results))
+        foreach (var one in new[] { Late, Default, Off })
         {
-            var rate = Figure.Of(runs, run => run.MegabytesPerSecond);
-            var read = Figure.Of(runs, run => run.Measured.Broker!.ReadBytes / 1e6 / run.Measured.Seconds);
-            var (ratio, error) = Compare(runs, results[0]);
-            Figure.Print(
-                $"64 partitions, 128 KB batches, {title}",
-                $"{rate.Text("MB/s", "F0")}, {ratio:F3} times with a standard error of {error:F3}; "
-                + $"the broker reads {read.Median:F1} MB/s",
-                runs == results[0] ? "" : Figure.Goal($"at least {RatioMin} times", ratio >= RatioMin));
-        }
-
-        foreach (var (title, settings) in Cases)
-        {
-            await stand.SetAsync(settings);
-            Figure.Print($"an idle broker, {title}", await WatchAsync(stand.Pid, options, cancellation));
+            await stand.SetAsync(one.Setting);
+            Figure.Print($"an idle broker, {one.Title}", await WatchAsync(stand.Pid, options, cancellation));
         }
     }
 
-    // The geometric mean of the rounds' ratios, so that a lucky turn weighs as much as an unlucky one.
-    private static (double Ratio, double Error) Compare(List<LoadResult> runs, List<LoadResult> without)
+    private static async Task<List<Turn>> TakeTurnsAsync(
+        Stand stand, Case scrubbing, TimeSpan turnTime, CancellationToken cancellation)
     {
-        var logs = runs.Zip(without, (one, other) => Math.Log(one.MegabytesPerSecond / other.MegabytesPerSecond))
+        await stand.SetAsync(Late.Setting);
+        await Task.Delay(2 * SwitchTime, cancellation);
+        await stand.SetAsync(Off.Setting);
+        var loadTime = (2 * WarmUpTime) + (TurnsPerLoad * (SwitchTime + turnTime));
+        var load = stand.RunOnceAsync($"{Load} --duration-seconds {loadTime.TotalSeconds}");
+        var (probe, clock) = (new ProcessProbe(stand.Pid), Stopwatch.StartNew());
+        await Task.Delay(WarmUpTime, cancellation);
+        List<Turn> turns = [];
+        for (var i = 0; i < TurnsPerLoad; i++)
+        {
+            // Off, on, on, off: a disk that gets slower or faster favours neither.
+            var one = i % 4 is 1 or 2 ? scrubbing : Off;
+            await Task.WhenAll(stand.SetAsync(one.Setting), Task.Delay(SwitchTime, cancellation));
+            var (before, began) = (probe.Take().Io, clock.Elapsed);
+            await Task.Delay(turnTime, cancellation);
+            var (after, microseconds) = (probe.Take().Io, (clock.Elapsed - began).TotalMicroseconds);
+            turns.Add(new Turn(
+                one,
+                (after.WrittenBytes - before.WrittenBytes) / microseconds,
+                (after.ReadBytes - before.ReadBytes) / microseconds));
+        }
+
+        var hasOutlasted = clock.Elapsed > loadTime;
+        await load;
+        return hasOutlasted ? throw new SuiteException("the turns took longer than their load") : turns;
+    }
+
+    private static void Print(Case scrubbing, ILookup<Case, Turn> turns)
+    {
+        string Written(Case one) => Figure.Of(turns[one], turn => turn.WrittenMegabytesPerSecond).Text("MB/s", "F0");
+
+        var (ratio, error) = Compare(turns[scrubbing], turns[Off]);
+        Figure.Print(
+            $"64 partitions, 128 KB batches, {scrubbing.Title}",
+            $"{Written(scrubbing)} against {Written(Off)} without, {ratio:F3} times with a standard error of "
+            + $"{error:F3}; the broker reads {turns[scrubbing].Average(turn => turn.ReadMegabytesPerSecond):F1} MB/s",
+            scrubbing == Default ? Figure.Goal($"at least {RatioMin} times", ratio >= RatioMin) : "");
+    }
+
+    // The geometric mean of the pairs' ratios, so that a lucky turn weighs as much as an unlucky one.
+    private static (double Ratio, double Error) Compare(IEnumerable<Turn> turns, IEnumerable<Turn> without)
+    {
+        var logs = turns
+            .Zip(without, (one, other) => Math.Log(one.WrittenMegabytesPerSecond / other.WrittenMegabytesPerSecond))
             .ToList();
         var mean = logs.Average();
         var variance = logs.Sum(log => (log - mean) * (log - mean)) / (logs.Count - 1);
         return (Math.Exp(mean), Math.Exp(mean) * Math.Sqrt(variance / logs.Count));
     }
-
-    private static string[] Scrubbing(int bytesPerSecond) =>
-        ["log.scrub.period.ms=1000", $"log.scrub.io.max.bytes.per.second={bytesPerSecond}"];
 
     private static async Task<string> WatchAsync(int pid, EffectsOptions options, CancellationToken cancellation)
     {
@@ -103,4 +129,11 @@ internal static partial class ScrubRow
 
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     private static partial int ReadClock(int clock, Span<long> time);
+
+    private sealed record Case(string Title, long PeriodMs)
+    {
+        public string Setting => $"log.scrub.period.ms={PeriodMs}";
+    }
+
+    private sealed record Turn(Case Case, double WrittenMegabytesPerSecond, double ReadMegabytesPerSecond);
 }

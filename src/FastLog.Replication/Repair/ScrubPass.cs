@@ -8,6 +8,7 @@ namespace FastLog.Replication.Repair;
 internal sealed class ScrubPass
 {
     private readonly Queue<TopicPartition> _left;
+    private readonly long _plannedBytes;
     private long _readBytes;
 
     /// <param name="replicas">What to read.</param>
@@ -20,9 +21,9 @@ internal sealed class ScrubPass
                 ? byName
                 : left.Partition.CompareTo(right.Partition));
         TotalBytes = logs.Sum(log => log.SizeInBytes);
-        _left = new(logs.Select(log => log.Partition)
-            .Where(partition => from is null || order.Compare(partition, from.Value.Partition) >= 0)
-            .Order(order));
+        logs.RemoveAll(log => from is not null && order.Compare(log.Partition, from.Value.Partition) < 0);
+        _plannedBytes = logs.Sum(log => log.SizeInBytes);
+        _left = new(logs.Select(log => log.Partition).Order(order));
         Partitions = [.. _left];
         Offset = from is { } place && Partition == place.Partition ? place.Offset : 0;
     }
@@ -33,6 +34,9 @@ internal sealed class ScrubPass
     public long TotalBytes { get; }
 
     public long ReadBytes => Volatile.Read(ref _readBytes);
+
+    /// <summary>An estimate of what is still to be read; below zero when the logs have grown.</summary>
+    public long LeftBytes => _plannedBytes - ReadBytes;
 
     /// <summary>What is being read; null when the pass has ended.</summary>
     public TopicPartition? Partition => _left.TryPeek(out var partition) ? partition : null;

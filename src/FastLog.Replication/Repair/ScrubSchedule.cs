@@ -14,6 +14,12 @@ internal static class ScrubSchedule
     // What it costs to open and search a segment, so that thousands of small ones are not read in one rush.
     private const int StepBytesMin = 16 * 1024;
 
+    // A step is slow when others use the disk, so a pass that keeps to a share of the time makes way for them.
+    private const double TimeShareMax = 0.02;
+
+    // The rest of the period is left for growth and downtime.
+    private const double PeriodShareMax = 0.8;
+
     /// <summary>Whether the next pass is to begin.</summary>
     /// <param name="periodMs"><c>log.scrub.period.ms</c>.</param>
     /// <param name="sinceLastMs">Time since the last pass began; negative when the clock was put back.</param>
@@ -23,7 +29,7 @@ internal static class ScrubSchedule
         && sinceStartMs >= Math.Min(periodMs, FirstDelayMs)
         && (sinceLastMs >= periodMs || sinceLastMs < 0);
 
-    /// <summary>The rate at which a pass takes half of the period, which leaves time for growth and downtime.</summary>
+    /// <summary>The rate at which a pass takes half of the period, which leaves it time to yield.</summary>
     public static long BytesPerSecond(ReplicationConfig config, long totalBytes) => (long)Math.Min(
         config.ScrubBytesPerSecondMax, Math.Max(BytesPerSecondMin, 2_000.0 * totalBytes / config.ScrubPeriodMs));
 
@@ -31,7 +37,20 @@ internal static class ScrubSchedule
     public static int StepBytes(long bytesPerSecond) =>
         (int)Math.Clamp(bytesPerSecond, StepBytesMin, CopyService.BytesMax);
 
+    /// <summary>The lowest rate at which a pass still ends in time; infinite when it is late.</summary>
+    public static double NeededBytesPerSecond(long periodMs, long sinceBeganMs, long leftBytes) =>
+        (PeriodShareMax * periodMs) - sinceBeganMs is > 0 and var leftMs
+            ? 1_000.0 * Math.Max(leftBytes, 1) / leftMs
+            : double.PositiveInfinity;
+
     /// <summary>How long a step must take, its pause included.</summary>
-    public static double DurationMs(int sizeInBytes, long bytesPerSecond) =>
-        1_000.0 * Math.Max(sizeInBytes, StepBytesMin) / bytesPerSecond;
+    /// <param name="sizeInBytes">What it has read.</param>
+    /// <param name="tookMs">How long it has worked, and waited for the disk and the other replica.</param>
+    /// <param name="bytesPerSecond">The pass is never faster than this.</param>
+    /// <param name="neededBytesPerSecond">It yields to a busy disk down to this rate.</param>
+    public static double DurationMs(int sizeInBytes, long tookMs, long bytesPerSecond, double neededBytesPerSecond)
+    {
+        var byteMs = 1_000.0 * Math.Max(sizeInBytes, StepBytesMin);
+        return Math.Max(byteMs / bytesPerSecond, Math.Min(tookMs / TimeShareMax, byteMs / neededBytesPerSecond));
+    }
 }

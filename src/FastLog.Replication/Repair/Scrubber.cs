@@ -28,7 +28,7 @@ public sealed class Scrubber : IAsyncDisposable
     private long _beganMs;
     private long _storedAtMs;
     private long _readBytes;
-    private double _nextStepMs;
+    private (double BeganMs, int SizeInBytes, long TookMs) _lastStep;
     private bool _isStarted;
 
     internal Scrubber(
@@ -131,7 +131,9 @@ public sealed class Scrubber : IAsyncDisposable
         {
             if (asked.Pass.Partition is not null)
             {
-                return await ScrubAsync(asked.Pass, asked.BytesPerSecond, cancellation).ConfigureAwait(false);
+                // The operator waits for this pass, so it does not yield.
+                return await ScrubAsync(asked.Pass, asked.BytesPerSecond, asked.BytesPerSecond, cancellation)
+                    .ConfigureAwait(false);
             }
 
             // The operator is to hear what has become of the damage.
@@ -148,7 +150,8 @@ public sealed class Scrubber : IAsyncDisposable
         if (_pass is { Partition: not null } pass && config.ScrubPeriodMs > 0)
         {
             var bytesPerSecond = ScrubSchedule.BytesPerSecond(config, pass.TotalBytes);
-            return await ScrubAsync(pass, bytesPerSecond, cancellation).ConfigureAwait(false);
+            var needed = ScrubSchedule.NeededBytesPerSecond(config.ScrubPeriodMs, WallMs - _beganMs, pass.LeftBytes);
+            return await ScrubAsync(pass, bytesPerSecond, needed, cancellation).ConfigureAwait(false);
         }
 
         if (_pass is { Partition: null } ended)
@@ -161,10 +164,18 @@ public sealed class Scrubber : IAsyncDisposable
         return IdleMs;
     }
 
-    private async Task<int> ScrubAsync(ScrubPass pass, long bytesPerSecond, CancellationToken cancellation)
+    private async Task<int> ScrubAsync(
+        ScrubPass pass, long bytesPerSecond, double neededBytesPerSecond, CancellationToken cancellation)
     {
-        // Time that went by unused is not made up for in a rush.
-        _nextStepMs = Math.Max(_nextStepMs, _context.NowMs - 1);
+        var nowMs = _context.NowMs;
+        var dueMs = _lastStep.BeganMs
+            + ScrubSchedule.DurationMs(_lastStep.SizeInBytes, _lastStep.TookMs, bytesPerSecond, neededBytesPerSecond);
+        if (dueMs >= nowMs + 1)
+        {
+            // A long pause is taken in parts, so that an operator's pass or a new setting need not wait for its end.
+            return (int)Math.Min(dueMs - nowMs, IdleMs);
+        }
+
         var sizeInBytes = 0;
         try
         {
@@ -206,8 +217,10 @@ public sealed class Scrubber : IAsyncDisposable
         }
 
         Interlocked.Add(ref _readBytes, sizeInBytes);
-        _nextStepMs += ScrubSchedule.DurationMs(sizeInBytes, bytesPerSecond);
-        return (int)Math.Clamp(_nextStepMs - _context.NowMs, 0, int.MaxValue);
+
+        // Time that went by unused is not made up for in a rush.
+        _lastStep = (Math.Max(dueMs, nowMs - 1), sizeInBytes, _context.NowMs - nowMs);
+        return 0;
     }
 
     // Damage is stored too, so that a restart does not make a broker look well.
