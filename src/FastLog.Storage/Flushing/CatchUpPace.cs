@@ -15,6 +15,15 @@ internal static class CatchUpPace
     // Logs that are synced together share the flushes of the device.
     private const int StepsMax = 256;
 
+    private const long Mebibyte = 1024 * 1024;
+
+    /// <summary>
+    /// After how many bytes a half with so many logs is left. Each log costs a sync, however little it has, so many
+    /// logs get 128 KiB each. Commits wait while the disk takes a log's bytes, so few logs get only 1 MiB each.
+    /// </summary>
+    public static long HalfBytesFor(int logsCount) =>
+        Math.Max(Math.Clamp(logsCount, 4, 32) * Mebibyte, logsCount * Mebibyte / 8);
+
     /// <summary>How many logs should be synced by now.</summary>
     /// <param name="logsCount">The logs of the full half.</param>
     /// <param name="filledShare">How much of the other half is used, from 0 to 1.</param>

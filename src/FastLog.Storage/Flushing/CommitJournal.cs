@@ -1,3 +1,5 @@
+using FastLog.Storage.Flushing;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -13,9 +15,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 {
     public const string FileName = "commit-journal";
 
-    // A half is left early when few logs are in it: each catch-up costs a sync for every log, however little it has.
-    private const int UsualBytesMin = 32 * 1024 * 1024;
-    private const int UsualBytesPerLog = 128 * 1024;
+    private const int ReservedHalfBytes = 32 * 1024 * 1024;
 
     private readonly Lock _lock = new();
     private readonly List<PartitionLog>[] _logs = [[], []];
@@ -163,7 +163,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             return false;
         if (_file is null)
             Create();
-        long usualBytes = Math.Min(Math.Max(UsualBytesMin, (long)_logs[_half].Count * UsualBytesPerLog), halfBytes);
+        long usualBytes = Math.Min(CatchUpPace.HalfBytesFor(_logs[_half].Count), halfBytes);
         if (_usedBytes + sizeBytes <= usualBytes || !_otherIsFree || sizeBytes > halfBytes - JournalEntry.SizeOf(0, 0))
             return _usedBytes + sizeBytes <= halfBytes;
         SwitchHalves();
@@ -211,9 +211,9 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         try
         {
             // A disk without room for the usual part of both halves gets no journal.
-            file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, UsualBytesMin));
+            file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, ReservedHalfBytes));
             // Larger halves take their space as they are used. Cutting gives back what lies behind the first part.
-            long length = JournalHeader.BlockBytes + (halfBytes > UsualBytesMin ? UsualBytesMin : 2L * halfBytes);
+            long length = JournalHeader.BlockBytes + (halfBytes > ReservedHalfBytes ? ReservedHalfBytes : 2L * halfBytes);
             file.Truncate(length + 1);
             file.Truncate(length);
             _file = file;

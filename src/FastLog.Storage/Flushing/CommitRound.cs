@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
 
@@ -15,6 +16,7 @@ internal sealed class CommitRound
     private readonly SyncThreads _threads;
     private readonly Action<int> _syncFile;
     private PendingFlush[] _flushes = [];
+    private JournalRule _rule;
     private int _count;
     private long _roundsCount;
     private long _journalRoundsCount;
@@ -29,12 +31,6 @@ internal sealed class CommitRound
     // Measured with one record a request and 64 on their way: 69,000 requests/s with each sync in the log's own file,
     // 105,000 with the journal. With 128 KiB there is no difference left to see, and the bytes are written twice.
     public static int SingleLogBytesMax => 16 * 1024;
-
-    /// <summary>Up to so many bytes in a round, its syncs take longer than its writes.</summary>
-    public static int LightRoundBytesMax => 256 * 1024;
-
-    /// <summary>The most bytes of a log that go through the journal in a heavier round: what one more sync costs.</summary>
-    public static int HeavyRoundLogBytesMax => 12 * 1024;
 
     /// <summary>Rounds in which the journal vouched for the small logs.</summary>
     public long JournalRoundsCount => Volatile.Read(ref _journalRoundsCount);
@@ -90,7 +86,7 @@ internal sealed class CommitRound
     {
         if (_journal is null)
             return _count;
-        int bytesMax = LastRoundBytes <= LightRoundBytesMax ? CommitJournal.DataBytesMax : HeavyRoundLogBytesMax;
+        int bytesMax = _rule.LogBytesMaxIn(LastRoundBytes, _count);
         int filesCount = 0;
         for (int i = 0; i < _count; i++)
         {

@@ -8,7 +8,7 @@ public sealed class ConcurrentSyncTests
     private const int LogsCount = 8;
 
     private static readonly byte[] Small = TestBatches.Make(1, "small");
-    private static readonly byte[] Large = TestBatches.Make(1, new string('v', 70_000));
+    private static readonly byte[] Large = TestBatches.Make(1, new string('v', CommitJournal.DataBytesMax));
 
     [Fact]
     public async Task The_segments_of_a_commit_are_synced_at_the_same_time()
@@ -122,22 +122,46 @@ public sealed class ConcurrentSyncTests
     }
 
     [Theory]
-    [InlineData(3, true)]
-    [InlineData(4, false)]
-    public void A_heavy_round_writes_twice_only_what_is_small(int largeLogsCount, bool areLargeJournaled)
+    [InlineData(10, true)]
+    [InlineData(20, false)]
+    public void Heavy_rounds_write_twice_only_what_is_small(int mediumLogsCount, bool areMediumJournaled)
     {
-        var options = LogStand.Options with { CommitJournalBytes = 1 << 20 };
-        var stand = new LogStand(logs: 2 + largeLogsCount, options: options);
-        foreach (var log in stand.Logs)
+        const int RoundsCount = 12;
+        var medium = TestBatches.Make(1, new string('v', 100_000));
+        var options = LogStand.Options with { CommitJournalBytes = 64 << 20 };
+        var stand = new LogStand(logs: 2 + mediumLogsCount, options: options);
+        for (var round = 0; round < RoundsCount; round++)
         {
-            Append(log, log.Partition.Partition < 2 ? Small : Large);
+            Array.ForEach(stand.Logs, log => Append(log, log.Partition.Partition < 2 ? Small : medium));
+            stand.Flush();
         }
 
-        stand.Flush();
+        Assert.All(stand.Logs, log => Assert.Equal(RoundsCount, log.DurableEndOffset));
+        Assert.All(stand.Logs[..2], log => Assert.True(log.NeedsCatchUp));
+        Assert.All(stand.Logs[2..], log => Assert.Equal(areMediumJournaled, log.NeedsCatchUp));
+    }
 
-        Assert.All(stand.Logs, log => Assert.Equal(1, log.DurableEndOffset));
-        Assert.All(stand.Logs[..2], log => Assert.Equal(0, log.RecoveryPoint));
-        Assert.All(stand.Logs[2..], log => Assert.Equal(areLargeJournaled ? 0 : 1, log.RecoveryPoint));
+    // The first round of many logs is larger than what an empty half usually takes.
+    [Theory]
+    [InlineData(2, 70)]
+    [InlineData(50, 1)]
+    [InlineData(50, 5)]
+    public void A_power_cut_takes_nothing_from_halves_that_were_left_early(int logsCount, int roundsCount)
+    {
+        var medium = TestBatches.Make(1, new string('v', 100_000));
+        var stand = new LogStand(logs: logsCount, options: LogStand.Options with { CommitJournalBytes = 64 << 20 });
+        for (var round = 0; round < roundsCount; round++)
+        {
+            stand.Directory.RunCatchUp();
+            Array.ForEach(stand.Logs, log => Append(log, medium));
+            stand.Flush();
+        }
+
+        Assert.Equal(roundsCount, stand.CommitsCount(inJournal: true));
+        Assert.True(logsCount > 2 || stand.Log.RecoveryPoint > 0);
+        stand.CutPower(survival: 0);
+
+        Assert.All(stand.Logs, log => Assert.Equal(roundsCount, LogStand.ReadAll(log).Count));
     }
 
     [Theory]

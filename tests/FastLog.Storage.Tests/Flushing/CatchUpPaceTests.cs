@@ -13,6 +13,14 @@ public sealed class CatchUpPaceTests
     public void Logs_are_due_as_the_other_half_fills_or_time_passes(int logs, double filled, int elapsedMs, int due) =>
         Assert.Equal(due, CatchUpPace.DueCount(logs, filled, elapsedMs));
 
+    [Theory]
+    [InlineData(0, 4)]
+    [InlineData(16, 16)]
+    [InlineData(64, 32)]
+    [InlineData(1_000, 125)]
+    public void A_half_with_fewer_logs_is_left_sooner(int logsCount, long mebibytes) =>
+        Assert.Equal(mebibytes << 20, CatchUpPace.HalfBytesFor(logsCount));
+
     [Fact]
     public void All_logs_are_due_before_the_other_half_is_full_and_on_an_idle_broker_too()
     {
