@@ -15,14 +15,19 @@ internal static class CatchUpPace
     // Logs that are synced together share the flushes of the device.
     private const int StepsMax = 256;
 
-    private const long Mebibyte = 1024 * 1024;
+    // Each log costs a sync, however little it has. But commits wait while the disk takes a log's bytes.
+    private const long LogBytesMin = 128 * 1024;
+    private const long LogBytesMax = 1024 * 1024;
+    private const int SharesMin = 4;
+    private const int SharesMax = 32;
 
-    /// <summary>
-    /// After how many bytes a half with so many logs is left. Each log costs a sync, however little it has, so many
-    /// logs get 128 KiB each. Commits wait while the disk takes a log's bytes, so few logs get only 1 MiB each.
-    /// </summary>
-    public static long HalfBytesFor(int logsCount) =>
-        Math.Max(Math.Clamp(logsCount, 4, 32) * Mebibyte, logsCount * Mebibyte / 8);
+    /// <summary>After how many bytes a half with so many logs is left, if the other one is free.</summary>
+    public static long UsualBytesOf(int halfBytes, int logsCount)
+    {
+        var shareBytes = Math.Min(LogBytesMax, halfBytes / SharesMax);
+        var manyLogsBytes = logsCount > SharesMax ? logsCount * LogBytesMin : 0;
+        return Math.Min(halfBytes, Math.Max(Math.Clamp(logsCount, SharesMin, SharesMax) * shareBytes, manyLogsBytes));
+    }
 
     /// <summary>How many logs should be synced by now.</summary>
     /// <param name="logsCount">The logs of the full half.</param>

@@ -33,6 +33,8 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     /// <summary>The most bytes of one log that go through the journal: of more, a sync of its own costs no more.</summary>
     public static int DataBytesMax => 128 * 1024;
 
+    public int HalfBytes => halfBytes;
+
     public string FilePath { get; } = Path.Combine(directory, FileName);
 
     /// <summary>How much the half in use holds, as a share of what the other one held. Asks for no lock.</summary>
@@ -163,7 +165,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             return false;
         if (_file is null)
             Create();
-        long usualBytes = Math.Min(CatchUpPace.HalfBytesFor(_logs[_half].Count), halfBytes);
+        long usualBytes = CatchUpPace.UsualBytesOf(halfBytes, _logs[_half].Count);
         if (_usedBytes + sizeBytes <= usualBytes || !_otherIsFree || sizeBytes > halfBytes - JournalEntry.SizeOf(0, 0))
             return _usedBytes + sizeBytes <= halfBytes;
         SwitchHalves();
@@ -210,7 +212,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         IFile file = files.Open(FilePath, FileOpenMode.CreateOrTruncate);
         try
         {
-            // A disk without room for the usual part of both halves gets no journal.
+            // A disk without room for the first part of both halves gets no journal.
             file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, ReservedHalfBytes));
             // Larger halves take their space as they are used. Cutting gives back what lies behind the first part.
             long length = JournalHeader.BlockBytes + (halfBytes > ReservedHalfBytes ? ReservedHalfBytes : 2L * halfBytes);

@@ -86,7 +86,7 @@ internal sealed class CommitRound
     {
         if (_journal is null)
             return _count;
-        int bytesMax = _rule.LogBytesMaxIn(LastRoundBytes, _count);
+        int bytesMax = _rule.LogBytesMaxIn(LastRoundBytes, _count, _journal.HalfBytes);
         int filesCount = 0;
         for (int i = 0; i < _count; i++)
         {

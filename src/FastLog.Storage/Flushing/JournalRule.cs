@@ -21,10 +21,12 @@ internal struct JournalRule
     private double _averageWeight;
 
     /// <summary>Counts a round, and gives the bound for its logs.</summary>
-    public int LogBytesMaxIn(long roundBytes, int logsCount)
+    public int LogBytesMaxIn(long roundBytes, int logsCount, int halfBytes)
     {
         var weight = Math.Min(WeightMax, roundBytes / Math.Max(LightRoundBytesMin, LightBytesPerLog * logsCount));
         _averageWeight += (weight - _averageWeight) / AveragedRoundsCount;
-        return _averageWeight <= 1 ? CommitJournal.DataBytesMax : HeavyLogBytesMax;
+
+        // The journal takes all that it is given or nothing, and its sync saves the small logs most.
+        return _averageWeight <= 1 && roundBytes <= halfBytes / 2 ? CommitJournal.DataBytesMax : HeavyLogBytesMax;
     }
 }

@@ -23,6 +23,7 @@ internal sealed class JournalWriter(IFile file)
     private int _filled;
     private long _halfEnd;
     private long _writtenEnd;
+    private long _otherWrittenEnd;
     private bool _holdsLastBlock;
 
     /// <summary>Where in the file the next entry goes.</summary>
@@ -38,7 +39,11 @@ internal sealed class JournalWriter(IFile file)
             return;
         }
 
-        _halfEnd = halfEnd;
+        if (halfEnd != _halfEnd)
+        {
+            (_halfEnd, _writtenEnd, _otherWrittenEnd) = (halfEnd, _otherWrittenEnd, _writtenEnd);
+        }
+
         _bufferPosition = Math.Max(halfStart, position - (position % BlockBytes));
         _filled = (int)(position - _bufferPosition);
         if (file.Read(_bufferPosition, _buffer.Span[.._filled]) < _filled)

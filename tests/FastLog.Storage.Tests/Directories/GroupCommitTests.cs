@@ -130,7 +130,7 @@ public sealed class GroupCommitTests
     [Fact]
     public void A_log_alone_with_little_syncs_the_journal_and_not_its_segment()
     {
-        LogStand stand = new();
+        LogStand stand = new(options: LogStand.Options with { CommitJournalBytes = 1 << 20 });
         Assert.Equal([Path.Combine(stand.RootPath, CommitJournal.FileName)], SyncedByCommitOf(stand, CommitRound.SingleLogBytesMax));
         Assert.Equal(1, stand.Log.RecoveryPoint);
     }

@@ -14,12 +14,14 @@ public sealed class CatchUpPaceTests
         Assert.Equal(due, CatchUpPace.DueCount(logs, filled, elapsedMs));
 
     [Theory]
-    [InlineData(0, 4)]
-    [InlineData(16, 16)]
-    [InlineData(64, 32)]
-    [InlineData(1_000, 125)]
-    public void A_half_with_fewer_logs_is_left_sooner(int logsCount, long mebibytes) =>
-        Assert.Equal(mebibytes << 20, CatchUpPace.HalfBytesFor(logsCount));
+    [InlineData(256, 0, 4)]
+    [InlineData(256, 16, 16)]
+    [InlineData(256, 64, 32)]
+    [InlineData(256, 1_000, 125)]
+    [InlineData(16, 16, 8)]
+    [InlineData(16, 1_000, 16)]
+    public void A_half_with_fewer_logs_is_left_sooner(int halfMebibytes, int logsCount, long usualMebibytes) =>
+        Assert.Equal(usualMebibytes << 20, CatchUpPace.UsualBytesOf(halfMebibytes << 20, logsCount));
 
     [Fact]
     public void All_logs_are_due_before_the_other_half_is_full_and_on_an_idle_broker_too()

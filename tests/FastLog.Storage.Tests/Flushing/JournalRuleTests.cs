@@ -4,6 +4,8 @@ namespace FastLog.Storage.Tests.Flushing;
 
 public sealed class JournalRuleTests
 {
+    private const int HalfBytes = 64 << 20;
+
     private JournalRule _rule;
 
     [Theory]
@@ -16,10 +18,14 @@ public sealed class JournalRuleTests
         Assert.Equal(isLight, AreLight(100, logsCount, logKilobytes)[^1]);
 
     [Fact]
+    public void A_round_that_may_not_fit_leaves_the_journal_to_its_small_logs() =>
+        Assert.Equal([false], AreLight(1, logsCount: 2_000, logKilobytes: 20));
+
+    [Fact]
     public void One_round_of_the_other_kind_does_not_change_the_way()
     {
         AreLight(100, logsCount: 16, logKilobytes: 30);
-        Assert.Equal([true], AreLight(1, logsCount: 16, logKilobytes: 10_000));
+        Assert.Equal([true], AreLight(1, logsCount: 16, logKilobytes: 1_000));
 
         AreLight(100, logsCount: 64, logKilobytes: 60);
         Assert.Equal([false], AreLight(1, logsCount: 1, logKilobytes: 1));
@@ -28,7 +34,7 @@ public sealed class JournalRuleTests
     [Fact]
     public void The_way_changes_within_eight_rounds_however_heavy_the_load_was()
     {
-        Assert.False(AreLight(8, logsCount: 64, logKilobytes: 10_000)[^1]);
+        Assert.False(AreLight(8, logsCount: 64, logKilobytes: 100)[^1]);
 
         AreLight(100, logsCount: 64, logKilobytes: 10_000);
         Assert.True(AreLight(8, logsCount: 2, logKilobytes: 20)[^1]);
@@ -37,7 +43,7 @@ public sealed class JournalRuleTests
     private bool[] AreLight(int roundsCount, int logsCount, long logKilobytes) =>
     [
         .. Enumerable.Range(0, roundsCount)
-            .Select(_ => _rule.LogBytesMaxIn(logsCount * logKilobytes * 1_000, logsCount))
+            .Select(_ => _rule.LogBytesMaxIn(logsCount * logKilobytes * 1_000, logsCount, HalfBytes))
             .Select(logBytesMax => logBytesMax > JournalRule.HeavyLogBytesMax),
     ];
 }

@@ -27,7 +27,7 @@ public sealed class SegmentCatchUpTests : IDisposable
     {
         _filledShare = 1;
 
-        BeginToWait(syncedCount: 0);
+        BeginToWait(syncedCount: LogsCount / 2);
 
         AssertSteps("100 due", "1 done");
     }
@@ -81,6 +81,7 @@ public sealed class SegmentCatchUpTests : IDisposable
         if (Interlocked.Increment(ref _looksCount) == 1)
         {
             _steps.Add("waits");
+            return 0;
         }
 
         return _filledShare;

@@ -50,8 +50,10 @@ public sealed class AllocationTests : IDisposable
     [Fact]
     public async Task Group_commits_allocate_nothing_on_the_flushers_thread()
     {
+        // The journal stays in one half: a change of halves lists the logs that are to catch up.
+        LogDirectoryOptions options = LogStand.Options with { CommitJournalBytes = 4 << 20 };
         LogDirectory directory = LogDirectory.Open(
-            Path.Combine(_root, "data"), LogStand.Options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
+            Path.Combine(_root, "data"), options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
         ThreadMeter meter = new();
         PartitionLog[] logs =
             [.. Enumerable.Range(0, 4).Select(i => directory.CreateOrOpen(new TopicPartition("t", i), LogStand.TopicId, new LogConfig()))];
