@@ -54,30 +54,40 @@ public sealed class ScrubScheduleTests
     [InlineData(6 * DayMs, Gigabyte)]
     [InlineData(30 * DayMs, Gigabyte)]
     [InlineData(6 * DayMs, -Gigabyte)]
-    public void A_late_pass_does_not_yield_and_does_not_rush(long sinceBeganMs, long leftBytes)
+    [InlineData(-DayMs, Gigabyte)]
+    public void A_late_pass_reads_at_the_highest_rate(long sinceBeganMs, long leftBytes)
     {
-        var needed = ScrubSchedule.NeededBytesPerSecond(Defaults.ScrubPeriodMs, sinceBeganMs, leftBytes);
+        var needed = ScrubSchedule.NeededBytesPerSecond(Defaults, sinceBeganMs, leftBytes);
 
-        Assert.Equal(1_000, ScrubSchedule.DurationMs(1_000_000, tookMs: 500, bytesPerSecond: 1_000_000, needed));
+        Assert.Equal(125, ScrubSchedule.DurationMs(4 << 20, tookMs: 100, bytesPerSecond: 1_000_000, needed));
+    }
+
+    [Fact]
+    public void A_pass_makes_up_for_days_in_which_the_broker_was_down()
+    {
+        var (tookMs, _) = RunPass(1_000 * Gigabyte, _ => 1_000, downMs: 5 * DayMs);
+
+        Assert.Equal(0.8, tookMs / Defaults.ScrubPeriodMs, tolerance: 0.01);
     }
 
     [Fact]
     public void A_pass_whose_logs_have_outgrown_its_plan_goes_on()
     {
-        var needed = ScrubSchedule.NeededBytesPerSecond(Defaults.ScrubPeriodMs, DayMs, leftBytes: -Gigabyte);
+        var needed = ScrubSchedule.NeededBytesPerSecond(Defaults, DayMs, leftBytes: -Gigabyte);
 
         Assert.Equal(2_000, ScrubSchedule.DurationMs(1_000_000, tookMs: 40, bytesPerSecond: 1_000_000, needed));
     }
 
-    private static (double TookMs, double WorkedMs) RunPass(long totalBytes, Func<double, int> megabytesPerSecondAt)
+    private static (double TookMs, double WorkedMs) RunPass(
+        long totalBytes, Func<double, int> megabytesPerSecondAt, double downMs = 0)
     {
         var bytesPerSecond = ScrubSchedule.BytesPerSecond(Defaults, totalBytes);
         var stepBytes = ScrubSchedule.StepBytes(bytesPerSecond);
-        var (nowMs, workedMs) = (0.0, 0.0);
+        var (nowMs, workedMs) = (downMs, 0.0);
         for (var leftBytes = totalBytes; leftBytes > 0; leftBytes -= stepBytes)
         {
             var tookMs = stepBytes / 1_000 / megabytesPerSecondAt(nowMs);
-            var needed = ScrubSchedule.NeededBytesPerSecond(Defaults.ScrubPeriodMs, (long)nowMs, leftBytes);
+            var needed = ScrubSchedule.NeededBytesPerSecond(Defaults, (long)nowMs, leftBytes);
             nowMs += ScrubSchedule.DurationMs(stepBytes, tookMs, bytesPerSecond, needed);
             workedMs += tookMs;
         }

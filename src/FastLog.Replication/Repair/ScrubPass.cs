@@ -46,6 +46,9 @@ internal sealed class ScrubPass
     /// <summary>Where that log ended when its turn came, so that appends do not keep the pass there.</summary>
     public long? EndOffset { get; set; }
 
+    /// <summary>What the next step's pause is made from; null before the first one.</summary>
+    public (double BeganMs, int SizeInBytes, long TookMs)? LastStep { get; set; }
+
     /// <summary>Brokers that know no digests, and are not asked again.</summary>
     public HashSet<int> Uncompared { get; } = [];
 

@@ -37,20 +37,24 @@ internal static class ScrubSchedule
     public static int StepBytes(long bytesPerSecond) =>
         (int)Math.Clamp(bytesPerSecond, StepBytesMin, CopyService.BytesMax);
 
-    /// <summary>The lowest rate at which a pass still ends in time; infinite when it is late.</summary>
-    public static double NeededBytesPerSecond(long periodMs, long sinceBeganMs, long leftBytes) =>
-        (PeriodShareMax * periodMs) - sinceBeganMs is > 0 and var leftMs
-            ? 1_000.0 * Math.Max(leftBytes, 1) / leftMs
-            : double.PositiveInfinity;
+    /// <summary>The lowest rate at which a pass still ends in time. One that is late, or cannot tell because the clock
+    /// was put back, needs the highest.</summary>
+    public static double NeededBytesPerSecond(ReplicationConfig config, long sinceBeganMs, long leftBytes)
+    {
+        var leftMs = (PeriodShareMax * config.ScrubPeriodMs) - sinceBeganMs;
+        return leftMs > 0 && sinceBeganMs >= 0
+            ? Math.Min(config.ScrubBytesPerSecondMax, 1_000.0 * Math.Max(leftBytes, 1) / leftMs)
+            : config.ScrubBytesPerSecondMax;
+    }
 
     /// <summary>How long a step must take, its pause included.</summary>
     /// <param name="sizeInBytes">What it has read.</param>
     /// <param name="tookMs">How long it has worked, and waited for the disk and the other replica.</param>
-    /// <param name="bytesPerSecond">The pass is never faster than this.</param>
-    /// <param name="neededBytesPerSecond">It yields to a busy disk down to this rate.</param>
+    /// <param name="bytesPerSecond">The rate on a calm disk.</param>
+    /// <param name="neededBytesPerSecond">The pass is never slower than this.</param>
     public static double DurationMs(int sizeInBytes, long tookMs, long bytesPerSecond, double neededBytesPerSecond)
     {
         var byteMs = 1_000.0 * Math.Max(sizeInBytes, StepBytesMin);
-        return Math.Max(byteMs / bytesPerSecond, Math.Min(tookMs / TimeShareMax, byteMs / neededBytesPerSecond));
+        return Math.Min(Math.Max(byteMs / bytesPerSecond, tookMs / TimeShareMax), byteMs / neededBytesPerSecond);
     }
 }

@@ -28,7 +28,6 @@ public sealed class Scrubber : IAsyncDisposable
     private long _beganMs;
     private long _storedAtMs;
     private long _readBytes;
-    private (double BeganMs, int SizeInBytes, long TookMs) _lastStep;
     private bool _isStarted;
 
     internal Scrubber(
@@ -150,7 +149,7 @@ public sealed class Scrubber : IAsyncDisposable
         if (_pass is { Partition: not null } pass && config.ScrubPeriodMs > 0)
         {
             var bytesPerSecond = ScrubSchedule.BytesPerSecond(config, pass.TotalBytes);
-            var needed = ScrubSchedule.NeededBytesPerSecond(config.ScrubPeriodMs, WallMs - _beganMs, pass.LeftBytes);
+            var needed = ScrubSchedule.NeededBytesPerSecond(config, WallMs - _beganMs, pass.LeftBytes);
             return await ScrubAsync(pass, bytesPerSecond, needed, cancellation).ConfigureAwait(false);
         }
 
@@ -168,8 +167,10 @@ public sealed class Scrubber : IAsyncDisposable
         ScrubPass pass, long bytesPerSecond, double neededBytesPerSecond, CancellationToken cancellation)
     {
         var nowMs = _context.NowMs;
-        var dueMs = _lastStep.BeganMs
-            + ScrubSchedule.DurationMs(_lastStep.SizeInBytes, _lastStep.TookMs, bytesPerSecond, neededBytesPerSecond);
+        var dueMs = pass.LastStep is { } last
+            ? last.BeganMs
+                + ScrubSchedule.DurationMs(last.SizeInBytes, last.TookMs, bytesPerSecond, neededBytesPerSecond)
+            : nowMs;
         if (dueMs >= nowMs + 1)
         {
             // A long pause is taken in parts, so that an operator's pass or a new setting need not wait for its end.
@@ -219,7 +220,7 @@ public sealed class Scrubber : IAsyncDisposable
         Interlocked.Add(ref _readBytes, sizeInBytes);
 
         // Time that went by unused is not made up for in a rush.
-        _lastStep = (Math.Max(dueMs, nowMs - 1), sizeInBytes, _context.NowMs - nowMs);
+        pass.LastStep = (Math.Max(dueMs, nowMs - 1), sizeInBytes, _context.NowMs - nowMs);
         return 0;
     }
 
