@@ -16,15 +16,13 @@ internal static partial class ScrubRow
         + "--request-partitions 4";
 
     private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3);
-
-    // The scrubber sleeps for so long before it sees a new setting.
-    private static readonly TimeSpan SwitchTime = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan PassBeginTime = TimeSpan.FromSeconds(1);
 
     private static readonly Case Off = new("without scrubbing", PeriodMs: -1);
-    private static readonly Case Default = new("scrubbing with default settings", PeriodMs: 604_800_000);
+    private static readonly Case Default = new("default settings, as for up to 300 GB", PeriodMs: 604_800_000);
 
     // With so short a period a pass begins at once and cannot yield. It goes on under the default period.
-    private static readonly Case Late = new("a late pass, at the highest default rate", PeriodMs: 1_000);
+    private static readonly Case Late = new("a late pass, at 32 MiB/s", PeriodMs: 1_000);
 
     public static async Task RunAsync(EffectsOptions options, CancellationToken cancellation)
     {
@@ -37,7 +35,7 @@ internal static partial class ScrubRow
             List<Turn> turns = [];
             for (var i = 0; i < options.RunsCount * loadsPerRun; i++)
             {
-                turns.AddRange(await TakeTurnsAsync(stand, scrubbing, turnTime, cancellation));
+                turns.AddRange(await TakeTurnsAsync(stand, OrderOf(i, scrubbing), turnTime, cancellation));
             }
 
             Print(scrubbing, turns.ToLookup(turn => turn.Case));
@@ -50,29 +48,31 @@ internal static partial class ScrubRow
         }
     }
 
+    // Off, on, on, off, or the reverse: a disk that gets slower or faster favours neither.
+    private static IEnumerable<Case> OrderOf(int loadNumber, Case scrubbing) => Enumerable
+        .Range(2 * loadNumber, TurnsPerLoad)
+        .Select(number => number % 4 is 1 or 2 ? scrubbing : Off);
+
     private static async Task<List<Turn>> TakeTurnsAsync(
-        Stand stand, Case scrubbing, TimeSpan turnTime, CancellationToken cancellation)
+        Stand stand, IEnumerable<Case> order, TimeSpan turnTime, CancellationToken cancellation)
     {
         await stand.SetAsync(Late.Setting);
-        await Task.Delay(2 * SwitchTime, cancellation);
+        await Task.Delay(PassBeginTime, cancellation);
         await stand.SetAsync(Off.Setting);
-        var loadTime = (2 * WarmUpTime) + (TurnsPerLoad * (SwitchTime + turnTime));
+        var loadTime = (2 * WarmUpTime) + (TurnsPerLoad * turnTime);
         var load = stand.RunOnceAsync($"{Load} --duration-seconds {loadTime.TotalSeconds}");
         var (probe, clock) = (new ProcessProbe(stand.Pid), Stopwatch.StartNew());
         await Task.Delay(WarmUpTime, cancellation);
         List<Turn> turns = [];
-        for (var i = 0; i < TurnsPerLoad; i++)
+        foreach (var one in order)
         {
-            // Off, on, on, off: a disk that gets slower or faster favours neither.
-            var one = i % 4 is 1 or 2 ? scrubbing : Off;
-            await Task.WhenAll(stand.SetAsync(one.Setting), Task.Delay(SwitchTime, cancellation));
-            var (before, began) = (probe.Take().Io, clock.Elapsed);
-            await Task.Delay(turnTime, cancellation);
-            var (after, microseconds) = (probe.Take().Io, (clock.Elapsed - began).TotalMicroseconds);
+            var (storedBytes, readBytes, began) = (stand.LoadBytes, probe.Take().Io.ReadBytes, clock.Elapsed);
+            await Task.WhenAll(stand.SetAsync(one.Setting), Task.Delay(turnTime, cancellation));
+            var microseconds = (clock.Elapsed - began).TotalMicroseconds;
             turns.Add(new Turn(
                 one,
-                (after.WrittenBytes - before.WrittenBytes) / microseconds,
-                (after.ReadBytes - before.ReadBytes) / microseconds));
+                (stand.LoadBytes - storedBytes) / microseconds,
+                (probe.Take().Io.ReadBytes - readBytes) / microseconds));
         }
 
         var hasOutlasted = clock.Elapsed > loadTime;
@@ -82,21 +82,22 @@ internal static partial class ScrubRow
 
     private static void Print(Case scrubbing, ILookup<Case, Turn> turns)
     {
-        string Written(Case one) => Figure.Of(turns[one], turn => turn.WrittenMegabytesPerSecond).Text("MB/s", "F0");
+        string Stored(Case one) => Figure.Of(turns[one], turn => turn.StoredMegabytesPerSecond).Text("MB/s", "F0");
 
         var (ratio, error) = Compare(turns[scrubbing], turns[Off]);
+        var read = turns[scrubbing].Average(turn => turn.ReadMegabytesPerSecond);
         Figure.Print(
             $"64 partitions, 128 KB batches, {scrubbing.Title}",
-            $"{Written(scrubbing)} against {Written(Off)} without, {ratio:F3} times with a standard error of "
-            + $"{error:F3}; the broker reads {turns[scrubbing].Average(turn => turn.ReadMegabytesPerSecond):F1} MB/s",
-            scrubbing == Default ? Figure.Goal($"at least {RatioMin} times", ratio >= RatioMin) : "");
+            $"{Stored(scrubbing)} against {Stored(Off)} without, {ratio:F3} times with a standard error of "
+            + $"{error:F3}; the broker reads {read:F1} MB/s",
+            scrubbing == Default ? Figure.Goal($"at least {RatioMin} times", ratio >= RatioMin && read > 0) : "");
     }
 
     // The geometric mean of the pairs' ratios, so that a lucky turn weighs as much as an unlucky one.
     private static (double Ratio, double Error) Compare(IEnumerable<Turn> turns, IEnumerable<Turn> without)
     {
         var logs = turns
-            .Zip(without, (one, other) => Math.Log(one.WrittenMegabytesPerSecond / other.WrittenMegabytesPerSecond))
+            .Zip(without, (one, other) => Math.Log(one.StoredMegabytesPerSecond / other.StoredMegabytesPerSecond))
             .ToList();
         var mean = logs.Average();
         var variance = logs.Sum(log => (log - mean) * (log - mean)) / (logs.Count - 1);
@@ -135,5 +136,5 @@ internal static partial class ScrubRow
         public string Setting => $"log.scrub.period.ms={PeriodMs}";
     }
 
-    private sealed record Turn(Case Case, double WrittenMegabytesPerSecond, double ReadMegabytesPerSecond);
+    private sealed record Turn(Case Case, double StoredMegabytesPerSecond, double ReadMegabytesPerSecond);
 }

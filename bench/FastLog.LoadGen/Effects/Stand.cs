@@ -14,6 +14,7 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
     public const string History = "history";
 
     private const int HistoryRecordBytes = 1000;
+    private const string LoadPrefix = "load-";
 
     private static readonly TimeSpan SettleTimeMax = TimeSpan.FromSeconds(5);
 
@@ -25,6 +26,11 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
     public string LogFolder => _folder.Below("log");
 
     public int Pid => _broker!.Pid;
+
+    /// <summary>The size of the segments of the loads that <see cref="RunOnceAsync"/> is running.</summary>
+    public long LoadBytes => new DirectoryInfo(LogFolder).EnumerateDirectories($"{LoadPrefix}*")
+        .SelectMany(partition => partition.EnumerateFiles("*.log"))
+        .Sum(segment => segment.Length);
 
     /// <summary>Starts the broker, once.</summary>
     public async Task StartAsync(params string[] settings)
@@ -63,7 +69,7 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
     /// <summary>The same on a new topic, which is deleted afterwards.</summary>
     public async Task<LoadResult> RunOnceAsync(FormattableString load)
     {
-        var topic = $"load-{Guid.NewGuid():N}";
+        var topic = $"{LoadPrefix}{Guid.NewGuid():N}";
         var result = await RunAsync(topic, load);
         await using var admin = NewAdmin();
         await admin.DeleteTopicAsync(topic, cancellationToken: cancellation);

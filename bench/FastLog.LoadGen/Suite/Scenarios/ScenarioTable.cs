@@ -37,6 +37,10 @@ internal static class ScenarioTable
             Goals = [new(MegabytesPerSecond, 500), new(BrokerCpuSecondsPerGigabyte, 0.8)],
             KafkaFigures = "197 MB/s; 4.0 CPU s/GB",
         },
+        Tls("tls-produce-1kb-fsync", "1 KB, 1 partition, fsync: plaintext, and with TLS", Batched(1_500_000) with
+        {
+            RecordSizeBytes = 1000, IsForRdkafka = false, IsFsync = true,
+        }),
         new()
         {
             Name = "requests-fsync",
