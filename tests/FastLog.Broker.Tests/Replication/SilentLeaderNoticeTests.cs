@@ -106,7 +106,48 @@ public sealed class SilentLeaderNoticeTests
         }
     }
 
+    [Fact]
+    public async Task The_first_notice_does_not_spare_a_client_that_has_just_connected()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        var controller = new TestController();
+        await using var broker = new ReplicaBroker(2, scratch.Path, controller);
+        MetadataDelta? replaced = null;
+        controller.Start(1, 1, delta => replaced = delta, null, _ => { });
+        controller.Create("t", [1, 2]);
+        controller.Elect("t", 2);
+        var (time, looksCount, timersAtListCount) = (new CountingClock(), 0, -1);
+
+        await new SilentLeaderNotice(2, Look, List, time).FollowAsync(replaced!);
+
+        Assert.Equal(3, looksCount);
+
+        IEnumerable<Connection> List()
+        {
+            timersAtListCount = time.TimersCount;
+            return [];
+        }
+
+        // Only the last look finds the broker silent, and no wait may lie between a list and its look.
+        Ailment[] Look()
+        {
+            Assert.Equal(timersAtListCount, time.TimersCount);
+            return ++looksCount == 3 ? [new Ailment(1, AilmentKind.Silent)] : [];
+        }
+    }
+
     private static void Greet(TestClient client, string name) => Assert.Equal(
         ErrorCode.None,
         client.Send(new ApiVersionsRequest { ClientSoftwareName = name, ClientSoftwareVersion = "1" }, 3).ErrorCode);
+
+    private sealed class CountingClock : TimeProvider
+    {
+        public int TimersCount { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            TimersCount++;
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }
