@@ -8,10 +8,11 @@ namespace FastLog.Broker.Producers;
 
 /// <summary>
 /// Keeps a batch from its log while its producer has yet to send an earlier one again: one that this connection was
-/// refused (<see cref="RefusedBatches"/>), or one that went to the leader before.
+/// refused (<see cref="RefusedBatches"/>), or one that went to another leader.
 /// </summary>
 /// <param name="clock">Tells the time.</param>
-internal sealed class BatchOrder(TimerWheel clock)
+/// <param name="mayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
+internal sealed class BatchOrder(TimerWheel clock, Func<bool> mayBeReplaced)
 {
     /// <summary>What a producer is told of a batch that is kept back.</summary>
     public const string Message = "An earlier batch of the producer is not stored yet: send both again, in order.";
@@ -25,6 +26,13 @@ internal sealed class BatchOrder(TimerWheel clock)
         }
 
         connection.Refused?.Name(partition.Replica.TopicId, partition.Topic, partition.Index, batch);
+        if (partition.ReplicasCount > 1 && mayBeReplaced() && partition.LacksBatchBefore(batch))
+        {
+            // A new leader may have the batch before, and OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal to librdkafka.
+            Note(connection, partition.Topic, partition.Index, batch, ErrorCode.NotLeaderOrFollower);
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
         if (connection.Refused is { } refused
             && refused.Has(partition.Topic, partition.Index, batch, clock.ElapsedMs()))
         {

@@ -20,7 +20,8 @@ namespace FastLog.Broker.Producers;
 /// batch of a transaction waits for its coordinator, and what is behind it on the connection for the batch.
 /// </summary>
 internal sealed partial class ProduceHandler(
-    ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate) : RequestHandler
+    ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<bool> mayBeReplaced)
+    : RequestHandler
 {
     /// <summary>From here on a request has the ids of topics. It gets their names here, and an empty one for an id that
     /// no topic has.</summary>
@@ -33,7 +34,7 @@ internal sealed partial class ProduceHandler(
     private readonly OperationPool<ProduceOperation> _operations =
         new(pool => new ProduceOperation(pool, wheel, hints));
 
-    private readonly BatchOrder _order = new(wheel);
+    private readonly BatchOrder _order = new(wheel, mayBeReplaced);
 
     public override ApiKey ApiKey => ApiKey.Produce;
 

@@ -18,7 +18,8 @@ internal static class ProducerApis
                 broker.Node.Replicas,
                 broker.Wheel,
                 broker.Hints,
-                new ProduceGate(broker.Node, broker.Coordinators.Transactions.Partitions))
+                new ProduceGate(broker.Node, broker.Coordinators.Transactions.Partitions),
+                () => broker.Node.MayBeReplaced)
             {
                 Registry = broker.Registry,
             }),

@@ -14,6 +14,12 @@ internal sealed class NodeWatch
 {
     private const long StalledPoolMs = 300;
 
+    // A little less than the others wait for a silent node.
+    private const long AwayMsMin = 1_000;
+
+    // So long a node that is back may take to find the controller and fetch the metadata.
+    private const long CatchUpMs = 3_000;
+
     private readonly Lock _lock = new();
     private readonly IWatchedNode _node;
     private readonly FailureDetector _detector;
@@ -29,6 +35,8 @@ internal sealed class NodeWatch
     private long _ticksCount;
     private long? _tickedMs;
     private long? _handedOverMs;
+    private long _awayFromMs = long.MaxValue;
+    private long _caughtUpAtMs = long.MinValue;
 
     public NodeWatch(
         IWatchedNode node, DetectionTimes times, TimeProvider time, ILogger logger, BackgroundWork background)
@@ -43,6 +51,11 @@ internal sealed class NodeWatch
 
     /// <summary>What this node makes of the cluster now.</summary>
     public Verdict Verdict => _verdict;
+
+    /// <summary>Whether others may lead in this node's place without its knowing: it is cut off or stands still, or has
+    /// just come back from that. Requests may come before the first tick after a pause.</summary>
+    public bool MayBeReplaced =>
+        NowMs is var nowMs && (nowMs >= Volatile.Read(ref _awayFromMs) || nowMs < Volatile.Read(ref _caughtUpAtMs));
 
     private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;
 
@@ -60,6 +73,12 @@ internal sealed class NodeWatch
             // The ticks begin when the node learns of a peer. The wait for that is no pause of its process.
             _verdict = _detector.Judge(pulse, nowMs - (_tickedMs ?? nowMs), _node.ControllerId);
             _tickedMs = nowMs;
+            if (nowMs >= _awayFromMs || _verdict.IsOutOfDate || _verdict.CutOffFrom.Count > 0)
+            {
+                Volatile.Write(ref _caughtUpAtMs, nowMs + CatchUpMs);
+            }
+
+            Volatile.Write(ref _awayFromMs, nowMs + AwayMsMin);
             if (_ticksCount % (FailureDetector.PulseMs / FailureDetector.TickMs) == 0)
             {
                 receivers.AddRange(

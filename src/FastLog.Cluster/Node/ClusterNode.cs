@@ -76,6 +76,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>The nodes and disks that have stepped back, as this node sees them.</summary>
     public IReadOnlyList<Ailment> Ailments => [.. _watched?.Watch.Verdict.Ailments.Lasting ?? []];
 
+    /// <summary>Whether this node was out of touch lately, so that others may lead in its place.</summary>
+    public bool MayBeReplaced => _watched?.Watch.MayBeReplaced ?? false;
+
     /// <summary>The brokers' disks and replicas, for automatic balancing.</summary>
     public LoadReports Loads => _parts.Loads;
 

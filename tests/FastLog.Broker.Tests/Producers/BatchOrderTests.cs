@@ -131,6 +131,32 @@ public sealed class BatchOrderTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_leader_that_may_be_replaced_does_not_call_a_gap_out_of_order()
+    {
+        _controller.Create("t", [1, 2]);
+        AssertStored(_first, 0);
+
+        _brokers[0].MayBeReplaced = true;
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_first, 5));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_first, 5));
+        AssertStored(_first, 1);
+
+        _brokers[0].MayBeReplaced = false;
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(_first, 5));
+    }
+
+    [Fact]
+    public void An_only_replica_cannot_be_replaced_and_judges_a_gap_at_once()
+    {
+        _controller.Create("t", [1]);
+        AssertStored(_first, 0);
+
+        _brokers[0].MayBeReplaced = true;
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(_first, 5));
+    }
+
+    [Fact]
     public void A_producer_that_the_log_has_forgotten_goes_on_with_its_second_try()
     {
         _controller.Create("t", [1, 2]);

@@ -64,6 +64,8 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
 
     public int NodeId { get; }
 
+    public bool MayBeReplaced { get; set; }
+
     public LogDirectory Directory { get; }
 
     public ReplicaRegistry Replicas { get; }
@@ -98,7 +100,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         List<RequestHandler> handlers =
         [
             versions,
-            new ProduceHandler(Replicas, _wheel, hints, gate: null),
+            new ProduceHandler(Replicas, _wheel, hints, gate: null, () => MayBeReplaced),
             new FetchHandler(Replicas, _wheel, new FetchSessionCache(100, time), 1 << 26, hints),
             new ListOffsetsHandler(Replicas),
             new OffsetForLeaderEpochHandler(Replicas),

@@ -21,6 +21,28 @@ public sealed class NodeWatchTests
     public void A_pause_between_two_ticks_makes_it_more_patient() =>
         Assert.Equal(MsUntilPeerIsMissed(firstTickMs: 0) + 600, MsUntilPeerIsMissed(firstTickMs: 0, pauseMs: 900));
 
+    [Fact]
+    public void A_node_that_has_stood_still_may_be_replaced_from_before_its_next_tick_until_it_has_caught_up()
+    {
+        var clock = new ManualClock();
+        var watch = new NodeWatch(new Node(), new DetectionTimes(), clock, NullLogger.Instance, new InlineWork());
+        clock.Advance(5_000);
+        Assert.False(watch.MayBeReplaced);
+        watch.Tick();
+        clock.Advance(900);
+        Assert.False(watch.MayBeReplaced);
+
+        clock.Advance(100);
+        var backMs = clock.NowMs;
+        while (watch.MayBeReplaced && clock.NowMs - backMs < 10_000)
+        {
+            watch.Tick();
+            clock.Advance(FailureDetector.TickMs);
+        }
+
+        Assert.Equal(3_000, clock.NowMs - backMs);
+    }
+
     private static long MsUntilPeerIsMissed(long firstTickMs, long pauseMs = FailureDetector.TickMs)
     {
         var clock = new ManualClock();
@@ -39,6 +61,7 @@ public sealed class NodeWatchTests
             watch.Tick();
         }
 
+        Assert.True(watch.MayBeReplaced);
         return clock.NowMs - heardMs;
     }
 
