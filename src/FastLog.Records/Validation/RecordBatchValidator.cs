@@ -8,6 +8,9 @@ namespace FastLog.Records;
 /// </summary>
 public static class RecordBatchValidator
 {
+    // With room for all records at once nothing is copied as the buffer grows, and zstd unpacks straight into it.
+    private const int UsualRatioMax = 8;
+
     /// <summary>Checks a producer's batch by <see cref="BatchCheckOptions.Client"/>.</summary>
     public static BatchError Check(in ReadOnlySequence<byte> oneBatch, in RecordBatchHeader header) =>
         Check(oneBatch, header, BatchCheckOptions.Client, out _);
@@ -109,6 +112,7 @@ public static class RecordBatchValidator
     {
         using ScratchBuffer scratch = ScratchBuffer.Borrow();
         int sizeMaxBytes = Math.Min(options.DecompressedSizeMaxBytes, Unpacking.CommonBytesMax);
+        _ = scratch.Writer.GetSpan((int)Math.Min(sizeMaxBytes, UsualRatioMax * records.Length));
         BatchError error = Unpack(records, codec, scratch.Writer, sizeMaxBytes);
         if (error == BatchError.DecompressedTooLarge && sizeMaxBytes < options.DecompressedSizeMaxBytes)
         {
