@@ -19,7 +19,8 @@ internal enum AppendWay
 /// </summary>
 internal struct GatherRule()
 {
-    private const int BusyGapMsMax = 100;
+    // Under full load, each of a thousand partitions gets its turn only a few times a second.
+    private const int BusyGapMsMax = 500;
     private const int IdleMsMin = 5_000;
 
     // For a larger append, one more copy costs as much as the system call that it saves.

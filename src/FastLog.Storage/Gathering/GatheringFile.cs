@@ -81,9 +81,11 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     /// <summary>Writes out what has waited since the last call, or is much, for others to find in the file.</summary>
     public void WriteBehind()
     {
-        if (!_wasWrittenOut || (_gathered?.Unwritten is var (start, end) && end - start > BacklogBytesMax))
+        var backlogBytes = _gathered?.Unwritten is var (start, end) ? end - start : 0;
+        if (!_wasWrittenOut || backlogBytes > BacklogBytesMax)
         {
-            WriteOut();
+            // No sync follows, so little is left to the page cache: it is not worth a request to the device.
+            WriteOut(mayBeDirect: backlogBytes >= AppendBuffer.ChunkBytes);
         }
 
         _wasWrittenOut = false;
@@ -155,7 +157,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         }
     }
 
-    private void WriteOut()
+    private void WriteOut(bool mayBeDirect = true)
     {
         if (_gathered is not { } gathered)
         {
@@ -179,7 +181,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             file.ThrowIfSyncFailed();
             try
             {
-                if (_isDirect)
+                if (_isDirect && mayBeDirect)
                 {
                     WriteBlocks(gathered, start - (start % BlockBytes), end);
                 }

@@ -28,6 +28,41 @@ public sealed class GatheringTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_few_appends_a_second_make_a_log_busy()
+    {
+        var stand = new LogStand();
+        for (var i = 0; i < 20; i++)
+        {
+            stand.Clock.NowMs += 300;
+            stand.Append();
+        }
+
+        Assert.InRange(FileLength(stand), 1, stand.Log.SizeInBytes - 1);
+    }
+
+    [Theory]
+    [InlineData(5_000, false)]
+    [InlineData(20_000, true)]
+    public void What_has_waited_goes_past_the_page_cache_only_if_it_is_much(int valueBytes, bool isDirect)
+    {
+        var stand = Busy();
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.MustAppend(TestBatches.Make(1, new string('x', valueBytes)));
+
+        stand.Directory.WriteBehind();
+        stand.Directory.WriteBehind();
+
+        var wholeBlocksBytes = ((stand.Log.SizeInBytes / IFile.BlockBytes) + 1) * IFile.BlockBytes;
+        Assert.Equal(isDirect ? wholeBlocksBytes : stand.Log.SizeInBytes, FileLength(stand));
+        stand.Append();
+        stand.Flush();
+        stand.Directory.CheckpointRecoveryPoints();
+        var expected = stand.ReadAll();
+        stand.CutPower(survival: 0);
+        AssertSame(expected, stand.ReadAll());
+    }
+
+    [Fact]
     public void What_is_acknowledged_without_a_sync_survives_the_process()
     {
         var stand = new LogStand(config: new LogConfig { FlushMessages = long.MaxValue }, options: AtOnce);
