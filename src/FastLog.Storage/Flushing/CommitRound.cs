@@ -47,6 +47,9 @@ internal sealed class CommitRound
     /// <summary>Bytes that the last round made durable.</summary>
     public long LastRoundBytes { get; private set; }
 
+    /// <summary>Logs that had something to commit in the last round.</summary>
+    public int LastRoundLogsCount => _count;
+
     /// <exception cref="DiskException">A sync failed; the directory must go offline.</exception>
     public void Commit(List<PartitionLog> logs)
     {
@@ -58,6 +61,7 @@ internal sealed class CommitRound
                 filesCount = _count;
             if (filesCount > 0)
                 SyncFiles(filesCount);
+            LastRoundBytes = SizeInBytes();
         }
         finally
         {
@@ -69,7 +73,7 @@ internal sealed class CommitRound
     {
         if (_flushes.Length < logs.Count)
             _flushes = new PendingFlush[logs.Capacity];
-        (_count, LastRoundBytes) = (0, 0);
+        _count = 0;
         (CommitRound, long) round = (this, ++_roundsCount);
         foreach (PartitionLog log in logs)
         {
@@ -77,16 +81,24 @@ internal sealed class CommitRound
             if (log.FlushRound == round || !log.TryBeginFlush(_home, out _flushes[_count]))
                 continue;
             log.FlushRound = round;
-            LastRoundBytes += _flushes[_count++].SizeInBytes;
+            _count++;
         }
+    }
+
+    private long SizeInBytes()
+    {
+        long sizeInBytes = 0;
+        foreach (ref readonly PendingFlush flush in _flushes.AsSpan(0, _count))
+            sizeInBytes += flush.SizeInBytes;
+        return sizeInBytes;
     }
 
     /// <summary>Puts the logs that go through the journal behind the others, and counts the others.</summary>
     private int MoveJournaledBack()
     {
-        if (_journal is null)
+        if (_journal is null || _count == 0)
             return _count;
-        int bytesMax = _rule.LogBytesMaxIn(LastRoundBytes, _count, _journal.HalfBytes);
+        int bytesMax = _rule.LogBytesMaxIn(SizeInBytes(), _count, _journal.HalfBytes);
         int filesCount = 0;
         for (int i = 0; i < _count; i++)
         {
@@ -123,6 +135,7 @@ internal sealed class CommitRound
     private void SyncFile(int number)
     {
         ref PendingFlush flush = ref _flushes[number];
+        flush.Log.ExtendFlush(ref flush);
         flush.IsCommitted = flush.Log.TrySync(flush);
         flush.Log.CompleteFlush(flush, isInFile: true);
     }

@@ -183,8 +183,10 @@ internal sealed class GroupCommitFlusher
         long started = metrics?.Begin() ?? 0;
         _beforeRound();
         _round.Commit(_flushing);
-        metrics?.Record(started, _flushing.Count, _round.LastRoundBytes);
-        Volatile.Write(ref _flushesCount, _flushesCount + _flushing.Count);
+        if (_round.LastRoundLogsCount == 0)
+            return;
+        metrics?.Record(started, _round.LastRoundLogsCount, _round.LastRoundBytes);
+        Volatile.Write(ref _flushesCount, _flushesCount + _round.LastRoundLogsCount);
         Volatile.Write(ref _roundsCount, _roundsCount + 1);
     }
 

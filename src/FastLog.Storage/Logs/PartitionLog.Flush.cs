@@ -38,8 +38,8 @@ public sealed partial class PartitionLog
         && (nowMs - Volatile.Read(ref _lastFlushMs) is var sinceMs && (sinceMs >= Config.FlushMs || sinceMs < 0));
 
     /// <summary>
-    /// Takes stock of what is to be made durable; false when the log is gone. Called by the directory's commit round only, as
-    /// are <see cref="TrySync"/> and <see cref="CompleteFlush"/>.
+    /// Takes stock of what is to be made durable; false when there is nothing, or the log is gone. Called by the
+    /// directory's commit round only, as are <see cref="ExtendFlush"/>, <see cref="TrySync"/> and <see cref="CompleteFlush"/>.
     /// </summary>
     internal bool TryBeginFlush(ILogHome home, out PendingFlush flush)
     {
@@ -56,6 +56,10 @@ public sealed partial class PartitionLog
         {
             if (!IsUsable || home != _home)
                 return false;
+            _unflushedRecords = 0;
+            // An append queues its log even when the running round has taken its bytes.
+            if (LogEndOffset == _offsets.CommittedEndOffset && !_directoryIsDirty)
+                return false;
             LogSegment active = _segments[^1];
             flush = new PendingFlush
             {
@@ -69,8 +73,20 @@ public sealed partial class PartitionLog
                 DirectoryIsDirty = _directoryIsDirty,
             };
             _directoryIsDirty = false;
-            _unflushedRecords = 0;
             return true;
+        }
+    }
+
+    /// <summary>
+    /// Adds what was appended while a flush waited for its sync, which writes those bytes anyway. After a roll, a cut
+    /// or a move they belong to the next flush.
+    /// </summary>
+    internal void ExtendFlush(ref PendingFlush flush)
+    {
+        lock (_lock)
+        {
+            if (flush.Segments == _segments && flush.CutsCount == _cutsCount)
+                flush = flush with { TargetOffset = LogEndOffset, ToPosition = _segments[^1].SizeInBytes };
         }
     }
 

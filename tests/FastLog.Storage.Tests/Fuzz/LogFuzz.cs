@@ -105,6 +105,9 @@ internal sealed class LogFuzz
             case < 67:
                 Do("write behind", () => WriteBehind(afterMs: _random.Next(2) * IdleMs));
                 break;
+            case < 72:
+                Do("append inside a flush", AppendInsideFlush);
+                break;
             case < 83:
                 Do("flush", _stand.Flush);
                 break;
@@ -154,6 +157,23 @@ internal sealed class LogFuzz
             default:
                 Do("power cut", () => Recover(() => Disk.Crash()));
                 break;
+        }
+    }
+
+    private void AppendInsideFlush(FuzzedLog log)
+    {
+        Disk.OnSyncing = _ =>
+        {
+            Disk.OnSyncing = null;
+            log.Append();
+        };
+        try
+        {
+            _stand.Flush();
+        }
+        finally
+        {
+            Disk.OnSyncing = null;
         }
     }
 
