@@ -16,14 +16,14 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
     /// <summary>After so many bytes that it received without having to wait, the loop leaves its thread to other
     /// connections.</summary>
-    private const long FairShareBytes = 4 * 1024 * 1024;
+    private const long FairShareBytes = 256 * 1024;
 
     /// <summary>The first two bytes of a TLS handshake, which look like those of a large size.</summary>
     private const int TlsHandshake = 0x1603;
 
     private readonly ResponseQueue _queue = connection.Queue;
     private readonly ArrivalBudget.Claim _claim = new(connection.Queue.WakeReader);
-    private readonly PoolHop _hop = new();
+    private readonly PoolHop _hop = new() { YieldsInPool = true };
     private long _turnStartBytes;
     private long _countedBytes;
     private long _partialBytes;

@@ -13,8 +13,11 @@ internal sealed class PoolHop : IThreadPoolWorkItem, ICriticalNotifyCompletion
 {
     private Action? _continuation;
 
+    /// <summary>Whether a loop that is on the pool already lets the work go first that waits there.</summary>
+    public bool YieldsInPool { get; init; }
+
     /// <summary>Whether there is nothing to be done.</summary>
-    public bool IsCompleted => Thread.CurrentThread.IsThreadPoolThread;
+    public bool IsCompleted => !YieldsInPool && Thread.CurrentThread.IsThreadPoolThread;
 
     /// <summary>For the compiler's await.</summary>
     public PoolHop GetAwaiter() => this;

@@ -52,7 +52,7 @@ public sealed partial class LogDirectory
     /// <summary>Ends one <see cref="HoldCommits"/>.</summary>
     internal void ReleaseCommits() => _flusher.Release();
 
-    /// <summary>Syncs all that is written in all logs and returns when it is done, or the directory is offline.</summary>
+    /// <summary>Commits all that is written in all logs and returns when it is done, or the directory is offline.</summary>
     public void FlushAll()
     {
         foreach (KeyValuePair<TopicPartition, PartitionLog> entry in _logs)
