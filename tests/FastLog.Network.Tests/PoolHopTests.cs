@@ -18,6 +18,12 @@ public sealed class PoolHopTests
     }
 
     [Fact]
+    public async Task A_hop_that_yields_is_queued_from_the_pool_too()
+    {
+        await Task.Run(() => Assert.False(new PoolHop { YieldsInPool = true }.IsCompleted));
+    }
+
+    [Fact]
     public void A_hop_that_is_awaited_again_and_again_allocates_nothing()
     {
         const int Hops = 1000;

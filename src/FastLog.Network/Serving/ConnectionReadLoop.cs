@@ -14,7 +14,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     /// <summary>A long frame reserves at most so many bytes ahead.</summary>
     private const int ArrivalStepBytes = PinnedBlockPool.LargestPooledBytes;
 
-    /// <summary>After so many bytes that it received without having to wait, the loop leaves its thread to other
+    /// <summary>After so many bytes since it last began to wait, the loop leaves its thread to other
     /// connections.</summary>
     private const long FairShareBytes = 256 * 1024;
 

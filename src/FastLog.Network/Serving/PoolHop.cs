@@ -4,7 +4,7 @@ using FastLog.Records;
 namespace FastLog.Network;
 
 /// <summary>
-/// Awaiting it moves a loop to a thread of the pool, unless it runs on one already. A loop does so before work that
+/// Awaiting it moves a loop to a thread of the pool; one that is there stays, by default. A loop hops before work that
 /// takes long or may wait for the disk: on a thread that watches sockets, all these would wait along
 /// (<see cref="SocketCompletions"/>).
 /// </summary>
