@@ -44,7 +44,7 @@ public sealed partial class LogDirectory
     });
 
     /// <summary>
-    /// Nothing becomes durable before <see cref="ReleaseCommits"/>, and then all at once. All writers wait meanwhile;
+    /// No commit begins before <see cref="ReleaseCommits"/>, and then one for all. All writers wait meanwhile;
     /// <see cref="OneCommit"/> holds only one's own.
     /// </summary>
     internal void HoldCommits() => _flusher.Hold();

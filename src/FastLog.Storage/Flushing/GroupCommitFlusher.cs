@@ -154,7 +154,8 @@ internal sealed class GroupCommitFlusher
                 Volatile.Write(ref _roundStartedAt, startedAt);
                 FlushRound();
                 Volatile.Write(ref _roundStartedAt, 0);
-                BackOff(startedAt);
+                if (_round.LastRoundLogsCount > 0)
+                    BackOff(startedAt);
             }
         }
         catch (Exception failure)

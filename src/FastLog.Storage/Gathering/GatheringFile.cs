@@ -17,10 +17,12 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     private const int ReserveBytesMax = 16 * 1024 * 1024;
     private const int ReservedWritesCount = 16;
     private const int BacklogBytesMax = 1024 * 1024;
+    private const int TrickleBytesMax = 16 * 1024;
 
     private readonly Lock _writing = new();
     private volatile GatheredBytes? _gathered;
     private volatile bool _isDirect;
+    private volatile bool _isTrickling;
     private volatile bool _wasWrittenOut;
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
@@ -81,11 +83,9 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     /// <summary>Writes out what has waited since the last call, or is much, for others to find in the file.</summary>
     public void WriteBehind()
     {
-        var backlogBytes = _gathered?.Unwritten is var (start, end) ? end - start : 0;
-        if (!_wasWrittenOut || backlogBytes > BacklogBytesMax)
+        if (!_wasWrittenOut || (_gathered?.Unwritten is var (start, end) && end - start > BacklogBytesMax))
         {
-            // No sync follows, so little is left to the page cache: it is not worth a request to the device.
-            WriteOut(mayBeDirect: backlogBytes >= AppendBuffer.ChunkBytes);
+            WriteOut(hasWaited: true);
         }
 
         _wasWrittenOut = false;
@@ -95,7 +95,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     public void StartFlush()
     {
         // A direct write waits for the disk, so the thread that syncs does it.
-        if (_isDirect)
+        if (_isDirect && !_isTrickling)
         {
             return;
         }
@@ -157,7 +157,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         }
     }
 
-    private void WriteOut(bool mayBeDirect = true)
+    private void WriteOut(bool hasWaited = false)
     {
         if (_gathered is not { } gathered)
         {
@@ -178,10 +178,13 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
                 TryReserve(end, aheadBytes);
             }
 
+            // So little is not worth a request to the device. Syncs keep to the page cache too: after a direct write
+            // the kernel would have to read the last block back.
+            _isTrickling = (hasWaited || _isTrickling) && end - start < TrickleBytesMax;
             file.ThrowIfSyncFailed();
             try
             {
-                if (_isDirect && mayBeDirect)
+                if (_isDirect && !_isTrickling)
                 {
                     WriteBlocks(gathered, start - (start % BlockBytes), end);
                 }

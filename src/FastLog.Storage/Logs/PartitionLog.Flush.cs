@@ -85,8 +85,10 @@ public sealed partial class PartitionLog
     {
         lock (_lock)
         {
-            if (flush.Segments == _segments && flush.CutsCount == _cutsCount)
-                flush = flush with { TargetOffset = LogEndOffset, ToPosition = _segments[^1].SizeInBytes };
+            if (flush.Segments != _segments || flush.CutsCount != _cutsCount)
+                return;
+            flush = flush with { TargetOffset = LogEndOffset, ToPosition = _segments[^1].SizeInBytes };
+            _unflushedRecords = 0;
         }
     }
 
@@ -109,7 +111,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Counts what was committed and tells the listener.</summary>
-    /// <param name="flush">As it was begun.</param>
+    /// <param name="flush">As it was begun or extended.</param>
     /// <param name="isInFile">The segment's file was synced; else the journal vouches for it.</param>
     internal void CompleteFlush(in PendingFlush flush, bool isInFile)
     {

@@ -90,6 +90,18 @@ public sealed class LateAppendTests
         Assert.Equal(before, (stand.Simulation.Steps["fdatasync"], stand.Directory.FlushCounts));
     }
 
+    [Fact]
+    public void A_new_segment_gets_its_name_synced_although_it_has_no_records()
+    {
+        var stand = Open(gathers: true);
+        stand.Log.Roll();
+
+        stand.Flush();
+
+        stand.Simulation!.Crash(survival: 0);
+        Assert.True(stand.Files.FileExists(stand.LogPath(1, SegmentNames.Log)));
+    }
+
     /// <summary>Two logs with one durable batch each.</summary>
     private static LogStand Open(bool gathers)
     {
@@ -112,9 +124,9 @@ public sealed class LateAppendTests
     private static void AppendToBoth(LogStand stand) =>
         Array.ForEach(stand.Logs, log => log.Append(TestBatches.Sequence(Large), AppendOrigin.Client, leaderEpoch: 0));
 
-    private static void OnNextSync(LogStand stand, Action action) => stand.Simulation!.OnSyncing = _ =>
+    private static void OnNextSync(LogStand stand, Action action) => stand.Simulation!.OnSynced = () =>
     {
-        stand.Simulation.OnSyncing = null;
+        stand.Simulation.OnSynced = null;
         action();
     };
 }

@@ -162,9 +162,9 @@ internal sealed class LogFuzz
 
     private void AppendInsideFlush(FuzzedLog log)
     {
-        Disk.OnSyncing = _ =>
+        Disk.OnSynced = () =>
         {
-            Disk.OnSyncing = null;
+            Disk.OnSynced = null;
             log.Append();
         };
         try
@@ -173,7 +173,7 @@ internal sealed class LogFuzz
         }
         finally
         {
-            Disk.OnSyncing = null;
+            Disk.OnSynced = null;
         }
     }
 

@@ -57,6 +57,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
         stand.Append();
         stand.Flush();
         stand.Directory.CheckpointRecoveryPoints();
+        Assert.Equal(isDirect, FileLength(stand) > stand.Log.SizeInBytes);
         var expected = stand.ReadAll();
         stand.CutPower(survival: 0);
         AssertSame(expected, stand.ReadAll());

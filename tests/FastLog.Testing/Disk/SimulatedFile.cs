@@ -85,6 +85,8 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
                 inode.Sync();
             }
         }
+
+        files.OnSynced?.Invoke();
     }
 
     public void Truncate(long length)

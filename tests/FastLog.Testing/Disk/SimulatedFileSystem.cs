@@ -43,6 +43,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Hears a file's path before its sync, while other threads may use the disk.</summary>
     public Action<string>? OnSyncing { get; set; }
 
+    /// <summary>Called before a sync returns. What is written here is too late for it.</summary>
+    public Action? OnSynced { get; set; }
+
     /// <summary>Told the position and length of what the page cache may let go of.</summary>
     public Action<long, long>? OnUncache { get; set; }
 
