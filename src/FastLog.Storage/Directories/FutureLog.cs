@@ -308,6 +308,8 @@ public sealed class FutureLog
 
         public Gathering.AppendBuffer? AppendBuffer => null;
 
+        public Flushing.Writeback Writeback => directory.Writeback;
+
         public TimeProvider Time => directory.Time;
 
         public ILogger Logger => directory.Logger;

@@ -264,6 +264,7 @@ public sealed partial class LogDirectory
     {
         _flusher.Stop();
         _catchUp.Stop();
+        _writeback.Stop();
         _removal.Dispose();
         foreach (FutureLog future in _futures.Values)
             future.Leave();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Storage.Flushing;
 using FastLog.Storage.Gathering;
 using Microsoft.Extensions.Logging;
 
@@ -29,6 +30,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly CommitJournal? _journal;
     private readonly int _syncThreadsMax;
     private readonly SegmentCatchUp _catchUp;
+    private readonly Writeback _writeback;
     private readonly GroupCommitFlusher _flusher;
     private readonly DelayedRemoval _removal;
     private readonly SpaceReserve _reserve;
@@ -78,6 +80,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
         if (_journal is not null)
             (_journal.OnHalfFull, _catchUp.FilledShare) = (_catchUp.Enqueue, () => _journal.FilledShare);
+        _writeback = new Writeback(path, options.WritebackStepBytes, Fail) { StartsThreads = startsThreads };
         _flusher = new GroupCommitFlusher(path, this, _journal, _syncThreadsMax, SyncRootIfDirty, Fail) { BackoffMs = options.FlushBackoffMs };
         _removal = new DelayedRemoval(files, time, logger, () => IsFull);
         _reserve = new SpaceReserve(files, path, options.SpaceReserveBytes, logger);
@@ -158,6 +161,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
     AppendBuffer? ILogHome.AppendBuffer => _reserve.IsWhole ? _appendBuffer : null;
 
+    Writeback ILogHome.Writeback => _writeback;
+
     TimeProvider ILogHome.Time => _time;
 
     ILogger ILogHome.Logger => _logger;
@@ -219,12 +224,15 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     {
         _flusher.Stop();
         _catchUp.Stop();
+        _writeback.Stop();
     }
 
     /// <summary>Where the commit journal goes on.</summary>
     internal long JournalPosition => _journal?.Position ?? 0;
 
     internal void RunCatchUp() => _catchUp.RunWaiting();
+
+    internal void RunWriteback() => _writeback.RunWaiting();
 
     private void Load()
     {

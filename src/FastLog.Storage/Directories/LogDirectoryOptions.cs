@@ -45,6 +45,9 @@ public sealed record LogDirectoryOptions
     /// <summary>So long after its last read a log counts as having no readers.</summary>
     internal int UnreadMsMin { get; init; } = 60_000;
 
+    /// <summary>How much of a log without syncs goes to the disk at a time. No folio of the page cache is larger.</summary>
+    internal int WritebackStepBytes { get; init; } = 2 * 1024 * 1024;
+
     /// <summary>num.sync.threads.per.data.dir: how many files a group commit syncs at the same time.</summary>
     public int SyncThreadsMax { get; init; } = 16;
 

@@ -39,6 +39,11 @@ public interface IFile : IReadableFile, IDisposable
     {
     }
 
+    /// <summary>Like <see cref="StartFlush"/> for a range, but returns only when the device has taken it.</summary>
+    void WriteBack(long position, long sizeInBytes)
+    {
+    }
+
     /// <summary>Cuts or extends (with zeros) the file.</summary>
     void Truncate(long length);
 

@@ -18,6 +18,7 @@ internal static unsafe partial class Libc
     public const int NotNeeded = 4;
     public const int HugePages = 14;
     public const uint StartWriting = 2;
+    public const uint WaitForWrites = 4;
     public const long Ext4 = 0xEF53;
     public const long Xfs = 0x58465342;
     public const long Tmpfs = 0x01021994;

@@ -164,11 +164,16 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
             ThrowUnlessInterrupted("fdatasync");
     }
 
+    public void StartFlush() => SyncRange(position: 0, sizeInBytes: 0, Libc.StartWriting);
+
+    public void WriteBack(long position, long sizeInBytes) =>
+        SyncRange(position, sizeInBytes, Libc.StartWriting | Libc.WaitForWrites);
+
     // A file system that cannot begin the writes may drop the pages and tell only here. A kernel or a sandbox that lacks
     // the call has done nothing.
-    public void StartFlush()
+    private void SyncRange(long position, long sizeInBytes, uint flags)
     {
-        if (Libc.SyncRange(handle, position: 0, length: 0, Libc.StartWriting) != 0
+        if (Libc.SyncRange(handle, position, sizeInBytes, flags) != 0
             && Marshal.GetLastPInvokeError()
                 is not (Libc.NoSuchCall or Libc.NotPermitted or Libc.InvalidArgument or Libc.OperationNotSupported))
         {

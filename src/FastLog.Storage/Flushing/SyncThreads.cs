@@ -22,6 +22,22 @@ internal sealed class SyncThreads(string name, int threadsMax)
     private int _threadsCount;
     private bool _isStopped;
 
+    /// <summary>Null when the process is at its limit of threads or descriptors, and must do with those it has.
+    /// </summary>
+    public static Thread? TryStart(string name, ThreadStart work)
+    {
+        try
+        {
+            Thread thread = new(work) { Name = name, IsBackground = true };
+            thread.UnsafeStart();
+            return thread;
+        }
+        catch (OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Does syncs by their numbers, and returns when none is running. None begins after a failure.</summary>
     /// <exception cref="DiskException">A sync failed.</exception>
     public void Run(int count, Action<int> sync)
@@ -35,7 +51,7 @@ internal sealed class SyncThreads(string name, int threadsMax)
                 Monitor.Pulse(_gate);
             }
 
-            while (_threadsCount < wanted && TryStartThread())
+            while (_threadsCount < wanted && TryStart(name, () => Work(waits: true)) is not null)
             {
                 _threadsCount++;
             }
@@ -61,20 +77,6 @@ internal sealed class SyncThreads(string name, int threadsMax)
         {
             _isStopped = true;
             Monitor.PulseAll(_gate);
-        }
-    }
-
-    // A process at its limit of threads or descriptors syncs with those it has.
-    private bool TryStartThread()
-    {
-        try
-        {
-            new Thread(() => Work(waits: true)) { Name = name, IsBackground = true }.UnsafeStart();
-            return true;
-        }
-        catch (OutOfMemoryException)
-        {
-            return false;
         }
     }
 

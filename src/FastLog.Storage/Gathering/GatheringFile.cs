@@ -130,6 +130,8 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
     public void ThrowIfSyncFailed() => file.ThrowIfSyncFailed();
 
+    public void WriteBack(long position, long sizeInBytes) => file.WriteBack(position, sizeInBytes);
+
     public void Uncache(long position, long length) => file.Uncache(position, length);
 
     /// <summary>Closes the file and drops what is gathered. Nobody else uses it meanwhile.</summary>

@@ -16,6 +16,8 @@ internal interface ILogHome
     /// <summary>Where appends may be gathered; null when they must be written at once.</summary>
     AppendBuffer? AppendBuffer { get; }
 
+    Flushing.Writeback Writeback { get; }
+
     TimeProvider Time { get; }
 
     ILogger Logger { get; }

@@ -59,6 +59,12 @@ public sealed partial class PartitionLog
             }
         }
 
-        return active.Appender.Write(head, payload);
+        var position = active.Appender.Write(head, payload);
+        if (!config.SyncsBeforeAck)
+        {
+            _home.Writeback.NoteWritten(active.Appender, position, head.Length + payload.Length);
+        }
+
+        return position;
     }
 }

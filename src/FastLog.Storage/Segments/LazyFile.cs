@@ -122,6 +122,23 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         }
     }
 
+    /// <summary>Never beside a sync: the kernel would tell only one of the two of a failure.</summary>
+    public void WriteBack(long position, long sizeInBytes)
+    {
+        lock (owner)
+        {
+            try
+            {
+                Volatile.Read(ref _file)?.WriteBack(position, sizeInBytes);
+            }
+            catch (DiskException failed)
+            {
+                NoteSyncFailed(failed);
+                throw;
+            }
+        }
+    }
+
     /// <summary>Bytes that were accepted did not reach the disk: no sync of this file succeeds any more.</summary>
     public void NoteSyncFailed(DiskException failure)
     {

@@ -137,6 +137,17 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
         }
     }
 
+    /// <summary>Has the device take a range that is in the page cache. It takes its own reference.</summary>
+    /// <exception cref="DiskException">The disk failed; that is as final as a failed sync.</exception>
+    public void WriteBack(int position, int sizeInBytes)
+    {
+        if (file.IsDirty && !segment.Log.IsRetired && segment.Log.TryAcquire())
+        {
+            using var held = segment.Log;
+            file.WriteBack(position, sizeInBytes);
+        }
+    }
+
     /// <summary>Makes the written batches survive a crash.</summary>
     public void SyncRecords() => file.FlushData();
 

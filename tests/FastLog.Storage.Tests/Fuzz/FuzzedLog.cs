@@ -24,7 +24,8 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
 
     public void EndStep()
     {
-        Model.DurableEndOffset = Math.Max(Model.DurableEndOffset, Math.Min(Log.DurableEndOffset, Model.EndOffset));
+        long promised = Log.Config.SyncsBeforeAck ? Log.DurableEndOffset : Log.RecoveryPoint;
+        Model.DurableEndOffset = Math.Max(Model.DurableEndOffset, Math.Min(promised, Model.EndOffset));
         Assert.Equal((Model.StartOffset, Model.EndOffset), (Log.LogStartOffset, Log.LogEndOffset));
         Assert.True(Log.DurableEndOffset <= Model.EndOffset);
     }

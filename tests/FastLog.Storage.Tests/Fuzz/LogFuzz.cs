@@ -16,7 +16,7 @@ internal sealed class LogFuzz
     private readonly int _stepsPerCrash;
     private readonly bool _isCompacted;
 
-    public LogFuzz(int seed)
+    public LogFuzz(int seed, long flushMessages)
     {
         _random = new Random(seed);
         _logs = new FuzzedLog[1 + _random.Next(LogsMax)];
@@ -28,6 +28,7 @@ internal sealed class LogFuzz
             IndexIntervalBytes = _random.Next(600),
             SegmentIndexBytes = 10_000,
             FileDeleteDelayMs = 100,
+            FlushMessages = flushMessages,
         };
         // Some machines hardly ever stop: only there the journal comes round before a crash looks at it.
         _stepsPerCrash = _random.Next(3) == 0 ? 400 : 25;
@@ -44,6 +45,7 @@ internal sealed class LogFuzz
             AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
             BusyAppendsMin = seed / 8 % 2 * 2,
             UnreadMsMin = seed / 16 % 3 * 300,
+            WritebackStepBytes = 512,
         };
         _stand = new LogStand(seed: seed, config: config, logs: _logs.Length, options: options);
         for (int i = 0; i < _logs.Length; i++)
@@ -152,12 +154,22 @@ internal sealed class LogFuzz
                 await RestartCleanly();
                 break;
             case < 4:
-                Do("kill", () => Recover(Disk.Kill));
+                Do("kill", Kill);
                 break;
             default:
                 Do("power cut", () => Recover(() => Disk.Crash()));
                 break;
         }
+    }
+
+    /// <summary>What was acknowledged survives the process, also without a sync.</summary>
+    private void Kill()
+    {
+        long[] acknowledged = Array.ConvertAll(_logs, log => log.Log.DurableEndOffset);
+        int powerCutsCount = Counts.GetValueOrDefault("crash in recovery");
+        Recover(Disk.Kill);
+        if (powerCutsCount == Counts.GetValueOrDefault("crash in recovery"))
+            Assert.All(_logs, (log, i) => Assert.InRange(acknowledged[i], 0, log.Log.LogEndOffset));
     }
 
     private void AppendInsideFlush(FuzzedLog log)
@@ -187,6 +199,7 @@ internal sealed class LogFuzz
     {
         _stand.Clock.NowMs += afterMs;
         _stand.Directory.WriteBehind();
+        _stand.Directory.RunWriteback();
     }
 
     private void AppendToFullDisk()
@@ -211,6 +224,7 @@ internal sealed class LogFuzz
         Disk.Fault = (step, _) => step == call ? DiskException.InputOutputError : 0;
         FuzzedLog log = Any;
         log.Append();
+        _stand.Directory.Flusher.Enqueue(log.Log);
         _stand.Flush();
         Assert.True(_stand.Directory.IsOffline, $"offline after a failed {call}");
         Assert.Equal(AppendError.StorageError, _stand.Append().Error);

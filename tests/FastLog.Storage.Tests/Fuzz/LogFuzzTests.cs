@@ -20,15 +20,25 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
             await Run(seed, operations);
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(long.MaxValue)]
+    public async Task So_do_those_of_logs_that_acknowledge_without_a_sync(long flushMessages)
+    {
+        int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
+        for (int seed = TestSeed.Value; seed < TestSeed.Value + Histories; seed++)
+            await Run(seed, operations, flushMessages);
+    }
+
     [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
     [Fact]
     public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
 
-    private async Task Run(int seed, int operations)
+    private async Task Run(int seed, int operations, long flushMessages = 1)
     {
-        LogFuzz fuzz = new(seed);
+        LogFuzz fuzz = new(seed, flushMessages);
         try
         {
             await fuzz.Run(operations);

@@ -73,6 +73,13 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         }
     }
 
+    // Nothing becomes durable by it, and a crash keeps any of the unsynced sectors anyway.
+    public void WriteBack(long position, long sizeInBytes)
+    {
+        files.OnWriteBack?.Invoke(position, sizeInBytes);
+        StartFlush();
+    }
+
     public void FlushData()
     {
         files.OnSyncing?.Invoke(path);

@@ -49,6 +49,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Told the position and length of what the page cache may let go of.</summary>
     public Action<long, long>? OnUncache { get; set; }
 
+    /// <summary>Told the position and length of what goes to the device without a sync.</summary>
+    public Action<long, long>? OnWriteBack { get; set; }
+
     /// <summary>Told the file's name and the bytes of each write that went through.</summary>
     public Action<string, byte[]>? OnWritten { get; set; }
 
