@@ -42,7 +42,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         ("log.append.buffer.bytes", 32),
         ("log.index.cache.bytes", 64),
 
-        // A start after a crash holds all that the journal has.
+        // A start after a crash lists the journal's entries, and reads them twice from the page cache.
         ("log.flush.journal.bytes", 8),
     ];
 

@@ -14,17 +14,14 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
     // Holds several of the largest entries. Most of a half is never used, so it is not read at once.
     private const int WindowBytes = 1024 * 1024;
 
-    private readonly List<Found> _found = [];
+    private readonly Dictionary<string, List<Found>> _found = [];
     private readonly List<Found> _refused = [];
+    private byte[] _window = [];
     private long _writtenBytes;
     private int _entriesCount;
 
-    private readonly record struct Found(JournalEntry Entry, string Name, byte[] Window, int EntryAt, int DataAt, int DataBytes)
-    {
-        public ReadOnlySpan<byte> Data => Window.AsSpan(DataAt, DataBytes);
-
-        public ReadOnlySpan<byte> Bytes => Window.AsSpan(EntryAt, DataAt + DataBytes - EntryAt);
-    }
+    // Its bytes stay in the file, which may have hundreds of megabytes.
+    private readonly record struct Found(JournalEntry Entry, long Position, int SizeInBytes);
 
     /// <exception cref="LogCorruptException">The journal's header is damaged.</exception>
     /// <exception cref="DiskException">The disk failed or is full: the directory cannot be opened.</exception>
@@ -48,19 +45,20 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
     {
         _found.Clear();
         _refused.Clear();
-        using (IFile file = files.Open(path, FileOpenMode.Read))
-        {
-            if (JournalHeader.Read(file) is not { } header)
-                return;
-            Collect(file, header, JournalHeader.BlockBytes);
-            Collect(file, header, JournalHeader.BlockBytes + (long)header.HalfBytes);
-        }
-        _found.Sort((left, right) => left.Entry.Sequence.CompareTo(right.Entry.Sequence));
+        using IFile journal = files.Open(path, FileOpenMode.Read);
+        if (JournalHeader.Read(journal) is not { } header)
+            return;
+        _window = new byte[Math.Min(journal.Length, WindowBytes)];
+        Collect(journal, header, JournalHeader.BlockBytes);
+        Collect(journal, header, JournalHeader.BlockBytes + (long)header.HalfBytes);
         int logsCount = 0;
-        foreach (IGrouping<string, Found> log in _found.GroupBy(found => found.Name))
-            logsCount += TryApplyOrKeep(log.Key, [.. log]) ? 1 : 0;
+        foreach ((string name, List<Found> entries) in _found)
+        {
+            entries.Sort((left, right) => left.Entry.Sequence.CompareTo(right.Entry.Sequence));
+            logsCount += TryApplyOrKeep(journal, name, entries) ? 1 : 0;
+        }
         if (_refused.Count > 0)
-            Keep();
+            Keep(journal);
         if (logsCount > 0)
         {
             logger.LogInformation(
@@ -69,11 +67,11 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
         }
     }
 
-    private bool TryApplyOrKeep(string name, List<Found> entries)
+    private bool TryApplyOrKeep(IFile journal, string name, List<Found> entries)
     {
         try
         {
-            return TryApply(name, entries);
+            return TryApply(journal, name, entries);
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {
@@ -83,7 +81,7 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
         }
     }
 
-    private void Keep()
+    private void Keep(IFile journal)
     {
         string path = Path.Combine(directory, $"{KeptPrefix}{Guid.NewGuid():N}");
         string temporary = path + AtomicFile.TemporarySuffix;
@@ -92,8 +90,8 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
             long position = JournalHeader.BlockBytes;
             foreach (Found found in _refused.OrderBy(found => found.Entry.Sequence))
             {
-                file.Write(position, found.Bytes);
-                position += found.Bytes.Length;
+                file.Write(position, Read(journal, found, out _));
+                position += found.SizeInBytes;
             }
             new JournalHeader(_refused[0].Entry.Generation, (int)(position - JournalHeader.BlockBytes)).Write(file);
         }
@@ -109,21 +107,31 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
         long sequence = 0;
         for (int at = -1; at != 0 && position < end; position += at)
         {
-            byte[] window = new byte[Math.Min(end - position, WindowBytes)];
-            int length = file.Read(position, window);
+            int length = file.Read(position, _window.AsSpan(0, (int)Math.Min(end - position, _window.Length)));
             at = 0;
-            while (JournalEntry.TryRead(window.AsSpan(at, length - at), out JournalEntry entry, out string name, out ReadOnlySpan<byte> data, out int size)
+            while (JournalEntry.TryRead(_window.AsSpan(at, length - at), out JournalEntry entry, out string name, out _, out int size)
                 && entry.Generation == header.Generation
                 && entry.Sequence > sequence)
             {
-                _found.Add(new Found(entry, name, window, at, at + size - data.Length, data.Length));
+                if (!_found.TryGetValue(name, out List<Found>? entries))
+                    _found[name] = entries = [];
+                entries.Add(new Found(entry, position + at, size));
                 sequence = entry.Sequence;
                 at += size;
             }
         }
     }
 
-    private bool TryApply(string name, List<Found> entries)
+    // Checked again: the page cache may have dropped it, and a bad disk may give other bytes now.
+    private Span<byte> Read(IFile journal, in Found found, out ReadOnlySpan<byte> data)
+    {
+        Span<byte> bytes = _window.AsSpan(0, journal.Read(found.Position, _window.AsSpan(0, found.SizeInBytes)));
+        return JournalEntry.TryRead(bytes, out JournalEntry entry, out _, out data, out _) && entry == found.Entry
+            ? bytes
+            : throw new DiskException("pread", journal.Path, DiskException.InputOutputError);
+    }
+
+    private bool TryApply(IFile journal, string name, List<Found> entries)
     {
         string path = Path.Combine(directory, name);
         if (!TopicPartition.TryParse(name, out _) || !files.DirectoryExists(path))
@@ -138,7 +146,8 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
         using IFile file = files.Open(SegmentNames.PathOf(path, newest, SegmentNames.Log), FileOpenMode.ReadWrite);
         foreach (Found found in wanted)
         {
-            if (JournaledRange.FindOthersBatch(file, found.Entry.Position, found.Data) is { } position)
+            Read(journal, found, out ReadOnlySpan<byte> data);
+            if (JournaledRange.FindOthersBatch(file, found.Entry.Position, data) is { } position)
             {
                 logger.LogWarning(
                     "{Log} was written by another broker after the commit journal, from position {Position} on: that "
@@ -147,8 +156,8 @@ internal sealed class JournalReplay(IFileSystem files, string directory, ILogger
                     position);
                 break;
             }
-            file.Write(found.Entry.Position, found.Data);
-            _writtenBytes += found.DataBytes;
+            file.Write(found.Entry.Position, data);
+            _writtenBytes += data.Length;
             _entriesCount++;
         }
         file.FlushData();

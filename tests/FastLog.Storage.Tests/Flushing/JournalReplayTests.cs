@@ -1,0 +1,51 @@
+namespace FastLog.Storage.Tests.Flushing;
+
+public sealed class JournalReplayTests
+{
+    private const int BatchesCount = 200;
+
+    [Fact]
+    public void Entries_of_many_read_windows_return_to_their_logs()
+    {
+        var stand = FillJournal();
+        var before = Array.ConvertAll(stand.Logs, log => LogStand.ReadAll(log));
+
+        stand.CutPower(survival: 0);
+
+        Assert.Equal(before, Array.ConvertAll(stand.Logs, log => LogStand.ReadAll(log)));
+    }
+
+    [Fact]
+    public void An_entry_that_turns_bad_during_the_replay_stops_the_start()
+    {
+        var stand = FillJournal();
+        var path = Path.Combine(stand.RootPath, CommitJournal.FileName);
+        var lastEntryEnd = stand.Directory.JournalPosition;
+        stand.Simulation!.OnWritten = (written, _) =>
+        {
+            if (written.EndsWith(SegmentNames.Log, StringComparison.Ordinal))
+            {
+                stand.Simulation.OnWritten = null;
+                using var journal = stand.Files.Open(path, FileOpenMode.ReadWrite);
+                journal.Write(lastEntryEnd - 100, "?"u8);
+            }
+        };
+
+        Assert.Equal(path, Assert.Throws<DiskException>(() => stand.CutPower(survival: 0)).Path);
+    }
+
+    /// <summary>Two logs with 3 MB that only the journal vouches for.</summary>
+    private static LogStand FillJournal()
+    {
+        var stand = new LogStand(logs: 2, options: LogStand.Options with { CommitJournalBytes = 8 << 20 });
+        for (var i = 0; i < BatchesCount; i++)
+        {
+            var batch = TestBatches.Sequence(TestBatches.Make(1, new string((char)('a' + (i % 26)), 7_500 + i)));
+            Array.ForEach(stand.Logs, log => log.Append(batch, AppendOrigin.Client, leaderEpoch: 0));
+            stand.Flush();
+        }
+
+        Assert.All(stand.Logs, log => Assert.Equal((0, BatchesCount), (log.RecoveryPoint, log.DurableEndOffset)));
+        return stand;
+    }
+}
