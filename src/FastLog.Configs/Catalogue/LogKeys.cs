@@ -49,7 +49,7 @@ internal static class LogKeys
         IntKey("log.flush.start.offset.checkpoint.interval.ms", "60000", AtLeast(0), High, ReadOnly,
             "How often log start offsets are checkpointed.")
             .WithoutEffect("they are checkpointed whenever they change"),
-        IntKey("log.flush.journal.bytes", "268435456", Between(0, 1073741824), Medium, ReadOnly,
+        IntKey("log.flush.journal.bytes", "536870912", Between(0, 1073741824), Medium, ReadOnly,
             "FastLog's own: the most bytes of each log directory's commit journal, which makes small writes to many "
             + "partitions durable with one fdatasync; 0 syncs each partition separately.").Used(),
         IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,

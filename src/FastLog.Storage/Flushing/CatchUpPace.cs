@@ -16,7 +16,7 @@ internal static class CatchUpPace
     private const int StepsMax = 256;
 
     // Each log costs a sync, however little it has. But commits wait while the disk takes a log's bytes.
-    private const long LogBytesMin = 128 * 1024;
+    private const long LogBytesMin = 256 * 1024;
     private const long LogBytesMax = 1024 * 1024;
     private const int SharesMin = 4;
     private const int SharesMax = 32;

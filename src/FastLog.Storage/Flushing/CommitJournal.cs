@@ -297,7 +297,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     private JournalWriter BeginWrite()
     {
-        _writer ??= new JournalWriter(_file!);
+        _writer ??= new JournalWriter(_file!, halfBytes);
         _writer.Begin(StartOf(_half), StartOf(_half + 1), Position);
         return _writer;
     }

@@ -6,18 +6,23 @@ namespace FastLog.Storage;
 /// Gathers entries for one half of the commit journal and writes them as whole blocks, past the page cache: the last
 /// block again with what it held, then the new entries, then zeros. Nothing outside the half is touched.
 /// </summary>
-internal sealed class JournalWriter(IFile file)
+internal sealed class JournalWriter(IFile file, int halfBytes)
 {
     private const int BlockBytes = IFile.BlockBytes;
-    private const int GatheredBytesMax = 1024 * 1024;
+
+    // Each write of a round queues behind the segments that catch up, so even a large round should need only one.
+    private const int BuffersPerHalf = 32;
+    private const int BufferBytesMax = 8 * 1024 * 1024;
+    private const int BufferBytesMin = 1024 * 1024;
 
     // The first write to a reserved block makes the sync write the file system's own records too. So zeros go ahead
     // of the entries, and one sync in many pays for that.
     private const int ZerosAheadBytes = 128 * 1024;
 
-    // Only a real device gains by a huge page.
-    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(
-        Math.Max(GatheredBytesMax + ZerosAheadBytes, file.Handle is null ? 0 : AlignedMemory.HugePageBytes));
+    // Only a real device gains by huge pages and large writes.
+    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(file.Handle is null
+        ? BufferBytesMin
+        : Math.Clamp(halfBytes / BuffersPerHalf, AlignedMemory.HugePageBytes, BufferBytesMax));
 
     private long _bufferPosition;
     private int _filled;
@@ -55,7 +60,7 @@ internal sealed class JournalWriter(IFile file)
     /// <summary>Room for an entry, which counts once <see cref="Advance"/> is called.</summary>
     public Span<byte> SpaceFor(int sizeInBytes)
     {
-        if (_filled + sizeInBytes > GatheredBytesMax)
+        if (_filled + sizeInBytes > _buffer.Length - ZerosAheadBytes)
         {
             Write();
         }

@@ -17,7 +17,7 @@ public sealed class CatchUpPaceTests
     [InlineData(256, 0, 4)]
     [InlineData(256, 16, 16)]
     [InlineData(256, 64, 32)]
-    [InlineData(256, 1_000, 125)]
+    [InlineData(256, 1_000, 250)]
     [InlineData(16, 16, 8)]
     [InlineData(16, 1_000, 16)]
     public void A_half_with_fewer_logs_is_left_sooner(int halfMebibytes, int logsCount, long usualMebibytes) =>
