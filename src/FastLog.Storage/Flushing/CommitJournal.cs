@@ -61,8 +61,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
                 files.DeleteFile(FilePath);
                 return;
             }
-            _generation = JournalHeader.Read(_file)?.Generation ?? 0;
+            JournalHeader? header = JournalHeader.Read(_file);
+            _generation = header?.Generation ?? 0;
             StartGeneration();
+
+            // Halves of another size would keep their blocks. They are void by now, should a crash bring the file back.
+            if (header is { } found && found.HalfBytes != halfBytes)
+            {
+                Dispose();
+                files.DeleteFile(FilePath);
+            }
         }
     }
 

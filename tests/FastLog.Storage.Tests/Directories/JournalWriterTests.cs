@@ -11,7 +11,8 @@ public sealed class JournalWriterTests : IDisposable
 
     [Theory]
     [InlineData(4096, 256 * 1024, 700, 3)]
-    [InlineData(4096, 16 * 1024 * 1024, 128 * 1024, 80)]
+    [InlineData(4096, 4 * 1024 * 1024, 128 * 1024, 40)]
+    [InlineData(4096, 70_000_123, 128 * 1024, 80)]
     [InlineData(5001, 300_003, 9000, 3)]
     [InlineData(6144, 2048, 100, 2)]
     public void A_half_holds_all_entries_in_order_and_its_neighbours_stay_as_they_were(

@@ -34,6 +34,26 @@ public sealed class JournalReplayTests
         Assert.Equal(path, Assert.Throws<DiskException>(() => stand.CutPower(survival: 0)).Path);
     }
 
+    [Theory]
+    [InlineData(1 << 20)]
+    [InlineData(16 << 20)]
+    public void A_journal_of_another_size_is_replayed_and_then_made_anew(int journalBytes)
+    {
+        var old = FillJournal();
+        old.Simulation!.Crash(survival: 0);
+
+        var options = LogStand.Options with { CommitJournalBytes = journalBytes };
+        var stand = new LogStand(old.Files, logs: 2, options: options);
+        stand.Append();
+        stand.Flush();
+        stand.CutPower(survival: 0);
+
+        Assert.Equal(BatchesCount + 1, stand.ReadAll().Count);
+        Assert.Equal(
+            JournalHeader.BlockBytes + journalBytes,
+            stand.Files.FileLength(Path.Combine(stand.RootPath, CommitJournal.FileName)));
+    }
+
     /// <summary>Two logs with 3 MB that only the journal vouches for.</summary>
     private static LogStand FillJournal()
     {
