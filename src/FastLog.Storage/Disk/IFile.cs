@@ -39,7 +39,7 @@ public interface IFile : IReadableFile, IDisposable
     {
     }
 
-    /// <summary>Like <see cref="StartFlush"/> for a range, but returns only when the device has taken it.</summary>
+    /// <summary>Like <see cref="StartFlush"/> for a range, but waits for the writes that it has started.</summary>
     void WriteBack(long position, long sizeInBytes)
     {
     }

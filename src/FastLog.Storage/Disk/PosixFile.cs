@@ -164,21 +164,27 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
             ThrowUnlessInterrupted("fdatasync");
     }
 
-    public void StartFlush() => SyncRange(position: 0, sizeInBytes: 0, Libc.StartWriting);
+    public void StartFlush() => TryStartWriting(position: 0, sizeInBytes: 0);
 
-    public void WriteBack(long position, long sizeInBytes) =>
-        SyncRange(position, sizeInBytes, Libc.StartWriting | Libc.WaitForWrites);
+    // The wait has a call of its own: it takes a failure away from the next sync, so none of its errors may be ignored.
+    public void WriteBack(long position, long sizeInBytes)
+    {
+        if (TryStartWriting(position, sizeInBytes) && Libc.SyncRange(handle, position, sizeInBytes, Libc.WaitForWrites) != 0)
+            throw new DiskException("sync_file_range", path, Marshal.GetLastPInvokeError());
+    }
 
     // A file system that cannot begin the writes may drop the pages and tell only here. A kernel or a sandbox that lacks
     // the call has done nothing.
-    private void SyncRange(long position, long sizeInBytes, uint flags)
+    private bool TryStartWriting(long position, long sizeInBytes)
     {
-        if (Libc.SyncRange(handle, position, sizeInBytes, flags) != 0
-            && Marshal.GetLastPInvokeError()
-                is not (Libc.NoSuchCall or Libc.NotPermitted or Libc.InvalidArgument or Libc.OperationNotSupported))
+        if (Libc.SyncRange(handle, position, sizeInBytes, Libc.StartWriting) == 0)
+            return true;
+        if (Marshal.GetLastPInvokeError()
+            is not (Libc.NoSuchCall or Libc.NotPermitted or Libc.InvalidArgument or Libc.OperationNotSupported))
         {
             ThrowUnlessInterrupted("sync_file_range");
         }
+        return false;
     }
 
     public void Truncate(long length)

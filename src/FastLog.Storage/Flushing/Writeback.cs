@@ -12,7 +12,7 @@ namespace FastLog.Storage.Flushing;
 /// <param name="onFailure">Told when the disk has failed.</param>
 internal sealed class Writeback(string name, int stepBytes, Action<Exception> onFailure)
 {
-    // The disk has the step of one while the other waits for a core.
+    // With several logs, the disk has the step of one thread while the other waits for a core.
     private const int ThreadsMax = 2;
 
     private readonly object _gate = new();

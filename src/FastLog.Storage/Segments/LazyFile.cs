@@ -11,6 +11,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 {
     private IFile? _file;
     private DiskException? _syncFailure;
+    private int _syncsCount;
     private bool _isDirty;
     private bool _hasWrittenDirectly;
 
@@ -86,6 +87,19 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         IFile? file = Volatile.Read(ref _file);
         if (file is null && IsDirty)
             file = Open();
+        Interlocked.Increment(ref _syncsCount);
+        try
+        {
+            Sync(file);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _syncsCount);
+        }
+    }
+
+    private void Sync(IFile? file)
+    {
         lock (owner)
         {
             ThrowIfSyncFailed();
@@ -122,9 +136,13 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         }
     }
 
-    /// <summary>Never beside a sync: the kernel would tell only one of the two of a failure.</summary>
+    /// <summary>
+    /// Never beside a sync: the kernel would tell only one of the two of a failure. Does nothing while one runs or waits.
+    /// </summary>
     public void WriteBack(long position, long sizeInBytes)
     {
+        if (Volatile.Read(ref _syncsCount) > 0)
+            return;
         lock (owner)
         {
             try

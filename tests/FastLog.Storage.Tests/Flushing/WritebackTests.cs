@@ -87,7 +87,8 @@ public sealed class WritebackTests
         stand.Simulation!.StartFault = _ =>
         {
             syncing.Start();
-            SpinWait.SpinUntil(() => (syncing.ThreadState & (ThreadState.WaitSleepJoin | ThreadState.Stopped)) != 0);
+            SpinWait.SpinUntil(
+                () => (syncing.ThreadState & (ThreadState.WaitSleepJoin | ThreadState.Stopped)) != 0, Patience);
             return DiskException.InputOutputError;
         };
         TaskCompletionSource<Exception> stepFailure = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -99,6 +100,37 @@ public sealed class WritebackTests
         writeback.Stop();
         Assert.True(syncing.Join(Patience));
         Assert.Equal("sync_file_range", Assert.IsType<DiskException>(syncFailure).Operation);
+    }
+
+    [Fact]
+    public void Steps_give_way_to_a_sync_of_their_segment()
+    {
+        var stand = Open();
+        stand.MustAppend(TwoSteps);
+        stand.Simulation!.OnSyncing = _ =>
+        {
+            stand.MustAppend(TwoSteps);
+            stand.Directory.RunWriteback();
+        };
+
+        stand.Log.CurrentSegments[^1].Appender.SyncRecords();
+        stand.MustAppend(TwoSteps);
+        stand.Directory.RunWriteback();
+
+        Assert.Equal([(4 * StepBytes, StepBytes), (5 * StepBytes, StepBytes)], _written);
+    }
+
+    [Fact]
+    public void The_kernel_takes_a_step_that_reaches_beyond_a_cut()
+    {
+        var path = Path.GetTempFileName();
+        using var file = new PosixFileSystem().Open(path, FileOpenMode.ReadWrite);
+        File.Delete(path);
+        file.Write(0, TwoSteps);
+
+        file.WriteBack(position: 0, 10 * StepBytes);
+
+        Assert.Equal(TwoSteps.Length, file.Length);
     }
 
     private LogStand Open(long flushMessages = long.MaxValue)
