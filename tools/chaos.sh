@@ -34,4 +34,5 @@ trap 'kill "$tail_pid" 2>/dev/null; rm -f "$FASTLOG_CLUSTER_LINES"' EXIT
 # The test host keeps a test's output until its end; the lines are read as they come from a file.
 tail -n +1 -f "$FASTLOG_CLUSTER_LINES" &
 tail_pid=$!
-dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter FullyQualifiedName~Chaos.ChaosTests
+dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter FullyQualifiedName~Chaos.ChaosTests \
+  --logger "console;verbosity=minimal"

@@ -49,7 +49,8 @@ kills() {
   tail_pid=$!
   local code=0 tests
   for tests in ControllerFailoverTests FailoverTests; do
-    dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter "FullyQualifiedName~Cluster.$tests" || code=1
+    dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter "FullyQualifiedName~Cluster.$tests" \
+      --logger "console;verbosity=minimal" || code=1
   done
   exit "$code"
 }

@@ -45,23 +45,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
             await load.AddKafkaJsAsync("js");
             await load.AddKcatAsync();
             await load.AddGroupAsync(members: 2, GroupSessionTimeoutMs);
-            foreach (var fault in Draw(load, random).TakeWhile(_ => TimeLeft is null || TimeLeft > TimeSpan.Zero))
-            {
-                var spared = TimeLeft < _options.SparedTime ? watch.Node : null;
-                if (spared is not null && fault.Ends == Ends.All)
-                {
-                    continue;
-                }
-
-                _lines.Tell(await RunAsync(fault, cluster, load, random, spared));
-                await Task.Delay(_options.RestTime);
-                if (spared is not null)
-                {
-                    await watch.LookAsync(_lines.Tell);
-                }
-            }
-
-            var verdict = await load.JudgeAsync();
+            var verdict = await StrikeAndJudgeAsync(cluster, load, watch, random);
 
             // When all nodes are down for long, a client may give up: what it sent then may be there or not.
             _lines.Tell($"topic {topic}: {verdict}; {load.History.Failures.Count} given up by clients");
@@ -111,6 +95,37 @@ public sealed class ChaosTests(ITestOutputHelper output)
                 + $"lasted {time.TotalSeconds:F1} s; "
                 + $"every partition acknowledged a write after {silence.TotalSeconds:F1} s"
                 + $"{(fault.StrikesLate ? " more" : "")}");
+    }
+
+    private async Task<Verdict> StrikeAndJudgeAsync(
+        ServerCluster cluster, ClusterLoad load, LeakWatch watch, Random random)
+    {
+        try
+        {
+            foreach (var fault in Draw(load, random).TakeWhile(_ => TimeLeft is null || TimeLeft > TimeSpan.Zero))
+            {
+                var spared = TimeLeft < _options.SparedTime ? watch.Node : null;
+                if (spared is not null && fault.Ends == Ends.All)
+                {
+                    continue;
+                }
+
+                _lines.Tell(await RunAsync(fault, cluster, load, random, spared));
+                await load.CheckWritersAsync();
+                await Task.Delay(_options.RestTime);
+                if (spared is not null)
+                {
+                    await watch.LookAsync(_lines.Tell);
+                }
+            }
+
+            return await load.JudgeAsync();
+        }
+        catch
+        {
+            _lines.Tell($"The run with seed {TestSeed.Value} has failed; see {load.Keep()}");
+            throw;
+        }
     }
 
     // The faults of one topic.

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using FastLog.Interop.Cluster;
 using FastLog.Interop.Wire;
 
@@ -97,6 +98,10 @@ internal sealed class ClusterLoad : IAsyncDisposable
         }
     }
 
+    /// <summary>Fails with the last words of a writer that has died.</summary>
+    public Task CheckWritersAsync() =>
+        Task.WhenAll(_writers.Where(writer => writer.HasEnded).Select(writer => writer.StopAsync()));
+
     /// <summary>Stops the writers, lets the group read to the end, and holds what every replica has on its disk against
     /// what all of them told.</summary>
     public async Task<Verdict> JudgeAsync()
@@ -128,6 +133,24 @@ internal sealed class ClusterLoad : IAsyncDisposable
         var findings = HistoryJudge.Judge(History.Events);
         return new Verdict(
             History.Count(HistoryKind.Acknowledged), stored, findings, findings.Count == 0 ? "" : Keep());
+    }
+
+    /// <summary>Saves the history, and the nodes' output and data. Returns where.</summary>
+    public string Keep()
+    {
+        var folder = Directory.CreateTempSubdirectory("fastlog-history-").FullName;
+        History.Save(Path.Combine(folder, "history.txt"));
+        foreach (var node in _cluster.Nodes)
+        {
+            var kept = Directory.CreateDirectory(Path.Combine(folder, $"node-{node.Id}")).FullName;
+            File.Copy(node.LogPath, Path.Combine(kept, Path.GetFileName(node.LogPath)));
+
+            // It goes on when a running node removes a file meanwhile.
+            using var copying = Process.Start("cp", ["-a", $"{node.DataPath}/.", kept]);
+            copying.WaitForExit();
+        }
+
+        return folder;
     }
 
     /// <inheritdoc/>
@@ -162,25 +185,4 @@ internal sealed class ClusterLoad : IAsyncDisposable
 
     private Task UntilToldAsync(HistoryKind kind, string who, int partition) => _cluster.UntilAsync(
         $"{kind} {who}", () => Task.FromResult(History.LastOffset(kind, who, partition) is not null));
-
-    private string Keep()
-    {
-        var folder = Directory.CreateTempSubdirectory("fastlog-history-").FullName;
-        History.Save(Path.Combine(folder, "history.txt"));
-        foreach (var node in _cluster.Nodes)
-        {
-            var kept = Directory.CreateDirectory(Path.Combine(folder, $"node-{node.Id}")).FullName;
-            File.Copy(node.LogPath, Path.Combine(kept, Path.GetFileName(node.LogPath)));
-            foreach (var log in new DirectoryInfo(node.DataPath).EnumerateDirectories("*-*"))
-            {
-                var copy = Directory.CreateDirectory(Path.Combine(kept, log.Name)).FullName;
-                foreach (var file in log.EnumerateFiles())
-                {
-                    file.CopyTo(Path.Combine(copy, file.Name));
-                }
-            }
-        }
-
-        return folder;
-    }
 }

@@ -7,6 +7,9 @@ internal sealed class KafkaJsWriter(RunningProgram program) : IWriter
 {
     private const int PauseMs = 5;
 
+    /// <inheritdoc/>
+    public bool HasEnded => !program.IsRunning;
+
     /// <summary>Begins to write.</summary>
     /// <param name="history">Takes down what the script tells.</param>
     /// <param name="servers">What it is given to connect to.</param>

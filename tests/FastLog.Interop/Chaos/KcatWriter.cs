@@ -38,6 +38,9 @@ internal sealed partial class KcatWriter : IWriter
     }
 
     /// <inheritdoc/>
+    public bool HasEnded => !_program.IsRunning;
+
+    /// <inheritdoc/>
     public async Task StopAsync()
     {
         await _stop.CancelAsync();

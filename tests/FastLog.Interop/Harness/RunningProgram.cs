@@ -69,7 +69,11 @@ internal sealed class RunningProgram : IAsyncDisposable
     /// <summary>Asks it to end (SIGTERM), takes all that it writes and returns its exit code.</summary>
     public Task<int> TerminateAsync()
     {
-        Signals.Terminate(_process);
+        if (IsRunning)
+        {
+            Signals.Terminate(_process);
+        }
+
         return ExitAsync();
     }
 
@@ -91,7 +95,11 @@ internal sealed class RunningProgram : IAsyncDisposable
     /// <summary>Ends its input, takes all that it writes and returns its exit code.</summary>
     public Task<int> EndOfInputAsync()
     {
-        _process.StandardInput.Close();
+        if (IsRunning)
+        {
+            _process.StandardInput.Close();
+        }
+
         return ExitAsync();
     }
 
