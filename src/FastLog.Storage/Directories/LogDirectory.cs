@@ -268,11 +268,11 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             // Also when this directory keeps no journal any more: the one before it may have.
             UseReserve(() => new JournalReplay(_files, DirectoryPath, _logger).Run());
         }
-        if (!_reserve.IsWhole && _reserve.IsEmpty)
+        if (_journal is null || (!_reserve.IsWhole && _reserve.IsEmpty))
         {
-            // Full from before there was a reserve. Nothing in the journal counts any more, and it is made anew when there is
-            // room for it.
-            _files.DeleteFile(Path.Combine(DirectoryPath, CommitJournal.FileName));
+            // The journal is switched off, or the disk is full from before there was a reserve. Nothing in it counts any
+            // more, and it is made anew when it is wanted and there is room.
+            CommitJournal.Delete(_files, DirectoryPath);
             _reserve.Fill();
         }
         _journal?.Open();

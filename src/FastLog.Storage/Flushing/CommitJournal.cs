@@ -43,6 +43,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>
     public Action<long, PartitionLog[]>? OnHalfFull { get; set; }
 
+    /// <summary>Deletes a replayed journal for good: a second replay would bring back what has been cut since.</summary>
+    public static void Delete(IFileSystem files, string directory)
+    {
+        string path = Path.Combine(directory, FileName);
+        if (!files.FileExists(path))
+            return;
+        files.DeleteFile(path);
+        files.SyncDirectory(directory);
+    }
+
     /// <summary>Takes an existing file over; whatever is in it counts no more. Without one, the first use makes it.</summary>
     public void Open()
     {
@@ -58,18 +68,18 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             catch (DiskException refusal) when (refusal.IsRefused)
             {
                 // Another user's. What it said was replayed, and the first use makes one of ours.
-                files.DeleteFile(FilePath);
+                Delete(files, directory);
                 return;
             }
             JournalHeader? header = JournalHeader.Read(_file);
             _generation = header?.Generation ?? 0;
             StartGeneration();
 
-            // Halves of another size would keep their blocks. They are void by now, should a crash bring the file back.
+            // Halves of another size would keep their blocks.
             if (header is { } found && found.HalfBytes != halfBytes)
             {
                 Dispose();
-                files.DeleteFile(FilePath);
+                Delete(files, directory);
             }
         }
     }

@@ -54,6 +54,20 @@ public sealed class JournalReplayTests
             stand.Files.FileLength(Path.Combine(stand.RootPath, CommitJournal.FileName)));
     }
 
+    [Fact]
+    public void A_journal_that_was_switched_off_brings_back_nothing_that_is_cut_after_its_replay()
+    {
+        var old = FillJournal();
+        old.Simulation!.Crash(survival: 0);
+        var stand = new LogStand(old.Files, logs: 2, options: LogStand.OptionsOf(hasJournal: false));
+
+        stand.Log.TruncateTo(10);
+        stand.CutPower(survival: 0);
+
+        Assert.Equal([10, BatchesCount], stand.Logs.Select(log => log.LogEndOffset));
+        Assert.False(stand.Files.FileExists(Path.Combine(stand.RootPath, CommitJournal.FileName)));
+    }
+
     /// <summary>Two logs with 3 MB that only the journal vouches for.</summary>
     private static LogStand FillJournal()
     {
