@@ -50,6 +50,18 @@ internal sealed class LeaderReplication : ILogListener
         }
     }
 
+    /// <summary>See <see cref="LeaderState.IsFollowed"/>.</summary>
+    public bool IsFollowed
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _state.IsFollowed(_context.NowMs);
+            }
+        }
+    }
+
     /// <summary>See <see cref="Partition.LowWatermark"/>.</summary>
     public long LowWatermark
     {

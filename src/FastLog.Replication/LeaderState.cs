@@ -13,6 +13,9 @@ internal sealed class LeaderState
     // A follower that joins is waited for only while it shows that it keeps up: it may have gone again.
     private const int JoiningLagMsMax = 1_000;
 
+    // Less than it takes to replace a silent leader, and more than an idle follower's fetch waits.
+    private const int FollowedMsMax = 800;
+
     private readonly int _nodeId;
     private readonly long _lagMsMax;
     private readonly Func<int, BrokerStanding> _standingOf;
@@ -73,6 +76,10 @@ internal sealed class LeaderState
 
     /// <summary>Whether acks=all may be answered: never more is asked for than there are replicas.</summary>
     public bool HasEnoughInSync => IsEnough(_isr.Committed.Length);
+
+    /// <summary>Whether all in-sync followers have fetched a moment ago, so that none of them leads.</summary>
+    public bool IsFollowed(long nowMs) => _isr.Committed.All(id => id == _nodeId
+        || (_followers.TryGetValue(id, out var follower) && nowMs - follower.LastFetchMs <= FollowedMsMax));
 
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
     public void Follow(PartitionImage image, long logEndOffset, long nowMs)

@@ -12,6 +12,7 @@ namespace FastLog.Broker.Delayed;
 /// <param name="FollowerId">The broker that follows; -1 for a consumer.</param>
 /// <param name="FollowerEpoch">Its broker epoch; -1 when its version carries none.</param>
 /// <param name="RackId">The consumer's rack; null for a version that cannot be sent to another replica.</param>
+/// <param name="MayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
 internal readonly record struct FetchLimits(
     int MinBytes,
     int MaxBytes,
@@ -20,7 +21,8 @@ internal readonly record struct FetchLimits(
     bool MayHaveZstd,
     int FollowerId = -1,
     long FollowerEpoch = -1,
-    string? RackId = null)
+    string? RackId = null,
+    Func<bool>? MayBeReplaced = null)
 {
     /// <summary>A replica copies the log and needs every batch, also those without records.</summary>
     public bool IsFollower => FollowerId >= 0;

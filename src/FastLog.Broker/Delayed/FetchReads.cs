@@ -269,7 +269,19 @@ internal sealed class FetchReads
         read.UpperBound = read.Records.EndOffset;
         read.AwaitedDownload = read.Records.AwaitedDownload;
         read.Error = read.Records.Error;
+
+        // A consumer would reset its offset for this error, and read records twice or skip them.
+        if (read.Error == ErrorCode.OffsetOutOfRange && !limits.IsFollower
+            && read.Target.FetchOffset >= partition.LogStartOffset && MayLackRecordsOfLeader(partition, limits))
+        {
+            read.Error = ErrorCode.NotLeaderOrFollower;
+        }
     }
+
+    // A consumer with a rack was sent to its follower, and asks the leader before it resets (KIP-392).
+    private static bool MayLackRecordsOfLeader(Partition partition, in FetchLimits limits) => partition.IsLeading
+        ? !partition.IsFollowed || (partition.ReplicasCount > 1 && limits.MayBeReplaced?.Invoke() == true)
+        : string.IsNullOrEmpty(limits.RackId);
 
     /// <summary>
     /// Fetch 12 and later carry the epoch of the last record the fetcher has; when our log went another way at that

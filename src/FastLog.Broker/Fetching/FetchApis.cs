@@ -20,7 +20,10 @@ internal static class FetchApis
                 broker.Wheel,
                 new FetchSessionCache(broker.Config.FetchSessionCacheSlotsMax, broker.Time),
                 broker.Config.FetchBytesMax,
-                broker.Hints)),
+                broker.Hints)
+            {
+                MayBeReplaced = () => broker.Node.MayBeReplaced,
+            }),
         Api.OfBrokers(
             ApiKey.ListOffsets,
             Parts(Topic(Describe, ClusterAction)),

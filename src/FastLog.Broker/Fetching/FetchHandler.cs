@@ -45,6 +45,9 @@ internal sealed class FetchHandler : RequestHandler
 
     public override ApiKey ApiKey => ApiKey.Fetch;
 
+    /// <summary>See <see cref="FetchLimits.MayBeReplaced"/>.</summary>
+    public required Func<bool> MayBeReplaced { get; init; }
+
     /// <summary>Fetches that are worked on or wait for records.</summary>
     public int InFlightCount => _operations.RentedCount;
 
@@ -80,7 +83,8 @@ internal sealed class FetchHandler : RequestHandler
             MayHaveZstd: context.Version >= ZstdVersionMin,
             FollowerId: isFollower ? replicaId : ConsumerReplicaId,
             FollowerEpoch: hasState ? request.ReplicaState.ReplicaEpoch : -1,
-            RackId: context.Version >= RackVersionMin && !isFollower ? request.RackId : null);
+            RackId: context.Version >= RackVersionMin && !isFollower ? request.RackId : null,
+            MayBeReplaced: MayBeReplaced);
 
         var operation = _operations.Rent();
         operation.Begin(asker, session, limits);

@@ -23,6 +23,12 @@ public sealed partial class Partition
     /// <summary>Who is answered with NOT_LEADER_OR_FOLLOWER for now, so that he looks for another leader.</summary>
     public TurnedAway TurnedAway => _turnedAway;
 
+    /// <summary>Whether this broker leads, as far as its metadata tells.</summary>
+    public bool IsLeading => Replica.Leading == this;
+
+    /// <summary>Whether all in-sync followers of this leader have fetched a moment ago.</summary>
+    public bool IsFollowed => Followers?.IsFollowed ?? true;
+
     /// <summary>Sends clients away from now on, those who wait too; or serves them again. Coordinators wait on: they
     /// would not load their state again in the same epoch.</summary>
     internal void TurnAway(TurnedAway who)

@@ -101,7 +101,10 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         [
             versions,
             new ProduceHandler(Replicas, _wheel, hints, gate: null, () => MayBeReplaced),
-            new FetchHandler(Replicas, _wheel, new FetchSessionCache(100, time), 1 << 26, hints),
+            new FetchHandler(Replicas, _wheel, new FetchSessionCache(100, time), 1 << 26, hints)
+            {
+                MayBeReplaced = () => MayBeReplaced,
+            },
             new ListOffsetsHandler(Replicas),
             new OffsetForLeaderEpochHandler(Replicas),
             new DeleteRecordsHandler(Replicas, _wheel),

@@ -1,0 +1,85 @@
+using FastLog.Broker.Tests.Harness;
+using FastLog.Configs;
+using FastLog.Protocol;
+
+namespace FastLog.Broker.Tests.Replication;
+
+/// <summary>What a consumer without leader epochs is told of an offset that it may have from a newer leader.</summary>
+public sealed class OutdatedReplicaTests : IAsyncLifetime
+{
+    private const long BeyondEnd = 50;
+
+    private readonly ScratchDirectory _scratch = new(isInMemory: true);
+    private readonly TestController _controller = new();
+    private readonly List<ReplicaBroker> _brokers = [];
+
+    public async Task InitializeAsync()
+    {
+        var config = new ReplicationConfig { FetchWaitMsMax = 100, FetchBackoffMs = 50 };
+        for (var id = 1; id <= 2; id++)
+        {
+            _brokers.Add(new ReplicaBroker(id, Path.Combine(_scratch.Path, $"{id}"), _controller, config));
+        }
+
+        _controller.Create("t", [1, 2]);
+        await UntilToldAsync(brokerId: 1, ErrorCode.OffsetOutOfRange);
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var broker in _brokers)
+        {
+            await broker.DisposeAsync();
+        }
+
+        _scratch.Dispose();
+    }
+
+    [Fact]
+    public void A_leader_that_was_away_sends_it_to_look_for_the_leader_and_serves_other_offsets()
+    {
+        _brokers[0].MayBeReplaced = true;
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(brokerId: 1, BeyondEnd));
+        Assert.Equal(ErrorCode.None, Fetch(brokerId: 1, offset: 0));
+        Assert.Equal(ErrorCode.OffsetOutOfRange, Fetch(brokerId: 1, offset: -5));
+    }
+
+    [Fact]
+    public async Task So_does_a_leader_while_a_follower_is_in_sync_and_does_not_fetch()
+    {
+        await _brokers[1].DisposeAsync();
+        _brokers.RemoveAt(1);
+
+        _controller.Elect("t", leader: 1, isr: [1, 2]);
+        await UntilToldAsync(brokerId: 1, ErrorCode.NotLeaderOrFollower);
+
+        _controller.Elect("t", leader: 1, isr: [1]);
+        await UntilToldAsync(brokerId: 1, ErrorCode.OffsetOutOfRange);
+    }
+
+    [Fact]
+    public async Task So_does_a_follower_unless_the_consumer_has_a_rack()
+    {
+        await UntilToldAsync(brokerId: 2, ErrorCode.OffsetOutOfRange, rack: "east");
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(brokerId: 2, BeyondEnd));
+    }
+
+    private async Task UntilToldAsync(int brokerId, ErrorCode error, string rack = "")
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (Fetch(brokerId, BeyondEnd, rack) != error)
+        {
+            await Task.Delay(10, deadline.Token);
+        }
+    }
+
+    private ErrorCode Fetch(int brokerId, long offset, string rack = "")
+    {
+        using var client = _brokers[brokerId - 1].Connect();
+        var request = RecordRequests.Fetch().From("t", offset);
+        request.RackId = rack;
+        return client.Send(request, 11).Only().ErrorCode;
+    }
+}
