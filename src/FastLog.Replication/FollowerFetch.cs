@@ -13,6 +13,9 @@ public readonly record struct FollowerFetch(
 {
     /// <summary>Where it fetches from: beyond its durable end while a sync is under way.</summary>
     public long FetchOffset { get; init; } = DurableEnd;
+
+    /// <summary>How long the fetch may wait for records.</summary>
+    public int WaitMsMax { get; init; }
 }
 
 /// <summary>What the metadata says of a broker that follows.</summary>

@@ -28,6 +28,9 @@ internal sealed class FollowerProgress
     /// <summary>When it last fetched.</summary>
     public long LastFetchMs => _lastFetchMs;
 
+    /// <summary>When that fetch is answered at the latest.</summary>
+    public long NextFetchDueMs { get; private set; } = Never;
+
     /// <summary>How far it has compacted; for a broker that does not say, how far it has the log. 0 before its first
     /// fetch.</summary>
     public long CleanedOffset { get; private set; }
@@ -57,6 +60,7 @@ internal sealed class FollowerProgress
         CleanedOffset = fetch.CleanedOffset < 0 ? fetch.DurableEnd : fetch.CleanedOffset;
         _leaderEndAtLastFetch = leaderEndOffset;
         _lastFetchMs = nowMs;
+        NextFetchDueMs = nowMs + fetch.WaitMsMax;
     }
 
     /// <summary>Whether the follower has all, or had it no longer ago than replica.lag.time.max.ms.</summary>

@@ -13,8 +13,8 @@ internal sealed class LeaderState
     // A follower that joins is waited for only while it shows that it keeps up: it may have gone again.
     private const int JoiningLagMsMax = 1_000;
 
-    // Less than it takes to replace a silent leader, and more than an idle follower's fetch waits.
-    private const int FollowedMsMax = 800;
+    // With a fetch's default wait, this is still less than it takes to replace a silent leader.
+    private const int LateFetchMsMax = 300;
 
     private readonly int _nodeId;
     private readonly long _lagMsMax;
@@ -77,9 +77,9 @@ internal sealed class LeaderState
     /// <summary>Whether acks=all may be answered: never more is asked for than there are replicas.</summary>
     public bool HasEnoughInSync => IsEnough(_isr.Committed.Length);
 
-    /// <summary>Whether all in-sync followers have fetched a moment ago, so that none of them leads.</summary>
+    /// <summary>Whether all in-sync followers still fetch from here, so that none of them leads.</summary>
     public bool IsFollowed(long nowMs) => _isr.Committed.All(id => id == _nodeId
-        || (_followers.TryGetValue(id, out var follower) && nowMs - follower.LastFetchMs <= FollowedMsMax));
+        || (_followers.TryGetValue(id, out var follower) && nowMs - follower.NextFetchDueMs <= LateFetchMsMax));
 
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
     public void Follow(PartitionImage image, long logEndOffset, long nowMs)

@@ -304,6 +304,19 @@ public sealed class LeaderStateTests
         Assert.NotNull(leader.TryShrink(_end, LagMsMax + 100));
     }
 
+    [Fact]
+    public void A_leader_is_followed_while_the_fetch_of_each_follower_in_sync_may_still_wait()
+    {
+        var leader = Lead([1, 2, 3], [1, 2, 3, 4]);
+        leader.OnFetch(new FollowerFetch(2, 200, _end, 0) { WaitMsMax = 5_000 }, _end, nowMs: 0);
+        Assert.False(leader.IsFollowed(nowMs: 0));
+
+        leader.OnFetch(new FollowerFetch(3, 300, _end, 0) { WaitMsMax = 500 }, _end, nowMs: 2_500);
+
+        Assert.True(leader.IsFollowed(nowMs: 3_300));
+        Assert.False(leader.IsFollowed(nowMs: 3_301));
+    }
+
     // All is committed, and then the controller takes one of three out of the in-sync replicas.
     private LeaderState LeadWithout(int former)
     {

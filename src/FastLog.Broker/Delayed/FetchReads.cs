@@ -124,6 +124,7 @@ internal sealed class FetchReads
                     limits.FollowerId, limits.FollowerEpoch, durableEnd, target.LogStartOffset, target.CleanedOffset)
                 {
                     FetchOffset = target.FetchOffset,
+                    WaitMsMax = limits.MaxWaitMs,
                 };
                 read.Refusal = partition.OnFollowerFetch(fetch);
             }
@@ -272,16 +273,17 @@ internal sealed class FetchReads
 
         // A consumer would reset its offset for this error, and read records twice or skip them.
         if (read.Error == ErrorCode.OffsetOutOfRange && !limits.IsFollower
-            && read.Target.FetchOffset >= partition.LogStartOffset && MayLackRecordsOfLeader(partition, limits))
+            && read.Target.FetchOffset >= partition.LogStartOffset && MayLackRecordsOfLeader(read, limits))
         {
             read.Error = ErrorCode.NotLeaderOrFollower;
         }
     }
 
-    // A consumer with a rack was sent to its follower, and asks the leader before it resets (KIP-392).
-    private static bool MayLackRecordsOfLeader(Partition partition, in FetchLimits limits) => partition.IsLeading
-        ? !partition.IsFollowed || (partition.ReplicasCount > 1 && limits.MayBeReplaced?.Invoke() == true)
-        : string.IsNullOrEmpty(limits.RackId);
+    // A consumer that sends its follower's epoch knows who leads, and asks there before it resets (KIP-392).
+    private static bool MayLackRecordsOfLeader(in PartitionRead read, in FetchLimits limits) =>
+        read.Partition is { IsLeading: true } led
+            ? !led.IsFollowed || (led.ReplicasCount > 1 && limits.MayBeReplaced?.Invoke() == true)
+            : read.Target.CurrentLeaderEpoch < 0;
 
     /// <summary>
     /// Fetch 12 and later carry the epoch of the last record the fetcher has; when our log went another way at that

@@ -26,7 +26,7 @@ public sealed partial class Partition
     /// <summary>Whether this broker leads, as far as its metadata tells.</summary>
     public bool IsLeading => Replica.Leading == this;
 
-    /// <summary>Whether all in-sync followers of this leader have fetched a moment ago.</summary>
+    /// <summary>Whether all in-sync followers of this leader still fetch from it.</summary>
     public bool IsFollowed => Followers?.IsFollowed ?? true;
 
     /// <summary>Sends clients away from now on, those who wait too; or serves them again. Coordinators wait on: they

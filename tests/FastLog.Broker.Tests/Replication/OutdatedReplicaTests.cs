@@ -59,27 +59,27 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task So_does_a_follower_unless_the_consumer_has_a_rack()
+    public async Task So_does_a_follower_unless_the_consumer_knows_the_leader_epoch()
     {
-        await UntilToldAsync(brokerId: 2, ErrorCode.OffsetOutOfRange, rack: "east");
+        await UntilToldAsync(brokerId: 2, ErrorCode.OffsetOutOfRange, _controller["t"].LeaderEpoch);
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(brokerId: 2, BeyondEnd));
     }
 
-    private async Task UntilToldAsync(int brokerId, ErrorCode error, string rack = "")
+    private async Task UntilToldAsync(int brokerId, ErrorCode error, int epoch = -1)
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (Fetch(brokerId, BeyondEnd, rack) != error)
+        while (Fetch(brokerId, BeyondEnd, epoch) != error)
         {
             await Task.Delay(10, deadline.Token);
         }
     }
 
-    private ErrorCode Fetch(int brokerId, long offset, string rack = "")
+    private ErrorCode Fetch(int brokerId, long offset, int epoch = -1)
     {
         using var client = _brokers[brokerId - 1].Connect();
         var request = RecordRequests.Fetch().From("t", offset);
-        request.RackId = rack;
+        (request.RackId, request.Topics[0].Partitions[0].CurrentLeaderEpoch) = ("east", epoch);
         return client.Send(request, 11).Only().ErrorCode;
     }
 }
