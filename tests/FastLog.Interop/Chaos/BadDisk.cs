@@ -15,10 +15,10 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
 
     private static readonly (string Name, Func<BadDisk, Task<string>> StrikeAsync)[] Damages =
     [
-        ("flipped byte in a log", disk => disk.FlipAsync(disk.SegmentToRot())),
+        ("flipped byte in a log", disk => disk.FlipInLogAsync()),
         ("flipped byte in a checkpoint", disk => disk.FlipAsync(disk.AnyCheckpoint())),
         ("flipped byte in the metadata log", disk => disk.FlipAsync(disk.AnyFile(MetadataFolder, "*.log"))),
-        ("short log", disk => disk.ShortenAsync(disk.SegmentToRot())),
+        ("short log", disk => disk.ShortenAsync(disk.AnyFile(disk.AnyPartition(), "*.log"))),
         ("short checkpoint", disk => disk.ShortenAsync(disk.AnyCheckpoint())),
         ("short metadata log", disk => disk.ShortenAsync(disk.AnyFile(MetadataFolder, "*.log"))),
         ("lost folder of a partition", disk => disk.LoseAsync(disk.AnyPartition())),
@@ -120,11 +120,10 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
         await cluster.UntilInSyncAsync(OffsetsTopic);
     }
 
-    // A cut is rot too when a running node appends behind it: the file is as long as before, with zeros in it.
-    private FileInfo SegmentToRot()
+    private Task<string> FlipInLogAsync()
     {
         _rottenFolder = AnyPartition();
-        return AnyFile(_rottenFolder, "*.log");
+        return FlipAsync(AnyFile(_rottenFolder, "*.log"));
     }
 
     private Task<string> FlipAsync(FileInfo file)

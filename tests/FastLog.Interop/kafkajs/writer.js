@@ -31,19 +31,17 @@ async function write(partition) {
     const value = `${name}:${number}`
     tell(`Sent ${name} ${partition} -1 ${value}`)
     try {
-      // kafkajs does not retry InitProducerId when a connection fails.
-      producer ??= await open()
       const [{ baseOffset }] = await producer.send({ topic, messages: [{ partition, value }] })
       tell(`Acknowledged ${name} ${partition} ${baseOffset} ${value}`)
     } catch (error) {
       tell(`GivenUp ${name} ${partition} -1 ${value} ${error.message}`)
       // kafkajs would give the next record the sequence of this one, which may be stored.
-      await producer?.disconnect()
-      producer = null
+      await producer.disconnect()
+      producer = await open()
     }
     await new Promise(resolve => setTimeout(resolve, Number(pauseMs)))
   }
-  await producer?.disconnect()
+  await producer.disconnect()
 }
 
 process.once('SIGTERM', () => { isEnding = true })
