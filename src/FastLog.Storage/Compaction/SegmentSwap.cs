@@ -18,7 +18,7 @@ internal static class SegmentSwap
     /// <summary>Makes the swap the one thing that a start will go on with.</summary>
     public static void Begin(SegmentStore store, long baseOffset)
     {
-        foreach (string suffix in SegmentNames.PerSegment.AsSpan(1))
+        foreach (string suffix in SegmentNames.Indexes)
         {
             string path = store.PathOf(baseOffset, suffix);
             store.Files.Rename(path + SegmentNames.Cleaned, path + SegmentNames.Swap);
@@ -32,7 +32,7 @@ internal static class SegmentSwap
     /// <summary>Gives the files their final names; the replaced segments are gone. May be done again from any point.</summary>
     public static void Finish(SegmentStore store, long baseOffset)
     {
-        foreach (string suffix in SegmentNames.PerSegment.AsSpan(1))
+        foreach (string suffix in SegmentNames.Indexes)
         {
             string path = store.PathOf(baseOffset, suffix);
             if (store.Files.FileExists(path + SegmentNames.Swap))

@@ -21,7 +21,10 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
 
     public SafeFileHandle? Handle => handle;
 
-    public long Length => RandomAccess.GetLength(handle);
+    // Not fstat: once the times of a file were asked for, Linux writes its inode again with the next append.
+    public long Length => Libc.Seek(handle, 0, Libc.FromEnd) is >= 0 and var length
+        ? length
+        : throw new DiskException("lseek", path, Marshal.GetLastPInvokeError());
 
     public int Read(long position, Span<byte> buffer)
     {

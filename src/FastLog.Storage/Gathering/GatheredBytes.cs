@@ -32,6 +32,9 @@ internal sealed class GatheredBytes(AppendBuffer buffer)
         }
     }
 
+    /// <summary>For the one who writes out: the position of the first byte that is here.</summary>
+    public long Start => Volatile.Read(ref _start);
+
     /// <summary>Copies bytes to the file's end; false when the buffer has no room for them.</summary>
     public bool TryAdd(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
     {

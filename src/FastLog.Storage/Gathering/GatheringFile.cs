@@ -77,6 +77,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     public void Write(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
     {
         Empty();
+        file.ReportIfShorterThan(position);
         file.Write(position, head, payload);
     }
 
@@ -122,6 +123,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         lock (_writing)
         {
             Empty();
+            file.ReportIfShorterThan(length);
             file.Truncate(length);
             Volatile.Write(ref _reservedEnd, 0);
             _wasRefusedSpace = false;
@@ -186,7 +188,12 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             file.ThrowIfSyncFailed();
             try
             {
-                if (_isDirect && !_isTrickling)
+                if (file.ReportIfShorterThan(start))
+                {
+                    // Memory must not hide from the repair what the file lacks.
+                    file.Write(gathered.Start, default, gathered.Slice(gathered.Start, end));
+                }
+                else if (_isDirect && !_isTrickling)
                 {
                     WriteBlocks(gathered, start - (start % BlockBytes), end);
                 }

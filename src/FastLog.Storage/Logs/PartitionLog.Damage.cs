@@ -76,6 +76,14 @@ public sealed partial class PartitionLog
         }
     }
 
+    private void ReportTruncated(SegmentFile file, int foundBytes)
+    {
+        if (Array.FindLast(Segments, segment => segment.Log == file) is { } truncated)
+        {
+            Damage.ReportTruncated(truncated, foundBytes);
+        }
+    }
+
     private void ReportIfUnreadable(LogSegment[] segments, LogSegment segment, DiskException failure)
     {
         if (failure.IsUnreadable && IsUsable && IsUncutSince(segments))

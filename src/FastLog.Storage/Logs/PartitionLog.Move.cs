@@ -41,6 +41,7 @@ public sealed partial class PartitionLog
                     JournaledSequence = 0;
                     (_home, _store, var segments) = future.Complete(WriteAids);
                     Volatile.Write(ref _segments, segments);
+                    _store.OnTruncated = ReportTruncated;
                     _unflushedRecords = 0;
                     _directoryIsDirty = false;
                     _epochs.MarkDirty();

@@ -54,6 +54,11 @@ public sealed partial class PartitionLog
                 if (IsUsable && !IsBeingCut && cutsCount == CutsCount && Segments.Contains(segment))
                 {
                     Damage.Settle(offset, survey);
+                    if (survey.Ranges.Count == 0)
+                    {
+                        // The journal, the memory or an operator has put the records back.
+                        _home.Files.DeleteFile(held.PathOf(SegmentNames.Truncated));
+                    }
                 }
             }
         }

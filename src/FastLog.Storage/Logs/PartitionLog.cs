@@ -43,6 +43,7 @@ public sealed partial class PartitionLog
         Compaction = new CompactionState(_offsets, home.CleanedOffset(partition), home.TombstoneOffset(partition));
         Damage = new LogDamage(partition, home.Logger);
         Array.ForEach(Array.FindAll(_segments, segment => segment.IsDamaged), Damage.NoteFoundAtStart);
+        store.OnTruncated = ReportTruncated;
         _uncheckedBelow = _segments[^1].BaseOffset;
         _wasStored = loaded.IsStored;
         Recovered = (loaded.ScannedBytes, loaded.CutBytes);

@@ -114,6 +114,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     {
         LogSegment segment = store.Find(baseOffset);
         _segments.Add(segment);
+        if (names.Contains(SegmentNames.Of(baseOffset, SegmentNames.Truncated)))
+            segment.IsNewDamage(-1);
         bool isLast = limit == long.MaxValue;
         bool isTrusted = request.IsClean || limit <= request.RecoveryPoint;
         long size = store.SizeOf(baseOffset);

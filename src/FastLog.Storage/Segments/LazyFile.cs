@@ -191,6 +191,18 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 
     public bool TryReserve(long position, long sizeInBytes) => Opened.TryReserve(position, sizeInBytes);
 
+    /// <summary>
+    /// To be called before the file is extended. If another program has truncated it, the kernel fills the gap with zeros,
+    /// and the length no longer shows the loss.
+    /// </summary>
+    public bool ReportIfShorterThan(long expectedBytes)
+    {
+        long foundBytes = Length;
+        if (foundBytes < expectedBytes)
+            owner.ReportTruncated((int)foundBytes);
+        return foundBytes < expectedBytes;
+    }
+
     /// <summary>Makes sure that the file is open, as long as the caller's reference lasts.</summary>
     public void EnsureOpen() => _ = Opened;
 

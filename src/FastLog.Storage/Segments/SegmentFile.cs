@@ -175,6 +175,8 @@ public sealed class SegmentFile : IDisposable
 
     internal void NoteOpened() => _store.OpenFiles.NoteOpened(this);
 
+    internal void ReportTruncated(int foundBytes) => _store.ReportTruncated(this, foundBytes);
+
     internal string PathOf(string suffix) => _store.PathOf(_baseOffset, suffix) + _nameEnd;
 
     /// <summary>The files were made by the caller just now and are open.</summary>

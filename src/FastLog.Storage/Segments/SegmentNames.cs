@@ -9,6 +9,7 @@ internal static class SegmentNames
     public const string Index = ".index";
     public const string TimeIndex = ".timeindex";
     public const string TransactionIndex = ".txnindex";
+    public const string Truncated = ".truncated";
     public const string Snapshot = ".snapshot";
     public const string Deleted = ".deleted";
     public const string Cleaned = ".cleaned";
@@ -16,8 +17,10 @@ internal static class SegmentNames
 
     private const int OffsetDigits = 20;
 
+    public static readonly string[] Indexes = [Index, TimeIndex, TransactionIndex];
+
     /// <summary>What belongs to one segment and goes with it.</summary>
-    public static readonly string[] PerSegment = [Log, Index, TimeIndex, TransactionIndex];
+    public static readonly string[] PerSegment = [Log, .. Indexes, Truncated];
 
     public static string Of(long offset, string suffix) => offset.ToString("D20", CultureInfo.InvariantCulture) + suffix;
 

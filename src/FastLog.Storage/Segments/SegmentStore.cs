@@ -23,6 +23,9 @@ internal sealed class SegmentStore(ILogHome home, string directory)
 
     public OpenSegmentFiles OpenFiles => home.OpenFiles;
 
+    /// <summary>Tells the open log of a file that another program has truncated, and to which length.</summary>
+    public Action<SegmentFile, int>? OnTruncated { get; set; }
+
     /// <summary>An empty segment. What a full disk left half made is taken away again.</summary>
     /// <param name="baseOffset">Its first offset.</param>
     /// <param name="preallocateBytes">Space to reserve.</param>
@@ -85,6 +88,21 @@ internal sealed class SegmentStore(ILogHome home, string directory)
     {
         foreach (string suffix in SegmentNames.PerSegment)
             Files.DeleteFile(PathOf(baseOffset, suffix) + nameEnd);
+    }
+
+    /// <summary>Tells the log, and leaves a marker for a start that comes before the repair.</summary>
+    public void ReportTruncated(SegmentFile file, int foundBytes)
+    {
+        try
+        {
+            Files.Open(file.PathOf(SegmentNames.Truncated), FileOpenMode.OpenOrCreate).Dispose();
+            SyncDirectory();
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused || failure.IsNotFound || failure.IsOutOfDescriptors)
+        {
+            // No reason to give up the directory: scrubbing finds what a crash makes the log forget.
+        }
+        OnTruncated?.Invoke(file, foundBytes);
     }
 
     public void SyncDirectory() => Files.SyncDirectory(_directory);
