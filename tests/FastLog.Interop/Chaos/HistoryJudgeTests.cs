@@ -31,6 +31,7 @@ public sealed class HistoryJudgeTests
 
     [Theory]
     [InlineData(Wrong.Lost, "Sent a 0 -1 a:3\nAcknowledged a 0 2 a:3")]
+    [InlineData(Wrong.Lost, "Sent a 0 -1 a:3\nAcknowledged a 0 -1 a:3")] // At an offset that was not told.
     [InlineData(Wrong.Lost, "Whole 2 0\nStored 2 0 0 a:0")] // On one replica of two.
     [InlineData(Wrong.Doubled, "Stored 1 0 2 a:1")]
     [InlineData(Wrong.OutOfOrder, "Sent a 0 -1 a:3\nStored 1 0 2 a:3\nStored 1 0 3 a:2")]

@@ -12,6 +12,9 @@ internal sealed partial class KcatWriter : IWriter
 {
     private const string Name = "kcat";
 
+    // librdkafka takes a batch for stored once a later one is acknowledged, and then has no offset for it.
+    private const string UnknownOffset = "(offset -1001)";
+
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
 
     private readonly History _history;
@@ -80,6 +83,10 @@ internal sealed partial class KcatWriter : IWriter
             var offset = long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture);
             _history.Add(
                 new HistoryEvent(HistoryKind.Acknowledged, Name, _partition, offset, $"{Name}:{_told++}"));
+        }
+        else if (line.Contains(UnknownOffset, StringComparison.Ordinal))
+        {
+            _history.Add(new HistoryEvent(HistoryKind.Acknowledged, Name, _partition, Value: $"{Name}:{_told++}"));
         }
         else if (line.Contains("Delivery failed", StringComparison.Ordinal))
         {
