@@ -275,8 +275,16 @@ internal sealed class FetchReads
         if (read.Error == ErrorCode.OffsetOutOfRange && !limits.IsFollower
             && read.Target.FetchOffset >= partition.LogStartOffset && MayLackRecordsOfLeader(read, limits))
         {
-            read.Error = ErrorCode.NotLeaderOrFollower;
+            SendToLeader(ref read, limits);
         }
+    }
+
+    // After an error a consumer stays with its preferred replica for minutes, so it is given another one instead.
+    private static void SendToLeader(ref PartitionRead read, in FetchLimits limits)
+    {
+        var hasPreference = !string.IsNullOrEmpty(limits.RackId) && !read.Partition!.IsLeading;
+        read.PreferredReplica = hasPreference ? read.Partition!.Replica.Image.Leader : -1;
+        read.Error = read.PreferredReplica >= 0 ? ErrorCode.None : ErrorCode.NotLeaderOrFollower;
     }
 
     // A consumer that sends its follower's epoch knows who leads, and asks there before it resets (KIP-392).

@@ -63,7 +63,15 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
     {
         await UntilToldAsync(brokerId: 2, ErrorCode.OffsetOutOfRange, _controller["t"].LeaderEpoch);
 
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(brokerId: 2, BeyondEnd));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(brokerId: 2, BeyondEnd, rack: ""));
+    }
+
+    [Fact]
+    public async Task A_follower_names_the_leader_as_the_preferred_replica_of_a_consumer_with_a_rack()
+    {
+        await UntilToldAsync(brokerId: 2, ErrorCode.OffsetOutOfRange, _controller["t"].LeaderEpoch);
+
+        Assert.Equal((ErrorCode.None, 1), Ask(brokerId: 2, BeyondEnd, epoch: -1, "east"));
     }
 
     private async Task UntilToldAsync(int brokerId, ErrorCode error, int epoch = -1)
@@ -75,11 +83,15 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
         }
     }
 
-    private ErrorCode Fetch(int brokerId, long offset, int epoch = -1)
+    private ErrorCode Fetch(int brokerId, long offset, int epoch = -1, string rack = "east") =>
+        Ask(brokerId, offset, epoch, rack).Error;
+
+    private (ErrorCode Error, int PreferredReplica) Ask(int brokerId, long offset, int epoch, string rack)
     {
         using var client = _brokers[brokerId - 1].Connect();
         var request = RecordRequests.Fetch().From("t", offset);
-        (request.RackId, request.Topics[0].Partitions[0].CurrentLeaderEpoch) = ("east", epoch);
-        return client.Send(request, 11).Only().ErrorCode;
+        (request.RackId, request.Topics[0].Partitions[0].CurrentLeaderEpoch) = (rack, epoch);
+        var answer = client.Send(request, 11).Only();
+        return (answer.ErrorCode, answer.PreferredReadReplica);
     }
 }
