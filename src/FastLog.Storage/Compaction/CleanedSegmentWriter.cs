@@ -60,6 +60,8 @@ internal sealed class CleanedSegmentWriter : IDisposable
             Segment.Transactions.Append(entry);
         Segment.Appender.Publish(nextOffset, Segment.SizeInBytes);
         Segment.Appender.Complete();
+        if (Segment.Log.TruncationsCount > 0)
+            throw new LogCorruptException(Segment.Log.File.Path, "the file was truncated while it was written");
     }
 
     public void Dispose()

@@ -168,6 +168,11 @@ public sealed class FutureLog
         Invariant.Check(_copy.LogEndOffset == Current.LogEndOffset, "a copy ends where its log does");
         Invariant.Check(_copy.LogStartOffset == Current.LogStartOffset, "a copy starts where its log does");
         _copy.StoreAll();
+        if (_copy.Damage.Offset is not null)
+        {
+            throw new LogCorruptException(_store.Directory, "the copy was truncated while it was written");
+        }
+
         writeAids(_store);
         Destination.TakeOffsets(Current);
         Rename();

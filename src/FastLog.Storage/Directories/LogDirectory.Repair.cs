@@ -89,6 +89,7 @@ public sealed partial class LogDirectory
                 if (newest >= 0)
                 {
                     NewStray(partition).Copy(SegmentNames.PathOf(PathOf(partition), newest, SegmentNames.Log), 0);
+                    _files.DeleteFile(SegmentNames.PathOf(PathOf(partition), newest, SegmentNames.Truncated));
                 }
 
                 // Recovery then takes the damage for a torn write, and cuts there.

@@ -201,6 +201,8 @@ internal sealed class PartitionVerifier
         foreach (string name in _partition.Leftovers.Where(name => !IsBeingRemoved(name)))
             _sink.Note(
                 Path.Combine(_partition.Directory, name),
-                "is not part of the log but left by an interrupted operation; the next start completes or removes it");
+                name.EndsWith(SegmentNames.Truncated, StringComparison.Ordinal)
+                    ? "marks a segment that another program has truncated; the broker repairs it from other replicas"
+                    : "is not part of the log but left by an interrupted operation; the next start completes or removes it");
     }
 }

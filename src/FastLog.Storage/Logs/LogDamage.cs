@@ -129,12 +129,11 @@ public sealed class LogDamage
 
     internal void ReportTruncated(LogSegment segment, int foundBytes)
     {
-        if (NoteIfNew(segment, foundBytes))
-        {
-            _logger.LogError(
-                "Damage in {Log}: the file was truncated to {Bytes} bytes, and not by this broker",
-                segment.Log.File.Path, foundBytes);
-        }
+        segment.Verified.Forget(segment.SizeInBytes);
+        Note(segment.BaseOffset);
+        _logger.LogError(
+            "Damage in {Log}: the file was truncated to {Bytes} bytes, and not by this broker",
+            segment.Log.File.Path, foundBytes);
     }
 
     /// <summary>The segment ends at an offset before the next one begins.</summary>

@@ -48,10 +48,10 @@ public sealed partial class PartitionLog
             else if (known?.Segment != segment && IsUsable && segment.Log.TryAcquire())
             {
                 using var held = segment.Log;
-                var cutsCount = CutsCount;
+                var cuts = (CutsCount, held.TruncationsCount);
                 TryMakeReady(segment);
                 var survey = SegmentSurvey.Run(ViewOf(segments, index), MayHaveGaps, rewrite: null, cancellation);
-                if (IsUsable && !IsBeingCut && cutsCount == CutsCount && Segments.Contains(segment))
+                if (IsUsable && !IsBeingCut && cuts == (CutsCount, held.TruncationsCount) && Segments.Contains(segment))
                 {
                     Damage.Settle(offset, survey);
                     if (survey.Ranges.Count == 0)

@@ -199,7 +199,9 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         if (request.IsClean && isLast && found.Problem is null && found.NextOffset != request.RecoveryPoint)
             found = SegmentScan.Run(segment, size, config.IndexIntervalBytes, crcFromOffset: 0, epochs: null);
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
-        if (!isWhole && IsDurableAt(found.NextOffset))
+        // Behind the gap of a truncation lie acknowledged records, so it must not pass for a torn write.
+        bool hasGap = segment.IsDamaged && !(isLast && IsZeroFrom(segment.Log.File, found.SizeInBytes, size));
+        if (!isWhole && (hasGap || IsDurableAt(found.NextOffset)))
         {
             if (isLast)
                 throw new LogCorruptException(segment.Log.File.Path, found.SizeInBytes, ProblemOf(found));

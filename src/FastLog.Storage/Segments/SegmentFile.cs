@@ -21,6 +21,7 @@ public sealed class SegmentFile : IDisposable
     private readonly LazyFile _timeIndex;
     private string _nameEnd;
     private int _references = 1;
+    private int _truncationsCount;
     private bool _isRetired;
     private bool _wasUsed;
 
@@ -59,6 +60,9 @@ public sealed class SegmentFile : IDisposable
 
     /// <summary>The log has let go of it: a file that is not open will not be opened any more, its name may be another's.</summary>
     internal bool IsRetired => Volatile.Read(ref _isRetired);
+
+    /// <summary>How often the log file was found truncated by another program.</summary>
+    internal int TruncationsCount => Volatile.Read(ref _truncationsCount);
 
     /// <summary>Where <see cref="OpenSegmentFiles"/> keeps it; that class's own.</summary>
     internal int Slot { get; set; } = -1;
@@ -175,7 +179,11 @@ public sealed class SegmentFile : IDisposable
 
     internal void NoteOpened() => _store.OpenFiles.NoteOpened(this);
 
-    internal void ReportTruncated(int foundBytes) => _store.ReportTruncated(this, foundBytes);
+    internal void ReportTruncated(int foundBytes)
+    {
+        Interlocked.Increment(ref _truncationsCount);
+        _store.ReportTruncated(this, foundBytes);
+    }
 
     internal string PathOf(string suffix) => _store.PathOf(_baseOffset, suffix) + _nameEnd;
 

@@ -36,6 +36,55 @@ public sealed class TruncatedSegmentTests
     }
 
     [Fact]
+    public void A_start_does_not_cut_the_records_behind_a_gap_beyond_the_recovery_point()
+    {
+        Write(gathers: false);
+        _stand.MustAppend(TestBatches.Make(1, Large));
+        _stand.Flush();
+        _stand.Simulation!.Shorten(SegmentPath, (int)_stand.Log.SizeInBytes - 100);
+        _stand.MustAppend(TestBatches.Make(1, Large));
+        _stand.Flush();
+
+        Assert.Throws<LogCorruptException>(() => _stand.CutPower(survival: 0));
+
+        Assert.Equal(6 * _whole[0].Length, _stand.Files.FileLength(SegmentPath));
+        var left = _stand.Directory.OpenWhatIsLeft(LogStand.Partition, LogStand.TopicId, _stand.Config);
+        Assert.Equal(4, left.LogEndOffset);
+    }
+
+    [Fact]
+    public void A_second_truncation_to_the_same_length_is_found_too()
+    {
+        Write(gathers: false);
+        for (var end = 4; end <= 5; end++)
+        {
+            _stand.Simulation!.Shorten(SegmentPath, 0);
+            Append(1);
+
+            Assert.Equal(new DamagedRange(0, 0, end), Assert.Single(_stand.Log.FindDamage()));
+        }
+    }
+
+    [Fact]
+    public void A_rewritten_segment_that_was_truncated_does_not_replace_the_old_one()
+    {
+        Write(gathers: false);
+        Append(4);
+        var cleaned = SegmentPath + SegmentNames.Cleaned;
+        _stand.Simulation!.OnWritten = (path, _) =>
+        {
+            if (path == cleaned)
+            {
+                _stand.Simulation.Shorten(cleaned, 0);
+            }
+        };
+
+        Assert.Throws<LogCorruptException>(() => _stand.Log.TryApply(new SegmentPatch(_stand.Log, 0)));
+
+        AssertWhole();
+    }
+
+    [Fact]
     public void A_roll_finds_the_gap()
     {
         Write(gathers: false);
