@@ -19,11 +19,16 @@ internal sealed class PartitionGauges(ReplicaRegistry replicas, int topicsMax, i
             topic.Value.Sum(read), new KeyValuePair<string, object?>("topic", topic.Key)));
 
     /// <summary>The same for tiered topics only.</summary>
-    public IEnumerable<Measurement<long>> ByTieredTopic(Func<Replica, long> read) => TopicsInOrder()
+    public IEnumerable<Measurement<long>> ByTieredTopic(Func<Replica, long> read) =>
+        OfTieredTopics(led => led.Sum(read));
+
+    /// <summary>A figure of the led replicas of each tiered topic.</summary>
+    public IEnumerable<Measurement<T>> OfTieredTopics<T>(Func<IEnumerable<Replica>, T> read)
+        where T : struct => TopicsInOrder()
         .Where(topic => topic.Value[0].Replica.Remote is not null)
         .Take(topicsMax)
-        .Select(topic => new Measurement<long>(
-            topic.Value.Sum(led => read(led.Replica)), new KeyValuePair<string, object?>("topic", topic.Key)));
+        .Select(topic => new Measurement<T>(
+            read(topic.Value.Select(led => led.Replica)), new KeyValuePair<string, object?>("topic", topic.Key)));
 
     /// <summary>A figure for each partition; nothing when there are too many.</summary>
     public IEnumerable<Measurement<long>> ByPartition(Func<Partition, long> read) =>

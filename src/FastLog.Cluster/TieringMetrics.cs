@@ -36,6 +36,16 @@ internal static class TieringMetrics
             null,
             "The longest time that a closed segment of this broker has waited for upload.");
         meter.CreateObservableGauge(
+            "fastlog.remote.pending.age.seconds",
+            () => figures.OfTieredTopics(led => led.Max(one => tiering.LagOf(one).OldestRecordAgeMs) / 1000.0),
+            null,
+            "The age of the oldest record that is not uploaded, by topic.");
+        meter.CreateObservableGauge(
+            "fastlog.remote.pending.overdue.seconds",
+            () => node.Replicas.Replicas.Select(one => tiering.LagOf(one).OverdueMs).DefaultIfEmpty().Max() / 1000.0,
+            null,
+            "The most by which a record that is not uploaded is older than its topic's segment.ms.");
+        meter.CreateObservableGauge(
             "fastlog.remote.failing", () => tiering.Problem is null ? 0 : 1, null,
             "1 while uploads, downloads or deletions of tiered storage fail.");
         meter.CreateObservableGauge(

@@ -30,6 +30,7 @@ internal sealed partial class BrokerConfigReader
     {
         Endpoint = TextIfAny(S3Config.EndpointKey) is { } endpoint ? S3Endpoint(endpoint) : null,
         Region = TextIfAny(S3Config.RegionKey),
+        KmsKeyId = KmsKeyId(),
         IsPathStyle = _values.IsSet(S3Config.PathStyleKey) ? Flag(S3Config.PathStyleKey) : null,
         AccessKey = (TextIfAny(S3Config.KeyIdKey), TextIfAny(S3Config.SecretKey)) switch
         {
@@ -39,6 +40,18 @@ internal sealed partial class BrokerConfigReader
                 S3Config.KeyIdKey, $"only half an access key is set (expected {S3Config.SecretKey} too, or neither)"),
         },
     };
+
+    private string? KmsKeyId()
+    {
+        var id = TextIfAny(S3Config.KmsKeyIdKey);
+        if (id is not null && TextIfAny(TieringConfig.UrlKey) is { } url && StoreUrl.Parse(url) is not StoreUrl.Bucket)
+        {
+            throw ConfigException.About(
+                S3Config.KmsKeyIdKey, $"a directory is not encrypted (expected s3://BUCKET in {TieringConfig.UrlKey})");
+        }
+
+        return id;
+    }
 
     // The message leaves the value out, as that may hold a secret.
     private static Uri S3Endpoint(string text) =>

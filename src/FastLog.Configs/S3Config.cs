@@ -20,6 +20,12 @@ public sealed record S3Config
     /// <summary>The key that says where a request names its bucket.</summary>
     public const string PathStyleKey = "fastlog.remote.storage.s3.path.style.access.enable";
 
+    /// <summary>The key that names a key of KMS, with which the server is to encrypt every object.</summary>
+    public const string KmsKeyIdKey = "fastlog.remote.storage.s3.sse.kms.key.id";
+
+    /// <summary><see cref="KmsKeyIdKey"/>; null for the bucket's default encryption.</summary>
+    public string? KmsKeyId { get; init; }
+
     /// <summary><see cref="EndpointKey"/>; null for Amazon's.</summary>
     public Uri? Endpoint { get; init; }
 

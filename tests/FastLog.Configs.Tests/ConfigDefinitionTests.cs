@@ -35,6 +35,7 @@ public sealed class ConfigDefinitionTests
             "fastlog.remote.storage.s3.path.style.access.enable",
             "fastlog.remote.storage.s3.region",
             "fastlog.remote.storage.s3.secret.access.key",
+            "fastlog.remote.storage.s3.sse.kms.key.id",
             "fastlog.remote.storage.url",
             "http.console",
             "http.console.hosts",

@@ -425,6 +425,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_remote_pending_overdue_seconds{job="fastlog",instance="a"}
+        values: 0x9 60+60x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogBackupOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "Records on a are older than segment.ms, and not in the object store."
+              action: "'fastlog topic describe' shows their age. Look for an open transaction, a low quota or a slow store."
+
+  - interval: 1m
+    input_series:
       - series: fastlog_remote_upload_lag_seconds{job="fastlog",instance="a"}
         values: 0x9 60+60x60
     promql_expr_test:

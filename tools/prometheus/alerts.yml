@@ -248,6 +248,15 @@ groups:
           summary: "Tiered storage fails on {{ $labels.instance }}."
           action: "Read the cause with 'fastlog cluster health', and try the store with 'fastlog doctor'."
 
+      - alert: FastLogBackupOverdue
+        expr: fastlog_remote_pending_overdue_seconds > 120
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Records on {{ $labels.instance }} are older than segment.ms, and not in the object store."
+          action: "'fastlog topic describe' shows their age. Look for an open transaction, a low quota or a slow store."
+
       - alert: FastLogUploadsLagging
         expr: fastlog_remote_upload_lag_seconds > 900
         for: 15m

@@ -87,7 +87,9 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         told.LocalOnlySize = replica.MeasureLocalOnlyBytes();
         if (replica.Leading is not null)
         {
-            (told.UploadLagSegments, told.UploadLagBytes, told.UploadLagMs) = tiering.LagOf(replica);
+            var lag = tiering.LagOf(replica);
+            (told.UploadLagSegments, told.UploadLagBytes, told.UploadLagMs) = lag;
+            told.PendingAgeMs = lag.OldestRecordAgeMs;
         }
     }
 

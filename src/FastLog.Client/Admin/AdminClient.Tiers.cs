@@ -25,6 +25,7 @@ public sealed partial class AdminClient
         : new(told.LocalStartOffset, told.RemoteEndOffset, told.RemoteSize, told.RemoteSegments)
         {
             LocalOnlyBytes = told.LocalOnlySize,
+            PendingAgeMs = told.PendingAgeMs < 0 ? null : told.PendingAgeMs,
             UploadLag = told.UploadLagBytes < 0
                 ? null
                 : new(told.UploadLagSegments, told.UploadLagBytes, told.UploadLagMs),

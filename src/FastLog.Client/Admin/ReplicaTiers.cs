@@ -15,6 +15,10 @@ public sealed record ReplicaTiers(
 
     /// <summary>What waits for upload; null unless the replica leads.</summary>
     public UploadBacklog? UploadLag { get; init; }
+
+    /// <summary>How long ago the oldest record that is not in the store was appended; 0 when the store has all. Null
+    /// unless the replica leads and its broker tells.</summary>
+    public long? PendingAgeMs { get; init; }
 }
 
 /// <summary>The closed segments of a partition that are not in the object store yet.</summary>

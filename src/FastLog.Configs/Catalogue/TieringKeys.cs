@@ -22,6 +22,8 @@ internal static class TieringKeys
             "Id of the access key to the bucket. Without one, the AWS SDK looks for credentials.").Used(),
         PasswordKey(S3Config.SecretKey, Medium, ReadOnly,
             "Secret of the access key to the bucket.").Used(),
+        TextKey(S3Config.KmsKeyIdKey, null, Any, Medium, ReadOnly,
+            "Id or ARN of the KMS key that encrypts every object. Without one, the bucket's default holds.").Used(),
         BooleanKey(S3Config.PathStyleKey, null, Low, ReadOnly,
             "Name the bucket in the path, not in the host. By default true when an endpoint is set.").Used(),
         BooleanKey("remote.log.storage.system.enable", "false", Medium, ReadOnly,

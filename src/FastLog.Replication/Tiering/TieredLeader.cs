@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using FastLog.Metadata.Images;
 using FastLog.Replication.Partitions;
 using FastLog.Storage.Logs;
@@ -27,8 +26,7 @@ internal sealed class TieredLeader
     private readonly Chore _upload;
     private readonly Chore _trim;
     private readonly Chore _roll;
-    private volatile ImmutableList<(SegmentRange Range, long SinceMs)> _closed = [];
-    private (long EndOffset, long SinceMs) _idle = (-1, 0);
+    private readonly UploadBacklog _backlog;
     private SegmentManifest? _unrecorded;
 
     public TieredLeader(
@@ -36,6 +34,7 @@ internal sealed class TieredLeader
     {
         (_tiering, _partition, _leaderEpoch, _folder, _end) = (tiering, partition, leaderEpoch, folder, end);
         _sweeper = new FolderSweeper(tiering, Names, leaderEpoch, () => Remote, end);
+        _backlog = new UploadBacklog(tiering.Context.Time);
         _upload = new Chore($"Uploading {partition}", UploadAsync, end);
         _trim = new Chore($"Retention of {partition}", TrimAsync, end);
         _roll = new Chore($"Rolling {partition}", RollAsync, end);
@@ -43,12 +42,7 @@ internal sealed class TieredLeader
 
     public string? Problem => _upload.Problem ?? _trim.Problem ?? _sweeper.Problem ?? _roll.Problem;
 
-    /// <summary>As of the last look; its time runs on whatever hangs.</summary>
-    public UploadLag Lag => _closed is [var oldest, ..] closed
-        ? new UploadLag(closed.Count, closed.Sum(one => (long)one.Range.SizeInBytes), NowMs - oldest.SinceMs)
-        : default;
-
-    private long NowMs => _tiering.Context.NowMs;
+    public UploadLag Lag => _backlog.Lag;
 
     private ObjectNames Names => new(_folder, _partition.Index);
 
@@ -64,22 +58,12 @@ internal sealed class TieredLeader
     public void Look(RemoteLog remote, bool hasSeenStore)
     {
         var waiting = _partition.Log.RangesFrom(remote.EndOffset);
-        NoteClosed(waiting);
+        _backlog.Note(waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, hasSeenStore && Uploadable(waiting).Any());
         _tiering.Trimmers.Offer(_trim, StartAfterRetention(remote, waiting) > remote.StartOffset);
-        _tiering.Trimmers.Offer(_roll, IsIdleAndOld(waiting));
+        _tiering.Trimmers.Offer(
+            _roll, _backlog.IsRollDue(waiting, _partition.Settings, _tiering.Config.TaskIntervalMs));
         _sweeper.Look(remote);
-    }
-
-    private void NoteClosed(List<SegmentRange> waiting)
-    {
-        var (known, nowMs) = (_closed.ToDictionary(one => one.Range.EndOffset, one => one.SinceMs), NowMs);
-        _closed = _partition.Settings.IsRemoteCopyDisabled ? [] :
-        [
-            .. waiting
-                .Where(range => !range.IsActive)
-                .Select(range => (range, known.GetValueOrDefault(range.EndOffset, nowMs))),
-        ];
     }
 
     private IEnumerable<SegmentRange> Uploadable(List<SegmentRange> waiting) => waiting.TakeWhile(range =>
@@ -91,21 +75,6 @@ internal sealed class TieredLeader
         _partition.HighWatermark,
         ExpiredBeforeMs,
         _partition.Settings.IsDeleted ? _partition.Settings.RetentionBytes : -1);
-
-    // Only appends roll a log. Old timestamps alone are no reason: a backfill would leave a segment each second.
-    private bool IsIdleAndOld(List<SegmentRange> waiting)
-    {
-        if (waiting is not [.., { IsActive: true } active])
-        {
-            return false;
-        }
-
-        _idle = _idle.EndOffset == active.EndOffset ? _idle : (active.EndOffset, NowMs);
-        var settings = _partition.Settings;
-        var ageMsMax = Math.Min(settings.SegmentMs, settings.LocalRetentionMs is >= 0 and var ms ? ms : long.MaxValue);
-        return NowMs - _idle.SinceMs >= _tiering.Config.TaskIntervalMs
-            && _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - active.MaxTimestampMs > ageMsMax;
-    }
 
     private Task<bool> RollAsync()
     {
@@ -139,6 +108,12 @@ internal sealed class TieredLeader
         {
             await RecordAsync(stored).ConfigureAwait(false);
             return true;
+        }
+
+        // An upload begins by reading its whole segment. A store that is down is not worth that on every try.
+        if (_upload.BackoffMs > 0)
+        {
+            await _tiering.Store.ListAsync(Names.OfStart(long.MaxValue), null, _end).ConfigureAwait(false);
         }
 
         var ranges = Uploadable(_partition.Log.RangesFrom(remote.EndOffset))
@@ -177,7 +152,7 @@ internal sealed class TieredLeader
         var segment = new RemoteSegment(
             _tiering.Options.NewId(), firstOffset, range.EndOffset, range.SizeInBytes, -1, _leaderEpoch);
         return new SegmentUpload(_partition.Log, range, _tiering.Options.ChunkBytes, _tiering.Context.Background)
-            .RunAsync(_tiering.Store, Names, segment, bytes => _tiering.PaceUploadAsync(bytes, _end), _end);
+            .RunAsync(_tiering.Store, Names, segment, _tiering.Quota, _end);
     }
 
     private async Task RecordAsync(SegmentManifest manifest)

@@ -34,7 +34,6 @@ public sealed class TieredStorage : IAsyncDisposable
     private readonly MetadataPublisher _metadata;
     private readonly IControllerChannel _controller;
     private readonly Func<TieringConfig> _config;
-    private readonly ByteRate _uploadRate;
     private readonly ClusterDescriber _describer;
     private ITimer? _timer;
     private Tuple<string, long>? _readProblem;
@@ -57,7 +56,7 @@ public sealed class TieredStorage : IAsyncDisposable
         (Logger, Options) = (logger, options ?? new TieringOptions());
         Store = new WatchedStore(store, Options.StallMsMax, context.Time);
         Reader = new RemoteReader(Store, config, context.Background, context.Time, OnReadFailed);
-        _uploadRate = new ByteRate(() => Config.CopyBytesPerSecondMax, context.Time);
+        Quota = new UploadQuota(() => Config.CopyBytesPerSecondMax, context.Time, context.Background);
         Copiers = NewPool(() => Config.CopiersCount);
         Sweepers = NewPool(() => Config.ExpirersCount);
         Trimmers = NewPool(() => Config.ExpirersCount);
@@ -85,6 +84,8 @@ public sealed class TieredStorage : IAsyncDisposable
     internal ReplicationContext Context { get; }
 
     internal TieringOptions Options { get; }
+
+    internal UploadQuota Quota { get; }
 
     internal ILogger Logger { get; }
 
@@ -175,11 +176,6 @@ public sealed class TieredStorage : IAsyncDisposable
             () => partition.Replica.Remote is not { } remote || remote.Folder != folder || remote.StartOffset >= offset
                 || partition.Failure != ErrorCode.None,
             cancellation);
-
-    /// <summary>Waits for as long as the quota of uploads asks.</summary>
-    internal Task PaceUploadAsync(int bytes, CancellationToken cancellation) => _uploadRate.Add(bytes) is > 0 and var ms
-        ? Task.Delay(TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(ms), int.MaxValue)), Context.Time, cancellation)
-        : Task.CompletedTask;
 
     /// <summary>Waits for the disk on another thread than the one that brought an answer.</summary>
     internal Task OffSocketAsync(Action work) => Context.Background.Run(() =>
@@ -281,12 +277,12 @@ public sealed class TieredStorage : IAsyncDisposable
         OnFailed(title, failure);
 
         // Its readers only stall, and the warning of this minute may be about something else.
-        if (failure is InvalidDataException or FileNotFoundException
+        if (failure is InvalidDataException or FileNotFoundException or UnreadableObjectException
             && _lostObjects.Count < LostObjectsToldMax
             && _lostObjects.TryAdd(name, true))
         {
             Logger.LogWarning(
-                "The object {Name} is missing, or was downloaded damaged: {Problem}", name, failure.Message);
+                "The object {Name} is missing or unreadable, or was downloaded damaged: {Problem}", name, failure.Message);
         }
     }
 

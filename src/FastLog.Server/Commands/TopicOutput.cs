@@ -91,7 +91,7 @@ internal static class TopicOutput
     {
         var table = new TextTable()
             .Number("PARTITION").Number("LOCAL START").Number("LOCAL").Number("REMOTE END").Number("REMOTE")
-            .Text("UPLOAD LAG");
+            .Text("UPLOAD LAG").Text("OLDEST PENDING");
         foreach (var partition in topic.Partitions)
         {
             var tiers = partition.Tiers;
@@ -101,7 +101,8 @@ internal static class TopicOutput
                 ByteSize.Show(tiers?.LocalBytes ?? -1),
                 tiers?.RemoteEndOffset,
                 ByteSize.Show(tiers?.RemoteBytes ?? -1),
-                TiersDocument.ShowLag(tiers?.UploadLagBytes, tiers?.UploadLagMs));
+                TiersDocument.ShowLag(tiers?.UploadLagBytes, tiers?.UploadLagMs),
+                tiers?.ShowPendingAge());
         }
 
         writer.WriteLine();

@@ -23,6 +23,8 @@ public sealed partial class PartitionLog
         MakeReady(active);
         if (rule.IsDue(active, Partition, config))
             RollAt(firstOffset, config);
+        if (_segments[^1].SizeInBytes == 0)
+            _segments[^1].FirstAppendMs = rule.NowMs;
         return _segments[^1];
     }
 

@@ -36,7 +36,10 @@ public sealed partial class PartitionLog
                 var (segment, isActive) = (_segments[i], i + 1 == _segments.Length);
                 var end = isActive ? LogEndOffset : _segments[i + 1].BaseOffset;
                 var sizeInBytes = segment.SizeInBytes - PositionOf(segment, first);
-                ranges.Add(new SegmentRange(first, end, sizeInBytes, AgeFromMs(segment, expiredBeforeMs), isActive));
+                ranges.Add(new SegmentRange(first, end, sizeInBytes, AgeFromMs(segment, expiredBeforeMs), isActive)
+                {
+                    FirstAppendMs = FirstAppendMsOf(segment),
+                });
                 first = end;
             }
         });
@@ -117,6 +120,16 @@ public sealed partial class PartitionLog
 
         _home.UseReserve(() => AtomicFile.WriteBytes(
             _home.Files, _store.PathOf(offset, SegmentNames.Snapshot), ProducerSnapshot.Encode(producers)));
+    }
+
+    // For a segment of an earlier run, its first timestamp stands in, unless the file is older. A time that lies ahead
+    // is from before the clock was set back.
+    private long FirstAppendMsOf(LogSegment segment)
+    {
+        segment.FirstAppendMs = Math.Min(NowMs, segment.FirstAppendMs ?? Math.Min(
+            FirstTimestampOf(segment) is >= 0 and var timestampMs ? timestampMs : long.MaxValue,
+            _home.Files.FileModifiedMs(segment.Log.File.Path)));
+        return segment.FirstAppendMs.Value;
     }
 
     // Asked every second for the same offset, and an idle log's files are to stay closed.

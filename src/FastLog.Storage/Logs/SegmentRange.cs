@@ -7,4 +7,8 @@ namespace FastLog.Storage.Logs;
 /// <param name="MaxTimestampMs">The time from which retention counts the segment's age.</param>
 /// <param name="IsActive">Whether it still takes appends.</param>
 public readonly record struct SegmentRange(
-    long FirstOffset, long EndOffset, int SizeInBytes, long MaxTimestampMs, bool IsActive);
+    long FirstOffset, long EndOffset, int SizeInBytes, long MaxTimestampMs, bool IsActive)
+{
+    /// <summary>When the segment got its first batch, by this broker's clock.</summary>
+    public long FirstAppendMs { get; init; }
+}

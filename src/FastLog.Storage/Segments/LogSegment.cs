@@ -50,6 +50,9 @@ internal sealed class LogSegment
     /// <summary>When the segment was made or opened: the age of one whose records carry no timestamps.</summary>
     public long CreatedMs { get; }
 
+    /// <summary>When the first batch was appended; null while that is not known.</summary>
+    public long? FirstAppendMs { get; set; }
+
     /// <summary>Largest timestamp of the records, -1 for none.</summary>
     public long MaxTimestampMs { get; set; } = RecordBatchHeader.NoTimestamp;
 

@@ -2,11 +2,13 @@ using FastLog.Metadata.Images;
 using FastLog.Records;
 using FastLog.Storage;
 using FastLog.Storage.Logs;
+using FastLog.Storage.Segments;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Tiering.Objects;
 
-/// <summary>One attempt to copy a closed range of a log to the store. It indexes the batches as they pass.</summary>
+/// <summary>One attempt to copy a closed range of a log to the store. It reads the range twice, because the store
+/// wants the checksum before the bytes.</summary>
 /// <param name="log">The log, which checks what it gives.</param>
 /// <param name="range">The range, below the last stable offset.</param>
 /// <param name="chunkBytes">How large a <see cref="Chunk"/> may get.</param>
@@ -18,13 +20,15 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
     private readonly List<Chunk> _chunks = [];
     private long _nextOffset = range.FirstOffset;
     private int _position;
+    private uint _crc;
+    private int _sentBytes;
     private long _maxTimestampMs = RecordBatchHeader.NoTimestamp;
 
     /// <summary>Stores the batches and their indexes.</summary>
     /// <param name="store">The store.</param>
     /// <param name="names">The partition's names.</param>
     /// <param name="segment">What the range is to be called.</param>
-    /// <param name="paceAsync">Told of bytes before they are sent.</param>
+    /// <param name="quota">Says when it may begin.</param>
     /// <param name="cancellation">Gives up.</param>
     /// <returns>The manifest, which is still to be stored.</returns>
     /// <exception cref="IOException">The store failed, or the log is damaged or has changed.</exception>
@@ -32,7 +36,7 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
         IObjectStore store,
         ObjectNames names,
         RemoteSegment segment,
-        Func<int, Task> paceAsync,
+        UploadQuota quota,
         CancellationToken cancellation)
     {
         var all = log.EpochEntries();
@@ -43,9 +47,16 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
         ];
         var (aborted, snapshot) =
             (log.AbortedRanges(range.FirstOffset, range.EndOffset), log.ProducerSnapshotAt(range.EndOffset));
-        using var copy = log.OpenCopy(range);
-        await store.PutAsync(names.Of(segment, ObjectNames.Log), range.SizeInBytes, NextPartAsync, cancellation)
-            .ConfigureAwait(false);
+        await quota.TakeAsync(range.SizeInBytes, cancellation).ConfigureAwait(false);
+        try
+        {
+            await IndexAsync(cancellation).ConfigureAwait(false);
+            await SendAsync(store, names.Of(segment, ObjectNames.Log), cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            quota.Refund(range.SizeInBytes - _sentBytes);
+        }
 
         // Retention takes the start away before it takes the aborted transactions behind it.
         if (_position != range.SizeInBytes || log.LogStartOffset > range.FirstOffset)
@@ -57,18 +68,40 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
         await store.PutAsync(names.Of(segment, ObjectNames.Indexes), indexes, cancellation).ConfigureAwait(false);
         var timestampMs = _maxTimestampMs < 0 ? range.MaxTimestampMs : _maxTimestampMs;
         return new(SegmentManifest.CurrentVersion, segment with { MaxTimestampMs = timestampMs }, epochs);
+    }
+
+    private async Task IndexAsync(CancellationToken cancellation)
+    {
+        using var copy = log.OpenCopy(range);
+        while (_position < range.SizeInBytes)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            Index((await ReadAsync(copy).ConfigureAwait(false)).Span);
+        }
+    }
+
+    private async Task SendAsync(IObjectStore store, string name, CancellationToken cancellation)
+    {
+        using var copy = log.OpenCopy(range);
+        await store.PutAsync(name, range.SizeInBytes, _crc, NextPartAsync, cancellation).ConfigureAwait(false);
 
         async Task<ReadOnlyMemory<byte>> NextPartAsync()
         {
-            ReadOnlyMemory<byte> part = default;
-            await background.Run(() =>
-            {
-                part = copy.Next(Math.Min(PartBytesMax, chunkBytes));
-                Index(part.Span);
-                return paceAsync(part.Length);
-            }).ConfigureAwait(false);
+            var part = await ReadAsync(copy).ConfigureAwait(false);
+            _sentBytes += part.Length;
             return part;
         }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ReadAsync(SegmentCopy copy)
+    {
+        ReadOnlyMemory<byte> part = default;
+        await background.Run(() =>
+        {
+            part = copy.Next(Math.Min(PartBytesMax, chunkBytes));
+            return Task.CompletedTask;
+        }).ConfigureAwait(false);
+        return part;
     }
 
     private void Index(ReadOnlySpan<byte> part)
@@ -87,6 +120,7 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
         }
 
         (_position, _maxTimestampMs) = (_position + part.Length, Math.Max(_maxTimestampMs, timestampMs));
+        _crc = Crc32C.Append(_crc, part);
         _chunks[^1] = new Chunk(
             chunk.Position, chunk.SizeInBytes + part.Length, _nextOffset, timestampMs, Crc32C.Append(chunk.Crc, part));
     }

@@ -21,7 +21,7 @@ internal readonly record struct Piece(ObjectNames Names, RemoteSegment Segment, 
 /// <summary>What the cache has of a piece: its indexes, its chunk with a reference, or nothing yet.</summary>
 /// <param name="Indexes">The indexes.</param>
 /// <param name="Chunk">The chunk.</param>
-/// <param name="IsDamaged">The last try found the object damaged or gone.</param>
+/// <param name="IsDamaged">The last try found the object damaged, unreadable or gone.</param>
 internal readonly record struct Downloaded(SegmentIndexes? Indexes, DownloadedChunk? Chunk, bool IsDamaged);
 
 /// <summary>An entry of the <see cref="DownloadCache"/>, whose lock guards it.</summary>

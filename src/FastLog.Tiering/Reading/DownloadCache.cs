@@ -207,10 +207,11 @@ internal sealed class DownloadCache(
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            result = new Downloaded(null, null, failure is InvalidDataException or FileNotFoundException);
+            result = new Downloaded(
+                null, null, failure is InvalidDataException or FileNotFoundException or UnreadableObjectException);
 
             // Its readers may ask for ever, and must not keep the others out.
-            sizeInBytes = result.IsDamaged ? EntryBytesMin : sizeInBytes;
+            sizeInBytes = EntryBytesMin;
             if (!_stopping.IsCancellationRequested)
             {
                 onFailed(download.Piece.Name, failure);

@@ -25,9 +25,13 @@ public sealed class DirectoryStore(string root, IFileSystem files, Func<bool>? h
 
     /// <inheritdoc/>
     public async Task PutAsync(
-        string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken cancellation)
+        string name,
+        long sizeInBytes,
+        uint crc,
+        Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
+        CancellationToken cancellation)
     {
-        var parts = new ObjectParts(sizeInBytes, nextPartAsync);
+        var parts = new ObjectParts(sizeInBytes, crc, nextPartAsync);
         await using (parts.ConfigureAwait(false))
         {
             await RunAsync(() => Put(name, parts, cancellation), cancellation).ConfigureAwait(false);
@@ -84,7 +88,7 @@ public sealed class DirectoryStore(string root, IFileSystem files, Func<bool>? h
     {
         if (file.Read(position, bytes) < bytes.Length)
         {
-            throw new IOException($"{file.Path} is shorter than {position + bytes.Length} bytes.");
+            throw new UnreadableObjectException($"{file.Path} is shorter than {position + bytes.Length} bytes.");
         }
     }
 
@@ -100,6 +104,15 @@ public sealed class DirectoryStore(string root, IFileSystem files, Func<bool>? h
         }
 
         file.FlushData();
+
+        // Read from the share or the device, not from the page cache.
+        file.Uncache(0, parts.SizeInBytes);
+        var isSame = parts.MatchAsync((position, bytes) => new(file.Read(position, bytes.Span)));
+        if (!isSame.GetAwaiter().GetResult())
+        {
+            throw new IOException($"Writing {file.Path} failed: {ObjectParts.Changed}.");
+        }
+
         file.Uncache(0, parts.SizeInBytes);
     }
 
@@ -234,6 +247,10 @@ public sealed class DirectoryStore(string root, IFileSystem files, Func<bool>? h
             {
                 CheckRoot();
                 throw new FileNotFoundException($"{PathOf(name)} does not exist.", name);
+            }
+            catch (DiskException e) when (e.IsRefused)
+            {
+                throw new UnreadableObjectException(e.Message);
             }
         },
         cancellation);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using FastLog.Records;
 
 namespace FastLog.Tiering.Stores;
@@ -6,14 +7,21 @@ namespace FastLog.Tiering.Stores;
 /// The bytes of one upload. What sends them may outlive a put that has failed, so the put disposes this: from then on
 /// its caller is not asked for another part.
 /// </summary>
-internal sealed class ObjectParts(long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync) : IAsyncDisposable
+internal sealed class ObjectParts(long sizeInBytes, uint crc, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync)
+    : IAsyncDisposable
 {
+    public const string Changed = "the bytes changed on their way to the store";
+
+    private const int ReadBackBytes = 1024 * 1024;
+
     private readonly Lock _lock = new();
     private Task _taking = Task.CompletedTask;
     private long _takenBytes;
     private bool _isDisposed;
 
     public long SizeInBytes => sizeInBytes;
+
+    public uint Crc => crc;
 
     public bool HasMore => _takenBytes < sizeInBytes;
 
@@ -26,6 +34,20 @@ internal sealed class ObjectParts(long sizeInBytes, Func<Task<ReadOnlyMemory<byt
             _taking = taking;
             return taking;
         }
+    }
+
+    /// <summary>Whether a store that checks no checksum has got these bytes.</summary>
+    /// <param name="readAsync">Reads what it has, position after position; 0 at the end.</param>
+    public async Task<bool> MatchAsync(Func<long, Memory<byte>, ValueTask<int>> readAsync)
+    {
+        using var buffer = MemoryPool<byte>.Shared.Rent((int)Math.Min(sizeInBytes + 1, ReadBackBytes));
+        var (position, found) = (0L, 0u);
+        while (await readAsync(position, buffer.Memory).ConfigureAwait(false) is > 0 and var count)
+        {
+            (position, found) = (position + count, Crc32C.Append(found, buffer.Memory.Span[..count]));
+        }
+
+        return (position, found) == (sizeInBytes, crc);
     }
 
     /// <summary>Waits for a part that is being read, and throws what the caller's function has thrown.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using FastLog.Records;
 
 namespace FastLog.Tiering.Stores;
 
@@ -8,7 +9,7 @@ public static class ObjectStoreExtensions
     /// <summary>Stores a small object.</summary>
     public static Task PutAsync(
         this IObjectStore store, string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellation) =>
-        store.PutAsync(name, bytes.Length, () => Task.FromResult(bytes), cancellation);
+        store.PutAsync(name, bytes.Length, Crc32C.Compute(bytes.Span), () => Task.FromResult(bytes), cancellation);
 
     /// <summary>All names that begin with a prefix, in order, page by page.</summary>
     public static async IAsyncEnumerable<IReadOnlyList<string>> ListPagesAsync(

@@ -51,7 +51,7 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
     public async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, string key, CancellationToken cancellation)
     {
-        var url = await Sdk.GetPreSignedURLAsync(new GetPreSignedUrlRequest
+        var signed = new GetPreSignedUrlRequest
         {
             BucketName = bucket,
             Key = key,
@@ -60,7 +60,18 @@ internal sealed class S3Connection(string bucket, S3Config config) : IDisposable
                 ? Amazon.S3.Protocol.HTTP
                 : Amazon.S3.Protocol.HTTPS,
             Expires = DateTime.UtcNow + SignatureLifetime,
-        }).WaitAsync(cancellation).ConfigureAwait(false);
+        };
+
+        // S3 refuses a header of its own that the signature does not cover.
+        foreach (var (name, value) in request.Headers.NonValidated)
+        {
+            if (name.StartsWith("x-amz-", StringComparison.Ordinal))
+            {
+                signed.Headers[name] = value.ToString();
+            }
+        }
+
+        var url = await Sdk.GetPreSignedURLAsync(signed).WaitAsync(cancellation).ConfigureAwait(false);
         request.RequestUri = new Uri(url);
         var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation)
             .ConfigureAwait(false);

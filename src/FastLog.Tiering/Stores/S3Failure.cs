@@ -17,6 +17,7 @@ internal static partial class S3Failure
 {
     public const string NoSuchKey = "NoSuchKey";
     public const string NotS3 = $"the answer is not one of S3. Check {S3Config.EndpointKey}";
+    public const string NotEncrypted = $"the server ignores {S3Config.KmsKeyIdKey}, and has not encrypted the object";
 
     private const int BodyBytesMax = 4096;
 
@@ -34,10 +35,27 @@ internal static partial class S3Failure
         };
     }
 
-    public static IOException Of(string request, Exception failure) =>
-        failure is AmazonServiceException { ErrorCode: NoSuchKey }
-            ? new FileNotFoundException($"{request} failed: there is no such object.")
-            : new IOException($"{request} failed: {ReasonOf(failure).ReplaceLineEndings(" ").TrimEnd('.', ' ')}.");
+    public static IOException Of(string request, Exception failure, bool isRead)
+    {
+        var message = $"{request} failed: {ReasonOf(failure).ReplaceLineEndings(" ").TrimEnd('.', ' ')}.";
+        return failure switch
+        {
+            AmazonServiceException { ErrorCode: NoSuchKey } =>
+                new FileNotFoundException($"{request} failed: there is no such object."),
+            UnreadableObjectException or AmazonServiceException
+            {
+                ErrorCode: "InvalidObjectState" or "InvalidRange" or "KMS.DisabledException" or "KMS.NotFoundException",
+            } when isRead => new UnreadableObjectException(message),
+            _ => new IOException(message),
+        };
+    }
+
+    /// <summary>Whether a server that does not know a header may answer so.</summary>
+    public static bool MayBeAboutHeader(AmazonServiceException refusal) =>
+        (int)refusal.StatusCode is 400 or 501 && !IsWrongChecksum(refusal) && refusal.ErrorCode != "RequestTimeout";
+
+    private static bool IsWrongChecksum(AmazonServiceException refusal) =>
+        refusal.ErrorCode is "BadDigest" or "XAmzContentChecksumMismatch";
 
     private static string ReasonOf(Exception failure) => failure switch
     {
@@ -65,9 +83,12 @@ internal static partial class S3Failure
         "PermanentRedirect" or "AuthorizationHeaderMalformed" or "AuthorizationQueryParametersError" =>
             $". Check {S3Config.RegionKey}",
         "InvalidRange" => ". The object is shorter than expected",
+        "InvalidObjectState" => ". The object is archived. Restore it, and remove the lifecycle rule",
+        { } code when code.StartsWith("KMS", StringComparison.OrdinalIgnoreCase) => $". Check {S3Config.KmsKeyIdKey}",
+        _ when IsWrongChecksum(refusal) => $": {ObjectParts.Changed}",
         _ => "",
     };
 
-    [GeneratedRegex("<Code>([A-Za-z0-9.]{1,64})</Code>")]
+    [GeneratedRegex("<Code>([A-Za-z0-9.:]{1,64})</Code>")]
     private static partial Regex Code();
 }

@@ -11,20 +11,23 @@ namespace FastLog.Tiering.Stores;
 /// over plain HTTP hashes them too.</remarks>
 internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObjectStore
 {
+    private const string Reading = "Reading";
     private const int DeletesPerRequestMax = 1000;
     private const int SingleDeletesAtOnce = 8;
 
-    // A larger body waits for the server's consent. Otherwise a refusal shows only as a connection that breaks.
-    private const int UnaskedBodyBytesMax = 64 * 1024;
-
     private readonly S3Connection _connection = new(bucket.Name, config);
+    private readonly S3Uploads _uploads = new(config.KmsKeyId);
     private volatile bool _deletesSingly;
 
     /// <inheritdoc/>
     public async Task PutAsync(
-        string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken cancellation)
+        string name,
+        long sizeInBytes,
+        uint crc,
+        Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
+        CancellationToken cancellation)
     {
-        var parts = new ObjectParts(sizeInBytes, nextPartAsync);
+        var parts = new ObjectParts(sizeInBytes, crc, nextPartAsync);
         await using (parts.ConfigureAwait(false))
         {
             await RunAsync("Writing", name, () => PutAsync(name, parts, cancellation), cancellation)
@@ -36,7 +39,7 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
     public async Task<byte[]> GetAsync(string name, CancellationToken cancellation)
     {
         byte[] bytes = [];
-        await RunAsync("Reading", name, GetWholeAsync, cancellation).ConfigureAwait(false);
+        await RunAsync(Reading, name, GetWholeAsync, cancellation).ConfigureAwait(false);
         return bytes;
 
         async Task GetWholeAsync()
@@ -52,7 +55,7 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
     public Task ReadAsync(string name, long position, Memory<byte> destination, CancellationToken cancellation) =>
         destination.IsEmpty
             ? Task.CompletedTask
-            : RunAsync("Reading", name, () => GetRangeAsync(name, position, destination, cancellation), cancellation);
+            : RunAsync(Reading, name, () => GetRangeAsync(name, position, destination, cancellation), cancellation);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation)
@@ -86,19 +89,18 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         catch (Exception e)
         {
             cancellation.ThrowIfCancellationRequested();
-            throw S3Failure.Of($"{doing} s3://{bucket.Name}/{bucket.Prefix}{name}", e);
+            throw S3Failure.Of($"{doing} s3://{bucket.Name}/{bucket.Prefix}{name}", e, isRead: doing == Reading);
         }
     }
 
     private async Task PutAsync(string name, ObjectParts parts, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage { Method = HttpMethod.Put, Content = new PartsContent(parts) };
-        request.Headers.ExpectContinue = parts.SizeInBytes > UnaskedBodyBytesMax;
-        using var response =
-            await _connection.SendAsync(request, bucket.Prefix + name, cancellation).ConfigureAwait(false);
-        if (!response.Headers.NonValidated.Contains("ETag"))
+        var fault = await _uploads.PutAsync(_connection, bucket.Prefix + name, parts, cancellation)
+            .ConfigureAwait(false);
+        if (fault is not null)
         {
-            throw new IOException(S3Failure.NotS3);
+            await DeleteSomeAsync([name], cancellation).ConfigureAwait(false);
+            throw new IOException(fault);
         }
     }
 
@@ -116,9 +118,9 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
             : (0, headers.ContentLength - 1);
         if (from != position || to != last)
         {
-            throw new IOException(from == position && to < last
-                ? $"it is shorter than {last + 1} bytes"
-                : "the server ignores the Range header");
+            throw from == position && to < last
+                ? new UnreadableObjectException($"it is shorter than {last + 1} bytes")
+                : new IOException("the server ignores the Range header");
         }
 
         var body = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
@@ -200,28 +202,6 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         catch (AmazonS3Exception e) when (e.ErrorCode == S3Failure.NoSuchKey)
         {
             // Amazon's store says nothing of this; Google's does.
-        }
-    }
-
-    private sealed class PartsContent(ObjectParts parts) : HttpContent
-    {
-        protected override bool TryComputeLength(out long length)
-        {
-            length = parts.SizeInBytes;
-            return true;
-        }
-
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-            SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-        protected override async Task SerializeToStreamAsync(
-            Stream stream, TransportContext? context, CancellationToken cancellationToken)
-        {
-            while (parts.HasMore)
-            {
-                var part = await parts.NextAsync().ConfigureAwait(false);
-                await stream.WriteAsync(part, cancellationToken).ConfigureAwait(false);
-            }
         }
     }
 }

@@ -44,15 +44,20 @@ public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvide
 
     /// <inheritdoc/>
     public async Task PutAsync(
-        string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken cancellation)
+        string name,
+        long sizeInBytes,
+        uint crc,
+        Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
+        CancellationToken cancellation)
     {
         var leftBytes = sizeInBytes;
         await WatchAsync(
-            StoreRequest.Put, end => store.PutAsync(name, sizeInBytes, () => NextAsync(end), end.Token), cancellation)
-            .ConfigureAwait(false);
+            StoreRequest.Put,
+            end => store.PutAsync(name, sizeInBytes, crc, () => NextAsync(end), end.Token),
+            cancellation).ConfigureAwait(false);
         Interlocked.Add(ref _uploadedBytes, sizeInBytes);
 
-        // The time that the quota or this broker's disk takes is not the store's.
+        // The time that this broker's disk takes is not the store's.
         async Task<ReadOnlyMemory<byte>> NextAsync(CancellationTokenSource end)
         {
             end.CancelAfter(Timeout.InfiniteTimeSpan);

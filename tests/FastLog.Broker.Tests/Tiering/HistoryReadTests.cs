@@ -151,6 +151,26 @@ public sealed class HistoryReadTests : TieredTests
         });
     }
 
+    [Theory]
+    [InlineData(ErrorCode.KafkaStorageError)]
+    [InlineData(ErrorCode.None)]
+    public async Task A_reader_of_an_archived_or_failing_object_does_not_keep_others_out(ErrorCode expected)
+    {
+        Config = Config with { CacheBytes = 1 };
+        await WriteLargeAsync(partitionsCount: 2, recordsCount: 3);
+        var cold = new ObjectNames(Remote.Folder, 0).Of(Remote.Segments[0], ObjectNames.Log);
+        var failure = expected == ErrorCode.None ? new IOException("500") : new UnreadableObjectException("archived");
+        Store.Fault = (_, name, _) => name == cold ? throw failure : Task.CompletedTask;
+        await Wait.UntilAsync(() =>
+            Client.FetchOne("t", 0).ErrorCode == expected && Store.Asked(StoreRequest.Get).Contains(cold));
+
+        await Wait.UntilAsync(() =>
+        {
+            Assert.Equal(expected, Client.FetchOne("t", 0).ErrorCode);
+            return Client.FetchOne("t", 0, partition: 1).Records.Bytes.Length > 0;
+        });
+    }
+
     // KAFKA-15388
     [Fact]
     public async Task A_read_in_a_gap_that_compaction_left_goes_on_with_the_next_record()

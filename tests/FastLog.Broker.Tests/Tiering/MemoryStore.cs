@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
+using FastLog.Records;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
@@ -40,7 +41,11 @@ internal sealed class MemoryStore : IObjectStore
     }
 
     public async Task PutAsync(
-        string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken cancellation)
+        string name,
+        long sizeInBytes,
+        uint crc,
+        Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
+        CancellationToken cancellation)
     {
         using var bytes = new MemoryStream();
         while (bytes.Length < sizeInBytes)
@@ -49,7 +54,7 @@ internal sealed class MemoryStore : IObjectStore
         }
 
         await BeginAsync(StoreRequest.Put, name, cancellation);
-        Objects[name] = bytes.ToArray();
+        Objects[name] = Crc32C.Compute(bytes.ToArray()) == crc ? bytes.ToArray() : throw new IOException("BadDigest");
     }
 
     public async Task<byte[]> GetAsync(string name, CancellationToken cancellation)

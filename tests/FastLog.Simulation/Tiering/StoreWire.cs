@@ -12,7 +12,11 @@ internal sealed class StoreWire(
     private readonly int _threadId = Environment.CurrentManagedThreadId;
 
     public async Task PutAsync(
-        string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken cancellation)
+        string name,
+        long sizeInBytes,
+        uint crc,
+        Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
+        CancellationToken cancellation)
     {
         var bytes = new byte[sizeInBytes];
         for (var position = 0; position < bytes.Length;)

@@ -11,6 +11,7 @@ public sealed class MinioServer : IAsyncDisposable
     public const string Bucket = "history";
     public const string KeyId = "made-up-key-id";
     public const string Secret = "made-up-secret-of-the-tests";
+    public const string KmsKeyId = "made-up-kms-key";
 
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
@@ -41,6 +42,7 @@ public sealed class MinioServer : IAsyncDisposable
                 ["HOME"] = _data.Path,
                 ["MINIO_ROOT_USER"] = KeyId,
                 ["MINIO_ROOT_PASSWORD"] = Secret,
+                ["MINIO_KMS_SECRET_KEY"] = $"{KmsKeyId}:{Convert.ToBase64String(new byte[32])}",
                 ["MINIO_UPDATE"] = "off",
                 ["MINIO_BROWSER"] = "off",
                 ["MINIO_CALLHOME_ENABLE"] = "off",

@@ -20,5 +20,8 @@ public record StoreFault(string Name)
         new Answer(status, $"<Error><Code>{code}</Code><Message>{message}</Message></Error>");
 
     /// <summary>The proxy answers in the server's place.</summary>
-    public sealed record Answer(int Status, string Body) : StoreFault(nameof(Answer));
+    public sealed record Answer(int Status, string Body) : StoreFault(nameof(Answer))
+    {
+        public string[] Headers { get; init; } = [];
+    }
 }

@@ -101,10 +101,11 @@ public sealed class StoreProxy : IAsyncDisposable
                 await Task.Delay(20, cancellation);
             }
         }
-        else if (fault is StoreFault.Answer(var status, var body))
+        else if (fault is StoreFault.Answer(var status, var body) answer)
         {
             await client.WriteAsync(
-                Message([$"HTTP/1.1 {status} Fault", $"Content-Length: {body.Length}"], body), cancellation);
+                Message([$"HTTP/1.1 {status} Fault", $"Content-Length: {body.Length}", .. answer.Headers], body),
+                cancellation);
 
             // Closing with bytes unread would reset the connection, and the answer could be lost.
             await client.CopyToAsync(Stream.Null, cancellation);

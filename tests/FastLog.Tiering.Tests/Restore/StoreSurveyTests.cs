@@ -149,6 +149,7 @@ public sealed class StoreSurveyTests : IDisposable
         public Task PutAsync(
             string name,
             long sizeInBytes,
+            uint crc,
             Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
             CancellationToken cancellation) => throw new NotSupportedException();
 

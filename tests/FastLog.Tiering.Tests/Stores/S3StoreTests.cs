@@ -159,6 +159,63 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.Single(_proxy.Requests, line => line.StartsWith("POST"));
     }
 
+    [MinioFact]
+    public async Task An_upload_that_the_server_checks_is_one_request()
+    {
+        await _store.PutAsync("t/0/b", BytesOf(100_000), None);
+
+        Assert.Contains("x-amz-checksum-crc32c", Assert.Single(_proxy.Requests));
+    }
+
+    [MinioFact]
+    public async Task An_upload_is_read_back_from_a_server_that_refuses_checksums()
+    {
+        using var store = Open(_settings);
+        _proxy.Fault = line => line.Contains("crc32c") ? StoreFault.Error(501, "NotImplemented") : StoreFault.None;
+
+        await store.PutAsync("t/0/b", BytesOf(100_000), None);
+        await store.PutAsync("t/0/c", BytesOf(0), None);
+
+        Assert.Equal(["PUT", "PUT", "GET", "PUT", "GET"], _proxy.Requests.Select(line => line[..3]));
+        await AssertChangeIsRefusedAsync(store);
+    }
+
+    [MinioFact]
+    public async Task A_server_that_ignores_the_checksum_or_the_encryption_is_not_believed()
+    {
+        using var encrypted = Open([.. _settings, $"{S3Config.KmsKeyIdKey}={MinioServer.KmsKeyId}"]);
+        _proxy.Fault = line =>
+            line.StartsWith("PUT") ? new StoreFault.Answer(200, "") { Headers = ["ETag: \"1\""] } : StoreFault.None;
+
+        await AssertFailsAsync(() => _store.PutAsync(Name, new byte[1000], None), "the bytes changed");
+        await AssertFailsAsync(() => encrypted.PutAsync(Name, BytesOf(10), None), "has not encrypted");
+    }
+
+    [MinioFact]
+    public async Task Objects_are_encrypted_with_the_named_key_and_with_no_other()
+    {
+        using var store = Open([.. _settings, $"{S3Config.KmsKeyIdKey}={MinioServer.KmsKeyId}"]);
+        using var wrong = Open([.. _settings, $"{S3Config.KmsKeyIdKey}=another"]);
+        var range = new byte[10];
+
+        await store.PutAsync("t/0/b", BytesOf(100_000), None);
+        await store.ReadAsync("t/0/b", 70_000, range, None);
+
+        Assert.Equal(BytesOf(100_000)[70_000..70_010], range);
+        await AssertFailsAsync(() => wrong.PutAsync("t/0/c", BytesOf(10), None), S3Config.KmsKeyIdKey);
+        Assert.Throws<ConfigException>(() => Open($"{TieringConfig.UrlKey}=file:///a", $"{S3Config.KmsKeyIdKey}=k"));
+    }
+
+    [MinioFact]
+    public async Task An_archived_object_is_told_from_a_store_that_is_down()
+    {
+        _proxy.Fault = _ => StoreFault.Error(403, "InvalidObjectState");
+
+        var failure = await Assert.ThrowsAsync<UnreadableObjectException>(() => _store.GetAsync(Name, None));
+
+        Assert.Contains("is archived", failure.Message);
+    }
+
     private static Func<Task>[] RequestsOf(IObjectStore store, CancellationToken cancellation) =>
     [
         () => store.PutAsync("t/0/small", BytesOf(10), cancellation),

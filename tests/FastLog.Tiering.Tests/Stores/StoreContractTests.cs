@@ -1,5 +1,6 @@
 using System.Reflection;
 using FastLog.Metadata.Images;
+using FastLog.Records;
 using FastLog.Testing.Stores;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Stores;
@@ -24,7 +25,7 @@ public sealed class StoreContractTests(SharedMinio minio) : IDisposable
 
         // Every part lies in the same memory.
         var (buffer, parts) = (new byte[700_001], new Queue<byte[]>(bytes.Chunk(700_001)));
-        await store.PutAsync("t/0/a.log", bytes.Length, NextAsync, None);
+        await store.PutAsync("t/0/a.log", bytes.Length, Crc32C.Compute(bytes), NextAsync, None);
 
         Assert.Equal(bytes, await store.GetAsync("t/0/a.log", None));
         foreach (var (position, count) in new[] { (0, 1), (0, bytes.Length), (12_345, 2_000_000), (2_999_999, 1) })
@@ -41,6 +42,14 @@ public sealed class StoreContractTests(SharedMinio minio) : IDisposable
             part.CopyTo(buffer, 0);
             return buffer.AsMemory(0, part.Length);
         }
+    }
+
+    [Theory, InlineData("file"), S3Data]
+    public async Task Bytes_that_change_on_their_way_are_refused_and_leave_no_object(string kind)
+    {
+        using var store = await OpenAsync(kind);
+
+        await AssertChangeIsRefusedAsync(store);
     }
 
     [Theory, InlineData("file"), S3Data]
@@ -65,8 +74,8 @@ public sealed class StoreContractTests(SharedMinio minio) : IDisposable
         await Assert.ThrowsAsync<FileNotFoundException>(() => store.ReadAsync("u/0/a", 0, new byte[1], None));
         foreach (var position in new[] { 91, 100, 5000 })
         {
-            var failure =
-                await Assert.ThrowsAsync<IOException>(() => store.ReadAsync("t/0/a", position, new byte[10], None));
+            var failure = await Assert.ThrowsAsync<UnreadableObjectException>(
+                () => store.ReadAsync("t/0/a", position, new byte[10], None));
             Assert.Contains("is shorter than", failure.Message);
         }
     }
@@ -80,6 +89,7 @@ public sealed class StoreContractTests(SharedMinio minio) : IDisposable
         var failure = await Assert.ThrowsAsync<InvalidDataException>(() => store.PutAsync(
             "t/0/a",
             200_000,
+            crc: 0,
             () => calls++ == 0 ? Task.FromResult<ReadOnlyMemory<byte>>(new byte[100_000]) : throw damage,
             None));
 
@@ -95,7 +105,7 @@ public sealed class StoreContractTests(SharedMinio minio) : IDisposable
         var calls = 0;
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => store.PutAsync("t/0/a", 300_000, NextAsync, givingUp.Token));
+            () => store.PutAsync("t/0/a", 300_000, crc: 0, NextAsync, givingUp.Token));
 
         await Wait.UntilAsync(async () => await ListAllAsync(store) is []);
         await Assert.ThrowsAsync<FileNotFoundException>(() => store.GetAsync("t/0/a", None));

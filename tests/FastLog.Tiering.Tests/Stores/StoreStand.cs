@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Records;
 using FastLog.Storage;
 using FastLog.Testing.Stores;
 using FastLog.Tiering.Stores;
@@ -21,6 +22,19 @@ public sealed class StoreStand : ICollectionFixture<SharedMinio>
         var bytes = new byte[count];
         new Random(count).NextBytes(bytes);
         return bytes;
+    }
+
+    public static async Task AssertChangeIsRefusedAsync(IObjectStore store)
+    {
+        var bytes = BytesOf(100_000);
+        var crc = Crc32C.Compute(bytes);
+        bytes[70_000] ^= 1;
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => store.PutAsync(
+            "t/0/changed", bytes.Length, crc, () => Task.FromResult<ReadOnlyMemory<byte>>(bytes), None));
+
+        Assert.True(failure.Message.Contains("the bytes changed"), failure.Message);
+        Assert.Empty(await ListAllAsync(store, "t/0/changed"));
     }
 
     public static async Task<List<string>> ListAllAsync(IObjectStore store, string prefix = "") =>

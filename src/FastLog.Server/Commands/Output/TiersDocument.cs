@@ -11,7 +11,8 @@ internal sealed record TiersDocument(
     int RemoteSegments,
     long? UploadLagBytes,
     int? UploadLagSegments,
-    long? UploadLagMs)
+    long? UploadLagMs,
+    long? PendingAgeMs)
 {
     /// <summary>Null for a replica that is not tiered.</summary>
     public static TiersDocument? Of(ReplicaTiers? tiers, long localBytes) => tiers is null ? null : new(
@@ -22,7 +23,16 @@ internal sealed record TiersDocument(
         tiers.RemoteSegmentsCount,
         tiers.UploadLag?.SizeInBytes,
         tiers.UploadLag?.SegmentsCount,
-        tiers.UploadLag?.AgeMs);
+        tiers.UploadLag?.AgeMs,
+        tiers.PendingAgeMs);
+
+    /// <summary>The age of the oldest record that is not uploaded, or none; null when it is not known.</summary>
+    public string? ShowPendingAge() => PendingAgeMs switch
+    {
+        null => null,
+        0 => "none",
+        var ms => Age.Show(ms.Value),
+    };
 
     /// <summary>An upload lag as none, or as 3.0 MiB for 12 min; null when it is not known.</summary>
     public static string? ShowLag(long? bytes, long? ms) => bytes switch

@@ -78,7 +78,11 @@ public sealed class StoreCheckTests : IDisposable
         public string? Name { get; private set; }
 
         public async Task PutAsync(
-            string name, long sizeInBytes, Func<Task<ReadOnlyMemory<byte>>> nextPartAsync, CancellationToken token)
+            string name,
+            long sizeInBytes,
+            uint crc,
+            Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
+            CancellationToken token)
         {
             await (fault == "hangs" ? new TaskCompletionSource().Task : Task.CompletedTask);
             (Name, _bytes) = (name, (await nextPartAsync()).ToArray());

@@ -77,11 +77,11 @@ public sealed class TieredClusterTests : IAsyncLifetime
         Assert.Equal(0, (long)partition["startOffset"]!);
         Assert.Equal(remoteBytes, (long)partition["tiers"]!["remoteBytes"]!);
         Assert.Equal(remoteBytes / 5 * 2, (long)partition["tiers"]!["localBytes"]!);
-        Assert.EndsWith(
+        Assert.Matches(
             """
-              PARTITION  LOCAL START    LOCAL  REMOTE END   REMOTE  UPLOAD LAG
-                      0            4  1.3 KiB           5  3.3 KiB  none
-
+              PARTITION  LOCAL START    LOCAL  REMOTE END   REMOTE  UPLOAD LAG  OLDEST PENDING
+                      0            4  1.3 KiB           5  3.3 KiB  none        [\d.]+ \w+
+            $
             """,
             await DescribeAsync("t", isJson: false));
         Assert.DoesNotContain("tiers", await DescribeAsync("plain", isJson: true));
@@ -104,6 +104,8 @@ public sealed class TieredClusterTests : IAsyncLifetime
         var page = await ScrapeAsync();
         Assert.Equal(remoteBytes, page["fastlog_remote_size_bytes{topic=\"t\"}"]);
         Assert.Equal(remoteBytes, page[Kafka + "remotelogsizebytes{topic=\"t\"}"]);
+        Assert.True(page["fastlog_remote_pending_age_seconds{topic=\"t\"}"] > 0);
+        Assert.Equal(0, page["fastlog_remote_pending_overdue_seconds"]);
         Assert.Equal(5, page["fastlog_remote_segments{topic=\"t\"}"]);
         Assert.Equal(0, page["fastlog_partition_start_offset{topic=\"t\",partition=\"0\"}"]);
         Assert.Equal(0, page["kafka_log_log_logstartoffset{partition=\"0\",topic=\"t\"}"]);

@@ -32,7 +32,7 @@ type Partition = {
   startOffset: number | null;
   endOffset: number | null;
   sizeBytes: number | null;
-  tiers?: { localStartOffset: number; remoteBytes: number; uploadLag: UploadLag | null };
+  tiers?: { localStartOffset: number; remoteBytes: number; uploadLag: UploadLag | null; pendingAgeMs: number | null };
 };
 
 const sizeOf = ({ sizeBytes, remoteBytes }: TopicRow) =>
@@ -41,12 +41,15 @@ const sizeOf = ({ sizeBytes, remoteBytes }: TopicRow) =>
 const lagOf = (lag?: UploadLag | null) =>
   !lag ? "–" : lag.sizeInBytes ? `${bytes(lag.sizeInBytes)} for ${duration(lag.ageMs)}` : "None";
 
+const ageOf = (ms?: number | null) => (ms == null ? "–" : ms ? duration(ms) : "None");
+
 const tierColumns: Column<Partition>[] = [
   ["Partition", (row) => `Partition ${row.partition}`],
   ["First local offset", (row) => count(row.tiers?.localStartOffset), "number"],
   ["Local", (row) => bytes(row.sizeBytes), "number"],
   ["Remote", (row) => bytes(row.tiers?.remoteBytes), "number"],
   ["Upload lag", (row) => lagOf(row.tiers?.uploadLag), "number"],
+  ["Oldest pending", (row) => ageOf(row.tiers?.pendingAgeMs), "number"],
 ];
 
 function Health({ offline, underReplicated }: TopicRow) {

@@ -1,0 +1,66 @@
+using FastLog.Configs;
+using FastLog.Storage.Logs;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>
+/// What a leader has not uploaded yet, and since when. Ages go by the broker's clock, because a producer may give its
+/// records any time. One caller notes; anybody may read <see cref="Lag"/>.
+/// </summary>
+internal sealed class UploadBacklog(TimeProvider time)
+{
+    private volatile Seen _seen = new([], null, 0);
+    private (long EndOffset, long SinceMs) _idle = (-1, 0);
+
+    /// <summary>As last noted; its times run on whatever hangs.</summary>
+    public UploadLag Lag
+    {
+        get
+        {
+            var (closed, oldestMs, ageMsMax) = _seen;
+            var ageMs = Math.Max(0, WallMs - oldestMs ?? 0);
+            var waitedMs = closed is [var first, ..] ? SteadyMs - first.SinceMs : 0;
+            return new(closed.Length, closed.Sum(one => (long)one.Range.SizeInBytes), waitedMs)
+            {
+                OldestRecordAgeMs = ageMs,
+                OverdueMs = Math.Max(0, ageMs - ageMsMax),
+            };
+        }
+    }
+
+    private long SteadyMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
+
+    private long WallMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Takes note of all that lies behind the store's end.</summary>
+    public void Note(List<SegmentRange> waiting, TopicSettings settings)
+    {
+        var (known, nowMs) = (_seen.Closed.ToDictionary(one => one.Range.EndOffset, one => one.SinceMs), SteadyMs);
+        var closed = waiting.Where(range => !range.IsActive && !settings.IsRemoteCopyDisabled)
+            .Select(range => (range, known.GetValueOrDefault(range.EndOffset, nowMs)));
+        _seen = new(
+            [.. closed],
+            waiting is [var oldest, ..] ? oldest.FirstAppendMs : null,
+            settings.IsRemoteCopyDisabled ? long.MaxValue : settings.SegmentMs);
+        if (waiting is [.., var newest] && newest.EndOffset != _idle.EndOffset)
+        {
+            _idle = (newest.EndOffset, nowMs);
+        }
+    }
+
+    /// <summary>Whether the active segment is to be closed, so that it can be uploaded.</summary>
+    public bool IsRollDue(List<SegmentRange> waiting, TopicSettings settings, long idleMsMin)
+    {
+        if (waiting is not [.., { IsActive: true } active])
+        {
+            return false;
+        }
+
+        // Old timestamps count only in an idle log: a backfill would leave a segment each second.
+        var ageMsMax = Math.Min(settings.SegmentMs, settings.LocalRetentionMs is >= 0 and var ms ? ms : long.MaxValue);
+        return WallMs - active.FirstAppendMs >= settings.SegmentMs
+            || (SteadyMs - _idle.SinceMs >= idleMsMin && WallMs - active.MaxTimestampMs > ageMsMax);
+    }
+
+    private sealed record Seen((SegmentRange Range, long SinceMs)[] Closed, long? OldestMs, long AgeMsMax);
+}

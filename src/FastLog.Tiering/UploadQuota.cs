@@ -1,0 +1,47 @@
+using FastLog.Records;
+
+namespace FastLog.Tiering;
+
+/// <summary>
+/// Lets uploads begin in the order in which they ask, each when those before it are paid for. Nobody waits within a
+/// request, because a store ends one that is silent. Thread-safe.
+/// </summary>
+/// <param name="bytesPerSecond">The rate as it is now.</param>
+/// <param name="time">The clock.</param>
+/// <param name="background">Where the next upload goes on.</param>
+public sealed class UploadQuota(Func<long> bytesPerSecond, TimeProvider time, BackgroundWork background)
+{
+    // So soon a rate that was raised takes effect.
+    private const double PauseMsMax = 1000;
+
+    private readonly ByteRate _rate = new(bytesPerSecond, time);
+    private Task _lastTurn = Task.CompletedTask;
+
+    /// <summary>Waits until an upload may begin, and counts its bytes.</summary>
+    public Task TakeAsync(long bytes, CancellationToken cancellation) =>
+        TakeInTurnAsync(bytes, cancellation).WaitAsync(cancellation);
+
+    /// <summary>Takes back bytes that a failed upload has not sent.</summary>
+    public void Refund(long bytes) => _rate.Add(-bytes);
+
+    private async Task TakeInTurnAsync(long bytes, CancellationToken cancellation)
+    {
+        var turn = background.NewSignal();
+        try
+        {
+            await Interlocked.Exchange(ref _lastTurn, turn.Task).ConfigureAwait(false);
+            while (_rate.Add(0) is > 0 and var ms)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(ms), PauseMsMax)), time, cancellation)
+                    .ConfigureAwait(false);
+            }
+
+            cancellation.ThrowIfCancellationRequested();
+            _rate.Add(bytes);
+        }
+        finally
+        {
+            background.Give(turn);
+        }
+    }
+}
