@@ -87,7 +87,7 @@ internal sealed partial class LedSharePartition
     {
         // Taken first: a record that comes during the search is not passed over.
         var end = LogEndOffset;
-        var sinceMs = NowMs - (long?)_settings.StartsBack?.TotalMilliseconds;
+        var sinceMs = _context.Clock.WallMs - (long?)_settings.StartsBack?.TotalMilliseconds;
         var query = sinceMs <= 0 ? OffsetQueries.Earliest : sinceMs ?? OffsetQueries.Latest;
         var (error, found) = await _partition.FindOffsetAsync(query, Isolation).ConfigureAwait(false);
         return (error, found.Offset < 0 ? end : Math.Min(found.Offset, end));

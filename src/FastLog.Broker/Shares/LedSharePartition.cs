@@ -92,7 +92,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
             var before = output.WrittenCount;
             _reader ??= new ShareLogReader(_partition, Isolation);
             _reader.Output = output;
-            var acquired = state.Acquire(session.MemberId, budget, _reader, NowMs);
+            var acquired = state.Acquire(session.MemberId, budget, _reader, NowMs, _context.Clock.WallMs - NowMs);
             var error = acquired.Count > 0 ? ErrorCode.None : _reader.Error;
             _partition.CountFetched(output.WrittenCount - before);
             Settle();
@@ -200,7 +200,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         {
             if (batch.IsDeliverable)
             {
-                return batch.TimestampMs < 0 ? 0 : Math.Max(0, NowMs - batch.TimestampMs);
+                return batch.TimestampMs < 0 ? 0 : Math.Max(0, _context.Clock.WallMs - batch.TimestampMs);
             }
 
             offset = batch.LastOffset + 1;

@@ -62,9 +62,9 @@ public sealed partial class ClassicProtocol
     {
         var turn = join.Turn;
         replaced?.WriteTombstones(turn);
-        var group = new ClassicGroup(join.Request.GroupId, this, turn.NowMs);
+        var group = new ClassicGroup(join.Request.GroupId, this, turn.WallMs);
         context.Groups.Put(group);
-        turn.WriteApplied(StoredClassicGroup.New(group.Id, turn.NowMs));
+        turn.WriteApplied(StoredClassicGroup.New(group.Id, turn.WallMs));
         turn.OnRefused((refusal, error) =>
         {
             // This answers members that wait; a client that only got a member id was answered in the refused turn.

@@ -28,7 +28,7 @@ public sealed partial class ClassicProtocol
 
         group.SyncDeadline.Clear();
         var isFirst = group.State == ClassicGroupState.Empty;
-        group.TransitionTo(ClassicGroupState.PreparingRebalance, turn.NowMs);
+        group.TransitionTo(ClassicGroupState.PreparingRebalance, turn.WallMs);
         if (isFirst)
         {
             // The consumers of an application start one after the other; without a delay each would cause a rebalance.
@@ -95,7 +95,7 @@ public sealed partial class ClassicProtocol
             return;
         }
 
-        group.BeginGeneration(turn.NowMs);
+        group.BeginGeneration(turn.WallMs);
         if (group.State == ClassicGroupState.Empty)
         {
             WriteEmptied(turn, group);

@@ -95,7 +95,7 @@ public sealed partial class ClassicProtocol
         turn.WriteApplied(group.ToRecord(assignments));
         turn.OnAppended(done =>
         {
-            group.TransitionTo(ClassicGroupState.Stable, done.NowMs);
+            group.TransitionTo(ClassicGroupState.Stable, done.WallMs);
             foreach (var member in group.Members)
             {
                 // The leader may leave a member out: it has no partitions then.

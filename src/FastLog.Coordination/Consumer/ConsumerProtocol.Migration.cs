@@ -123,7 +123,7 @@ public sealed partial class ConsumerProtocol
         }
 
         group.WriteTombstones(turn);
-        turn.Write(ClassicProtocol.DowngradeRecord(group.Id, group.GroupEpoch, turn.NowMs, members));
+        turn.Write(ClassicProtocol.DowngradeRecord(group.Id, group.GroupEpoch, turn.WallMs, members));
         turn.OnAppended(appended =>
         {
             if (Context.Groups.Find(group.Id) is ClassicGroup classic)

@@ -88,5 +88,5 @@ internal sealed record ResolvedRegex(IReadOnlySet<string> Topics, long Version, 
     }
 
     /// <summary>An expression that matches no topic there is.</summary>
-    public static ResolvedRegex Nothing(Turn turn) => new([], turn.Topics.Version, turn.NowMs);
+    public static ResolvedRegex Nothing(Turn turn) => new([], turn.Topics.Version, turn.WallMs);
 }

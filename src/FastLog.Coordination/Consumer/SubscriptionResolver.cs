@@ -93,7 +93,7 @@ internal static class SubscriptionResolver
             }
         }
 
-        return new ResolvedRegex(topics, turn.Topics.Version, turn.NowMs);
+        return new ResolvedRegex(topics, turn.Topics.Version, turn.WallMs);
     }
 
     private static bool UpdateRegexes(GroupDraft draft, Turn turn, bool withRegexes)

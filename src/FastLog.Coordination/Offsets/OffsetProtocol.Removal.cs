@@ -56,7 +56,7 @@ public sealed partial class OffsetProtocol
     {
         if (group is null)
         {
-            return offset.CommitTimestampMs + context.Options.OffsetsRetentionMs <= turn.NowMs;
+            return offset.CommitTimestampMs + context.Options.OffsetsRetentionMs <= turn.ExpiryMs;
         }
 
         if (group.OffsetExpiresFromMs(topic, offset.CommitTimestampMs) is not { } fromMs)
@@ -65,8 +65,8 @@ public sealed partial class OffsetProtocol
         }
 
         return offset.ExpireTimestampMs >= 0
-            ? offset.ExpireTimestampMs <= turn.NowMs
-            : fromMs + context.Options.OffsetsRetentionMs <= turn.NowMs;
+            ? offset.ExpireTimestampMs <= turn.ExpiryMs
+            : fromMs + context.Options.OffsetsRetentionMs <= turn.ExpiryMs;
     }
 
     // What a transaction has yet to commit goes too: it would bring back an offset of what is no more. A tombstone

@@ -34,6 +34,6 @@ public sealed partial class OffsetProtocol
         found.TopicsVersionMax > turn.Topics.Version
         && found.Topics.Any(topic => topic.Value.Values.Any(offset =>
             offset.TopicsVersion > turn.Topics.Version
-            && turn.NowMs - offset.CommitTimestampMs < TopicsLagMsMax
+            && turn.WallMs - offset.CommitTimestampMs < TopicsLagMsMax
             && IsOfOtherTopic(turn, topic.Key, offset)));
 }

@@ -44,7 +44,7 @@ public sealed partial class OffsetProtocol
                         partition.CommittedOffset,
                         partition.CommittedLeaderEpoch,
                         partition.CommittedMetadata ?? "",
-                        turn.NowMs,
+                        turn.WallMs,
                         ExpireTimestampMs: -1)
                     {
                         TopicId = known!.Value.Id,

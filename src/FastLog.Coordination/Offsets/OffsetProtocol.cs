@@ -35,7 +35,7 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
         }
 
         var response = new OffsetCommitResponse();
-        var expireTimestampMs = request.RetentionTimeMs >= 0 ? turn.NowMs + request.RetentionTimeMs : -1;
+        var expireTimestampMs = request.RetentionTimeMs >= 0 ? turn.WallMs + request.RetentionTimeMs : -1;
         foreach (var topic in request.Topics)
         {
             var known = turn.Topics.Find(topic.Name);
@@ -55,7 +55,7 @@ public sealed partial class OffsetProtocol(GroupContext context, OffsetTable off
                         partition.CommittedOffset,
                         partition.CommittedLeaderEpoch,
                         partition.CommittedMetadata ?? "",
-                        turn.NowMs,
+                        turn.WallMs,
                         expireTimestampMs)
                     {
                         TopicId = known!.Value.Id,

@@ -249,7 +249,8 @@ public sealed class ShardRunner<TShard> : IDisposable
         return true;
     }
 
-    private Turn NewTurn() => new(_options.Clock.NowMs, _shard.TakeView()) { LeaderEpoch = _log.LeaderEpoch };
+    private Turn NewTurn() =>
+        new(_options.Clock.NowMs, _shard.TakeView()) { WallMs = _options.Clock.WallMs, LeaderEpoch = _log.LeaderEpoch };
 
     private ErrorCode TryRunTurn(Action<TShard, Turn> decide, out Ready ready)
     {
@@ -346,8 +347,8 @@ public sealed class ShardRunner<TShard> : IDisposable
         try
         {
             batch = turn.Marker is { } marker
-                ? _writer.Write(marker, turn.NowMs)
-                : _writer.Write(turn.Records, turn.NowMs, turn.Transaction);
+                ? _writer.Write(marker, turn.WallMs)
+                : _writer.Write(turn.Records, turn.WallMs, turn.Transaction);
         }
         catch (ProtocolException e)
         {
@@ -381,7 +382,7 @@ public sealed class ShardRunner<TShard> : IDisposable
         turn.Due?.Repeat(turn.NowMs + RefusedDeadlineDelayMs);
         if (turn.Refusal is { } refusal)
         {
-            var next = new Turn(turn.NowMs, turn.View) { LeaderEpoch = turn.LeaderEpoch };
+            var next = new Turn(turn.NowMs, turn.View) { WallMs = turn.WallMs, LeaderEpoch = turn.LeaderEpoch };
             refusal(next, LogErrors.ForOthers(error));
             // If it writes, it is most likely refused again; what it changes without a record is changed all the same.
             Complete(next).Go();

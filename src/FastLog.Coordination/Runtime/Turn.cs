@@ -28,12 +28,18 @@ public sealed class Turn
     /// <param name="view">See <see cref="View"/>.</param>
     public Turn(long nowMs, object? view)
     {
-        NowMs = nowMs;
+        NowMs = WallMs = nowMs;
         View = view;
     }
 
-    /// <summary>The time, in milliseconds since 1970. Never goes back from one turn of a shard to the next.</summary>
+    /// <summary>The time for deadlines. It never goes back from one turn to the next, and is never stored.</summary>
     public long NowMs { get; }
+
+    /// <summary>The wall clock's time, for records. It jumps when the clock is set.</summary>
+    public long WallMs { get; init; }
+
+    /// <summary>The time by which offsets expire. Both clocks have reached it, so a jump deletes nothing.</summary>
+    public long ExpiryMs => Math.Min(NowMs, WallMs);
 
     /// <summary>What <see cref="IShard.TakeView"/> gave for this turn.</summary>
     public object? View { get; }

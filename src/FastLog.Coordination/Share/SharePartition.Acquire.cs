@@ -19,9 +19,11 @@ public sealed partial class SharePartition
     /// <summary>Whether <see cref="Acquire"/> has something to do in a log that may be read up to an offset.</summary>
     public bool CanAcquire(long logEndOffset) => NextOffset < logEndOffset;
 
-    /// <summary>Locks records for a member, and has the log send them.</summary>
+    /// <summary>Locks records for a member, and has the log send them. Their timestamps are those of the wall clock,
+    /// which is <paramref name="wallAheadMs"/> ahead of <paramref name="nowMs"/>.</summary>
     /// <returns>What the member holds anew, in order.</returns>
-    public List<StateBatch> Acquire(string memberId, FetchBudget budget, IShareLog log, long nowMs)
+    public List<StateBatch> Acquire(
+        string memberId, FetchBudget budget, IShareLog log, long nowMs, long wallAheadMs = 0)
     {
         Expire(nowMs);
         List<StateBatch> acquired = [];
@@ -39,7 +41,8 @@ public sealed partial class SharePartition
             {
                 Skip(offset, batch.IsDeliverable ? batch.FirstOffset - 1 : batch.LastOffset);
             }
-            else if (offset == EndOffset && FirstDeliveryMs(batch, log, nowMs) is var dueMs && dueMs > nowMs)
+            else if (offset == EndOffset
+                && FirstDeliveryMs(batch, log, nowMs, wallAheadMs) is var dueMs && dueMs > nowMs)
             {
                 _delayedUntilMs = dueMs;
             }
@@ -86,10 +89,10 @@ public sealed partial class SharePartition
     }
 
     // A batch is no younger than the moment when it was seen in the log: a timestamp far ahead must not stop the queue.
-    private long FirstDeliveryMs(LogBatch batch, IShareLog log, long nowMs)
+    private long FirstDeliveryMs(LogBatch batch, IShareLog log, long nowMs, long wallAheadMs)
     {
         _seenEnd = batch.LastOffset < _seenEnd.Offset ? _seenEnd : (log.EndOffset, nowMs);
-        return Math.Min(batch.TimestampMs, _seenEnd.AtMs) + _rules.DelayMs;
+        return Math.Min(batch.TimestampMs, _seenEnd.AtMs + wallAheadMs) - wallAheadMs + _rules.DelayMs;
     }
 
     // A last try is a fetch of its own: a record that kills its workers must not take its neighbours with it.

@@ -92,5 +92,5 @@ public sealed partial class ShareProtocol
     // A leader may still hold the state of a deleted group, so a new group of that name must not repeat its epochs.
     // The time sees to that when compaction has removed all records of the old one.
     private int NextStateEpoch(Turn turn) =>
-        _stateEpoch = Math.Max(_stateEpoch + 1, (int)((turn.NowMs - StateEpochsBeginMs) / 1000));
+        _stateEpoch = Math.Max(_stateEpoch + 1, (int)((turn.WallMs - StateEpochsBeginMs) / 1000));
 }

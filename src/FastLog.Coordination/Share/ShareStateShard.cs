@@ -239,9 +239,9 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
     {
         var (epoch, createdMs) = _entries.TryGetValue(key, out var entry)
             ? (unchecked(entry.SnapshotEpoch + 1), entry.CreatedMs)
-            : (0, turn.NowMs);
+            : (0, turn.WallMs);
         var stated = usesKafkaRecords() ? state.ForKafka() : state;
-        turn.Write(ShareStateRecords.Snapshot(key, epoch, stated, createdMs, turn.NowMs));
+        turn.Write(ShareStateRecords.Snapshot(key, epoch, stated, createdMs, turn.WallMs));
     }
 
     /// <param name="State">The whole state.</param>

@@ -60,7 +60,7 @@ public sealed partial class TransactionShard
         if (_ids.GetValueOrDefault(order.TransactionalId) is { Transaction: { IsEnding: true } transaction } known
             && ReferenceEquals(known.Order, order))
         {
-            Write(turn, order.TransactionalId, transaction.Complete(turn.NowMs));
+            Write(turn, order.TransactionalId, transaction.Complete(turn.WallMs));
         }
     }
 
@@ -134,11 +134,11 @@ public sealed partial class TransactionShard
             State = isCommit ? TransactionState.PrepareCommit : TransactionState.PrepareAbort,
             ProducerEpoch = movesEpoch ? before.NextEpoch : before.ProducerEpoch,
             NextProducerId = movesEpoch && before.IsEpochExhausted ? newProducerId!.Value : Transaction.NoProducer,
-            StartMs = isOpen ? before.StartMs : turn.NowMs,
-            LastUpdateMs = turn.NowMs,
+            StartMs = isOpen ? before.StartMs : turn.WallMs,
+            LastUpdateMs = turn.WallMs,
             ClientVersion = (short)(movesEpoch ? 2 : 0),
         };
-        var complete = decided.Complete(turn.NowMs);
+        var complete = decided.Complete(turn.WallMs);
         if (isOpen)
         {
             Write(turn, known.Id, decided);

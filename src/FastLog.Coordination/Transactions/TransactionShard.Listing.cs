@@ -49,7 +49,7 @@ public sealed partial class TransactionShard
             Transactions =
             [
                 .. _ids.Values
-                    .Where(known => IsWanted(known.Transaction, request, turn.NowMs))
+                    .Where(known => IsWanted(known.Transaction, request, turn.WallMs))
                     .Select(known => new ListedTransaction(
                         known.Id, known.Transaction.ProducerId, known.Transaction.State.ToString())),
             ],

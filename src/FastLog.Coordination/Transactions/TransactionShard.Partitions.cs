@@ -42,8 +42,8 @@ public sealed partial class TransactionShard
                 State = TransactionState.Ongoing,
                 Partitions = all,
                 // Not later than now: the clock of the coordinator before may have been ahead.
-                StartMs = isOpen ? Math.Min(before.StartMs, turn.NowMs) : turn.NowMs,
-                LastUpdateMs = turn.NowMs,
+                StartMs = isOpen ? Math.Min(before.StartMs, turn.WallMs) : turn.WallMs,
+                LastUpdateMs = turn.WallMs,
             });
         }
     }

@@ -89,7 +89,7 @@ public sealed partial class TransactionShard
             ProducerEpoch = 0,
             TimeoutMs = request.TransactionTimeoutMs,
             State = TransactionState.Empty,
-            LastUpdateMs = turn.NowMs,
+            LastUpdateMs = turn.WallMs,
         });
         return true;
     }
@@ -127,7 +127,7 @@ public sealed partial class TransactionShard
             State = TransactionState.Empty,
             Partitions = [],
             TimeoutMs = request.TransactionTimeoutMs,
-            LastUpdateMs = turn.NowMs,
+            LastUpdateMs = turn.WallMs,
             StartMs = -1,
         };
         if (!before.IsEpochExhausted)

@@ -62,9 +62,14 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
             };
         }
 
+        // A transaction keeps its deadline while it is open. The turn that wrote or loaded the record sets the next.
+        if (known.Transaction.State != TransactionState.Ongoing || transaction.State != TransactionState.Ongoing)
+        {
+            known.Due.Clear();
+        }
+
         known.Transaction = transaction;
         Count(transaction);
-        SetDeadline(known);
     }
 
     /// <inheritdoc/>
@@ -76,11 +81,8 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         {
             SendMarkers(turn, id, transaction);
         }
-        else if (transaction.State == TransactionState.Ongoing && transaction.StartMs > turn.NowMs)
-        {
-            // Another clock was ahead of this one: the transaction is not to stay open for as long as that.
-            known.Due.Set(turn.NowMs + transaction.TimeoutMs);
-        }
+
+        SetDeadline(turn, known);
     }
 
     /// <inheritdoc/>
@@ -96,21 +98,20 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     /// <summary>What is kept here, in the words of a log.</summary>
     public override string ToString() => $"{_ids.Count} transactional id(s)";
 
-    private void SetDeadline(TransactionalId known)
+    private void SetDeadline(Turn turn, TransactionalId known)
     {
         var transaction = known.Transaction;
-        if (transaction.IsEnding)
+        if (transaction.IsEnding || known.Due.AtMs is not null)
         {
-            known.Due.Clear();
+            return;
         }
-        else if (transaction.State == TransactionState.Ongoing)
-        {
-            known.Due.Set(transaction.StartMs + transaction.TimeoutMs);
-        }
-        else
-        {
-            known.Due.Set(transaction.LastUpdateMs + options.IdExpirationMs);
-        }
+
+        var (fromMs, durationMs) = transaction.State == TransactionState.Ongoing
+            ? (transaction.StartMs, (long)transaction.TimeoutMs)
+            : (transaction.LastUpdateMs, options.IdExpirationMs);
+
+        // Where another clock was ahead of this one, the transaction is not to stay open for that much longer.
+        known.Due.Set(turn.NowMs + durationMs - Math.Max(0, turn.WallMs - fromMs));
     }
 
     private void OnDue(Turn turn, string id)
@@ -126,8 +127,11 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         }
     }
 
-    private void Write(Turn turn, string id, Transaction transaction) =>
+    private void Write(Turn turn, string id, Transaction transaction)
+    {
         turn.Write(TransactionRecords.Of(id, transaction, options.MayWriteFlexible()));
+        turn.OnAppended(appended => SetDeadline(appended, _ids[id]));
+    }
 
     /// <summary>
     /// Aborts the open transaction, and leaves its producer behind with an epoch that counts no more.
@@ -142,7 +146,7 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
         {
             State = TransactionState.PrepareAbort,
             ProducerEpoch = known.Transaction.NextEpoch,
-            LastUpdateMs = turn.NowMs,
+            LastUpdateMs = turn.WallMs,
             ClientVersion = 0,
         };
         Write(turn, known.Id, aborted);

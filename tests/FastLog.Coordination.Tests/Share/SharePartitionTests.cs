@@ -152,6 +152,15 @@ public sealed class SharePartitionTests
     }
 
     [Fact]
+    public void A_delay_counts_from_a_timestamp_by_the_wall_clock()
+    {
+        _partition.Follow(Rules with { DelayMs = 50 });
+
+        Assert.Empty(_partition.Acquire("a", new(100, int.MaxValue, true), _log, 9_020, wallAheadMs: -9_000));
+        Assert.Equal(9_050, _partition.DueMs);
+    }
+
+    [Fact]
     public void One_slow_record_takes_one_lock_and_no_more()
     {
         _log.Append(1000);
