@@ -40,6 +40,9 @@ internal sealed class ClusterSurvey
             partitions.Add(new(key, PlanChanges.TargetOf(partition), partition.Isr, partition.Leader)
             {
                 IsMoving = PlanChanges.IsMoving(partition),
+                Offline = Array.FindAll(
+                    partition.Replicas,
+                    id => image.FindBroker(id)?.HasOnlineDirectory(partition.DirectoryOf(id)) == false),
                 IsExcluded = excluded.Contains(topic.Name),
                 SizeInBytes = load.SizeInBytes,
                 BytesPerSecond = load.BytesPerSecond,

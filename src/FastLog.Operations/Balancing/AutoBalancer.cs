@@ -18,6 +18,9 @@ public sealed class AutoBalancer
     /// <summary>The files of a replica that has moved stay for a minute, so its disk looks full for longer.</summary>
     private const int ReliefIntervals = 2;
 
+    /// <summary>So long a replica that is out of sync holds up the other partitions.</summary>
+    private const long LagWaitMs = 15 * 60 * 1000;
+
     /// <summary>So long traffic is measured before leaders follow it.</summary>
     private const int TrafficIntervals = 5;
 
@@ -82,14 +85,16 @@ public sealed class AutoBalancer
     private static string? WhyCancel(BalanceFacts facts, BalanceGoals goals, BalancePlan plan, List<PlannedMove> left)
     {
         var takers = left.SelectMany(move => move.Takers).ToHashSet();
+        var moving = left.Select(move => move.Partition).ToHashSet();
         var limit = facts.Settings.DiskPercentMax;
         return !facts.Settings.IsEnabled ? "automatic balancing was turned off"
             : facts.Brokers.FirstOrDefault(one => one.IsCordoned && takers.Contains(one.Id)) is { } cordoned
                 ? $"broker {cordoned.Id} was cordoned"
             : goals.FullDisks.FirstOrDefault(one => takers.Contains(one.BrokerId)) is { Disk: not null } full
                 ? $"a disk of broker {full.BrokerId} is more than {limit}% full"
-            : goals.Gone.Intersect(left.SelectMany(move => move.To)).ToList() is [var gone, ..]
-                ? $"broker {gone} is gone"
+            : facts.Partitions.Where(one => moving.Contains(one.Partition)).SelectMany(goals.LostOf).ToList()
+                is [var gone, ..]
+                ? $"{(goals.Gone.Contains(gone) ? "" : "a log directory of ")}broker {gone} is gone"
             : plan.Goal != BalanceGoal.Replace && goals.Missed.Count > 0 && goals.Replace() is { } urgent
                 ? $"{urgent.Text} comes first"
             : null;
@@ -166,9 +171,14 @@ public sealed class AutoBalancer
             return (null, trouble ?? new(BalancingState.Waiting, why));
         }
 
-        var filling = goals.Fill();
-        _memory.IsFilling = filling is not null;
-        var plan = filling ?? (nowMs - _activeSinceMs >= TrafficIntervals * intervalMs ? goals.Lead() : null);
+        if (Lagging(facts, goals).FirstOrDefault(one => !one.Seen.IsExcluded) is ({ } seen, var brokerId, _))
+        {
+            trouble ??= Stuck($"{seen.Partition} cannot move: its replica on broker {brokerId} does not catch up");
+        }
+
+        var plan = goals.Fill()
+            ?? goals.Exchange()
+            ?? (nowMs - _activeSinceMs >= TrafficIntervals * intervalMs ? goals.Lead() : null);
         return (plan, trouble ?? (plan is null ? new(BalancingState.Idle, "nothing has to move") : Settling));
     }
 
@@ -178,8 +188,14 @@ public sealed class AutoBalancer
             ? $"waiting for {BalanceGoals.Names(down)} to come back"
             : facts.Brokers.Any(one => one.IsRunning && _memory.UnchangedMs(one.Id) < facts.Settings.IntervalMs)
                 ? Settling.Text
-                : facts.Partitions.FirstOrDefault(one =>
-                    one.Leader >= 0 && one.Replicas.Except(goals.Gone).Except(one.Isr).Any()) is { } lagging
+                : Lagging(facts, goals).FirstOrDefault(one => one.Ms < LagWaitMs).Seen is { } lagging
                     ? $"waiting for the replicas of {lagging.Partition} to be in sync"
                     : null;
+
+    // A broker that has come back gets the whole time to catch up.
+    private IEnumerable<(SeenPartition Seen, int BrokerId, long Ms)> Lagging(BalanceFacts facts, BalanceGoals goals) =>
+        from one in facts.Partitions
+        where one.Leader >= 0
+        from id in one.Replicas.Except(goals.LostOf(one)).Except(one.Isr)
+        select (one, id, Math.Min(_memory.OutOfSyncMs(one.Partition, id), _memory.UnchangedMs(id)));
 }

@@ -40,6 +40,9 @@ public sealed record SeenPartition(
     /// <summary>Whether it is being reassigned.</summary>
     public bool IsMoving { get; init; }
 
+    /// <summary>The replicas whose log directory has failed.</summary>
+    public IReadOnlyList<int> Offline { get; init; } = [];
+
     /// <summary>Whether its topic is to be left alone.</summary>
     public bool IsExcluded { get; init; }
 

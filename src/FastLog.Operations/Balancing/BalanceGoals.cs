@@ -6,8 +6,8 @@ namespace FastLog.Operations.Balancing;
 /// Asks the planners what each goal takes, and keeps of it what is safe to do unattended.
 /// <para>Why nothing moves to and fro: a move that fills or relieves never leaves a partition on fewer racks, and never
 /// takes a disk nearer than <see cref="MarginPercent"/> to its limit. Each one also spreads a partition over more
-/// racks, or frees a disk above its limit, or makes the numbers of replicas more even. Changes of leader touch none of
-/// these, and only ever make the traffic more even.</para>
+/// racks, or frees a disk above its limit, or makes the numbers of replicas more even. An exchange makes sizes more
+/// even, and none of these worse. Changes of leader touch none of them, and only make the traffic more even.</para>
 /// </summary>
 internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
 {
@@ -20,8 +20,8 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
     /// <summary>A plan copies at most what the throttle passes in this time, or one partition.</summary>
     private const int CopySecondsMax = 600;
 
-    /// <summary>A broker is filled when it has less than this share of the average number of replicas.</summary>
-    private const double FilledShareMin = 0.8;
+    /// <summary>Sizes rise and fall with retention, so a partition moves for them once in this time at most.</summary>
+    private const long ExchangeRestMs = 24 * BalanceMemory.RestMs;
 
     private readonly BalanceSettings _settings = facts.Settings;
 
@@ -33,9 +33,9 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
             .Order(),
     ];
 
-    /// <summary>Those of them that partitions still count on.</summary>
+    /// <summary>The brokers with lost replicas that partitions still count on.</summary>
     public IReadOnlyList<int> Missed =>
-        [.. Gone.Where(id => facts.Partitions.Any(one => !one.IsExcluded && one.Replicas.Contains(id)))];
+        [.. facts.Partitions.Where(one => !one.IsExcluded).SelectMany(LostOf).Distinct().Order()];
 
     /// <summary>The disks above the limit, the fullest first.</summary>
     public IEnumerable<(int BrokerId, SeenDisk Disk)> FullDisks => facts.Brokers
@@ -46,24 +46,35 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
 
     private int TakingPercentMax => _settings.DiskPercentMax - MarginPercent;
 
-    /// <summary>Copies the replicas of brokers that are gone to others, those with the fewest copies first.</summary>
+    /// <summary>The replicas of a partition whose broker or log directory has been away for too long.</summary>
+    public IEnumerable<int> LostOf(SeenPartition one) => one.Replicas.Where(id => Gone.Contains(id)
+        || (_settings.BrokerGoneMs >= 0
+            && one.Offline.Contains(id)
+            && memory.OutOfSyncMs(one.Partition, id) >= _settings.BrokerGoneMs));
+
+    /// <summary>Copies lost replicas to other brokers, those with the fewest copies first.</summary>
     public BalancePlan? Replace()
     {
         var missed = Missed;
         var brokers = Brokers(_settings.DiskPercentMax, isClosed: _ => false);
-        // An operator who has placed a partition since the broker went down has seen that, and wants it so.
-        var planned = Partitions(one => one.Replicas.Except(missed).Any(id => !one.Isr.Contains(id))
-            || one.Replicas.Intersect(missed).Any(id => memory.SinceOperatorMs(one.Partition)
-                < Math.Min(memory.UnchangedMs(id), BalanceMemory.OperatorRestMs)));
+        var planned = Partitions(isPinned: _ => false);
         foreach (var id in missed)
         {
-            planned = DrainPlanner.Plan(id, brokers, planned);
+            var movable = Partitions(one => !LostOf(one).Contains(id) || MustStay(one));
+            planned = DrainPlanner.Plan(
+                id, brokers, [.. movable.Zip(planned, (one, placed) => one with { Replicas = placed.Replicas })]);
         }
 
         // A reassignment ends only when all its replicas are in sync.
-        var changes = Changes(planned).Where(change => !change.To.Intersect(missed).Any());
-        return PlanOf(
-            BalanceGoal.Replace, $"replacing {Names(missed)}", brokers, changes.OrderBy(one => one.Seen.Isr.Count));
+        var changes = Changes(planned).Where(change => !change.To.Intersect(LostOf(change.Seen)).Any());
+        var text = $"replacing {(missed.All(Gone.Contains) ? "" : "the offline replicas of ")}{Names(missed)}";
+        return PlanOf(BalanceGoal.Replace, text, brokers, changes.OrderBy(one => one.Seen.Isr.Count));
+
+        // An operator who has placed a partition since the replica was lost has seen that, and wants it so.
+        bool MustStay(SeenPartition one) => one.Replicas.Except(LostOf(one)).Except(one.Isr).Any()
+            || LostOf(one).Any(id => memory.SinceOperatorMs(one.Partition) < Math.Min(
+                Gone.Contains(id) ? memory.UnchangedMs(id) : memory.OutOfSyncMs(one.Partition, id),
+                BalanceMemory.OperatorRestMs));
     }
 
     /// <summary>Moves replicas off the fullest disk that can be helped.</summary>
@@ -86,18 +97,12 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
                     || one.Replicas.Any(id => id != full.BrokerId && !one.Isr.Contains(id))))));
     }
 
-    /// <summary>Gives replicas to brokers that have far fewer than the others.</summary>
+    /// <summary>Spreads partitions over racks, and gives replicas to brokers that have fewer than others.</summary>
     public BalancePlan? Fill()
     {
         var brokers = Brokers(TakingPercentMax, broker => memory.IsBeingEmptied(broker.Id));
         var counts = brokers.Where(broker => broker.IsOpen)
             .ToDictionary(broker => broker.Id, broker => memory.HeldCount(broker.Id));
-        var average = counts.Values.DefaultIfEmpty().Average();
-        if (!memory.IsFilling && counts.Values.All(count => count >= average * FilledShareMin))
-        {
-            return null;
-        }
-
         var racks = brokers.ToDictionary(broker => broker.Id, broker => broker.Rack);
         var planned = BalancePlanner.Plan(
             brokers, Partitions(one => !IsWhole(one) || memory.Rests(one.Partition, isForLeader: false)));
@@ -124,6 +129,25 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
         }
 
         int RacksCount(IEnumerable<int> ids) => ids.Select(id => racks.GetValueOrDefault(id)).Distinct().Count();
+    }
+
+    /// <summary>Has a broker that holds many bytes exchange a large replica for a small one.</summary>
+    public BalancePlan? Exchange()
+    {
+        var brokers = Brokers(TakingPercentMax, broker => broker.Disks is null || memory.IsBeingEmptied(broker.Id));
+        var partitions = Partitions(one => !IsWhole(one)
+            || memory.Rests(one.Partition, isForLeader: false)
+            || memory.SinceCopyMs(one.Partition) < ExchangeRestMs);
+
+        // Both moves or neither, however long they take: half an exchange would be undone.
+        var changes = Changes(BalancePlanner.PlanExchange(brokers, partitions)).ToList();
+        return changes.Count == 0 ? null : new(
+            BalanceGoal.Fill,
+            "evening out the brokers' sizes",
+            changes.ConvertAll(change => change.Move),
+            changes.Sum(change => change.Seen.SizeInBytes),
+            _settings.ThrottleBytesPerSecond,
+            []);
     }
 
     /// <summary>Hands leadership from brokers with much traffic to those with little.</summary>
@@ -189,8 +213,7 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
         var (moves, copyBytes) = (new List<PlannedMove>(), 0L);
         foreach (var change in changes)
         {
-            var (seen, to) = change;
-            var move = new PlannedMove(seen.Partition.Topic, seen.Partition.Partition, seen.Replicas, to);
+            var (seen, move) = (change.Seen, change.Move);
             var bytes = seen.SizeInBytes * move.Takers.Count();
             var isTooMuch = moves.Count == MovesMax
                 || (moves.Count > 0 && (copyBytes + bytes) / CopySecondsMax > _settings.ThrottleBytesPerSecond);
@@ -210,6 +233,8 @@ internal sealed class BalanceGoals(BalanceFacts facts, BalanceMemory memory)
 
     private sealed record Change(SeenPartition Seen, IReadOnlyList<int> To)
     {
+        public PlannedMove Move => new(Seen.Partition.Topic, Seen.Partition.Partition, Seen.Replicas, To);
+
         /// <summary>Each new replica in the place of an old one. The planner of replicas evens out leaders by their
         /// number, which would undo what traffic asks for.</summary>
         public Change InOldOrder()

@@ -21,6 +21,7 @@ internal sealed class BalanceMemory
     private Dictionary<int, int> _heldCounts = [];
     private Dictionary<int, (bool IsRunning, long SinceMs)> _brokers = [];
     private Dictionary<TopicAndPartition, History> _partitions = [];
+    private Dictionary<(TopicAndPartition, int), long> _outOfSyncSinceMs = [];
     private BalancePlan? _plan;
     private long _nowMs;
 
@@ -29,9 +30,6 @@ internal sealed class BalanceMemory
 
     /// <summary>When the stored plan was first seen as it is.</summary>
     public long PlanSeenAtMs { get; private set; }
-
-    /// <summary>Whether the last plan filled a broker, which then goes on until all is even.</summary>
-    public bool IsFilling { get; set; }
 
     /// <summary>The brokers that are down, unregistered ones that still have replicas too.</summary>
     public IEnumerable<int> Down => _brokers.Where(broker => !broker.Value.IsRunning).Select(broker => broker.Key);
@@ -46,6 +44,9 @@ internal sealed class BalanceMemory
                 _brokers.TryGetValue(id, out var known) && known.IsRunning == running.Contains(id)
                     ? known
                     : (running.Contains(id), _nowMs));
+        _outOfSyncSinceMs = facts.Partitions
+            .SelectMany(one => one.Replicas.Except(one.Isr).Union(one.Offline), (one, id) => (one.Partition, id))
+            .ToDictionary(replica => replica, replica => _outOfSyncSinceMs.GetValueOrDefault(replica, _nowMs));
 
         var (planned, before) = (MovesOf(facts.Plan), MovesOf(_plan));
         _partitions = facts.Partitions.ToDictionary(one => one.Partition, one => Observe(
@@ -57,7 +58,6 @@ internal sealed class BalanceMemory
         if (facts.Plan is { } plan)
         {
             PlanSeenAtMs = plan.ToJson() == _plan?.ToJson() ? PlanSeenAtMs : _nowMs;
-            IsFilling |= plan.Goal == BalanceGoal.Fill;
             BusyAtMs = _nowMs;
         }
 
@@ -66,6 +66,13 @@ internal sealed class BalanceMemory
 
     /// <summary>How long a broker has been up, or down.</summary>
     public long UnchangedMs(int brokerId) => _brokers.TryGetValue(brokerId, out var seen) ? _nowMs - seen.SinceMs : 0;
+
+    /// <summary>How long a replica has been out of sync or offline.</summary>
+    public long OutOfSyncMs(TopicAndPartition partition, int brokerId) =>
+        _nowMs - _outOfSyncSinceMs.GetValueOrDefault((partition, brokerId), _nowMs);
+
+    /// <summary>How long ago automatic balancing moved a replica of a partition.</summary>
+    public long SinceCopyMs(TopicAndPartition partition) => _nowMs - _partitions[partition].CopiedAtMs;
 
     /// <summary>How many replicas a broker has when all reassignments are done.</summary>
     public int HeldCount(int brokerId) => _heldCounts.GetValueOrDefault(brokerId);

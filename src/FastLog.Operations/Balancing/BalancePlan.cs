@@ -7,13 +7,13 @@ namespace FastLog.Operations.Balancing;
 /// <summary>Why partitions move, the most urgent first.</summary>
 public enum BalanceGoal
 {
-    /// <summary>A broker is gone, and its replicas are copied to others.</summary>
+    /// <summary>A broker or a log directory is gone, and its replicas are copied to others.</summary>
     Replace,
 
     /// <summary>A disk is too full.</summary>
     Relieve,
 
-    /// <summary>A broker holds far fewer replicas than the others.</summary>
+    /// <summary>Replicas are uneven by number or size, or lie on too few racks.</summary>
     Fill,
 
     /// <summary>The brokers lead very different amounts of traffic.</summary>

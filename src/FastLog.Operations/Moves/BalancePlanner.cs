@@ -28,8 +28,7 @@ public static class BalancePlanner
     {
         var draft = new PlacementDraft(brokers, partitions);
         SpreadOverRacks(draft);
-        var average = draft.Brokers.Select(broker => broker.SizeInBytes).DefaultIfEmpty().Average();
-        var gapMin = (long)Math.Max(unevenBytesMin, average * UnevenShareMin);
+        var gapMin = GapMin(draft, unevenBytesMin);
         while (TryEvenCounts(draft, gapMin) || TryEvenSizes(draft, gapMin))
         {
             // One replica moved, or two changed places. Sizes never make counts less even, so this ends.
@@ -42,6 +41,17 @@ public static class BalancePlanner
 
         return draft.Partitions;
     }
+
+    /// <summary>Plans one step towards even sizes: a replica moves, or two change places.</summary>
+    internal static IReadOnlyList<PlacedPartition> PlanExchange(
+        IReadOnlyCollection<PlacedBroker> brokers, IReadOnlyList<PlacedPartition> partitions)
+    {
+        var draft = new PlacementDraft(brokers, partitions);
+        return TryEvenSizes(draft, GapMin(draft, UnevenBytesMin)) ? draft.Partitions : partitions;
+    }
+
+    private static long GapMin(PlacementDraft draft, long unevenBytesMin) => (long)Math.Max(
+        unevenBytesMin, draft.Brokers.Select(broker => broker.SizeInBytes).DefaultIfEmpty().Average() * UnevenShareMin);
 
     private static void SpreadOverRacks(PlacementDraft draft)
     {

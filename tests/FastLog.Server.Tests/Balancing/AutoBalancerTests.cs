@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Operations.Balancing;
+using FastLog.Operations.Moves;
 using Xunit.Abstractions;
 using static FastLog.Server.Tests.Balancing.ModelCluster;
 
@@ -64,6 +65,78 @@ public sealed class AutoBalancerTests(ITestOutputHelper output)
         cluster.Run(20 * Minute);
 
         Assert.Equal((0, 8), (cluster.HeldBy(1), cluster.HeldBy(3)));
+    }
+
+    [Fact]
+    public void The_replicas_of_a_failed_directory_are_replaced_and_no_others()
+    {
+        var cluster = Of(3, usedCount: 3, partitionsCount: 12);
+        cluster.Partitions[0].Offline = cluster.Partitions[1].Offline = [2];
+        cluster.Run(14 * Minute);
+        Assert.Empty(cluster.Begun);
+
+        cluster.Run(Hour);
+
+        Assert.Equal("replacing the offline replicas of broker 2", cluster.Begun[0].Text);
+        Assert.Equal([0, 1], cluster.Begun[0].Moves.Select(move => move.Index));
+        Assert.Equal(BalancingState.Idle, cluster.Status.State);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_failed_directory_whose_replicas_cannot_be_replaced_is_told(int replicasCount)
+    {
+        var cluster = Of(3, usedCount: 3, partitionsCount: 6, replicasCount);
+        cluster.Partitions[0].Offline = [1];
+
+        cluster.Run(20 * Minute);
+
+        Assert.StartsWith("some replicas of broker 1 cannot", cluster.Status.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_plan_is_cancelled_when_the_directory_of_a_new_replica_fails()
+    {
+        var cluster = Of(4, usedCount: 3, partitionsCount: 12);
+        cluster.Copies = false;
+        cluster.Run(5 * Minute);
+        cluster.Partitions[cluster.Plan!.Moves[0].Index].Offline = [4];
+
+        cluster.Run(20 * Minute);
+
+        Assert.Equal(["a log directory of broker 4 is gone"], cluster.Cancelled);
+    }
+
+    [Fact]
+    public void A_replica_that_never_catches_up_is_told_and_holds_up_no_other_partition()
+    {
+        var cluster = Of(4, usedCount: 3, partitionsCount: 12);
+        cluster[3].Lags = true;
+
+        cluster.Run(Hour / 2);
+
+        Assert.NotEqual(0, cluster.HeldBy(4));
+        Assert.Equal("t-1 cannot move: its replica on broker 3 does not catch up", cluster.Status.Text);
+    }
+
+    [Fact]
+    public void Nothing_is_left_that_balancing_by_hand_would_copy()
+    {
+        var random = new Random(Seed);
+        for (var round = 0; round < RoundsCount; round++)
+        {
+            var cluster = RandomCluster(random);
+            cluster.Brokers.ForEach(broker => broker.DiskBytes = 1L << 50);
+            cluster.Partitions.ForEach(one => one.IsExcluded = false);
+
+            cluster.Leap(days: 4);
+
+            var planned = BalancePlanner.Plan(
+                cluster.Brokers.ConvertAll(broker => new PlacedBroker(broker.Id, broker.Rack)),
+                cluster.Partitions.ConvertAll(one => new PlacedPartition(one.Key, one.Replicas, one.SizeInBytes)));
+            Assert.All(planned, (one, index) => Assert.Empty(one.Replicas.Except(cluster.Partitions[index].Replicas)));
+        }
     }
 
     [Fact]

@@ -61,7 +61,7 @@ internal sealed class ModelCluster
             var step = _controllers[_active].Next(facts);
             foreach (var partition in Partitions.Where(one => Copies && one.Replicas.All(id => this[id].IsRunning)))
             {
-                partition.Before = null;
+                (partition.Before, partition.Offline) = (null, [.. partition.Offline.Intersect(partition.Replicas)]);
             }
 
             CarryOut(step, facts);
@@ -86,9 +86,11 @@ internal sealed class ModelCluster
     private SeenPartition See(Partition partition)
     {
         int[] isr = [.. (partition.Before ?? partition.Replicas).Where(id => this[id].IsRunning && !this[id].Lags)];
+        isr = [.. isr.Except(partition.Offline)];
         return new(partition.Key, partition.Replicas, isr, isr.FirstOrDefault(-1))
         {
             IsMoving = partition.Before is not null,
+            Offline = partition.Offline,
             IsExcluded = partition.IsExcluded,
             SizeInBytes = partition.SizeInBytes,
             BytesPerSecond = partition.BytesPerSecond,
@@ -165,6 +167,9 @@ internal sealed class ModelCluster
         public long SizeInBytes { get; set; } = 1000;
 
         public double BytesPerSecond { get; set; }
+
+        /// <summary>Where its log directory has failed.</summary>
+        public int[] Offline { get; set; } = [];
 
         public bool IsExcluded { get; set; }
 
