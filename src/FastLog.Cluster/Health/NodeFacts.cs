@@ -1,6 +1,8 @@
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Records;
+using FastLog.Replication.Partitions;
+using FastLog.Replication.Repair;
 using FastLog.Storage;
 
 namespace FastLog.Cluster.Health;
@@ -45,11 +47,22 @@ public sealed record NodeFacts(
     /// <summary>Reads them from a running node. No other node is asked.</summary>
     public static NodeFacts Read(ClusterNode node)
     {
-        var image = node.Image;
+        var facts = new NodeFacts(node.NodeId, node.Quorum.Leader.LeaderId, ReadDirectories(node), ReadDescriptors())
+        {
+            IsBroker = node.Config.IsBroker,
+            Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
+            Uploads = UploadFacts.Read(node),
+        };
+        return facts.WithReplicas(node.Image, node.Replicas, node.Scrubber);
+    }
+
+    /// <summary>Adds all that a broker knows of its replicas. Simulated brokers are judged by this too.</summary>
+    internal NodeFacts WithReplicas(MetadataImage image, ReplicaRegistry replicas, Scrubber? scrubber)
+    {
         List<TopicPartition> leaderless = [], outOfSync = [];
         foreach (var (topic, index, partition) in image.AllPartitions())
         {
-            if (!partition.HasReplica(node.NodeId))
+            if (!partition.HasReplica(NodeId))
             {
                 continue;
             }
@@ -58,22 +71,19 @@ public sealed record NodeFacts(
             {
                 leaderless.Add(new TopicPartition(topic.Name, index));
             }
-            else if (!partition.Isr.Contains(node.NodeId) && !partition.AddingReplicas.Contains(node.NodeId))
+            else if (!partition.Isr.Contains(NodeId) && !partition.AddingReplicas.Contains(NodeId))
             {
                 outOfSync.Add(new TopicPartition(topic.Name, index));
             }
         }
 
-        return new NodeFacts(node.NodeId, node.Quorum.Leader.LeaderId, ReadDirectories(node), ReadDescriptors())
+        return this with
         {
-            IsBroker = node.Config.IsBroker,
-            Registration = image.FindBroker(node.NodeId),
+            Registration = image.FindBroker(NodeId),
             Leaderless = leaderless,
             OutOfSync = outOfSync,
-            Troubled = TroubledReplica.FindAll(node),
-            Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
-            Damage = [.. node.Scrubber?.Reports.Select(report => DamageFact.Of(node.NodeId, report)) ?? []],
-            Uploads = UploadFacts.Read(node),
+            Troubled = TroubledReplica.FindAll(NodeId, image, replicas),
+            Damage = [.. scrubber?.Reports.Select(report => DamageFact.Of(NodeId, report)) ?? []],
         };
     }
 

@@ -24,11 +24,15 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
 
     /// <summary>Finds all of a running node. No other node is asked.</summary>
     public static IReadOnlyList<TroubledReplica> FindAll(ClusterNode node) =>
+        FindAll(node.NodeId, node.Image, node.Replicas);
+
+    /// <summary>The same from a broker's parts.</summary>
+    internal static IReadOnlyList<TroubledReplica> FindAll(int nodeId, MetadataImage image, ReplicaRegistry replicas) =>
     [
-        .. from topic in node.Image.Topics
+        .. from topic in image.Topics
            from index in Enumerable.Range(0, topic.PartitionsCount)
-           where topic.Partitions[index].HasReplica(node.NodeId)
-           let found = Find(node.Replicas, new TopicPartition(topic.Name, index), topic.Partitions[index])
+           where topic.Partitions[index].HasReplica(nodeId)
+           let found = Find(replicas, new TopicPartition(topic.Name, index), topic.Partitions[index])
            where found is not null
            select found,
     ];
