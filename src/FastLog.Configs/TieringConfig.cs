@@ -9,6 +9,9 @@ public sealed record TieringConfig
     /// <summary>The key that bounds the memory for what was downloaded.</summary>
     public const string CacheKey = "fastlog.remote.storage.cache.bytes";
 
+    /// <summary>The key in which a restore leaves its <see cref="StoreClaim"/>, for all brokers.</summary>
+    public const string ClaimKey = "fastlog.remote.storage.claim";
+
     /// <summary><see cref="UrlKey"/>; null when tiered storage is off.</summary>
     public string? Url { get; init; }
 

@@ -33,6 +33,12 @@ public static class RemoteRules
         {
             sizeInBytes -= range.SizeInBytes;
             var isTooMuch = retentionBytes >= 0 && sizeInBytes >= retentionBytes;
+            if (range is { MaxTimestampMs: < 0, IsActive: false } && (range.SizeInBytes == 0 || !isTooMuch))
+            {
+                // Nobody knows the age of a gap, or of a rebuilt segment without timestamps: it goes with the next one.
+                continue;
+            }
+
             if (range.IsActive || range.EndOffset > stableOffset
                 || !(isTooMuch || range.MaxTimestampMs < expiredBeforeMs))
             {

@@ -30,6 +30,7 @@ public sealed class ConfigDefinitionTests
             "cluster.id",
             "cordoned.log.dirs",
             "fastlog.remote.storage.cache.bytes",
+            "fastlog.remote.storage.claim",
             "fastlog.remote.storage.s3.access.key.id",
             "fastlog.remote.storage.s3.endpoint",
             "fastlog.remote.storage.s3.path.style.access.enable",

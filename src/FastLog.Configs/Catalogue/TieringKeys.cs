@@ -14,6 +14,8 @@ internal static class TieringKeys
             "The object store of tiered topics: s3://BUCKET/PREFIX or file:///PATH.").Used(),
         LongKey(TieringConfig.CacheKey, "268435456", AtLeast(1), Low, ClusterWide,
             "Memory for records that were downloaded from the object store.").Used(),
+        TextKey(TieringConfig.ClaimKey, null, Any, Low, ClusterWide,
+            "Whether the cluster has taken the object store over or only reads it. Only a restore sets it.").Used(),
         TextKey(S3Config.EndpointKey, null, Any, Medium, ReadOnly,
             "URL of an S3 server other than Amazon's.").Used(),
         TextKey(S3Config.RegionKey, null, Any, Medium, ReadOnly,

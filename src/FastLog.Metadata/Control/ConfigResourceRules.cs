@@ -38,7 +38,7 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
     {
         if (resource.Type == ConfigResourceType.Broker)
         {
-            return CheckBroker(values);
+            return CheckStoreClaim(values) ?? CheckBroker(values);
         }
         var reason = resource.Type switch
         {
@@ -83,6 +83,16 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
         return image.FindBroker(id) is not null
             ? null
             : Invalid($"Unexpected broker id, expected {config.ThisBroker.Name}, but received {resource.Name}");
+    }
+
+    private Refusal? CheckStoreClaim(IReadOnlyDictionary<string, string> values)
+    {
+        const string key = TieringConfig.ClaimKey;
+        var (before, after) = (Current.GetValueOrDefault(key), values.GetValueOrDefault(key));
+        var why = before == after ? null
+            : resource != ConfigResource.AllBrokers ? $"{key} cannot be set for one broker."
+            : StoreClaim.WhyNotChanged(before, after, usesStore: image.ClusterFolder is not null);
+        return why is null ? null : new Refusal(ErrorCode.InvalidConfig, why);
     }
 
     private Refusal? CheckBroker(IReadOnlyDictionary<string, string> values)

@@ -20,7 +20,13 @@ public sealed partial class ControllerState
                 ErrorCode.None,
             _ => ErrorCode.InvalidRequest,
         };
-        return new(error == ErrorCode.None ? [RecordVersions.Versioned(change)] : [], new() { ErrorCode = error });
+        List<MetadataRecord> records = error == ErrorCode.None ? [RecordVersions.Versioned(change)] : [];
+        if (error == ErrorCode.None && request.RemoteEpochFloor >= 0 && change is RemoteLogRecord adopted)
+        {
+            records.Add(RecordVersions.Versioned(RaiseLeaderEpoch(image, adopted, request.RemoteEpochFloor)));
+        }
+
+        return new(records, new() { ErrorCode = error });
     }
 
     /// <summary>Null when a topic may go on with these values, as far as tiered storage is concerned.</summary>
@@ -47,6 +53,16 @@ public sealed partial class ControllerState
     // Kafka or an early release may have left the key on. No other change is to tier such a topic by the way.
     private static bool WasAsked(TopicImage? topic) => topic is not null && TieringRules.IsAskedBy(topic.Overrides);
 
+    // A change record counts up by one. An epoch is skipped, so the leader begins as it does after an election.
+    private static PartitionRecord RaiseLeaderEpoch(MetadataImage image, RemoteLogRecord change, int floor)
+    {
+        var partition = image.FindTopic(change.TopicId)!.Partitions[change.PartitionIndex];
+        var record = PartitionRecords.ToRecord(change.TopicId, change.PartitionIndex, partition);
+        record.LeaderEpoch = Math.Max(floor, partition.LeaderEpoch) + 2;
+        record.PartitionEpoch++;
+        return record;
+    }
+
     private static ErrorCode CheckRemoteLog(
         MetadataImage image, AssignReplicasToDirsRequest request, RemoteLogRecord change)
     {
@@ -57,6 +73,7 @@ public sealed partial class ControllerState
                 ? ErrorCode.FencedLeaderEpoch
             : !topic.Remote.LogOf(change.PartitionIndex).CanAppend(RemoteRecords.SegmentsOf(change))
                 ? ErrorCode.OffsetOutOfRange
+            : request.RemoteEpochFloor > RestoredEpochMax ? ErrorCode.InvalidRequest
             : ErrorCode.None;
     }
 

@@ -4,8 +4,8 @@ using FastLog.Storage;
 namespace FastLog.Metadata.Images;
 
 /// <summary>
-/// The part of a partition's log that lies in the object store: segments without gaps or overlaps. It grows at its end
-/// and shrinks at its start, and nothing else ever happens to it. Immutable.
+/// The part of a partition's log that lies in the object store: segments that follow each other, some of which may be
+/// gaps. It grows at its end, shrinks at its start and has its gaps filled; nothing else ever happens to it. Immutable.
 /// </summary>
 /// <param name="Folder">Where its objects lie.</param>
 public sealed record RemoteLog(RemoteFolder Folder)
@@ -58,20 +58,38 @@ public sealed record RemoteLog(RemoteFolder Folder)
     /// <summary>The log with more segments; see <see cref="CanAppend"/>.</summary>
     public RemoteLog Append(IReadOnlyList<RemoteSegment> segments, IEnumerable<EpochEntry> epochs)
     {
-        var known = Epochs;
-        foreach (var entry in epochs)
-        {
-            known = known.IsEmpty || entry.Epoch > known[^1].Epoch ? known.Add(entry) : known;
-        }
-
         return segments.Count == 0 ? this : this with
         {
             StartOffset = Segments.IsEmpty ? segments[0].FirstOffset : StartOffset,
             EndOffset = segments[^1].EndOffset,
             SizeInBytes = SizeInBytes + segments.Sum(segment => (long)segment.SizeInBytes),
             Segments = Segments.AddRange(segments),
-            Epochs = known,
+            Epochs = Rising(Epochs, epochs),
         };
+    }
+
+    /// <summary>Whether all offsets of a range that are not deleted lie in one gap.</summary>
+    public bool IsInGap(long firstOffset, long endOffset) =>
+        Math.Max(firstOffset, StartOffset) is var first && first < endOffset && endOffset <= EndOffset
+        && Segments[IndexOf(first)] is { IsGap: true } gap && endOffset <= gap.EndOffset;
+
+    /// <summary>The log with segments in place of its gaps. One that lies in no gap is left out.</summary>
+    public RemoteLog Fill(IEnumerable<RemoteSegment> segments, IEnumerable<EpochEntry> epochs)
+    {
+        var log = segments.Aggregate(this, static (filled, segment) => filled.Fill(segment));
+        return ReferenceEquals(log, this) ? this : log with
+        {
+            Epochs = Rising([], Epochs.Concat(epochs).OrderBy(entry => (entry.StartOffset, entry.Epoch))),
+        };
+    }
+
+    /// <summary>The segments that hold any offset of a range.</summary>
+    public IEnumerable<RemoteSegment> SegmentsIn(long firstOffset, long endOffset)
+    {
+        for (var i = IndexOf(firstOffset); i < Segments.Count && Segments[i].FirstOffset < endOffset; i++)
+        {
+            yield return Segments[i];
+        }
     }
 
     /// <summary>The log without what lies below an offset, which may be beyond its end.</summary>
@@ -92,6 +110,28 @@ public sealed record RemoteLog(RemoteFolder Folder)
             Epochs = offset >= EndOffset
                 ? []
                 : Epochs[Math.Max(0, Epochs.Count(entry => entry.StartOffset <= offset) - 1)..],
+        };
+    }
+
+    private static ImmutableArray<EpochEntry> Rising(ImmutableArray<EpochEntry> known, IEnumerable<EpochEntry> more) =>
+        more.Aggregate(known, static (all, entry) => all.IsEmpty || entry.Epoch > all[^1].Epoch ? all.Add(entry) : all);
+
+    private RemoteLog Fill(RemoteSegment segment)
+    {
+        if (!IsInGap(segment.FirstOffset, segment.EndOffset) || segment is { FirstOffset: < 0 } or { SizeInBytes: < 0 })
+        {
+            return this;
+        }
+
+        var index = IndexOf(segment.EndOffset - 1);
+        var gap = Segments[index];
+        RemoteSegment[] parts =
+            [gap with { EndOffset = segment.FirstOffset }, segment, gap with { FirstOffset = segment.EndOffset }];
+        return this with
+        {
+            SizeInBytes = SizeInBytes + segment.SizeInBytes,
+            Segments = Segments.RemoveAt(index)
+                .InsertRange(index, parts.Where(part => Math.Max(part.FirstOffset, StartOffset) < part.EndOffset)),
         };
     }
 }

@@ -46,6 +46,25 @@ public static class RemoteRecords
         return record;
     }
 
+    /// <summary>The record that puts segments in place of a partition's gaps.</summary>
+    public static RemoteLogRecord OfFillings(
+        Guid topicId,
+        RemoteFolder folder,
+        int partition,
+        IEnumerable<RemoteSegment> segments,
+        IEnumerable<EpochEntry> epochs)
+    {
+        var record = Of(topicId, folder, partition, startOffset: 0, [], epochs);
+        foreach (var segment in segments)
+        {
+            var data = record.Fillings.Add();
+            (data.Id, data.FirstOffset, data.EndOffset, data.SizeInBytes, data.MaxTimestampMs, data.LeaderEpoch) =
+                segment;
+        }
+
+        return record;
+    }
+
     /// <summary>The records that make a partition's remote log again.</summary>
     public static IEnumerable<RemoteLogRecord> Of(Guid topicId, int partition, RemoteLog log) => log.Segments
         .Chunk(SegmentsPerRecordMax)
@@ -86,7 +105,10 @@ public static class RemoteRecords
         Invariant.Check(topic?.Folder.Id == record.FolderId, "segments lie in their topic's folder");
         var (log, segments) = (topic!.LogOf(record.PartitionIndex), SegmentsOf(record));
         Invariant.Check(log.CanAppend(segments), "remote segments follow each other");
-        log = log.Append(segments, record.Epochs.Select(data => new EpochEntry(data.Epoch, data.StartOffset)));
+        var epochs = record.Epochs.Select(data => new EpochEntry(data.Epoch, data.StartOffset)).ToList();
+        var fillings = record.Fillings.Select(data => new RemoteSegment(
+            data.Id, data.FirstOffset, data.EndOffset, data.SizeInBytes, data.MaxTimestampMs, data.LeaderEpoch));
+        log = log.Append(segments, epochs).Fill(fillings, epochs);
         return topic with { Logs = topic.Logs.SetItem(record.PartitionIndex, log.StartAt(record.StartOffset)) };
     }
 }

@@ -8,7 +8,12 @@ namespace FastLog.Tiering.Objects;
 /// <param name="EndOffset">Where its segment ends; the same as the first offset for the mark of a start.</param>
 /// <param name="LeaderEpoch">The epoch of the leader that wrote it.</param>
 /// <param name="SegmentId">Its segment's id; empty for the mark of a start.</param>
-public readonly record struct ObjectName(long FirstOffset, long EndOffset, int LeaderEpoch, Guid SegmentId);
+public readonly record struct ObjectName(long FirstOffset, long EndOffset, int LeaderEpoch, Guid SegmentId)
+{
+    /// <summary>What the names of a segment's objects tell.</summary>
+    public static ObjectName Of(in RemoteSegment segment) =>
+        new(segment.FirstOffset, segment.EndOffset, segment.LeaderEpoch, segment.Id);
+}
 
 /// <summary>The names of a partition's objects. They sort by offset.</summary>
 /// <param name="Folder">The topic's folder.</param>

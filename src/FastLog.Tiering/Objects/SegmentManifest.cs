@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using FastLog.Metadata.Images;
+using FastLog.Records;
 using FastLog.Storage;
 
 namespace FastLog.Tiering.Objects;
@@ -17,6 +18,10 @@ public sealed record SegmentManifest(int Version, RemoteSegment Segment, IReadOn
     /// <summary>The version that this release writes and reads.</summary>
     public const int CurrentVersion = 1;
 
+    /// <summary>CRC-32C of its JSON without this key, which earlier releases neither write nor read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public uint? Crc { get; init; }
+
     /// <summary>Reads one.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or of a newer release.</exception>
     public static SegmentManifest Decode(ReadOnlySpan<byte> bytes)
@@ -25,8 +30,9 @@ public sealed record SegmentManifest(int Version, RemoteSegment Segment, IReadOn
         {
             return JsonSerializer.Deserialize(bytes, ManifestJson.Default.SegmentManifest)
                 is { Version: CurrentVersion, Epochs: not null } manifest
+                && (manifest.Crc is null || manifest.Crc == manifest.ComputeCrc())
                 ? manifest
-                : throw new InvalidDataException($"it is no manifest of version {CurrentVersion}");
+                : throw new InvalidDataException($"it is no sound manifest of version {CurrentVersion}");
         }
         catch (JsonException damage)
         {
@@ -35,7 +41,12 @@ public sealed record SegmentManifest(int Version, RemoteSegment Segment, IReadOn
     }
 
     /// <summary>Its bytes.</summary>
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ManifestJson.Default.SegmentManifest);
+    public byte[] Encode() => Encode(ComputeCrc());
+
+    private uint ComputeCrc() => Crc32C.Compute(Encode(crc: null));
+
+    private byte[] Encode(uint? crc) =>
+        JsonSerializer.SerializeToUtf8Bytes(this with { Crc = crc }, ManifestJson.Default.SegmentManifest);
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

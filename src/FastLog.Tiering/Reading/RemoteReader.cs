@@ -52,6 +52,11 @@ public sealed class RemoteReader(
         for (var index = source.Log.IndexOf(offset); index < source.Log.Segments.Count; index++)
         {
             var piece = new Piece(names, source.Log.Segments[index]);
+            if (piece.Segment.IsGap)
+            {
+                continue;
+            }
+
             var found = _cache.Get(piece, source.Waiter);
             if (found.Indexes is not { } indexes)
             {
@@ -205,7 +210,7 @@ public sealed class RemoteReader(
         for (; index < source.Log.Segments.Count && piecesLeft > 0 && bytesLeft > 0; (index, number) = (index + 1, 0))
         {
             var piece = new Piece(names, source.Log.Segments[index]);
-            if (_cache.Prefetch(piece) is not { } indexes)
+            if (piece.Segment.IsGap || _cache.Prefetch(piece) is not { } indexes)
             {
                 (piecesLeft, bytesLeft) = (piecesLeft - 1, bytesLeft - piece.Segment.SizeInBytes);
                 continue;

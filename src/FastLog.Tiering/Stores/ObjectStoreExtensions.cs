@@ -11,6 +11,19 @@ public static class ObjectStoreExtensions
         this IObjectStore store, string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellation) =>
         store.PutAsync(name, bytes.Length, Crc32C.Compute(bytes.Span), () => Task.FromResult(bytes), cancellation);
 
+    /// <summary>All names that begin with a prefix, in order.</summary>
+    public static async Task<List<string>> ListAllAsync(
+        this IObjectStore store, string prefix, CancellationToken cancellation)
+    {
+        List<string> names = [];
+        await foreach (var page in store.ListPagesAsync(prefix, cancellation).ConfigureAwait(false))
+        {
+            names.AddRange(page);
+        }
+
+        return names;
+    }
+
     /// <summary>All names that begin with a prefix, in order, page by page.</summary>
     public static async IAsyncEnumerable<IReadOnlyList<string>> ListPagesAsync(
         this IObjectStore store, string prefix, [EnumeratorCancellation] CancellationToken cancellation)

@@ -12,29 +12,33 @@ public sealed class SegmentChainTests(ITestOutputHelper output)
 
     private static readonly RemoteFolder Folder = new(Guid.NewGuid(), "t");
 
-    // FIRST-END@EPOCH; ! is damaged, ? has no manifest.
+    // FIRST-END@EPOCH; ! is damaged, ? is unfinished, + has a rebuilt manifest.
     [Theory]
     [InlineData(null, "", "0-0:", "")]
     [InlineData(null, "0-10@0 10-20@0 20-30@0?", "0-20: 0-10@0 10-20@0", "")]
-    [InlineData(null, "70-80@3", "70-80: 70-80@3", "0-70")]
+    [InlineData(null, "70-80@3", "0-80: 70-80@3", "0-70")]
     [InlineData(70L, "70-80@3", "70-80: 70-80@3", "")]
     [InlineData(15L, "0-10@0 10-20@0", "15-20: 10-20@0", "")]
     [InlineData(50L, "0-10@0 10-20@0!", "50-50:", "")]
     [InlineData(null, "0-10@0 10-20@0 20-30@0 10-20@1", "0-20: 0-10@0 10-20@1", "")]
     [InlineData(null, "0-10@0 10-20@0 10-15@1?", "0-20: 0-10@0 10-20@0", "")]
     [InlineData(null, "0-10@0 10-20@0! 10-15@1 15-25@1", "0-25: 0-10@0 10-15@1 15-25@1", "")]
-    [InlineData(null, "0-10@0 10-20@0 10-20@1? 20-30@1", "20-30: 20-30@1", "0-20")]
-    [InlineData(null, "0-10@0 10-20@0 10-20@1!", "0-10: 0-10@0", "10-20")]
-    [InlineData(null, "0-10@0 20-30@0", "20-30: 20-30@0", "0-20")]
-    [InlineData(5L, "20-30@0", "20-30: 20-30@0", "5-20")]
-    [InlineData(null, "0-10@0! 10-20@0!", "20-20:", "0-20")]
-    [InlineData(null, "0-10@0 10-20@0 15-30@0", "0-20: 0-10@0 10-20@0", "20-30")]
+    [InlineData(null, "0-10@0 10-20@0 10-20@1? 20-30@1", "0-30: 0-10@0 20-30@1", "10-20")]
+    [InlineData(null, "0-10@0 10-20@0 10-20@1!", "0-20: 0-10@0", "10-20")]
+    [InlineData(null, "0-10@0 20-30@0", "0-30: 0-10@0 20-30@0", "10-20")]
+    [InlineData(5L, "20-30@0", "5-30: 20-30@0", "5-20")]
+    [InlineData(null, "0-10@0! 10-20@0!", "0-20:", "0-20")]
+    [InlineData(null, "0-10@0 10-20@0 15-30@0", "0-30: 0-10@0 10-20@0", "20-30")]
+    [InlineData(null, "0-10@0+ 10-20@0 20-30@0+ 40-50@0+", "0-30: 0-10@0 10-20@0 20-30@0", "")]
+    [InlineData(null, "0-10@0 10-20@0 10-15@1+", "0-15: 0-10@0 10-15@1", "")]
+    [InlineData(5L, "0-10@0 20-30@0 30-40@0! 40-50@1", "5-50: 0-10@0 20-30@0 40-50@1", "10-20 30-40")]
     public void The_chain_is_chosen_and_what_it_lacks_is_named(long? mark, string found, string log, string leftOut)
     {
         var chain = SegmentChain.Choose(
             Folder, mark, [.. found.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Parse)]);
 
-        var segments = chain.Log.Segments.Select(one => $" {one.FirstOffset}-{one.EndOffset}@{one.LeaderEpoch}");
+        var segments = chain.Log.Segments.Where(one => !one.IsGap)
+            .Select(one => $" {one.FirstOffset}-{one.EndOffset}@{one.LeaderEpoch}");
         Assert.Equal(log, $"{chain.Log.StartOffset}-{chain.Log.EndOffset}:{string.Concat(segments)}");
         Assert.Equal(leftOut, string.Join(' ', chain.LeftOut.Select(one => $"{one.FirstOffset}-{one.EndOffset}")));
     }
@@ -67,22 +71,24 @@ public sealed class SegmentChainTests(ITestOutputHelper output)
 
             var chain = SegmentChain.Choose(Folder, history.Mark, [.. damaged]);
 
-            OffsetRange[] accounted = [.. chain.LeftOut, new(chain.Log.StartOffset, chain.Log.EndOffset)];
+            var accounted = chain.Log.Segments.Where(one => !one.IsGap)
+                .Select(one => new OffsetRange(one.FirstOffset, one.EndOffset)).Concat(chain.LeftOut).ToList();
             for (var offset = history.Recorded.StartOffset; offset < history.Recorded.EndOffset; offset++)
             {
                 Assert.Single(accounted, range => range.FirstOffset <= offset && offset < range.EndOffset);
             }
 
-            Assert.True(chain.Log.StartOffset >= history.Recorded.StartOffset);
+            Assert.Equal(history.Recorded.StartOffset, chain.Log.StartOffset);
             history.AssertSameRecords(chain.Log);
         }
     }
 
     private static FoundSegment Parse(string text)
     {
-        var numbers = text.TrimEnd('!', '?').Split('-', '@').Select(int.Parse).ToArray();
+        var numbers = text.TrimEnd('!', '?', '+').Split('-', '@').Select(int.Parse).ToArray();
         var whole = Whole(new RemoteSegment(Guid.NewGuid(), numbers[0], numbers[1], 1, 1, numbers[2]));
-        return char.IsDigit(text[^1]) ? whole : whole with { Manifest = null, IsFinished = text[^1] == '!' };
+        return char.IsDigit(text[^1]) ? whole
+            : new FoundSegment(whole.Name, text[^1] == '!', text[^1] == '+' ? whole.Manifest : null);
     }
 
     private static FoundSegment Whole(RemoteSegment segment) => new(
@@ -126,9 +132,10 @@ public sealed class SegmentChainTests(ITestOutputHelper output)
         {
             for (var offset = log.StartOffset; offset < Math.Min(log.EndOffset, Recorded.EndOffset); offset++)
             {
-                Assert.Equal(
-                    Recorded.Segments[Recorded.IndexOf(offset)].LeaderEpoch,
-                    log.Segments[log.IndexOf(offset)].LeaderEpoch);
+                if (log.Segments[log.IndexOf(offset)] is { IsGap: false } segment)
+                {
+                    Assert.Equal(Recorded.Segments[Recorded.IndexOf(offset)].LeaderEpoch, segment.LeaderEpoch);
+                }
             }
         }
 
@@ -143,7 +150,7 @@ public sealed class SegmentChainTests(ITestOutputHelper output)
 
             var finishedCount = random.Next(3) == 0 ? random.Next(run.Count) : run.Count;
             Store.AddRange(run.Select((segment, index) =>
-                index < finishedCount ? Whole(segment) : Whole(segment) with { IsFinished = false, Manifest = null }));
+                index < finishedCount ? Whole(segment) : new FoundSegment(ObjectName.Of(segment), false, null)));
             if (finishedCount == run.Count && random.Next(3) > 0)
             {
                 Recorded = Recorded.Append(run, []);

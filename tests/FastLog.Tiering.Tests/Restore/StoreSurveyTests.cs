@@ -100,8 +100,8 @@ public sealed class StoreSurveyTests : IDisposable
         Assert.Equal(
             [
                 $"{stems[0]}.log is missing",
-                $"{stems[1]}.manifest is missing",
-                $"{stems[2]}.manifest cannot be read: it describes another segment",
+                $"{stems[1]}.indexes cannot be read: its checksum is wrong",
+                $"{stems[2]}.indexes cannot be read: its checksum is wrong",
             ],
             topic.Faults);
     }
