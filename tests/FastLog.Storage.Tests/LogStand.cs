@@ -57,6 +57,10 @@ internal sealed class LogStand
     public string LogPath(long offset, string suffix) =>
         Path.Combine(RootPath, Partition.ToString(), SegmentNames.Of(offset, suffix));
 
+    public string JournalPath => Path.Combine(RootPath, CommitJournal.FileName);
+
+    public string GuardPath => Path.Combine(RootPath, JournalGuard.Name);
+
     public string PathOf(string name) => Path.Combine(RootPath, Partition.ToString(), name);
 
     public static LogDirectoryOptions Options { get; } = new()

@@ -9,6 +9,7 @@ internal sealed class OffsetCheckpointFile(IFileSystem files, string path)
     public const string LogStart = "log-start-offset-checkpoint";
     public const string Cleaner = "cleaner-offset-checkpoint";
     public const string Tombstone = "tombstone-offset-checkpoint";
+    public const string JournaledEnd = "journal-offset-checkpoint";
     public const string HighWatermark = "replication-offset-checkpoint";
 
     public string Path => path;

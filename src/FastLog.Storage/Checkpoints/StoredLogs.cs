@@ -75,8 +75,7 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
         {
             foreach (var log in logs)
             {
-                _isChanged |= _topicIds.GetValueOrDefault(log.Partition) != log.TopicId;
-                _topicIds[log.Partition] = log.TopicId;
+                Note(log.Partition, log.TopicId);
             }
 
             try
@@ -91,6 +90,16 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
             {
                 logger.LogDebug(failure, "No space for {Path}", _path);
             }
+        }
+    }
+
+    /// <summary>A log has had records. The file says so after the next <see cref="TryAdd"/>.</summary>
+    public void Note(TopicPartition partition, Guid topicId)
+    {
+        lock (_lock)
+        {
+            _isChanged |= _topicIds.GetValueOrDefault(partition) != topicId;
+            _topicIds[partition] = topicId;
         }
     }
 

@@ -41,6 +41,7 @@ public sealed partial class LogDirectory
     {
         foreach (KeyValuePair<TopicPartition, PartitionLog> entry in _logs)
             entry.Value.WriteBehind();
+        _journal?.Summarize();
     });
 
     /// <summary>
@@ -255,6 +256,7 @@ public sealed partial class LogDirectory
             _recoveryPoints.SetAll(points
                 .Where(entry => Find(entry.Log.Partition) == entry.Log)
                 .Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.Point, entry.Log.RecoveryPoint))));
+            _journaledEnds.Drop([.. _logs.Keys.Where(log => _recoveryPoints[log] >= _journaledEnds[log])]);
         }
         foreach (OffsetCheckpoints checkpoints in Checkpoints)
             checkpoints.WriteDropped();
@@ -270,11 +272,20 @@ public sealed partial class LogDirectory
             future.Leave();
         Guarded(WriteEpochsTogether);
         bool areMany = _logs.Count >= SyncAllLogsMin;
-        bool isClean = !IsOffline && (WasCleanShutdown || _unopened.IsEmpty);
+        bool areClosed = !IsOffline;
         foreach ((TopicPartition partition, PartitionLog log) in _logs)
-            isClean &= TryClose(partition, log, areMany);
-        if (isClean)
+            areClosed &= TryClose(partition, log, areMany);
+        if (areClosed && (WasCleanShutdown || _unopened.IsEmpty))
+        {
             TryMarkClean(areMany);
+        }
+        else if (areClosed && _journal is not null)
+        {
+            // Logs that were never opened still need their recovery, but nothing from the journal.
+            Guarded(WriteRecoveryPoints);
+            Guarded(_journal.Clear);
+        }
+
         // What the next start may need on a disk that is still full.
         KeepReserve();
         _journal?.Dispose();

@@ -18,6 +18,9 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>The file that a clean stop leaves. Without it, the next start recovers the logs.</summary>
     public const string CleanShutdownFileName = CleanShutdownFile.Name;
 
+    /// <summary>The folder that stops Kafka while the commit journal may hold records that the segments lack.</summary>
+    public const string JournalGuardName = JournalGuard.Name;
+
     private const string LockName = ".lock";
     private const int PartitionLocksCount = 64;
 
@@ -42,6 +45,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly OffsetCheckpoints _highWatermarks;
     private readonly OffsetCheckpoints _cleanedOffsets;
     private readonly OffsetCheckpoints _tombstoneOffsets;
+    private readonly OffsetCheckpoints _journaledEnds;
     private readonly StoredLogs _storedLogs;
     private readonly CleanShutdownFile _cleanShutdown;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
@@ -89,6 +93,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _highWatermarks = new OffsetCheckpoints(files, path, OffsetCheckpointFile.HighWatermark, UseReserve, logger);
         _cleanedOffsets = new OffsetCheckpoints(files, path, OffsetCheckpointFile.Cleaner, UseReserve, logger);
         _tombstoneOffsets = new OffsetCheckpoints(files, path, OffsetCheckpointFile.Tombstone, UseReserve, logger);
+        _journaledEnds = new OffsetCheckpoints(files, path, OffsetCheckpointFile.JournaledEnd, UseReserve, logger);
         _storedLogs = new StoredLogs(files, path, logger);
         _cleanShutdown = new CleanShutdownFile(files, path);
     }
@@ -150,7 +155,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Memory that gathered appends take; see <see cref="LogDirectoryOptions.AppendBufferBytes"/>.</summary>
     public long AppendBufferUsedBytes => _appendBuffer?.UsedBytes ?? 0;
 
-    private OffsetCheckpoints[] Checkpoints => [_recoveryPoints, _logStarts, _highWatermarks, _cleanedOffsets, _tombstoneOffsets];
+    private OffsetCheckpoints[] Checkpoints =>
+        [_recoveryPoints, _logStarts, _highWatermarks, _cleanedOffsets, _tombstoneOffsets, _journaledEnds];
 
     IFileSystem ILogHome.Files => _files;
 
@@ -252,7 +258,11 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _cleanedOffsets.Load(_unopened.ContainsKey);
         _tombstoneOffsets.Load(_unopened.ContainsKey);
         _storedLogs.Load();
-        WasCleanShutdown = _cleanShutdown.Exists;
+        // A clean stop removes the guard first, so a marker beside it is from another time.
+        WasCleanShutdown = _cleanShutdown.Exists && !new JournalGuard(_files, DirectoryPath).Exists;
+        // After a clean stop the recovery points say as much, and another broker may have cut the logs.
+        _journaledEnds.Load(partition => !WasCleanShutdown && _unopened.ContainsKey(partition));
+        _journaledEnds.WriteDropped();
         if (WasCleanShutdown)
         {
             PreviousBrokerEpoch = _recoveryPoints.WasWhole ? _cleanShutdown.ReadBrokerEpoch() : -1;
@@ -265,8 +275,16 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             // found counts as durable.
             _files.SyncDirectory(DirectoryPath);
             SyncFoundLogs();
+            foreach (var partition in _unopened.Keys.OrderBy(PathOf, StringComparer.Ordinal))
+            {
+                var isSynced = _foundSynced.ContainsKey(partition);
+                CachedPages.DropOfLog(_files, PathOf(partition), _recoveryPoints[partition], isSynced);
+            }
+
             // Also when this directory keeps no journal any more: the one before it may have.
-            UseReserve(() => new JournalReplay(_files, DirectoryPath, _logger).Run());
+            UseReserve(() =>
+                new JournalReplay(_files, DirectoryPath, _recoveryPoints, _journaledEnds, _storedLogs, _logger)
+                    .Run(_unopened.Keys));
         }
         if (_journal is null || (!_reserve.IsWhole && _reserve.IsEmpty))
         {

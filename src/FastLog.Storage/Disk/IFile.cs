@@ -47,7 +47,7 @@ public interface IFile : IReadableFile, IDisposable
     /// <summary>Cuts or extends (with zeros) the file.</summary>
     void Truncate(long length);
 
-    /// <summary>Lets the page cache go of synced bytes that nobody will read soon; they stay readable.</summary>
+    /// <summary>Drops synced bytes from the page cache; a length of 0 means all up to the end.</summary>
     void Uncache(long position, long length)
     {
     }

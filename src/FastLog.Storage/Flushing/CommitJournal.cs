@@ -15,20 +15,24 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 {
     public const string FileName = "commit-journal";
 
-    private const int ReservedHalfBytes = 32 * 1024 * 1024;
-
     private readonly Lock _lock = new();
     private readonly List<PartitionLog>[] _logs = [[], []];
     private readonly long[] _firstSequences = [0, 0];
+    private readonly JournalLedger _ledger = new();
+    private readonly JournalGuard _guard = new(files, directory);
     private IFile? _file;
     private JournalWriter? _writer;
     private DiskException? _syncFailure;
-    private long _generation;
-    private long _sequence = 1;
+    private JournalHeader _header = new(0, halfBytes);
+    private long _summarizedSequence;
     private int _half;
     private int _usedBytes;
     private int _otherBytes = 1;
     private bool _otherIsFree = true;
+    private bool _isGuarded;
+
+    // A new generation must begin first: the sequences of a refused write would be missed like damaged entries.
+    private bool _isInterrupted;
 
     /// <summary>The most bytes of one log that go through the journal: of more, a sync of its own costs no more.</summary>
     public static int DataBytesMax => 128 * 1024;
@@ -56,8 +60,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     /// <summary>Takes an existing file over; whatever is in it counts no more. Without one, the first use makes it.</summary>
     public void Open()
     {
-        // A full disk may have kept one from being made whole.
-        if (!files.FileExists(FilePath) || files.FileLength(FilePath) < JournalHeader.BlockBytes)
+        if (!files.FileExists(FilePath))
             return;
         lock (_lock)
         {
@@ -71,16 +74,19 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
                 Delete(files, directory);
                 return;
             }
-            JournalHeader? header = JournalHeader.Read(_file);
-            _generation = header?.Generation ?? 0;
-            StartGeneration();
 
-            // Halves of another size would keep their blocks.
-            if (header is { } found && found.HalfBytes != halfBytes)
+            // Halves of another size would keep their blocks, and a damaged file would fail when it is needed.
+            if (new JournalReader(_file).ReadHeaders() is [var found, _]
+                && found.HalfBytes == halfBytes
+                && _file.Length >= found.FirstLength)
             {
-                Dispose();
-                Delete(files, directory);
+                _header = found;
+                StartGeneration();
+                return;
             }
+
+            Dispose();
+            Delete(files, directory);
         }
     }
 
@@ -98,7 +104,6 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             }
             catch (DiskException failure) when (failure.IsOutOfSpace)
             {
-                // What is half written is overwritten by the next round, and not taken for its: the sequence has moved.
                 foreach (ref PendingFlush flush in flushes)
                     flush.IsCommitted = false;
                 return false;
@@ -134,7 +139,32 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         {
             // Unless all was restarted meanwhile, and the half of that number is no more.
             if (firstSequence == _firstSequences[1 - _half])
-                _otherIsFree = true;
+                (_otherIsFree, _ledger.ObsoleteSequence) = (true, _firstSequences[_half]);
+        }
+    }
+
+    /// <summary>
+    /// Notes in the header's block how far the journal is synced. Nothing else says that of the last round, or survives
+    /// the loss of the last blocks. It needs no sync, and does not wait for a round.
+    /// </summary>
+    public void Summarize()
+    {
+        if (!_lock.TryEnter())
+        {
+            return;
+        }
+
+        try
+        {
+            if (_file is not null && _isGuarded && _summarizedSequence != _ledger.Sequence)
+            {
+                _file.Write(JournalHeader.ReceiptPosition, _ledger.Summary());
+                _summarizedSequence = _ledger.Sequence;
+            }
+        }
+        finally
+        {
+            _lock.Exit();
         }
     }
 
@@ -144,7 +174,9 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         lock (_lock)
         {
             if (_file is not null)
-                StartGeneration();
+                VoidEntries();
+            _guard.Release();
+            _isGuarded = false;
         }
     }
 
@@ -183,9 +215,22 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             return false;
         if (_file is null)
             Create();
-        long usualBytes = CatchUpPace.UsualBytesOf(halfBytes, _logs[_half].Count);
-        if (_usedBytes + sizeBytes <= usualBytes || !_otherIsFree || sizeBytes > halfBytes - JournalEntry.SizeOf(0, 0))
-            return _usedBytes + sizeBytes <= halfBytes;
+        if (_isInterrupted)
+        {
+            Restart();
+        }
+
+        if (!_isGuarded)
+        {
+            _guard.Create();
+            _isGuarded = true;
+        }
+
+        // The end of a half is left to the trailer.
+        var roomBytes = halfBytes - Math.Min(halfBytes / 16, DataBytesMax) - _ledger.DueBytesMax;
+        var usualBytes = Math.Min(roomBytes, CatchUpPace.UsualBytesOf(halfBytes, _logs[_half].Count));
+        if (_usedBytes + sizeBytes <= usualBytes || !_otherIsFree || sizeBytes > roomBytes - JournalReceipt.SizeOf(0))
+            return _usedBytes + sizeBytes <= roomBytes;
         SwitchHalves();
         return true;
     }
@@ -194,22 +239,30 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     // of them are void. So they all go at once, before anything else is written there, be it a zero.
     private void SwitchHalves()
     {
-        int next = 1 - _half;
-        Span<byte> start = stackalloc byte[JournalEntry.SizeOf(0, 0)];
-        new JournalEntry(_generation, _sequence, JournalEntryKind.Start, Guid.Empty, 0, 0).Begin(start, "", 0);
-        JournalEntry.Complete(start);
-        _file!.Write(StartOf(next), start);
-        Sync();
-        int full = _half;
-        _half = next;
-        (_otherBytes, _usedBytes) = (Math.Max(1, _usedBytes), start.Length);
-        _firstSequences[next] = _sequence++;
-        _logs[next].Clear();
+        var (full, fullBytes) = (_half, _usedBytes);
+        // From here on the length is fixed, so that a start can tell a truncated file.
+        if (_file!.Length < StartOf(2))
+        {
+            _file.Truncate(StartOf(2));
+        }
+
+        StartHalf(1 - full);
+        (_otherBytes, _ledger.FileLength) = (fullBytes, StartOf(2));
         _otherIsFree = false;
         OnHalfFull?.Invoke(_firstSequences[full], [.. _logs[full]]);
     }
 
-    // Whoever comes before the directory is offline must not succeed: a replay would stop at the entries that were lost.
+    private void StartHalf(int half)
+    {
+        var start = _ledger.Start();
+        _file!.Write(StartOf(half), start);
+        _firstSequences[half] = _ledger.Add(default, StartOf(half) + start.Length);
+        Sync();
+        (_half, _usedBytes) = (half, start.Length);
+        _logs[half].Clear();
+    }
+
+    // Whoever comes before the directory is offline must not succeed: the entries before its own may be lost.
     private void Sync()
     {
         if (_syncFailure is { } failure)
@@ -217,6 +270,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         try
         {
             _file!.FlushData();
+            _ledger.MarkSynced();
         }
         catch (DiskException failed)
         {
@@ -231,14 +285,11 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         try
         {
             // A disk without room for the first part of both halves gets no journal.
-            file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, ReservedHalfBytes));
-            // Larger halves take their space as they are used. Cutting gives back what lies behind the first part.
-            long length = JournalHeader.BlockBytes + (halfBytes > ReservedHalfBytes ? ReservedHalfBytes : 2L * halfBytes);
-            file.Truncate(length + 1);
-            file.Truncate(length);
+            file.Allocate(JournalHeader.BlockBytes + 2L * Math.Min(halfBytes, JournalHeader.ReservedHalfBytes));
+            // Cutting gives back what lies behind the first part.
+            file.Truncate(_header.FirstLength + 1);
+            file.Truncate(_header.FirstLength);
             _file = file;
-            // Twice, so that from here on both places of the header are taken.
-            StartGeneration();
             StartGeneration();
             files.SyncDirectory(directory);
         }
@@ -251,15 +302,24 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         }
     }
 
+    private void VoidEntries()
+    {
+        _isInterrupted = true;
+        var next = _header.Next();
+        next.Write(_file!);
+        Sync();
+        _header = next;
+    }
+
     private void StartGeneration()
     {
-        new JournalHeader(++_generation, halfBytes).Write(_file!);
-        _half = 0;
-        _usedBytes = 0;
-        _otherIsFree = true;
-        _firstSequences.AsSpan().Fill(_sequence);
-        _logs[0].Clear();
+        VoidEntries();
+        _ledger.Begin(_header.Generation);
+        StartHalf(0);
+        _header.WriteCopy(_file!);
+        _firstSequences[1] = _firstSequences[0];
         _logs[1].Clear();
+        (_otherIsFree, _isInterrupted) = (true, false);
     }
 
     private bool TryWriteForget(List<PartitionLog> logs)
@@ -273,9 +333,10 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             {
                 string name = Path.GetFileName(log.DirectoryPath);
                 Span<byte> entry = writer.SpaceFor(JournalEntry.SizeOf(name.Length, 0));
-                new JournalEntry(_generation, _sequence++, JournalEntryKind.Forget, log.TopicId, 0, 0).Begin(entry, name, 0);
+                _ledger.HeadOf(JournalEntryKind.Forget, log.TopicId).Begin(entry, name, 0);
                 JournalEntry.Complete(entry);
                 writer.Advance(entry.Length);
+                _ledger.Add(ReceiptLine.Of(name, log.TopicId, ReceiptLine.Forgotten, []), writer.Position);
             }
             EndWrite(writer);
         }
@@ -287,7 +348,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         return true;
     }
 
-    // Nothing here but the header is written, so it needs no room: every log that counts on an entry is synced instead.
+    // Only the first blocks are written, so it needs no room: every log that counts on an entry is synced instead.
     private void Restart()
     {
         foreach (List<PartitionLog> logs in _logs)
@@ -305,7 +366,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         {
             ReadOnlySpan<char> name = Path.GetFileName(flush.Log.DirectoryPath.AsSpan());
             int size = JournalEntry.SizeOf(name.Length, flush.SizeInBytes);
-            if (!TryCopy(ref flush, name, writer.SpaceFor(size)))
+            if (!TryCopy(ref flush, name, writer.SpaceFor(size), writer.Position + size))
                 continue;
             writer.Advance(size);
             flush.IsCommitted = true;
@@ -317,16 +378,19 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     {
         _writer ??= new JournalWriter(_file!, halfBytes);
         _writer.Begin(StartOf(_half), StartOf(_half + 1), Position);
+        _isInterrupted = true;
+        _ledger.WriteDue(_writer);
         return _writer;
     }
 
     private void EndWrite(JournalWriter writer)
     {
-        writer.End();
+        writer.End(_ledger.Trailer());
+        _isInterrupted = false;
         _usedBytes = (int)(writer.Position - StartOf(_half));
     }
 
-    private bool TryCopy(ref PendingFlush flush, ReadOnlySpan<char> name, Span<byte> entry)
+    private bool TryCopy(ref PendingFlush flush, ReadOnlySpan<char> name, Span<byte> entry, long endPosition)
     {
         PartitionLog log = flush.Log;
         LogSegment segment = flush.Segments[^1];
@@ -335,7 +399,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             return false;
         try
         {
-            JournalEntry head = new(_generation, _sequence, JournalEntryKind.Data, log.TopicId, segment.BaseOffset, flush.FromPosition);
+            var head = _ledger.HeadOf(JournalEntryKind.Data, log.TopicId, segment.BaseOffset, flush.FromPosition);
             segment.Appender.CopyUnsynced(flush.FromPosition, head.Begin(entry, name, flush.SizeInBytes));
         }
         catch (DiskException) when (log.IsClosed)
@@ -350,7 +414,8 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         JournalEntry.Complete(entry);
         if (log.JournaledSequence < _firstSequences[_half])
             _logs[_half].Add(log);
-        log.JournaledSequence = _sequence++;
+        var line = ReceiptLine.Of(name, log.TopicId, flush.TargetOffset, entry[^flush.SizeInBytes..]);
+        log.JournaledSequence = _ledger.Add(line, endPosition);
         return true;
     }
 }

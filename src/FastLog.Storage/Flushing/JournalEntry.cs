@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Text;
 using FastLog.Records;
 
@@ -15,6 +16,9 @@ internal enum JournalEntryKind : byte
 
     /// <summary>A half begins here, and was synced before it goes on: what it held before is void as a whole.</summary>
     Start = 3,
+
+    /// <summary>A <see cref="JournalReceipt"/>. It names no log, so earlier releases skip it.</summary>
+    Receipt = 4,
 }
 
 /// <summary>
@@ -37,6 +41,12 @@ internal readonly record struct JournalEntry(
     private const int CrcEnd = 8;
     private const int NameAt = 57;
     private const int FixedBytes = NameAt + 2 + 4;
+
+    /// <summary>The bytes that every entry begins with.</summary>
+    public static ReadOnlySpan<byte> MagicBytes => "FLGJ"u8;
+
+    /// <summary>The size in bytes of the largest entry.</summary>
+    public static int SizeBytesMax => SizeOf(NameBytesMax, CommitJournal.DataBytesMax);
 
     /// <summary>The size in bytes of an entry.</summary>
     public static int SizeOf(int nameBytes, int dataBytes) => FixedBytes + nameBytes + dataBytes;
@@ -68,20 +78,14 @@ internal readonly record struct JournalEntry(
         entry = default;
         name = "";
         data = default;
-        sizeInBytes = 0;
-        if (bytes.Length < FixedBytes || BinaryPrimitives.ReadUInt32BigEndian(bytes) != Magic)
+        sizeInBytes = ClaimedSizeOf(bytes);
+        if (sizeInBytes == 0)
             return false;
         int nameBytes = BinaryPrimitives.ReadUInt16BigEndian(bytes[NameAt..]);
-        if (nameBytes > NameBytesMax || bytes.Length < FixedBytes + nameBytes)
-            return false;
-        int dataBytes = BinaryPrimitives.ReadInt32BigEndian(bytes[(NameAt + 2 + nameBytes)..]);
-        if (dataBytes < 0 || dataBytes > bytes.Length - FixedBytes - nameBytes)
-            return false;
-        sizeInBytes = SizeOf(nameBytes, dataBytes);
         if (BinaryPrimitives.ReadUInt32BigEndian(bytes[4..]) != Crc32C.Compute(bytes[CrcEnd..sizeInBytes]))
             return false;
         name = Encoding.UTF8.GetString(bytes.Slice(NameAt + 2, nameBytes));
-        data = bytes.Slice(FixedBytes + nameBytes, dataBytes);
+        data = bytes[(FixedBytes + nameBytes)..sizeInBytes];
         entry = new JournalEntry(
             BinaryPrimitives.ReadInt64BigEndian(bytes[8..]),
             BinaryPrimitives.ReadInt64BigEndian(bytes[16..]),
@@ -90,5 +94,56 @@ internal readonly record struct JournalEntry(
             BinaryPrimitives.ReadInt64BigEndian(bytes[41..]),
             BinaryPrimitives.ReadInt64BigEndian(bytes[49..]));
         return true;
+    }
+
+    /// <summary>The entry that differs from the start of the bytes in one bit; null when there is none.</summary>
+    public static byte[]? Correct(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < FixedBytes
+            || BitOperations.PopCount(BinaryPrimitives.ReadUInt32BigEndian(bytes) ^ Magic) > 1)
+        {
+            return null;
+        }
+
+        var copy = bytes[..Math.Min(bytes.Length, SizeBytesMax)].ToArray();
+        var claimedBytes = ClaimedSizeOf(copy);
+        var crc = BinaryPrimitives.ReadUInt32BigEndian(bytes[4..]);
+        if (claimedBytes > 0 && FlippedBit.TryRepair(copy.AsSpan(CrcEnd..claimedBytes), ref crc))
+        {
+            Complete(copy.AsSpan(0, claimedBytes));
+            return ClaimedSizeOf(copy) == claimedBytes ? copy[..claimedBytes] : null;
+        }
+
+        // The CRC cannot find a bit in the fields that say which bytes it covers.
+        for (var bit = 0; bit < 8 * Math.Min(copy.Length, SizeOf(NameBytesMax, 0)); bit++)
+        {
+            copy[bit / 8] ^= (byte)(1 << (bit % 8));
+            if (ClaimedSizeOf(copy) != claimedBytes && TryRead(copy, out _, out _, out _, out var sizeInBytes))
+            {
+                return copy[..sizeInBytes];
+            }
+
+            copy[bit / 8] = bytes[bit / 8];
+        }
+
+        return null;
+    }
+
+    // 0 when the bytes cannot begin an entry.
+    private static int ClaimedSizeOf(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < FixedBytes || !bytes.StartsWith(MagicBytes))
+        {
+            return 0;
+        }
+
+        int nameBytes = BinaryPrimitives.ReadUInt16BigEndian(bytes[NameAt..]);
+        if (nameBytes > NameBytesMax || bytes.Length < FixedBytes + nameBytes)
+        {
+            return 0;
+        }
+
+        var dataBytes = BinaryPrimitives.ReadInt32BigEndian(bytes[(NameAt + 2 + nameBytes)..]);
+        return dataBytes < 0 || dataBytes > bytes.Length - FixedBytes - nameBytes ? 0 : SizeOf(nameBytes, dataBytes);
     }
 }

@@ -4,187 +4,306 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// After an unclean stop: puts the bytes that the commit journal vouches for where they belong and syncs them, before
-/// any log is opened. They may be there already, in part or all; writing them again is harmless. What belongs to a log that
-/// may not be opened is kept in a journal of its own until a start finds the log well; no stop is a clean one before.
+/// any log is opened. They may be there already; writing them again is harmless. It notes how far each log had got, so
+/// that recovery takes nothing below for a torn write. The entries of a log that may not be opened are kept in a
+/// journal of their own, until a start can open it.
 /// </summary>
-internal sealed class JournalReplay(IFileSystem files, string directory, ILogger logger)
+internal sealed class JournalReplay(
+    IFileSystem files,
+    string directory,
+    OffsetCheckpoints recoveryPoints,
+    OffsetCheckpoints journaledEnds,
+    StoredLogs storedLogs,
+    ILogger logger)
 {
     private const string KeptPrefix = CommitJournal.FileName + "-";
 
-    // Holds several of the largest entries. Most of a half is never used, so it is not read at once.
-    private const int WindowBytes = 1024 * 1024;
-
-    private readonly Dictionary<string, List<Found>> _found = [];
-    private readonly List<Found> _refused = [];
-    private byte[] _window = [];
+    private readonly JournalGuard _guard = new(files, directory);
+    private readonly Dictionary<TopicPartition, long> _ends = [];
+    private bool _isGuarded;
+    private bool _hasLoss;
+    private bool _hasKept;
     private long _writtenBytes;
     private int _entriesCount;
+    private int _logsCount;
 
-    // Its bytes stay in the file, which may have hundreds of megabytes.
-    private readonly record struct Found(JournalEntry Entry, long Position, int SizeInBytes);
+    public static bool IsKept(string name) => name.StartsWith(KeptPrefix, StringComparison.Ordinal);
 
-    /// <exception cref="LogCorruptException">The journal's header is damaged.</exception>
+    /// <summary>Whether a guard exists that no journal explains, nor the clean stop of an earlier release.</summary>
+    public static bool IsJournalMissing(IFileSystem files, string directory) =>
+        new JournalGuard(files, directory).Exists
+        && !files.ListFiles(directory)
+            .Any(name => name is CommitJournal.FileName or CleanShutdownFile.Name || IsKept(name));
+
     /// <exception cref="DiskException">The disk failed or is full: the directory cannot be opened.</exception>
-    public void Run()
+    public void Run(ICollection<TopicPartition> partitions)
     {
-        string[] kept = [.. files.ListFiles(directory).Where(name => name.StartsWith(KeptPrefix, StringComparison.Ordinal))];
-        foreach (string name in kept)
+        _isGuarded = _guard.Exists;
+        var spent = files.ListFiles(directory).Where(IsKept).Select(name => Path.Combine(directory, name)).ToList();
+        spent.ForEach(kept => ReplayKept(kept, partitions));
+        var path = Path.Combine(directory, CommitJournal.FileName);
+        if (IsJournalMissing(files, directory))
         {
-            Replay(Path.Combine(directory, name));
-            files.DeleteFile(Path.Combine(directory, name));
+            ReportLoss(path, "is missing");
+            foreach (var partition in partitions.Where(partition => !partition.IsMetadata))
+            {
+                _ends[partition] = JournaledLog.UnknownEnd;
+            }
         }
-        // Else it might be replayed once more, over what the logs have become by then.
-        if (kept.Length > 0)
-            files.SyncDirectory(directory);
-        string path = Path.Combine(directory, CommitJournal.FileName);
-        if (files.FileExists(path))
-            Replay(path);
-    }
+        else if (files.FileExists(path) && !Replay(path, partitions, isGuarded: _isGuarded && spent.Count == 0))
+        {
+            // Its blocks may be bad.
+            spent.Add(path);
+        }
 
-    private void Replay(string path)
-    {
-        _found.Clear();
-        _refused.Clear();
-        using IFile journal = files.Open(path, FileOpenMode.Read);
-        if (JournalHeader.Read(journal) is not { } header)
-            return;
-        _window = new byte[Math.Min(journal.Length, WindowBytes)];
-        Collect(journal, header, JournalHeader.BlockBytes);
-        Collect(journal, header, JournalHeader.BlockBytes + (long)header.HalfBytes);
-        int logsCount = 0;
-        foreach ((string name, List<Found> entries) in _found)
-        {
-            entries.Sort((left, right) => left.Entry.Sequence.CompareTo(right.Entry.Sequence));
-            logsCount += TryApplyOrKeep(journal, name, entries) ? 1 : 0;
-        }
-        if (_refused.Count > 0)
-            Keep(journal);
-        if (logsCount > 0)
+        Finish(spent);
+        if (_logsCount > 0)
         {
             logger.LogInformation(
                 "Replayed the commit journal of {Path}: {Entries} entries, {Bytes} bytes, {Logs} logs",
-                directory, _entriesCount, _writtenBytes, logsCount);
+                directory, _entriesCount, _writtenBytes, _logsCount);
         }
     }
 
-    private bool TryApplyOrKeep(IFile journal, string name, List<Found> entries)
+    // A loss is on the disk before its evidence goes, and the guard goes before the journals that explain it.
+    private void Finish(List<string> spent)
+    {
+        var ends = _ends.Where(end => end.Value > recoveryPoints[end.Key]).ToList();
+        if (!journaledEnds.TryCatchUp(ends) && (_hasLoss || _hasKept))
+        {
+            journaledEnds.RaiseAll(ends);
+        }
+
+        storedLogs.TryAdd([]);
+        if (new CleanShutdownFile(files, directory) is { Exists: true } outdated)
+        {
+            outdated.Delete();
+        }
+
+        if (_hasKept)
+        {
+            _guard.Create();
+        }
+        else if (_isGuarded)
+        {
+            _guard.Delete();
+        }
+
+        // Else they might be replayed once more, over what the logs have become by then.
+        spent.ForEach(files.DeleteFile);
+        if (spent.Count > 0)
+        {
+            files.SyncDirectory(directory);
+        }
+    }
+
+    /// <summary>False when the file is damaged.</summary>
+    private bool Replay(string path, ICollection<TopicPartition> partitions, bool isGuarded)
+    {
+        CachedPages.Drop(files, path);
+        using var file = files.Open(path, FileOpenMode.Read);
+        var journal = new JournalReader(file).Scan();
+        var survey = new JournalSurvey(journal, isGuarded);
+        if (survey.HasLoss)
+        {
+            ReportLoss(path, survey.EndProblem ?? "has damaged entries");
+        }
+
+        foreach (var entry in survey.Entries.Where(entry => entry.Corrected is not null))
+        {
+            logger.LogWarning("Corrected a flipped bit in {Path}, in the entry at position {At}", path, entry.Start);
+        }
+
+        var found = survey.Entries.ToLookup(entry => entry.Name);
+        var lost = survey.Lost.ToLookup(entry => entry.Line.NameCrc);
+        List<FoundEntry> refused = [];
+        foreach (var partition in partitions.OrderBy(partition => partition.ToString(), StringComparer.Ordinal))
+        {
+            var name = partition.ToString();
+            // Only earlier releases journal the metadata log.
+            var isExempt = partition.IsMetadata && (survey.HasReceipts || _isGuarded);
+            if (found.Contains(name) || (survey.HasLoss && !isExempt))
+            {
+                var log = JournaledLog.Of(
+                    ReadTopicId(name), found[name], lost[ReceiptLine.CrcOf(name)], survey.Unknown);
+                _ends[partition] = Math.Max(_ends.GetValueOrDefault(partition), log.EndOffset);
+                ApplyOrRefuse(journal, partition, log.Entries, refused);
+            }
+        }
+
+        NoteMissingFolders(found);
+        Keep(journal, refused);
+        file.Uncache(position: 0, length: 0);
+        return !survey.HasLoss && journal.UnreadableBlocks.Count == 0;
+    }
+
+    // The ends of its logs were noted when it was made, except by an earlier release.
+    private void ReplayKept(string path, ICollection<TopicPartition> partitions)
+    {
+        using var file = files.Open(path, FileOpenMode.Read);
+        var journal = new JournalReader(file).Scan();
+        if (!journal.IsFull)
+        {
+            ReportLoss(path, "has damaged entries");
+        }
+
+        List<FoundEntry> refused = [];
+        foreach (var found in journal.Entries.GroupBy(entry => entry.Name))
+        {
+            if (!TopicPartition.TryParse(found.Key, out var partition) || !partitions.Contains(partition))
+            {
+                continue;
+            }
+
+            if (journaledEnds[partition] == 0 && journal.Header.IsRandom)
+            {
+                // The log was deleted or set aside, and this is another one.
+                continue;
+            }
+
+            var log = JournaledLog.Of(ReadTopicId(found.Key), found, lost: [], unknown: []);
+            if (journaledEnds[partition] == 0)
+            {
+                _ends[partition] = journal.IsFull ? log.EndOffset : JournaledLog.UnknownEnd;
+            }
+
+            ApplyOrRefuse(journal, partition, log.Entries, refused);
+        }
+
+        Keep(journal, refused);
+    }
+
+    private void ReportLoss(string path, string problem)
+    {
+        _hasLoss = true;
+        logger.LogError(
+            "{Path} {Problem}. Each log that may lack acknowledged records is reported when it is opened",
+            path,
+            problem);
+    }
+
+    // A log that got its first records just before the crash is in no checkpoint yet.
+    private void NoteMissingFolders(ILookup<string, FoundEntry> found)
+    {
+        foreach (var last in found.Select(entries => entries.Last()))
+        {
+            if (last.Head.Kind == JournalEntryKind.Data
+                && TopicPartition.TryParse(last.Name, out var partition)
+                && !partition.IsMetadata
+                && !files.DirectoryExists(Path.Combine(directory, last.Name)))
+            {
+                storedLogs.Note(partition, last.Head.TopicId);
+            }
+        }
+    }
+
+    private void ApplyOrRefuse(
+        JournalReader journal, TopicPartition partition, List<FoundEntry> entries, List<FoundEntry> refused)
     {
         try
         {
-            return TryApply(journal, name, entries);
+            Apply(journal, partition, entries);
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {
-            logger.LogWarning("{Problem}. What the commit journal holds of {Log} is kept for a later start", refusal.Message, name);
-            _refused.AddRange(entries);
-            return false;
+            logger.LogWarning(
+                "{Problem}. What the commit journal holds of {Log} is kept for a later start",
+                refusal.Message,
+                partition);
+            refused.AddRange(entries);
         }
     }
 
-    private void Keep(IFile journal)
+    private void Apply(JournalReader journal, TopicPartition partition, List<FoundEntry> entries)
     {
-        string path = Path.Combine(directory, $"{KeptPrefix}{Guid.NewGuid():N}");
-        string temporary = path + AtomicFile.TemporarySuffix;
-        using (IFile file = files.Open(temporary, FileOpenMode.CreateOrTruncate))
-        {
-            long position = JournalHeader.BlockBytes;
-            foreach (Found found in _refused.OrderBy(found => found.Entry.Sequence))
-            {
-                file.Write(position, Read(journal, found, out _));
-                position += found.SizeInBytes;
-            }
-            new JournalHeader(_refused[0].Entry.Generation, (int)(position - JournalHeader.BlockBytes)).Write(file);
-        }
-        files.Rename(temporary, path);
-        files.SyncDirectory(directory);
-    }
-
-    // Entries follow each other with rising sequence numbers; what is left of an earlier time does not. The one that
-    // starts a half names no log, so nothing is done about it.
-    private void Collect(IFile file, in JournalHeader header, long position)
-    {
-        long end = Math.Min(file.Length, position + header.HalfBytes);
-        long sequence = 0;
-        for (int at = -1; at != 0 && position < end; position += at)
-        {
-            int length = file.Read(position, _window.AsSpan(0, (int)Math.Min(end - position, _window.Length)));
-            at = 0;
-            while (JournalEntry.TryRead(_window.AsSpan(at, length - at), out JournalEntry entry, out string name, out _, out int size)
-                && entry.Generation == header.Generation
-                && entry.Sequence > sequence)
-            {
-                if (!_found.TryGetValue(name, out List<Found>? entries))
-                    _found[name] = entries = [];
-                entries.Add(new Found(entry, position + at, size));
-                sequence = entry.Sequence;
-                at += size;
-            }
-        }
-    }
-
-    // Checked again: the page cache may have dropped it, and a bad disk may give other bytes now.
-    private Span<byte> Read(IFile journal, in Found found, out ReadOnlySpan<byte> data)
-    {
-        Span<byte> bytes = _window.AsSpan(0, journal.Read(found.Position, _window.AsSpan(0, found.SizeInBytes)));
-        return JournalEntry.TryRead(bytes, out JournalEntry entry, out _, out data, out _) && entry == found.Entry
-            ? bytes
-            : throw new DiskException("pread", journal.Path, DiskException.InputOutputError);
-    }
-
-    private bool TryApply(IFile journal, string name, List<Found> entries)
-    {
-        string path = Path.Combine(directory, name);
-        if (!TopicPartition.TryParse(name, out _) || !files.DirectoryExists(path))
-            return false;
-        Guid topicId = ReadTopicId(path) ?? entries[^1].Entry.TopicId;
-        long newest = NewestSegment(path);
-        int from = entries.FindLastIndex(found => found.Entry.Kind == JournalEntryKind.Forget && found.Entry.TopicId == topicId) + 1;
-        List<Found> wanted = entries[from..].FindAll(found =>
-            found.Entry.Kind == JournalEntryKind.Data && found.Entry.TopicId == topicId && found.Entry.SegmentBaseOffset == newest);
+        var folder = Path.Combine(directory, partition.ToString());
+        var newest = SegmentNames.BaseOffsetsIn(files.ListFiles(folder)).LastOrDefault(-1);
+        var wanted = entries.FindAll(entry => entry.Head.SegmentBaseOffset == newest);
         if (wanted.Count == 0)
-            return false;
-        using IFile file = files.Open(SegmentNames.PathOf(path, newest, SegmentNames.Log), FileOpenMode.ReadWrite);
-        foreach (Found found in wanted)
         {
-            Read(journal, found, out ReadOnlySpan<byte> data);
-            if (JournaledRange.FindOthersBatch(file, found.Entry.Position, data) is { } position)
+            return;
+        }
+
+        using var file = files.Open(SegmentNames.PathOf(folder, newest, SegmentNames.Log), FileOpenMode.ReadWrite);
+        var sound = (Position: 0L, Offset: newest);
+        foreach (var entry in wanted)
+        {
+            journal.Read(entry, out var data);
+            var start = entry.Head.Position;
+            // The guard keeps other brokers out, so with it a short segment is a damaged one.
+            var isShort = start > file.Length && (_hasLoss || _isGuarded);
+            if (!isShort && JournaledRange.FindOthersBatch(file, start, data) is { } position)
             {
-                logger.LogWarning(
-                    "{Log} was written by another broker after the commit journal, from position {Position} on: that "
-                    + "data is kept, and the journal's entries for the same positions are not replayed",
-                    file.Path,
-                    position);
+                YieldToOthers(partition, file, position);
                 break;
             }
-            file.Write(found.Entry.Position, data);
+
+            if (start > sound.Position && (isShort || _hasLoss))
+            {
+                JournaledRange.CoverLost(file, sound, recoveryPoints[partition], start, data);
+            }
+
+            file.Write(start, data);
+            sound = (entry.SegmentEnd, entry.Line.EndOffset);
             _writtenBytes += data.Length;
             _entriesCount++;
         }
+
         file.FlushData();
-        return true;
+        _logsCount++;
     }
 
-    // A damaged one is written anew when the log is opened. Until then the newest entry knows the id.
-    private Guid? ReadTopicId(string path)
+    private void YieldToOthers(TopicPartition partition, IFile file, long position)
+    {
+        logger.LogWarning(
+            "{Log} was written by another broker after the commit journal, from position {Position} on: that "
+            + "data is kept, and the journal's entries for the same positions are not replayed",
+            file.Path,
+            position);
+        if (!_hasLoss && !_isGuarded)
+        {
+            _ends.Remove(partition);
+        }
+    }
+
+    private void Keep(JournalReader journal, List<FoundEntry> refused)
+    {
+        if (refused.Count == 0)
+        {
+            return;
+        }
+
+        var path = Path.Combine(directory, $"{KeptPrefix}{Guid.NewGuid():N}");
+        var temporary = path + AtomicFile.TemporarySuffix;
+        using (var file = files.Open(temporary, FileOpenMode.CreateOrTruncate))
+        {
+            var sizeInBytes = 0;
+            foreach (var found in refused.OrderBy(found => found.Sequence))
+            {
+                var bytes = journal.Read(found, out _);
+                file.Write(JournalHeader.BlockBytes + sizeInBytes, bytes);
+                sizeInBytes += bytes.Length;
+            }
+
+            new JournalHeader(journal.Header.Generation, sizeInBytes).Write(file);
+            file.FlushData();
+        }
+
+        files.Rename(temporary, path);
+        files.SyncDirectory(directory);
+        _hasKept = true;
+    }
+
+    // A damaged one is written again when the log is opened. Until then the newest entry knows the id.
+    private Guid? ReadTopicId(string name)
     {
         try
         {
-            return new PartitionMetadataFile(files, path).Read();
+            return new PartitionMetadataFile(files, Path.Combine(directory, name)).Read();
         }
-        catch (CheckpointFormatException)
+        catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
         {
             return null;
         }
-    }
-
-    private long NewestSegment(string path)
-    {
-        long newest = -1;
-        foreach (string name in files.ListFiles(path))
-        {
-            if (SegmentNames.TryParse(name, SegmentNames.Log, out long offset))
-                newest = Math.Max(newest, offset);
-        }
-        return newest;
     }
 }

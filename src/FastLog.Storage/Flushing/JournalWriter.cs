@@ -34,6 +34,8 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
     /// <summary>Where in the file the next entry goes.</summary>
     public long Position => _bufferPosition + _filled;
 
+    private static int TrailerBytesMax => BlockBytes + JournalReceipt.SizeOf(JournalReceipt.LinesMax);
+
     /// <summary>Goes to a position in a half, behind which nothing counts.</summary>
     public void Begin(long halfStart, long halfEnd, long position)
     {
@@ -60,9 +62,9 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
     /// <summary>Room for an entry, which counts once <see cref="Advance"/> is called.</summary>
     public Span<byte> SpaceFor(int sizeInBytes)
     {
-        if (_filled + sizeInBytes > _buffer.Length - ZerosAheadBytes)
+        if (_filled + sizeInBytes > _buffer.Length - ZerosAheadBytes - TrailerBytesMax)
         {
-            Write();
+            Write(trailer: default);
         }
 
         return _buffer.Span.Slice(_filled, sizeInBytes);
@@ -71,18 +73,23 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
     public void Advance(int sizeInBytes) => _filled += sizeInBytes;
 
     /// <summary>Writes what is gathered; the sync is the caller's.</summary>
-    public void End()
+    /// <param name="trailer">Goes into the next block if the half has room, until later entries overwrite it.</param>
+    public void End(ReadOnlySpan<byte> trailer = default)
     {
-        Write();
+        Write(RoundUp(Position, BlockBytes) + trailer.Length <= _halfEnd ? trailer : default);
         _holdsLastBlock = true;
     }
 
-    private void Write()
+    private static long RoundUp(long position, int unit) => (position + unit - 1) / unit * unit;
+
+    private void Write(ReadOnlySpan<byte> trailer)
     {
-        var unit = Position > _writtenEnd ? ZerosAheadBytes : BlockBytes;
-        var end = Math.Min((Position + unit - 1) / unit * unit, _halfEnd);
+        var trailerStart = Math.Min(RoundUp(Position, BlockBytes), _halfEnd);
+        var usedEnd = trailerStart + trailer.Length;
+        var end = Math.Min(RoundUp(usedEnd, usedEnd > _writtenEnd ? ZerosAheadBytes : BlockBytes), _halfEnd);
         var blocks = _buffer.Span[..(int)(end - _bufferPosition)];
         blocks[_filled..].Clear();
+        trailer.CopyTo(blocks[(int)(trailerStart - _bufferPosition)..]);
         file.WriteDirect(_bufferPosition, ReadOnlySequence<byte>.Empty, blocks);
         _writtenEnd = Math.Max(_writtenEnd, end);
 

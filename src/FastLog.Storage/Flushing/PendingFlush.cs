@@ -33,10 +33,12 @@ internal struct PendingFlush
 
     /// <summary>
     /// Whether an entry of the journal can stand for a sync: all that is new lies in the newest segment, whose name is
-    /// known to survive a crash.
+    /// known to survive a crash. Never for the metadata log: a node needs it to report a damaged journal, and Kafka
+    /// appends to it before it sees the <see cref="JournalGuard"/>.
     /// </summary>
     public readonly bool FitsJournal(int dataBytesMax) =>
         !DirectoryIsDirty
+        && !Log.Partition.IsMetadata
         && SizeInBytes > 0
         && SizeInBytes <= dataBytesMax
         && (Segments.Length == 1 || Segments[^2].IsSealedAndSynced);

@@ -42,6 +42,7 @@ public static class LogVerifier
     private static void VerifyDirectory(IFileSystem files, string directory, FindingSink sink)
     {
         HomeCheckpoints home = HomeCheckpoints.Read(files, directory, sink);
+        JournalCheck.Run(files, directory, sink);
         int removedCount = 0;
         foreach (string name in files.ListDirectories(directory).Order(StringComparer.Ordinal))
         {
@@ -49,7 +50,7 @@ public static class LogVerifier
                 VerifyPartition(files, Path.Combine(directory, name), home, sink);
             else if (DeletedDirectoryName.Matches(name))
                 removedCount++;
-            else
+            else if (name != JournalGuard.Name)
                 sink.Note(
                     Path.Combine(directory, name), "is not a partition directory: it was set aside, or is unknown");
         }

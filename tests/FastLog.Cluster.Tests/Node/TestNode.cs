@@ -92,7 +92,11 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
 
     /// <summary>Names of the directories that partitions lie in, over all log directories.</summary>
     public static List<string> PartitionDirectories(SimulatedFileSystem files, IEnumerable<string> directories) =>
-        [.. directories.SelectMany(files.ListDirectories).Where(name => name != "__cluster_metadata-0").Order(StringComparer.Ordinal)];
+    [
+        .. directories.SelectMany(files.ListDirectories)
+            .Where(name => name is not ("__cluster_metadata-0" or LogDirectory.JournalGuardName))
+            .Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>What the metadata log on disk says, read anew.</summary>
     public MetadataImage ReadImage()

@@ -277,7 +277,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
-    public void A_damaged_journal_header_is_an_error_and_no_loss()
+    public void A_damaged_journal_header_is_no_loss()
     {
         LogStand stand = new(logs: 2);
         for (int i = 0; i < 3; i++)
@@ -289,9 +289,6 @@ public sealed class GroupCommitTests
         stand.Simulation!.Crash(survival: 0);
         stand.Simulation.FlipBit(path, 9, 3);
         stand.Simulation.FlipBit(path, 521, 3);
-        LogCorruptException damage = Assert.Throws<LogCorruptException>(stand.Start);
-        Assert.Equal(path, damage.Path);
-        stand.Simulation.FlipBit(path, 9, 3);
         stand.Start();
         Assert.All(stand.Logs, log => Assert.Equal(3, log.LogEndOffset));
     }

@@ -124,6 +124,7 @@ public sealed class JournalOrderTests
             stand.Log.CompleteFlush(flushes[0], isInFile: false);
         }
         Assert.Equal(2, stand.Log.DurableEndOffset);
+        stand.Files.DeleteDirectory(stand.GuardPath);
         stand.Files.DeleteFile(Path.Combine(stand.RootPath, CommitJournal.FileName));
         stand.Files.SyncDirectory(stand.RootPath);
         stand.CutPower(survival: 0);

@@ -8,6 +8,8 @@ public sealed class LogDirectoryTests
     private readonly SimulatedFileSystem _disk = new(1);
     private readonly ManualClock _clock = new();
 
+    private IEnumerable<string> LogFolders => _disk.ListDirectories("/data").Except([JournalGuard.Name]);
+
     private LogDirectory Open(string clusterId = "cluster", int nodeId = 1) =>
         LogDirectory.OpenWith(
             "/data", new LogDirectoryOptions { ClusterId = clusterId, NodeId = nodeId }, _disk, _clock, NullLogger.Instance, startsFlusher: false);
@@ -102,14 +104,14 @@ public sealed class LogDirectoryTests
 
         Assert.Null(directory.Find(log.Partition));
         Assert.Equal(AppendError.StorageError, log.Append(TestBatches.Sequence(TestBatches.Make(3)), AppendOrigin.Client, 0).Error);
-        Assert.Matches("^orders-0\\.[0-9a-f]{32}-delete$", Assert.Single(_disk.ListDirectories("/data")));
+        Assert.Matches("^orders-0\\.[0-9a-f]{32}-delete$", Assert.Single(LogFolders));
         Assert.Empty(directory.ExistingPartitions());
 
         PartitionLog next = directory.CreateOrOpen(log.Partition, Guid.NewGuid(), new LogConfig());
         Assert.Equal(0, next.LogEndOffset);
         _clock.NowMs += 60000;
         directory.RemoveDueFiles();
-        Assert.Equal(["orders-0"], _disk.ListDirectories("/data"));
+        Assert.Equal(["orders-0"], LogFolders);
         _disk.Kill();
         await using LogDirectory again = Open();
         Assert.Equal(0, again.CreateOrOpen(next.Partition, next.TopicId, new LogConfig()).LogEndOffset);

@@ -78,6 +78,10 @@ public sealed class OthersWritesTests
         return batch;
     }
 
-    private static void Put(LogStand stand, byte[] bytes) =>
+    private static void Put(LogStand stand, byte[] bytes)
+    {
+        // Kafka starts only where an operator removed the guard, or an earlier release made none.
+        stand.Simulation!.Lose(stand.GuardPath);
         stand.Simulation!.WriteAll(stand.LogPath(0, SegmentNames.Log), bytes);
+    }
 }

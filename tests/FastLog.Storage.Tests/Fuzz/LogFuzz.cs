@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace FastLog.Storage.Tests;
 
 /// <summary>
@@ -7,11 +9,14 @@ namespace FastLog.Storage.Tests;
 internal sealed class LogFuzz
 {
     private const int LogsMax = 4;
+    private const int StepsPerJournalDamage = 100;
     private const int IdleMs = 5_000;
 
     private readonly Random _random;
     private readonly LogStand _stand;
     private readonly FuzzedLog[] _logs;
+    private readonly JournalDamage _journalDamage;
+    private readonly RecordingLogger _logger = new();
     private readonly Queue<string> _trail = new();
     private readonly int _stepsPerCrash;
     private readonly bool _isCompacted;
@@ -36,7 +41,8 @@ internal sealed class LogFuzz
         int journalBytes = _random.Next(5) == 0 ? 0 : 1000 + _random.Next(1 << (10 + _random.Next(5)));
         LogDirectoryOptions options = LogStand.Options with
         {
-            CommitJournalBytes = journalBytes,
+            // Only halves of several blocks have room for trailers.
+            CommitJournalBytes = journalBytes * (seed % 3 == 1 ? 16 : 1),
             SpaceReserveBytes = _random.Next(2) * 16_000,
             // Sometimes all indexes share one page.
             IndexCacheBytes = seed % 2 * 100_000,
@@ -47,9 +53,10 @@ internal sealed class LogFuzz
             UnreadMsMin = seed / 16 % 3 * 300,
             WritebackStepBytes = 512,
         };
-        _stand = new LogStand(seed: seed, config: config, logs: _logs.Length, options: options);
+        _stand = new LogStand(seed: seed, config: config, logs: _logs.Length, options: options, logger: _logger);
         for (int i = 0; i < _logs.Length; i++)
             _logs[i] = new FuzzedLog(_random, _stand, i);
+        _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);
     }
 
     public Dictionary<string, int> Counts { get; } = [];
@@ -84,6 +91,10 @@ internal sealed class LogFuzz
                 Recover(() => Disk.Crash());
             }
             Array.ForEach(_logs, log => log.EndStep());
+            if (i % StepsPerJournalDamage == 0 && Disk.DirectoryExists(_stand.GuardPath))
+            {
+                Do("journal damage", _journalDamage.Check);
+            }
         }
         Array.ForEach(_logs, log => log.VerifyAll());
     }
@@ -230,7 +241,8 @@ internal sealed class LogFuzz
         Assert.Equal(AppendError.StorageError, _stand.Append().Error);
         Assert.Equal(ReadStatus.StorageError, log.Log.Read(log.Log.LogStartOffset, 100, long.MaxValue, true).Status);
         Disk.Fault = null;
-        Recover(() => Disk.Crash());
+        // Without a reboot, the page cache still shows what the failed sync lost.
+        Recover(_random.Next(2) == 0 ? Disk.Kill : () => Disk.Crash());
     }
 
     private async Task RestartCleanly()
@@ -259,6 +271,7 @@ internal sealed class LogFuzz
         while (!TryStart())
             Count("crash in recovery");
         Array.ForEach(_logs, log => log.VerifyRecovered());
+        Assert.DoesNotContain(_logger.Of(LogLevel.Error), line => line.Contains("may lack", StringComparison.Ordinal));
     }
 
     private bool TryStart()

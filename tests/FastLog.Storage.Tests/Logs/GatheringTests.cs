@@ -109,7 +109,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
         var writesCount = 0;
         stand.Log.Read(stand.Log.LogEndOffset, 100, long.MaxValue, atLeastOneBatch: true);
         stand.Append();
-        stand.Simulation!.OnWritten = (_, _) => writesCount++;
+        stand.Simulation!.OnWritten = (path, _) => writesCount += path == stand.JournalPath ? 0 : 1;
 
         stand.Directory.WriteBehind();
         stand.Directory.WriteBehind();

@@ -17,6 +17,21 @@ public static class DiskDamage
         }
     }
 
+    /// <summary>Overwrites a part of a file with zeros.</summary>
+    public static void Zero(this SimulatedFileSystem disk, string path, long position, int sizeInBytes)
+    {
+        lock (disk.Gate)
+        {
+            var inode = (SimulatedInode)disk.Find(path)!;
+            inode.Write(position, new byte[Math.Min(sizeInBytes, inode.Length - position)]);
+            inode.Sync();
+        }
+    }
+
+    /// <summary>Makes every read fail that includes a position of a file.</summary>
+    public static void MakeUnreadable(this SimulatedFileSystem disk, string path, long position) =>
+        ((SimulatedInode)disk.Find(path)!).UnreadablePosition = position;
+
     /// <summary>Takes a file away, or a folder with all that is in it.</summary>
     public static void Lose(this SimulatedFileSystem disk, string path) => Put(disk, path, null);
 

@@ -32,7 +32,9 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         {
             CheckOpen();
             files.Step("pread", path);
-            return inode.Read(position, buffer);
+            return inode.UnreadablePosition >= position && inode.UnreadablePosition < position + buffer.Length
+                ? throw new DiskException("pread", path, DiskException.InputOutputError)
+                : inode.Read(position, buffer);
         }
     }
 
@@ -62,7 +64,17 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         }
     }
 
-    public void Uncache(long position, long length) => files.OnUncache?.Invoke(position, length);
+    public void Uncache(long position, long length)
+    {
+        files.OnUncache?.Invoke(position, length);
+        if ((position, length) == (0, 0))
+        {
+            lock (files.Gate)
+            {
+                inode.Uncache();
+            }
+        }
+    }
 
     // A hint is no step of the machine. One that fails is not repeated by the next sync, as in the kernel.
     public void StartFlush()
@@ -86,7 +98,16 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         lock (files.Gate)
         {
             CheckOpen();
-            files.Step("fdatasync", path);
+            try
+            {
+                files.Step("fdatasync", path);
+            }
+            catch (DiskException)
+            {
+                inode.FailSync();
+                throw;
+            }
+
             if (!files.SkipsSync)
             {
                 inode.Sync();

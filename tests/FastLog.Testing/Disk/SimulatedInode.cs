@@ -21,6 +21,9 @@ internal sealed class SimulatedInode
     /// <summary>Space reserved up to here.</summary>
     public long ReservedBytes { get; set; }
 
+    /// <summary>A position that the device cannot read; -1 for none.</summary>
+    public long UnreadablePosition { get; set; } = -1;
+
     public bool HasUnsyncedChanges => _unsynced.Count > 0;
 
     public int Read(long position, Span<byte> buffer)
@@ -51,7 +54,9 @@ internal sealed class SimulatedInode
         {
             if (change.Written is { } written)
             {
-                Apply(ref _synced, change.Position, written);
+                // The file grows also by a write that failed.
+                var lostBytes = change.HasFailed ? written.Length : 0;
+                Apply(ref _synced, change.Position + lostBytes, written.AsSpan(lostBytes));
                 _syncedLength = Math.Max(_syncedLength, (int)change.Position + written.Length);
             }
             else
@@ -62,6 +67,24 @@ internal sealed class SimulatedInode
         }
 
         _unsynced.Clear();
+    }
+
+    /// <summary>As in Linux, programs still see the bytes of a failed sync, and no later sync writes them.</summary>
+    public void FailSync()
+    {
+        for (var i = 0; i < _unsynced.Count; i++)
+        {
+            _unsynced[i] = _unsynced[i] with { HasFailed = true };
+        }
+    }
+
+    /// <summary>Programs see the disk's bytes from now on, unless some are still to be written.</summary>
+    public void Uncache()
+    {
+        if (!HasUnsyncedChanges)
+        {
+            _synced.AsSpan(0, _syncedLength).CopyTo(_bytes);
+        }
     }
 
     /// <summary>What is on the disk after a power cut.</summary>
@@ -150,5 +173,5 @@ internal sealed class SimulatedInode
         }
     }
 
-    private readonly record struct Change(long Position, byte[]? Written, long Length);
+    private readonly record struct Change(long Position, byte[]? Written, long Length, bool HasFailed = false);
 }

@@ -1,0 +1,79 @@
+namespace FastLog.Storage.Inspection;
+
+/// <summary>Verifies the commit journal of a log directory, and its kept journals.</summary>
+internal static class JournalCheck
+{
+    public static void Run(IFileSystem files, string directory, FindingSink sink)
+    {
+        // A running broker writes entries where the reading has passed. Only damage is found twice.
+        var findings = Look(files, directory);
+        foreach (var finding in findings.Count == 0 ? findings : findings.Intersect(Look(files, directory)))
+        {
+            sink.Add(finding.Severity, finding.Path, finding.Position, finding.Problem);
+        }
+    }
+
+    private static List<Finding> Look(IFileSystem files, string directory)
+    {
+        List<Finding> findings = [];
+        var sink = new FindingSink(findings.Add);
+        var isGuarded = new JournalGuard(files, directory).Exists;
+        var isReplayed = isGuarded || !new CleanShutdownFile(files, directory).Exists;
+        if (JournalReplay.IsJournalMissing(files, directory))
+        {
+            sink.Error(Path.Combine(directory, CommitJournal.FileName), -1, "is missing: any log may lack records");
+        }
+
+        var names = files.ListFiles(directory)
+            .Where(name => !name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal))
+            .Where(name => JournalReplay.IsKept(name) || (name == CommitJournal.FileName && isReplayed));
+        foreach (var name in names)
+        {
+            var path = Path.Combine(directory, name);
+            try
+            {
+                using var file = files.Open(path, FileOpenMode.Read);
+                var journal = new JournalReader(file).Scan();
+                if (name == CommitJournal.FileName)
+                {
+                    Report(new JournalSurvey(journal, isGuarded), path, files.ListDirectories(directory), sink);
+                }
+                else if (!journal.IsFull || journal.Entries.Exists(entry => entry.Corrected is not null))
+                {
+                    sink.Error(path, -1, "has damaged entries");
+                }
+            }
+            catch (DiskException failure) when (failure.IsRefused || failure.IsNotFound)
+            {
+                sink.Warning(path, -1, $"was not checked: {failure.Message}");
+            }
+        }
+
+        return findings;
+    }
+
+    private static void Report(JournalSurvey survey, string path, IEnumerable<string> folders, FindingSink sink)
+    {
+        foreach (var entry in survey.Entries.Where(entry => entry.Corrected is not null))
+        {
+            var severity = entry.Sequence < survey.UnsyncedSequence ? FindingSeverity.Error : FindingSeverity.Warning;
+            sink.Add(severity, path, entry.Start, "the entry has a flipped bit, which the next start corrects");
+        }
+
+        var names = folders.ToLookup(name => ReceiptLine.CrcOf(name));
+        foreach (var (sequence, line) in survey.Lost)
+        {
+            var name = names[line.NameCrc].FirstOrDefault("a deleted log");
+            var content = line.EndOffset == ReceiptLine.Forgotten
+                ? $"a truncation of {name}"
+                : $"records of {name} up to offset {line.EndOffset - 1}";
+            sink.Error(path, -1, $"entry {sequence} is damaged: it held {content}");
+        }
+
+        foreach (var sequence in survey.Unknown)
+        {
+            var problem = sequence == long.MaxValue ? survey.EndProblem : $"entries up to {sequence} are damaged";
+            sink.Error(path, -1, $"{problem}: any log may lack records");
+        }
+    }
+}
