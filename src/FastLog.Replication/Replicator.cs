@@ -3,6 +3,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
+using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication;
@@ -65,27 +66,36 @@ internal sealed class Replicator : IAsyncDisposable
         }
     }
 
-    /// <summary>Tells the controller where the logs end that an election may need, and which leaders are
-    /// refused.</summary>
+    /// <summary>Tells the controller where the logs end that an election may need, which leaders are
+    /// refused, and which losses accepted.</summary>
     public void AddReports(BrokerHeartbeatRequest heartbeat)
     {
         foreach (var replica in _replicas.Replicas)
         {
-            if (replica.Following is not { } follower
-                || !(follower.RefusesLeader || IsNeededForElection(replica.Image))
-                || follower.Partition.Failure != ErrorCode.None)
+            if (replica.Following is { Partition.Failure: ErrorCode.None } follower
+                && (follower.RefusesLeader || IsNeededForElection(replica.Image)))
             {
-                continue;
+                AddReport(heartbeat, replica, follower.LeaderEpoch).RefusesLeader = follower.RefusesLeader;
             }
-
-            var (log, report) = (replica.Log, heartbeat.Replicas.Add());
-            (report.TopicId, report.PartitionIndex) = (replica.TopicId, replica.Index);
-            report.LeaderEpoch = follower.LeaderEpoch;
-            report.EndOffset = log.LogEndOffset;
-            report.LastEpoch = replica.EpochOf(report.EndOffset - 1);
-            report.HighWatermark = replica.HighWatermark;
-            report.RefusesLeader = follower.RefusesLeader;
+            else if (replica is { Leading: { AcceptsLoss: true } leading, Image.Lost: not null })
+            {
+                AddReport(heartbeat, replica, leading.LeaderEpoch).AcceptsLoss = true;
+            }
         }
+    }
+
+    /// <summary>An operator accepts what a partition that is led here went on without.</summary>
+    /// <returns>False when the metadata names no such loss.</returns>
+    public bool TryAcceptLoss(TopicPartition partition, LostOffsets lost)
+    {
+        if (_replicas.FindReplica(partition) is not { Leading: { } leading } replica || replica.Image.Lost != lost)
+        {
+            return false;
+        }
+
+        leading.AcceptsLoss = true;
+        Context.ReportSoon();
+        return true;
     }
 
     /// <summary>Follows what the node makes of its own health and that of others; called several times a second, by
@@ -128,6 +138,18 @@ internal sealed class Replicator : IAsyncDisposable
         {
             partition.Followers?.CheckLag();
         }
+    }
+
+    private static BrokerHeartbeatRequest.ReplicaLog AddReport(
+        BrokerHeartbeatRequest heartbeat, Replica replica, int leaderEpoch)
+    {
+        var report = heartbeat.Replicas.Add();
+        (report.TopicId, report.PartitionIndex, report.LeaderEpoch) = (replica.TopicId, replica.Index, leaderEpoch);
+        report.EndOffset = replica.Log.LogEndOffset;
+        report.LastEpoch = replica.EpochOf(report.EndOffset - 1);
+        report.HighWatermark = replica.HighWatermark;
+        report.LostEndOffset = replica.LostEndOffset;
+        return report;
     }
 
     // A leader may be named and not have come back from an outage.

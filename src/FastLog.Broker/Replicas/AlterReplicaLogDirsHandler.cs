@@ -51,7 +51,7 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
         foreach (var range in request.SkippedRanges)
         {
             var partition = new TopicPartition(range.Topic, range.PartitionIndex);
-            response.SkipResults.Add((short)node.Repairs!.Skip(partition, range.FirstOffset, range.EndOffset));
+            response.SkipResults.Add((short)node.SkipDamage(partition, range.FirstOffset, range.EndOffset));
         }
 
         return response;

@@ -43,6 +43,8 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
             (entry.LastEpoch, entry.EndOffset) = replica.End;
             entry.HighWatermark = replica.HighWatermark;
             (entry.FloorEpoch, entry.FloorOffset) = replica.Floor;
+            entry.IsUnsynced = node.Image.FindPartition(entry.Topic, entry.PartitionIndex) is { } image
+                && image.Succession.Unsynced.Contains(node.NodeId);
         }
 
         if (request.IncludeTroubles && node.Scrubber is { } scrubber)

@@ -68,6 +68,7 @@ public sealed partial class AdminClient
                         {
                             IsDamaged = told.IsDamaged,
                             RefusesLeader = told.RefusesLeader,
+                            IsUnsynced = told.IsUnsynced,
                             LastEpoch = told.LastEpoch,
                             EndOffset = told.EndOffset,
                             HighWatermark = told.HighWatermark,

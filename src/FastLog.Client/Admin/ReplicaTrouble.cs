@@ -11,6 +11,9 @@ public sealed record ReplicaTrouble(int BrokerId, TopicAndPartition Partition)
     /// <summary>Whether its leader lacks records that this replica knows to be committed.</summary>
     public bool RefusesLeader { get; init; }
 
+    /// <summary>Whether it did not sync each write, so that after a crash its log proves nothing.</summary>
+    public bool IsUnsynced { get; init; }
+
     /// <summary>The leader epoch of its last record; -1 when it has none, or is damaged.</summary>
     public int LastEpoch { get; init; } = -1;
 
@@ -23,6 +26,6 @@ public sealed record ReplicaTrouble(int BrokerId, TopicAndPartition Partition)
     /// <summary>The leader epoch of the record before <see cref="FloorOffset"/>; -1 when there is none.</summary>
     public int FloorEpoch { get; init; } = -1;
 
-    /// <summary>Where the partition ended when a single replica went on alone; -1 when none did.</summary>
+    /// <summary>How far the partition is known to have reached; -1 when the metadata does not say.</summary>
     public long FloorOffset { get; init; } = -1;
 }

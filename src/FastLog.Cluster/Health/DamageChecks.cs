@@ -31,7 +31,8 @@ public static class DamageChecks
                 "lost-records",
                 $"no replica has a whole copy of {lost}",
                 "Readers stop there. Restore the segment from a backup, or let them pass with "
-                + "'fastlog cluster skip-damage --execute'.");
+                + "'fastlog cluster skip-damage --execute'. An unsynced topic that lost its end has gone on already; "
+                + "the same command accepts that.");
         }
 
         if (Name(DamageState.Waiting, fact => Describe(fact, "waits for")) is { } waiting)

@@ -118,6 +118,11 @@ internal sealed class BrokerRole : IAsyncDisposable
             .WhenAsync(image => image.FindBroker(_parts.NodeId) is { IsFenced: false }, cancellation)
             .ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
+        if (_parts.Replicas.Replicas.Any(replica => replica.LostEndOffset >= 0))
+        {
+            // The controller has been told. After another crash the old checkpoint would vouch for new records.
+            _parts.Maintenance.CheckpointHighWatermarks();
+        }
     }
 
     /// <summary>Tells other end points; the controller has them when this returns.</summary>
@@ -231,7 +236,9 @@ internal sealed class BrokerRole : IAsyncDisposable
 
         SupportedFeature[] own = [FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Schemas];
         SupportedFeature[] store = _parts.Tiering is null ? [] : [FeatureLevels.RemoteStore];
-        foreach (var supported in FeatureLevels.Supported.Concat(own).Concat(store))
+        SupportedFeature[] unsynced =
+            _parts.Config.Given.TopicDefaults.FlushMessages > 1 ? [FeatureLevels.Unsynced] : [];
+        foreach (var supported in FeatureLevels.Supported.Concat([.. own, .. store, .. unsynced]))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

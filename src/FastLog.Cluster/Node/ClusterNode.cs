@@ -79,6 +79,13 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Whether this node was out of touch lately, so that others may lead in its place.</summary>
     public bool MayBeReplaced => _watched?.Watch.MayBeReplaced ?? false;
 
+    /// <summary>An operator gives up lost offsets of a partition that this broker leads.</summary>
+    /// <returns>None, or why they are not given up.</returns>
+    public ErrorCode SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>
+        _parts.Replication!.Replicator.TryAcceptLoss(partition, new LostOffsets(firstOffset, endOffset))
+            ? ErrorCode.None
+            : Repairs!.Skip(partition, firstOffset, endOffset);
+
     /// <summary>The brokers' disks and replicas, for automatic balancing.</summary>
     public LoadReports Loads => _parts.Loads;
 

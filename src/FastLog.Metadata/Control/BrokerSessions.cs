@@ -49,7 +49,11 @@ internal sealed class BrokerSessions(long timeoutMs)
         foreach (var report in reports)
         {
             (session.Reports ??= [])[(report.TopicId, report.PartitionIndex)] = new ReplicaReport(
-                report.LeaderEpoch, new LogEnd(report.LastEpoch, report.EndOffset), report.HighWatermark);
+                report.LeaderEpoch, new LogEnd(report.LastEpoch, report.EndOffset), report.HighWatermark)
+            {
+                LostEndOffset = report.LostEndOffset,
+                HandoverEpoch = report.HandoverEpoch,
+            };
         }
     }
 

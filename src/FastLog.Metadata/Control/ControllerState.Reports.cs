@@ -7,8 +7,8 @@ namespace FastLog.Metadata.Control;
 public sealed partial class ControllerState
 {
     /// <summary>
-    /// Elects where the reports show a whole replica by now, deposes leaders that a follower refuses, and fences a
-    /// leader that did not come back from an outage of all.
+    /// Elects where the reports show a whole replica by now, deposes leaders that a follower refuses, forgets accepted
+    /// losses, and fences a leader that did not come back from an outage of all.
     /// </summary>
     /// <param name="image">The cluster.</param>
     /// <param name="sessions">Who is alive, with the reports of this heartbeat and of all others.</param>
@@ -39,6 +39,12 @@ public sealed partial class ControllerState
             {
                 var change = Change(image, topic, index);
                 change.Sessions = sessions;
+                Add(records, change);
+            }
+            else if (report.AcceptsLoss)
+            {
+                var change = Change(image, topic, index);
+                change.Lost = null;
                 Add(records, change);
             }
             else if (report.RefusesLeader && sessions.IsFirstRefusal(broker, topic.Id, index, partition.Leader))

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace FastLog.Metadata.Control;
 
-/// <summary>Says in the log when partitions are left without a leader, and who or what can give them one.</summary>
+/// <summary>Says in the log when partitions are left without a leader, who or what can give them one, and what they
+/// have lost when they go on.</summary>
 internal static class LeaderlessPartitions
 {
     /// <summary>Tells of the partitions to which a change does this; one line for all that wait for the same
@@ -24,6 +25,17 @@ internal static class LeaderlessPartitions
             for (var index = 0; index < before.PartitionsCount; index++)
             {
                 var (old, now) = (before.Partitions[index], after.Partitions[index]);
+                if (now.Lost is { } lost && lost != old.Lost)
+                {
+                    logger.LogError(
+                        ClusterEvents.Of("records-lost"),
+                        "{Partition} has lost at least the committed offsets {First} to {Last}: all replicas crashed "
+                        + "before they synced them (flush.messages). It goes on from the longest log",
+                        new TopicPartition(after.Name, index),
+                        lost.FirstOffset,
+                        lost.EndOffset - 1);
+                }
+
                 if (ReferenceEquals(old, now) || now.Leader != PartitionImage.NoLeader)
                 {
                     continue;

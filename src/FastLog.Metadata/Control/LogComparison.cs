@@ -5,7 +5,8 @@ namespace FastLog.Metadata.Control;
 /// <summary>
 /// Finds a whole replica among some that came back from a crash. None of them can tell by itself: a file that lost its
 /// end looks like one that was never written further. But each holder was given every committed record, so as long as
-/// only one disk is bad, the longer log of any two holders has them all.
+/// only one disk is bad, the longer log of any two holders has them all. That holds only for holders that synced each
+/// write: any number of the others may have lost their ends together.
 /// </summary>
 /// <param name="replicas">All replicas, the preferred one first.</param>
 /// <param name="reportOf">What a replica that could lead now says of its log; null for the others.</param>
@@ -13,22 +14,44 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
 {
     /// <summary>A replica with every committed record; null while none is known to have them.</summary>
     /// <param name="holders">The replicas that were given every committed record.</param>
+    /// <param name="unsynced">Those of them that did not sync each write.</param>
     /// <param name="isLost">Whether a replica is known to be the bad one.</param>
     /// <param name="floor">What a holder has at least, if it is whole.</param>
-    public int? FindWhole(int[] holders, Func<int, bool> isLost, LogEnd floor)
+    public int? FindWhole(int[] holders, int[] unsynced, Func<int, bool> isLost, LogEnd floor)
     {
         var report = reportOf;
-        var reportsCount = holders.Count(id => report(id) is not null);
-        if (reportsCount + holders.Count(isLost) < Math.Min(2, holders.Length)
+        var proofsCount = holders.Except(unsynced).Count(id => report(id) is not null);
+        if (proofsCount == 0
+            || proofsCount + holders.Count(isLost) < Math.Min(2, holders.Length)
             || FindLongest(holders.Contains) is not { } longest
-            || report(longest)!.Value.End is var end && end.IsBefore(floor))
+            || report(longest)!.Value.End.IsBefore(floor))
         {
             return null;
         }
 
         // A holder that stands alone gives way to a replica that shows it to be short.
-        return reportsCount > 1 ? longest : FindLongest(id => GoesBeyond(report(id), end)) ?? longest;
+        return proofsCount > 1 ? longest : FindBeyond(longest);
     }
+
+    /// <summary>
+    /// The replica with the most that is left, where no log proves anything. Null while a holder is away; and when
+    /// records are known to be missing, while any replica is, since it may have them.
+    /// </summary>
+    /// <param name="holders">The replicas that were given every committed record, and still have a log.</param>
+    /// <param name="floor">What a holder has at least, if it is whole.</param>
+    public int? FindBestLeft(int[] holders, LogEnd floor)
+    {
+        if (!HaveReported(holders) || FindLongest(holders.Contains) is not { } longest)
+        {
+            return null;
+        }
+
+        var best = FindBeyond(longest);
+        return !reportOf(best)!.Value.End.IsBefore(floor) || HaveReported(replicas) ? best : null;
+    }
+
+    /// <summary>Whether the logs of some replicas are all known.</summary>
+    public bool HaveReported(int[] ids) => ids.Select(reportOf).All(report => report is not null);
 
     /// <summary>Of some replicas the one with the longest log; null when none of them reported.</summary>
     public int? FindLongest(Func<int, bool> isCandidate)
@@ -43,6 +66,12 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         }
 
         return longest;
+    }
+
+    private int FindBeyond(int holder)
+    {
+        var (report, end) = (reportOf, reportOf(holder)!.Value.End);
+        return FindLongest(id => GoesBeyond(report(id), end)) ?? holder;
     }
 
     // A longer log of a later epoch proves nothing by its length: its last records may never have been committed.

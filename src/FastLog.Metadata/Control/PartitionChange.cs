@@ -16,6 +16,7 @@ internal sealed class PartitionChange
     private int[] _eligible;
     private int[] _former = [];
     private int[] _doubted = [];
+    private int[] _unsynced = [];
     private LogEnd _floor;
 
     public PartitionChange(Guid topicId, int index, PartitionImage before)
@@ -27,10 +28,14 @@ internal sealed class PartitionChange
         _floor = before.Succession.Floor;
         RecoveryState = before.LeaderRecoveryState;
         DirectoryOf = before.DirectoryOf;
+        Lost = before.Lost;
     }
 
     /// <summary>A broker as it will be once the change counts; null for one that is not registered.</summary>
     public required Func<int, BrokerImage?> BrokerOf { get; set; }
+
+    /// <summary>Whether a broker acknowledges records of this topic before it has synced them.</summary>
+    public required Func<BrokerImage, bool> IsUnsynced { get; init; }
 
     /// <summary>What the brokers last said of their logs; null where nobody can be asked.</summary>
     public BrokerSessions? Sessions { get; set; }
@@ -61,6 +66,13 @@ internal sealed class PartitionChange
 
     /// <summary>The leader commits without those who are not in sync, from this end of its log on.</summary>
     public LogEnd? GoesOnAt { get; set; }
+
+    /// <summary>The loss that no operator has accepted yet.</summary>
+    public LostOffsets? Lost { get; set; }
+
+    private LogComparison Logs => new(Replicas, ReportOf);
+
+    private int[] Holders => [.. _former.Union(_eligible).Union(Isr)];
 
     /// <summary>The record that makes the change; null when there is nothing to change.</summary>
     public PartitionChangeRecord? ToRecord()
@@ -97,6 +109,11 @@ internal sealed class PartitionChange
             record.LeaderRecoveryState = RecoveryState;
         }
 
+        if (Lost != _before.Lost)
+        {
+            (record.LostFirstOffset, record.LostEndOffset) = Lost ?? new LostOffsets(0, 0);
+        }
+
         return IsEmpty(record) && succession.IsSameAs(_before.Succession) ? null : record;
     }
 
@@ -112,6 +129,7 @@ internal sealed class PartitionChange
             EligibleLeaderReplicas: null,
             LastKnownElr: null,
             Directories: null,
+            LostEndOffset: < 0,
         };
 
     // The replicas to be removed go once all others are in sync.
@@ -142,13 +160,31 @@ internal sealed class PartitionChange
         _eligible = MinIsrOfEligibleLeaders is { } min && Isr.Length < min
             ? [.. _eligible.Union(_before.Isr).Intersect(left).Except(_doubted).Where(id => id != Doubted)]
             : [];
+        _unsynced = Array.FindAll(_former, id => _before.Succession.Unsynced.Contains(id) || IsUnsynced(BrokerOf(id)!));
         _floor = GoesOnAt ?? _floor;
+        foreach (var id in _unsynced.Intersect(_doubted))
+        {
+            // It goes on record, because the replica forgets it when it starts again.
+            if (ReportOf(id) is { } report && report.LostEndOffset > _floor.Offset)
+            {
+                _floor = new LogEnd(Epoch: -1, report.LostEndOffset);
+            }
+        }
     }
 
     private int Elect(PartitionChangeRecord record)
     {
         var clean = FindCleanLeader();
-        var leader = clean ?? FindUncleanLeader() ?? PartitionImage.NoLeader;
+        var bestLeft = clean is null ? FindBestLeft() : null;
+        if (bestLeft is { } best && ReportOf(best) is { } log)
+        {
+            // A replica that is away may return with more, and gives that up only after an unclean election.
+            var isShort = log.End.IsBefore(_floor);
+            clean = !isShort && Logs.HaveReported(Replicas) ? best : null;
+            Lost = isShort ? LostWith(log).And(Lost) : Lost;
+        }
+
+        var leader = clean ?? bestLeft ?? FindUncleanLeader() ?? PartitionImage.NoLeader;
         if (leader == _before.Leader)
         {
             // A new leader epoch tells a replica that is taken away from the others.
@@ -183,12 +219,20 @@ internal sealed class PartitionChange
             : [_before.Leader, .. Replicas];
         return FirstAvailable(candidates.Where(Isr.Contains))
             ?? FirstAvailable(Replicas.Where(IsEligible))
-            ?? new LogComparison(Replicas, ReportOf).FindWhole(
-                [.. _former.Union(_eligible).Union(Isr)], id => BrokerOf(id) is not null && !IsOnline(id), _floor);
+            ?? Logs.FindWhole(Holders, _unsynced, id => BrokerOf(id) is not null && !IsOnline(id), _floor);
 
         bool IsEligible(int id) =>
             _former.Contains(id) ? !_doubted.Contains(id) : Isr.Length == 0 && _eligible.Contains(id);
     }
+
+    // A directory that is merely offline may come back with a whole log.
+    private int? FindBestLeft() => _unsynced.Length > 0
+        ? Logs.FindBestLeft(Array.FindAll(Holders, id => DirectoryOf(id) != DirectoryIds.Lost), _floor)
+        : null;
+
+    // A log that is long enough but of an older epoch ends in records that were never committed.
+    private LostOffsets LostWith(ReplicaReport log) =>
+        new(log.End.Offset < _floor.Offset ? log.End.Offset : log.HighWatermark, _floor.Offset);
 
     private int? FindUncleanLeader()
     {
@@ -203,7 +247,7 @@ internal sealed class PartitionChange
             return null;
         }
 
-        var found = new LogComparison(Replicas, ReportOf).FindLongest(_ => true) ?? FirstAvailable(Replicas);
+        var found = Logs.FindLongest(_ => true) ?? FirstAvailable(Replicas);
         return found is null && Election == PartitionElection.Salvage ? FindDamagedLeader() : found;
     }
 
@@ -227,9 +271,13 @@ internal sealed class PartitionChange
     private Succession SuccessionUnder(int leader)
     {
         var isAlone = Replicas.Length > 1 && Isr.Union(_former).Count() == 1;
+        var keepsFloor = isAlone || leader == PartitionImage.NoLeader;
         return leader != PartitionImage.NoLeader && !Reports(leader)
             ? Succession.None
-            : new Succession(_former, [.. _doubted.Intersect(_former)], isAlone ? _floor : LogEnd.None);
+            : new Succession(_former, [.. _doubted.Intersect(_former)], keepsFloor ? _floor : LogEnd.None)
+            {
+                Unsynced = [.. _unsynced.Intersect(_former)],
+            };
     }
 
     private int? FirstAvailable(IEnumerable<int> ids) => ids.Where(IsAvailable).Cast<int?>().FirstOrDefault();

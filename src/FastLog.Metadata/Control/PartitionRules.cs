@@ -8,6 +8,8 @@ internal sealed class PartitionRules
 {
     public const string MinIsrName = "min.insync.replicas";
 
+    private const string BrokerFlushName = "log.flush.interval.messages";
+
     private readonly MetadataImage _image;
     private readonly TopicImage _topic;
     private readonly int? _minIsrOfEligibleLeaders;
@@ -46,5 +48,18 @@ internal sealed class PartitionRules
     {
         BrokerOf = _image.FindBroker,
         MinIsrOfEligibleLeaders = _minIsrOfEligibleLeaders,
+        IsUnsynced = IsUnsynced,
     };
+
+    // A broker that registers again may have another file than the run that crashed, which the image still shows.
+    private bool IsUnsynced(BrokerImage broker)
+    {
+        var own = new ConfigResource(ConfigResourceType.Broker, broker.Id.ToString(CultureInfo.InvariantCulture));
+        var set = _topic.Overrides.GetValueOrDefault("flush.messages")
+            ?? _image.FindConfigs(own).GetValueOrDefault(BrokerFlushName)
+            ?? _image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(BrokerFlushName);
+        return long.TryParse(set, CultureInfo.InvariantCulture, out var flushMessages)
+            ? flushMessages > 1
+            : broker.IsUnsyncedByDefault || _image.FindBroker(broker.Id) is { IsUnsyncedByDefault: true };
+    }
 }

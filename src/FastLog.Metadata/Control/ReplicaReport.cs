@@ -6,4 +6,11 @@ namespace FastLog.Metadata.Control;
 /// <param name="LeaderEpoch">The leader epoch in which it looked; the report says nothing of another.</param>
 /// <param name="End">Where the log ends.</param>
 /// <param name="HighWatermark">How far it knows the log to be committed.</param>
-internal readonly record struct ReplicaReport(int LeaderEpoch, LogEnd End, long HighWatermark);
+internal readonly record struct ReplicaReport(int LeaderEpoch, LogEnd End, long HighWatermark)
+{
+    /// <summary>How far the log was committed before a crash took its end; -1 when it knows of no loss.</summary>
+    public long LostEndOffset { get; init; } = -1;
+
+    /// <summary>The partition epoch whose handover a leader is ready for; -1 for none.</summary>
+    public int HandoverEpoch { get; init; } = -1;
+}

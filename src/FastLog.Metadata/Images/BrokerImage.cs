@@ -68,6 +68,12 @@ public sealed record BrokerImage
     /// <summary>Whether it announces <see cref="FeatureLevels.Schemas"/>.</summary>
     public bool KnowsSchemas => Features.Any(one => one.Name == FeatureLevels.Schemas.Name);
 
+    /// <summary>Whether it announces <see cref="FeatureLevels.Unsynced"/>.</summary>
+    public bool IsUnsyncedByDefault => Features.Any(one => one.Name == FeatureLevels.Unsynced.Name);
+
+    /// <summary>Whether it announces <see cref="FeatureLevels.Handovers"/>.</summary>
+    public bool HandsOver => Features.Any(one => one.Name == FeatureLevels.Handovers.Name);
+
     /// <summary>Whether it has an object store for tiered topics.</summary>
     public bool HasRemoteStore => Features.Any(one => one.Name == FeatureLevels.RemoteStore.Name);
 

@@ -105,6 +105,18 @@ public static class FeatureLevels
     public static SupportedFeature Pulses { get; } = new("fastlog.pulses", 0, 1);
 
     /// <summary>
+    /// What a broker announces beside them when its own file sets <c>log.flush.interval.messages</c> above 1, which a
+    /// controller cannot see otherwise. No cluster has a level of it.
+    /// </summary>
+    public static SupportedFeature Unsynced { get; } = new("fastlog.unsynced", 0, 1);
+
+    /// <summary>
+    /// What a broker announces beside them: as a leader it prepares a planned change of leader when it is asked to, and
+    /// reports when it is ready. No cluster has a level of it.
+    /// </summary>
+    public static SupportedFeature Handovers { get; } = new("fastlog.handovers", 0, 1);
+
+    /// <summary>
     /// What a broker announces beside them: it validates schema ids, and as the leader of <c>_schemas</c> it takes the
     /// changes of other brokers' registries. No cluster has a level of it.
     /// </summary>

@@ -49,6 +49,9 @@ public sealed record PartitionImage
     /// <summary>The leader epoch that the last unclean election began; -1 when there was none.</summary>
     public int UncleanEpoch { get; init; } = -1;
 
+    /// <summary>What an election went on without; null when nothing was lost, or an operator accepted it.</summary>
+    public LostOffsets? Lost { get; init; }
+
     /// <summary>The replicas that were given every committed record.</summary>
     internal IEnumerable<int> Holders => Isr.Union(EligibleLeaderReplicas).Union(Succession.FormerIsr);
 

@@ -25,7 +25,9 @@ internal static class PartitionRecords
         LeaderEpoch = record.LeaderEpoch,
         PartitionEpoch = record.PartitionEpoch,
         LeaderRecoveryState = record.LeaderRecoveryState,
-        Succession = ToSuccession(record.FormerIsr, record.Doubted, new(record.FloorEpoch, record.FloorOffset)),
+        Succession = ToSuccession(
+            record.FormerIsr, record.Doubted, record.Unsynced, new(record.FloorEpoch, record.FloorOffset)),
+        Lost = LostOffsets.Of(record.LostFirstOffset, record.LostEndOffset),
         UncleanEpoch = record.UncleanEpoch,
     };
 
@@ -47,7 +49,11 @@ internal static class PartitionRecords
             LeaderRecoveryState = record.LeaderRecoveryState == NoRecoveryStateChange
                 ? before.LeaderRecoveryState
                 : record.LeaderRecoveryState,
-            Succession = ToSuccession(record.FormerIsr, record.Doubted, new(record.FloorEpoch, record.FloorOffset)),
+            Succession = ToSuccession(
+                record.FormerIsr, record.Doubted, record.Unsynced, new(record.FloorEpoch, record.FloorOffset)),
+            Lost = record.LostEndOffset < 0
+                ? before.Lost
+                : LostOffsets.Of(record.LostFirstOffset, record.LostEndOffset),
             UncleanEpoch = IsUncleanElection(before, record) ? before.LeaderEpoch + 1 : before.UncleanEpoch,
         };
     }
@@ -67,6 +73,9 @@ internal static class PartitionRecords
             FloorEpoch = image.Succession.Floor.Epoch,
             FloorOffset = image.Succession.Floor.Offset,
             UncleanEpoch = image.UncleanEpoch,
+            Unsynced = ToTag(image.Succession.Unsynced),
+            LostFirstOffset = image.Lost?.FirstOffset ?? 0,
+            LostEndOffset = image.Lost?.EndOffset ?? 0,
         };
         record.Replicas.AddRange(image.Replicas);
         record.Isr.AddRange(image.Isr);
@@ -82,6 +91,7 @@ internal static class PartitionRecords
     {
         record.FormerIsr = ToTag(succession.FormerIsr);
         record.Doubted = ToTag(succession.Doubted);
+        record.Unsynced = ToTag(succession.Unsynced);
         (record.FloorEpoch, record.FloorOffset) = succession.Floor;
     }
 
@@ -93,8 +103,11 @@ internal static class PartitionRecords
                 && before.LeaderRecoveryState == PartitionImage.Recovering
                 && !before.Holders.Contains(record.Leader)));
 
-    private static Succession ToSuccession(MessageList<int>? formerIsr, MessageList<int>? doubted, LogEnd floor) =>
-        formerIsr is null && floor == LogEnd.None ? Succession.None : new(ToArray(formerIsr), ToArray(doubted), floor);
+    private static Succession ToSuccession(
+        MessageList<int>? formerIsr, MessageList<int>? doubted, MessageList<int>? unsynced, LogEnd floor) =>
+        formerIsr is null && floor == LogEnd.None
+            ? Succession.None
+            : new(ToArray(formerIsr), ToArray(doubted), floor) { Unsynced = ToArray(unsynced) };
 
     // A tag takes room only where it says something.
     private static MessageList<int>? ToTag(int[] brokers) => brokers.Length > 0 ? [.. brokers] : null;

@@ -120,6 +120,9 @@ public sealed partial class Partition : ILogListener
 
     internal PartitionLog Log => Replica.Log;
 
+    /// <summary>Whether an operator has told this leader to accept the loss that the metadata names.</summary>
+    internal bool AcceptsLoss { get; set; }
+
     /// <summary>The followers, where there are any and this broker leads them.</summary>
     internal LeaderReplication? Followers => Volatile.Read(ref _followers);
 

@@ -73,6 +73,9 @@ public sealed partial class Replica
     /// <summary>The records. Requests reach them only through a <see cref="Partition"/>.</summary>
     internal PartitionLog Log { get; }
 
+    /// <summary>The high watermark that was noted before the start, if the log ends before it; else -1.</summary>
+    internal long LostEndOffset => _storedHighWatermark > Log.LogEndOffset ? _storedHighWatermark : -1;
+
     /// <summary>What fetches for the replica while another node leads.</summary>
     internal FollowerReplica? Following => Volatile.Read(ref _following);
 

@@ -1,4 +1,5 @@
 using FastLog.Protocol;
+using FastLog.Replication.Partitions;
 using FastLog.Storage;
 
 namespace FastLog.Replication.Repair;
@@ -10,4 +11,17 @@ namespace FastLog.Replication.Repair;
 /// <param name="State">Why they stay so.</param>
 /// <param name="Brokers">Who may have a whole copy and does not give it now, or whose records differ.</param>
 public sealed record DamageReport(
-    TopicPartition Partition, long FirstOffset, long EndOffset, DamageState State, IReadOnlyList<int> Brokers);
+    TopicPartition Partition, long FirstOffset, long EndOffset, DamageState State, IReadOnlyList<int> Brokers)
+{
+    /// <summary>What unsynced partitions went on without, as the metadata names it.</summary>
+    internal static IEnumerable<DamageReport> OfLostEnds(IEnumerable<Replica> replicas)
+    {
+        foreach (var replica in replicas)
+        {
+            if (replica.Image.Lost is { } lost)
+            {
+                yield return new(replica.Log.Partition, lost.FirstOffset, lost.EndOffset, DamageState.Lost, []);
+            }
+        }
+    }
+}

@@ -52,7 +52,8 @@ public sealed class Scrubber : IAsyncDisposable
         : 0;
 
     /// <summary>All offsets that are wrong on this broker: damaged ones, and those in which replicas differ.</summary>
-    public IReadOnlyList<DamageReport> Reports => [.. _repairs.Reports, .. _comparison.Reports];
+    public IReadOnlyList<DamageReport> Reports =>
+        [.. _repairs.Reports, .. _comparison.Reports, .. DamageReport.OfLostEnds(_replicas.Replicas)];
 
     /// <summary>How far the last pass is that an operator has asked for; null when there was none.</summary>
     public VerificationProgress? Progress => _verification is { } asked

@@ -107,7 +107,11 @@ public sealed partial class PartitionLog
         set
         {
             ArgumentNullException.ThrowIfNull(value);
-            Volatile.Write(ref _config, value);
+            if (!Interlocked.Exchange(ref _config, value).SyncsBeforeAck && value.SyncsBeforeAck)
+            {
+                // From now on, elections and recovery take all that was acknowledged for synced.
+                _home.MarkDirty(this);
+            }
         }
     }
 

@@ -7,7 +7,7 @@ namespace FastLog.Metadata.Tests.Control;
 
 /// <summary>Who leads "t" after outages, with eligible leader replicas and without. Its three replicas had ten
 /// records.</summary>
-public abstract class SuccessionTests : BrokerRunTests
+public abstract partial class SuccessionTests : BrokerRunTests
 {
     private int _incarnation;
 
@@ -292,22 +292,34 @@ public abstract class SuccessionTests : BrokerRunTests
     private void ElectUncleanly() =>
         Cluster.Apply(Cluster.State.ElectLeaders(Cluster.Image, ElectionType.Unclean, null, Sessions).Records);
 
-    private void Boot(int id, long previousEpoch = -1)
+    private void Boot(int id, long previousEpoch = -1, bool isUnsynced = false)
     {
         var request = BrokerRequests.Registration(id, Cluster.Image.ClusterId, ++_incarnation);
         request.Features.Add().Name = FeatureLevels.ReplicaReports.Name;
+        if (isUnsynced)
+        {
+            request.Features.Add().Name = FeatureLevels.Unsynced.Name;
+        }
+
         request.PreviousBrokerEpoch = previousEpoch;
         Assert.Equal(ErrorCode.None, Register(request).ErrorCode);
     }
 
-    private void Return(int id, long end, int lastEpoch = 0)
+    private void Return(int id, long end, int lastEpoch = 0, long lostEnd = -1)
     {
         Boot(id);
-        Report(id, end, lastEpoch);
+        Report(id, end, lastEpoch, lostEnd: lostEnd);
     }
 
     private void Report(
-        int id, long end, int lastEpoch = 0, long highWatermark = 0, bool refuses = false, int? leaderEpoch = null)
+        int id,
+        long end,
+        int lastEpoch = 0,
+        long highWatermark = 0,
+        bool refuses = false,
+        int? leaderEpoch = null,
+        long lostEnd = -1,
+        bool acceptsLoss = false)
     {
         var request = new BrokerHeartbeatRequest
         {
@@ -318,7 +330,7 @@ public abstract class SuccessionTests : BrokerRunTests
         var report = request.Replicas.Add();
         (report.TopicId, report.LeaderEpoch) = (Cluster.Image.FindTopic("t")!.Id, leaderEpoch ?? T.LeaderEpoch);
         (report.LastEpoch, report.EndOffset, report.HighWatermark) = (lastEpoch, end, highWatermark);
-        report.RefusesLeader = refuses;
+        (report.RefusesLeader, report.LostEndOffset, report.AcceptsLoss) = (refuses, lostEnd, acceptsLoss);
         Cluster.Apply(Cluster.State.Heartbeat(Cluster.Image, Sessions, request, End, nowMs: 0).Records);
         Cluster.Apply(Cluster.State.FollowReports(Cluster.Image, Sessions, request).Records);
     }

@@ -56,6 +56,20 @@ public sealed class AppendTests
         Assert.Equal(5, stand.Log.LogEndOffset);
     }
 
+    [Fact]
+    public void Turning_syncs_on_syncs_what_was_acknowledged_before()
+    {
+        var stand = new LogStand(config: new LogConfig { FlushMessages = long.MaxValue });
+        stand.MustAppend(TestBatches.Make(3));
+        stand.Flush();
+
+        stand.Log.Config = new LogConfig();
+        stand.Flush();
+        stand.CutPower(survival: 0);
+
+        Assert.Equal(3, stand.Log.LogEndOffset);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -20,7 +20,7 @@ internal sealed record Outage(
     /// <summary>The brokers whose return, or whose disk's, can end the outage without a loss.</summary>
     public IReadOnlyList<int> Awaited =>
         // One that crashed is of no use alone: it needs another one that is back.
-        [.. (Trusted.Any() && Holders.All(IsAway) ? Trusted : Holders).Where(IsAway)];
+        [.. (Trusted.Any() && Holders.All(IsAway) ? Trusted : Compared).Where(IsAway)];
 
     /// <summary>Whom an unclean election takes; null for nobody, or when that cannot be told.</summary>
     public int? UncleanLeader => IsChoiceUnknown ? null : Choice;
@@ -44,6 +44,11 @@ internal sealed record Outage(
 
     private IEnumerable<int> Holders =>
         Partition.Replicas.Intersect(Partition.Isr.Concat(Candidates.Eligible).Concat(Candidates.LastKnown));
+
+    private bool IsUnsynced => Logs.Any(log => log.IsUnsynced);
+
+    // When all holders are back and lack records that they had not synced, any other replica may have them.
+    private IEnumerable<int> Compared => IsUnsynced && !Holders.Any(IsAway) ? Partition.Replicas : Holders;
 
     private IEnumerable<int> Trusted => Holders.Except(Candidates.LastKnown);
 
@@ -74,6 +79,8 @@ internal sealed record Outage(
         _ when Awaited.Count == 0 => "has no replica that is known to be complete",
         [] => $"waits for the disk of broker {string.Join(" or ", Awaited)}",
         [var id] => $"waits for broker {id}, which is down",
+        var down when IsUnsynced && !Trusted.Any() =>
+            $"waits for brokers {string.Join(" and ", down)}, which are down",
         var down when !Trusted.Any() && Holders.All(IsAway) =>
             $"waits for two of brokers {string.Join(", ", down)}, which are down and had crashed",
         var down => $"waits for broker {string.Join(" or ", down)}, which are down",
@@ -96,6 +103,8 @@ internal sealed record Outage(
         { } log when IsBelowFloor(log) =>
             $"broker {id} is back, but its log ends at offset {log.EndOffset} although it once reached "
             + $"{log.FloorOffset}",
+        { IsUnsynced: true } when Candidates.LastKnown.Contains(id) =>
+            $"broker {id} is back from a crash, and may have lost what it had not synced",
         not null when Candidates.LastKnown.Contains(id) && Holders.Count() > 1 =>
             $"broker {id} is back from a crash, and its log must be compared with a second replica's",
         _ => null,

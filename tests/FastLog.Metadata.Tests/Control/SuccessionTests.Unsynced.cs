@@ -1,0 +1,143 @@
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+
+namespace FastLog.Metadata.Tests.Control;
+
+/// <content>Replicas that do not sync each write.</content>
+public abstract partial class SuccessionTests
+{
+    [Theory]
+    [InlineData(ConfigResourceType.Topic, "t")]
+    [InlineData(ConfigResourceType.Broker, "")]
+    [InlineData(ConfigResourceType.Broker, "1")]
+    public void Two_crashed_replicas_wait_for_the_third_unless_both_synced(ConfigResourceType type, string name)
+    {
+        SetFlushMessages(1000, type, name);
+        AllGone();
+        Return(1, end: 5);
+        Return(2, end: 5);
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+
+        Beat(3);
+
+        Assert.Equal((3, -1), (T.Leader, T.UncleanEpoch));
+    }
+
+    [Theory]
+    [InlineData(1, PartitionImage.NoLeader)]
+    [InlineData(3, 2)]
+    public void The_file_of_the_run_that_crashed_counts_for_that_broker_alone(int other, int leader)
+    {
+        Boot(1, Cluster.Image.FindBroker(1)!.Epoch, isUnsynced: true);
+        Beat(1);
+        GoOn(at: 10, 1, 2, 3);
+        AllGone();
+
+        Return(other, end: 5);
+        Return(2, end: 10);
+
+        Assert.Equal(leader, T.Leader);
+    }
+
+    [Fact]
+    public void Turning_syncs_on_after_the_crash_proves_nothing()
+    {
+        SetFlushMessages(1000);
+        AllGone();
+        SetFlushMessages(1);
+
+        Return(1, end: 5);
+        Return(2, end: 5);
+
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+        Assert.Equal([1, 2, 3], ThroughSnapshot().Succession.Unsynced.Order());
+    }
+
+    [Fact]
+    public void When_all_unsynced_replicas_are_back_the_longest_leads()
+    {
+        SetFlushMessages(1000);
+        AllGone();
+
+        Return(1, end: 5, lostEnd: 10);
+        Return(2, end: 10);
+        Return(3, end: 7, lostEnd: 9);
+
+        Assert.Equal((2, -1, null), (T.Leader, T.UncleanEpoch, T.Lost));
+    }
+
+    [Fact]
+    public void A_loss_that_one_replica_knew_of_stays_on_record_until_it_is_accepted()
+    {
+        SetFlushMessages(1000);
+        AllGone();
+        Return(1, end: 5, lostEnd: 10);
+        Gone(1);
+        Return(1, end: 5);
+        Return(2, end: 6);
+        Return(3, end: 7);
+        Assert.Equal((3, T.LeaderEpoch), (T.Leader, T.UncleanEpoch));
+        GoOn(at: 7, 1, 2, 3);
+        Gone(3);
+        Assert.Equal(new LostOffsets(7, 10), ThroughSnapshot().Lost);
+
+        Report(T.Leader, end: 7, acceptsLoss: true);
+
+        Assert.Null(T.Lost);
+    }
+
+    [Fact]
+    public void Unsynced_holders_that_know_of_a_loss_wait_for_a_replica_that_was_left_behind()
+    {
+        CrashUnsyncedWithoutThird(lostEnd: 10);
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+
+        Report(3, end: 10);
+
+        Assert.Equal((3, null), (T.Leader, T.Lost));
+    }
+
+    [Fact]
+    public void Unsynced_holders_that_know_of_no_loss_go_on_so_that_an_absent_replica_will_follow()
+    {
+        CrashUnsyncedWithoutThird(lostEnd: -1);
+
+        Assert.Equal((2, T.LeaderEpoch, null), (T.Leader, T.UncleanEpoch, T.Lost));
+    }
+
+    [Fact]
+    public void A_lost_replica_does_not_vouch_for_an_unsynced_one_and_is_not_waited_for()
+    {
+        SetFlushMessages(1000);
+        AllGone();
+        Boot(3);
+        Assign(3, DirectoryIds.Lost);
+        Beat(3);
+        Return(1, end: 5);
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+
+        Return(2, end: 10);
+
+        Assert.Equal(2, T.Leader);
+    }
+
+    private PartitionImage ThroughSnapshot() => PartitionRecords.ToImage(PartitionRecords.ToRecord(Guid.Empty, 0, T));
+
+    private void CrashUnsyncedWithoutThird(long lostEnd)
+    {
+        SetFlushMessages(1000);
+        Gone(3);
+        GoOn(at: 10);
+        Gone(1);
+        Gone(2);
+        Return(1, end: 5, lostEnd: lostEnd);
+        Return(2, end: 6);
+    }
+
+    private void SetFlushMessages(int count, ConfigResourceType type = ConfigResourceType.Topic, string name = "t")
+    {
+        var key = type == ConfigResourceType.Topic ? "flush.messages" : "log.flush.interval.messages";
+        Cluster.Alter(new ConfigAlteration(
+            new ConfigResource(type, name), [new(key, ConfigOperationKind.Set, $"{count}")], ReplacesAll: false));
+    }
+}
