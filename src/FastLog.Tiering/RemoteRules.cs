@@ -2,8 +2,22 @@ using FastLog.Metadata.Images;
 using FastLog.Storage;
 using FastLog.Storage.Logs;
 using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
 
 namespace FastLog.Tiering;
+
+/// <summary>What a sweep does with the objects of an upload.</summary>
+public enum UploadFate
+{
+    /// <summary>They are read, may be recorded yet, or may be the last copy of their offsets.</summary>
+    Keep,
+
+    /// <summary>Their records are deleted, or are in recorded segments.</summary>
+    Delete,
+
+    /// <summary>Recorded segments have the same offsets, but maybe other records: only their batches tell.</summary>
+    DeleteIfDuplicate,
+}
 
 /// <summary>What follows from a partition's two tiers. Pure.</summary>
 public static class RemoteRules
@@ -68,9 +82,23 @@ public static class RemoteRules
         && remote.Segments[index].Id == name.SegmentId;
 
     /// <summary>
-    /// Whether a leader may delete a segment's object. The controller never records what ends below the remote log's
-    /// end, so this holds however old the leader's image is.
+    /// Whether a leader may delete an upload. The controller records nothing below the remote log's end except in a
+    /// gap, so this holds however old the leader's image is.
     /// </summary>
-    public static bool IsLeftOver(RemoteLog remote, in ObjectName name, int leaderEpoch) =>
-        name.EndOffset <= remote.EndOffset && name.LeaderEpoch <= leaderEpoch && !IsRecorded(remote, name);
+    public static UploadFate FateOf(StoredSegment upload, RemoteLog remote, StoredPartition stored, int leaderEpoch)
+    {
+        var name = upload.Name;
+        if (name.EndOffset > remote.EndOffset || name.LeaderEpoch > leaderEpoch || IsRecorded(remote, name))
+        {
+            return UploadFate.Keep;
+        }
+
+        var recorded = remote.SegmentsIn(name.FirstOffset, name.EndOffset).ToList();
+        var wasGivenUp = !upload.IsFinished
+            && (!upload.IsWhole || recorded.TrueForAll(segment => segment.LeaderEpoch == name.LeaderEpoch));
+        return name.EndOffset <= remote.StartOffset ? UploadFate.Delete
+            : !recorded.TrueForAll(segment => stored.Find(segment).IsWhole) ? UploadFate.Keep
+            : wasGivenUp || !upload.Has(ObjectNames.Log) ? UploadFate.Delete
+            : UploadFate.DeleteIfDuplicate;
+    }
 }

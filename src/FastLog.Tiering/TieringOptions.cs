@@ -15,6 +15,9 @@ public sealed record TieringOptions
     /// <summary>How often a partition's folder is searched for leftovers without a reason to expect any.</summary>
     public long SweepPeriodMs { get; init; } = 6 * 3_600_000;
 
+    /// <summary>For so long writes wait after a start for a store that does not say which offsets it has.</summary>
+    public int ProbeMsMax { get; init; } = 5_000;
+
     /// <summary>The longest pause after failures.</summary>
     public int BackoffMsMax { get; init; } = 15_000;
 

@@ -5,7 +5,7 @@ namespace FastLog.Metadata.Images;
 
 /// <summary>
 /// The part of a partition's log that lies in the object store: segments that follow each other, some of which may be
-/// gaps. It grows at its end, shrinks at its start and has its gaps filled; nothing else ever happens to it. Immutable.
+/// gaps. It grows at its end and shrinks at its start; between them only gaps come and go. Immutable.
 /// </summary>
 /// <param name="Folder">Where its objects lie.</param>
 public sealed record RemoteLog(RemoteFolder Folder)
@@ -73,7 +73,8 @@ public sealed record RemoteLog(RemoteFolder Folder)
         Math.Max(firstOffset, StartOffset) is var first && first < endOffset && endOffset <= EndOffset
         && Segments[IndexOf(first)] is { IsGap: true } gap && endOffset <= gap.EndOffset;
 
-    /// <summary>The log with segments in place of its gaps. One that lies in no gap is left out.</summary>
+    /// <summary>The log with segments in place of gaps, or gaps in place of whole segments. Others are left out.
+    /// </summary>
     public RemoteLog Fill(IEnumerable<RemoteSegment> segments, IEnumerable<EpochEntry> epochs)
     {
         var log = segments.Aggregate(this, static (filled, segment) => filled.Fill(segment));
@@ -118,18 +119,21 @@ public sealed record RemoteLog(RemoteFolder Folder)
 
     private RemoteLog Fill(RemoteSegment segment)
     {
-        if (!IsInGap(segment.FirstOffset, segment.EndOffset) || segment is { FirstOffset: < 0 } or { SizeInBytes: < 0 })
+        var index = IndexOf(segment.EndOffset - 1);
+        var old = Segments.ElementAtOrDefault(index);
+        var fits = segment.IsGap
+            ? index < Segments.Count && (old.FirstOffset, old.EndOffset) == (segment.FirstOffset, segment.EndOffset)
+            : IsInGap(segment.FirstOffset, segment.EndOffset);
+        if (!fits || segment is { FirstOffset: < 0 } or { SizeInBytes: < 0 })
         {
             return this;
         }
 
-        var index = IndexOf(segment.EndOffset - 1);
-        var gap = Segments[index];
         RemoteSegment[] parts =
-            [gap with { EndOffset = segment.FirstOffset }, segment, gap with { FirstOffset = segment.EndOffset }];
+            [old with { EndOffset = segment.FirstOffset }, segment, old with { FirstOffset = segment.EndOffset }];
         return this with
         {
-            SizeInBytes = SizeInBytes + segment.SizeInBytes,
+            SizeInBytes = SizeInBytes - old.SizeInBytes + segment.SizeInBytes,
             Segments = Segments.RemoveAt(index)
                 .InsertRange(index, parts.Where(part => Math.Max(part.FirstOffset, StartOffset) < part.EndOffset)),
         };

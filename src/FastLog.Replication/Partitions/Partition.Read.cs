@@ -54,6 +54,15 @@ public sealed partial class Partition
     public ErrorCode FindOffset(long timestampMs, ReadIsolation isolation, out TimestampedOffset found)
     {
         var (remote, end) = (Replica.Remote, EndOffsetFor(isolation));
+        var mayChange = timestampMs == OffsetQueries.Latest
+            ? Replica.AwaitsStore
+            : remote is not null && Replica.MayAdopt(timestampMs < 0 ? remote.StartOffset : remote.EndOffset);
+        if (mayChange && IsLeading)
+        {
+            found = TimestampedOffset.None;
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
         try
         {
             var isMax = timestampMs == OffsetQueries.MaxTimestamp;

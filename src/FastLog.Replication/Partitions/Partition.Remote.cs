@@ -97,6 +97,11 @@ public sealed partial class Partition
 
     private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {
+        if (IsLeading && Replica.MayAdopt(offset))
+        {
+            return new LogRead(ErrorCode.NotLeaderOrFollower, EndOffsetFor(isolation));
+        }
+
         // The local start first: all that the disk has let go of by then is in the store that is seen after.
         var (localStart, remote, end) = (Log.LogStartOffset, Replica.Remote, EndOffsetFor(isolation));
         if (remote is not null && offset < Replica.StartOffsetOf(localStart, remote))

@@ -32,6 +32,11 @@ public sealed partial class Partition
         var isOfClient = origin == AppendOrigin.Client;
         write?.IsOfClient = isOfClient;
         var error = isOfClient && TurnsAway(isAcksAll) ? ErrorCode.NotLeaderOrFollower : Failure;
+        if (error == ErrorCode.None && Replica.TryHoldWrite())
+        {
+            error = ErrorCode.NotLeaderOrFollower;
+        }
+
         if (error == ErrorCode.None && isAcksAll && !HasEnoughInSyncReplicas)
         {
             error = ErrorCode.NotEnoughReplicas;
@@ -97,7 +102,8 @@ public sealed partial class Partition
     public bool LacksBatchBefore(in RecordBatchHeader batch) => Log.LacksBatchBefore(batch);
 
     /// <summary>Whether this broker began to lead within some time, and another one may have led before.</summary>
-    public bool HasTakenOver(int withinMs) => Log.HasTakenOver(withinMs, hasOtherReplicas: ReplicasCount > 1);
+    public bool HasTakenOver(int withinMs) =>
+        Log.HasTakenOver(withinMs, hasOtherReplicas: ReplicasCount > 1) || Replica.HasHeldWrite(withinMs);
 
     /// <summary>Raises the log's start on this broker's disk; followers take it over. Waits for the disk.</summary>
     /// <returns>None, or why nothing is deleted.</returns>

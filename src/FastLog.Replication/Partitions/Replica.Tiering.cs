@@ -10,6 +10,8 @@ public sealed partial class Replica
 {
     private readonly Lock _remoteLock = new();
     private volatile RemoteLog? _remote;
+    private StoreProbe? _probe;
+    private long _heldWriteMs = long.MinValue;
 
     /// <summary>What the partition has in the store; null unless its topic is tiered.</summary>
     public RemoteLog? Remote => _remote;
@@ -22,6 +24,12 @@ public sealed partial class Replica
 
     /// <summary>The broker's tiered storage; null when it has none.</summary>
     internal TieredStorage? Tiering { get; init; }
+
+    /// <summary>Null once it is known that the store has nothing that the metadata lacks.</summary>
+    internal StoreProbe? Probe => Volatile.Read(ref _probe);
+
+    /// <summary>Whether the store may have the log's next offset already.</summary>
+    internal bool AwaitsStore => Probe is { } probe && probe.MayHold(Log.LogEndOffset);
 
     /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
     public long MeasureLocalOnlyBytes()
@@ -57,9 +65,46 @@ public sealed partial class Replica
         lock (_remoteLock)
         {
             Log.TieredEndOffset = remote?.Folder == _remote?.Folder ? Log.TieredEndOffset : 0;
+            _probe = remote?.Folder == _remote?.Folder ? _probe : null;
             _remote = remote;
         }
     }
+
+    /// <summary>Gives out no offset until the store has said which ones it has.</summary>
+    internal void BeginProbe() =>
+        Volatile.Write(ref _probe, _remote is null || Tiering is null ? null : new StoreProbe(Log.LogEndOffset));
+
+    /// <summary>Gives out no offset below the store's end until the leader has settled what lies there.</summary>
+    internal void NoteStoreEnd(long endOffset)
+    {
+        Interlocked.CompareExchange(ref _probe, new StoreProbe(Log.LogEndOffset) { StoreEndOffset = endOffset }, null)
+            ?.StoreEndOffset = endOffset;
+    }
+
+    /// <summary>Ends a probe, unless another one has begun since.</summary>
+    internal void EndProbe(StoreProbe? probe) => Interlocked.CompareExchange(ref _probe, null, probe);
+
+    /// <summary>Whether a write is to be refused for now; see <see cref="AwaitsStore"/>.</summary>
+    internal bool TryHoldWrite()
+    {
+        if (!AwaitsStore)
+        {
+            return false;
+        }
+
+        Volatile.Write(ref _heldWriteMs, Tiering!.Context.NowMs);
+        return true;
+    }
+
+    /// <summary>Whether a write was refused so within some time. Its producer's next one must not pass it.</summary>
+    internal bool HasHeldWrite(int withinMs) => Volatile.Read(ref _heldWriteMs) > Tiering?.Context.NowMs - withinMs;
+
+    /// <summary>Whether neither tier is known to have an offset that the store may turn out to have. Its reader must
+    /// neither skip it nor reset its position.</summary>
+    internal bool MayAdopt(long offset) => Probe is { } probe && _remote is { } remote && offset >= remote.EndOffset
+        && (offset < Log.LogStartOffset
+            ? probe.MayHold(offset) || !(probe.IsAnswered || remote.Segments.IsEmpty)
+            : offset > Log.LogEndOffset && AwaitsStore);
 
     /// <summary>Lets retention take what lies below an offset, unless the folder that has it was given up.</summary>
     internal void ReleaseUploaded(RemoteFolder folder, long endOffset)

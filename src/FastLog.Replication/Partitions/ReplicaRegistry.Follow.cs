@@ -316,6 +316,11 @@ public sealed partial class ReplicaRegistry
     // What is in the store is final, so a leader that lacks it goes on behind it.
     private bool TryFollowStore(Replica replica)
     {
+        if (replica.Image.UncleanEpoch == replica.Image.LeaderEpoch)
+        {
+            replica.BeginProbe();
+        }
+
         if (!replica.IsBehindStore())
         {
             return true;

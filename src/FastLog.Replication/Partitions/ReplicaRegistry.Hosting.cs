@@ -42,6 +42,13 @@ public sealed partial class ReplicaRegistry
                 Tiering = Tiering,
             };
             hosted.Update(topic.Remote?.LogOf(index));
+
+            // Only of a topic that is made just now is it certain that the store has nothing unknown.
+            if (!_isOpen || _underWay is not { } change || change.Before.FindTopic(topic.Id) is not null)
+            {
+                hosted.BeginProbe();
+            }
+
             LeadOrFollow(hosted);
             replica.Replicas.Set(index, hosted);
             return log;

@@ -1,21 +1,21 @@
 using FastLog.Metadata.Images;
 using FastLog.Tiering;
 using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Replication.Tiering;
 
 /// <summary>
 /// Deletes a led partition's objects that nobody will read: at once those below its start, and after a grace time what
-/// failed uploads and earlier leaders have left.
+/// failed uploads and earlier leaders have left, if recorded segments hold the same records.
 /// </summary>
 internal sealed class FolderSweeper
 {
+    private const int DeletedAtOnce = 1000;
+
     private readonly TieredStorage _tiering;
-    private readonly ObjectNames _names;
-    private readonly int _leaderEpoch;
-    private readonly Func<RemoteLog?> _remote;
-    private readonly CancellationToken _end;
+    private readonly LedFolder _led;
     private readonly Chore _chore;
     private long _sweptStartOffset;
     private long _sweptMs;
@@ -23,12 +23,11 @@ internal sealed class FolderSweeper
     private long _undecidedEndOffset = long.MaxValue;
     private volatile bool _hasFailed;
 
-    public FolderSweeper(
-        TieredStorage tiering, ObjectNames names, int leaderEpoch, Func<RemoteLog?> remote, CancellationToken end)
+    public FolderSweeper(LedFolder led)
     {
-        (_tiering, _names, _leaderEpoch, _remote, _end) = (tiering, names, leaderEpoch, remote, end);
-        _chore = new Chore($"Deleting objects in {names.Prefix}", SweepAsync, end);
-        _sweptMs = _doubtedMs = tiering.Context.NowMs;
+        (_tiering, _led) = (led.Tiering, led);
+        _chore = new Chore($"Deleting objects in {led.Names.Prefix}", SweepAsync, led.End);
+        _sweptMs = _doubtedMs = _tiering.Context.NowMs;
     }
 
     public string? Problem => _chore.Problem;
@@ -56,73 +55,83 @@ internal sealed class FolderSweeper
 
     private async Task<bool> SweepAsync()
     {
-        if (_remote() is not { } remote)
+        if (_led.Remote is not { } remote)
         {
             return false;
         }
 
         var (beganMs, isWhole) = (_tiering.Context.NowMs, IsWholeSweepDue(remote));
-        var mark = _names.OfStart(remote.StartOffset);
         try
         {
             // First, so that a restore neither brings deleted records back nor uses their offsets again.
             if (remote.StartOffset > _sweptStartOffset)
             {
-                await _tiering.Store.PutAsync(mark, default, _end).ConfigureAwait(false);
+                await _led.Store.PutAsync(_led.Names.OfStart(remote.StartOffset), default, _led.End)
+                    .ConfigureAwait(false);
             }
         }
         catch (IOException)
         {
             ExpectLeftovers();
+            await MakeRoomAsync(remote).ConfigureAwait(false);
             throw;
         }
 
-        var undecidedEnd = await DeleteAsync(remote, mark, isWhole ? long.MaxValue : remote.StartOffset)
-            .ConfigureAwait(false);
+        var stored = await _led.ListAsync(isWhole ? long.MaxValue : remote.StartOffset).ConfigureAwait(false);
+        var oldMarks = stored.Marks.Where(mark => mark.Name.FirstOffset <= remote.StartOffset)
+            .SelectMany(mark => mark.Objects).Except([_led.Names.OfStart(remote.StartOffset)]);
+        await DeleteAsync(Unwanted(remote, stored).Concat(oldMarks)).ConfigureAwait(false);
         Volatile.Write(ref _sweptStartOffset, remote.StartOffset);
         if (isWhole)
         {
+            await DeleteDuplicatesAsync(remote, stored).ConfigureAwait(false);
+
+            // What may be left over, but lies beyond the remote log, is judged when that has passed it.
+            var undecided = stored.Segments.Select(upload => upload.Name).Where(name =>
+                name.EndOffset > remote.EndOffset && (name.LeaderEpoch < _led.LeaderEpoch || _hasFailed));
             Volatile.Write(ref _sweptMs, beganMs);
-            Volatile.Write(ref _undecidedEndOffset, undecidedEnd);
+            Volatile.Write(ref _undecidedEndOffset, undecided.Min(name => (long?)name.EndOffset) ?? long.MaxValue);
         }
 
         return false;
     }
 
-    /// <returns>Where the first object ends that may be left over, but lies beyond the remote log.</returns>
-    private async Task<long> DeleteAsync(RemoteLog remote, string mark, long firstOffsetMax)
+    // A full store takes no mark. Until it does, the manifests stay and tell a restore which offsets were used.
+    private async Task MakeRoomAsync(RemoteLog remote)
     {
-        var undecidedEnd = long.MaxValue;
-        await foreach (var page in _tiering.Store.ListPagesAsync(_names.Prefix, _end).ConfigureAwait(false))
+        var unwanted = Unwanted(remote, await _led.ListAsync(remote.StartOffset).ConfigureAwait(false));
+        await DeleteAsync(unwanted.Where(name => !name.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)))
+            .ConfigureAwait(false);
+    }
+
+    private async Task DeleteDuplicatesAsync(RemoteLog remote, StoredPartition stored)
+    {
+        var conflicting = _led.Faults.Conflicting;
+        foreach (var upload in With(UploadFate.DeleteIfDuplicate, remote, stored))
         {
-            var (unwanted, isDone) = (new List<string>(), false);
-            foreach (var name in page)
+            if (!conflicting.ContainsKey(upload.Name)
+                && await stored.IsDuplicateAsync(_led.Store, upload, remote, _led.End).ConfigureAwait(false))
             {
-                if (name == mark || ObjectNames.Parse(name) is not { } found)
-                {
-                    continue;
-                }
-
-                isDone = found.FirstOffset > firstOffsetMax;
-                if (found.SegmentId == Guid.Empty
-                    ? found.FirstOffset <= remote.StartOffset
-                    : RemoteRules.IsLeftOver(remote, found, _leaderEpoch))
-                {
-                    unwanted.Add(name);
-                }
-                else if (found.EndOffset > remote.EndOffset && (found.LeaderEpoch < _leaderEpoch || _hasFailed))
-                {
-                    undecidedEnd = Math.Min(undecidedEnd, found.EndOffset);
-                }
+                await DeleteAsync(upload.Objects).ConfigureAwait(false);
             }
-
-            await _tiering.Store.DeleteAsync(unwanted, _end).ConfigureAwait(false);
-            if (isDone)
+            else
             {
-                break;
+                conflicting[upload.Name] = upload.Stem;
             }
         }
+    }
 
-        return undecidedEnd;
+    private IEnumerable<string> Unwanted(RemoteLog remote, StoredPartition stored) =>
+        With(UploadFate.Delete, remote, stored).SelectMany(upload => upload.Objects);
+
+    private IEnumerable<StoredSegment> With(UploadFate fate, RemoteLog remote, StoredPartition stored) =>
+        stored.Segments.Where(upload => RemoteRules.FateOf(upload, remote, stored, _led.LeaderEpoch) == fate);
+
+    private async Task DeleteAsync(IEnumerable<string> names)
+    {
+        foreach (var some in names.Chunk(DeletedAtOnce))
+        {
+            await _led.Store.DeleteAsync(some, _led.End).ConfigureAwait(false);
+        }
     }
 }

@@ -22,7 +22,7 @@ internal sealed class RetiredFolder
 
     public string? Problem => _chore.Problem;
 
-    private bool IsSettled => _tiering.Context.NowMs >= _settledMs;
+    private bool IsSettled => _tiering.Ownership.IsReadOnly || _tiering.Context.NowMs >= _settledMs;
 
     /// <summary>Begins what is due.</summary>
     public void Look() => _tiering.Sweepers.Offer(_chore, !_wasEmptied || IsSettled);
@@ -30,9 +30,12 @@ internal sealed class RetiredFolder
     private async Task<bool> WipeAsync()
     {
         var isLastTime = IsSettled;
-        await foreach (var page in _tiering.Store.ListPagesAsync(_folder.Prefix, _end).ConfigureAwait(false))
+        if (!_tiering.Ownership.IsReadOnly)
         {
-            await _tiering.Store.DeleteAsync(page, _end).ConfigureAwait(false);
+            await foreach (var page in _tiering.Store.ListPagesAsync(_folder.Prefix, _end).ConfigureAwait(false))
+            {
+                await _tiering.Store.DeleteAsync(page, _end).ConfigureAwait(false);
+            }
         }
 
         _wasEmptied = true;
@@ -42,6 +45,7 @@ internal sealed class RetiredFolder
                 RemoteRecords.Of(_folder, Guid.Empty, RemoteFolderState.Gone),
                 leaderEpoch: -1,
                 () => !_tiering.Image.RetiredFolders.Contains(_folder),
+                epochFloor: -1,
                 _end).ConfigureAwait(false);
         }
 

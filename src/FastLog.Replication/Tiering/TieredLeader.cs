@@ -3,7 +3,6 @@ using FastLog.Replication.Partitions;
 using FastLog.Storage.Logs;
 using FastLog.Tiering;
 using FastLog.Tiering.Objects;
-using FastLog.Tiering.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication.Tiering;
@@ -19,9 +18,7 @@ internal sealed class TieredLeader
 
     private readonly TieredStorage _tiering;
     private readonly Partition _partition;
-    private readonly int _leaderEpoch;
-    private readonly RemoteFolder _folder;
-    private readonly CancellationToken _end;
+    private readonly LedFolder _led;
     private readonly FolderSweeper _sweeper;
     private readonly Chore _upload;
     private readonly Chore _trim;
@@ -29,42 +26,52 @@ internal sealed class TieredLeader
     private readonly UploadBacklog _backlog;
     private SegmentManifest? _unrecorded;
 
-    public TieredLeader(
-        TieredStorage tiering, Partition partition, int leaderEpoch, RemoteFolder folder, CancellationToken end)
+    public TieredLeader(LedFolder led)
     {
-        (_tiering, _partition, _leaderEpoch, _folder, _end) = (tiering, partition, leaderEpoch, folder, end);
-        _sweeper = new FolderSweeper(tiering, Names, leaderEpoch, () => Remote, end);
-        _backlog = new UploadBacklog(tiering.Context.Time);
-        _upload = new Chore($"Uploading {partition}", UploadAsync, end);
-        _trim = new Chore($"Retention of {partition}", TrimAsync, end);
-        _roll = new Chore($"Rolling {partition}", RollAsync, end);
+        (_tiering, _partition, _led) = (led.Tiering, led.Partition, led);
+        Comparison = new StoreComparison(led);
+        _sweeper = new FolderSweeper(led);
+        _backlog = new UploadBacklog(_tiering.Context.Time);
+        _upload = new Chore($"Uploading {_partition}", UploadAsync, led.End);
+        _trim = new Chore($"Retention of {_partition}", TrimAsync, led.End);
+        _roll = new Chore($"Rolling {_partition}", RollAsync, led.End);
     }
 
-    public string? Problem => _upload.Problem ?? _trim.Problem ?? _sweeper.Problem ?? _roll.Problem;
+    public string? Problem => Comparison.Problem ?? _upload.Problem ?? _trim.Problem ?? _sweeper.Problem
+        ?? _roll.Problem ?? _led.Faults.Describe(_partition);
 
     public UploadLag Lag => _backlog.Lag;
 
-    private ObjectNames Names => new(_folder, _partition.Index);
+    public StoreComparison Comparison { get; }
 
-    private RemoteLog? Remote => _partition.Replica.Remote is { } remote && remote.Folder == _folder ? remote : null;
+    /// <summary>From where on the disk has records that the store is known to lack.</summary>
+    public long KeptOffset => _led.Faults.Lacking.Where(segment => segment.EndOffset > _led.Log.LogStartOffset)
+        .Select(segment => segment.FirstOffset).FirstOrDefault(long.MaxValue);
+
+    private RemoteLog? Remote => _led.Remote;
 
     private long ExpiredBeforeMs => _partition.Settings is { IsDeleted: true, RetentionMs: >= 0 and var retentionMs }
         ? _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - retentionMs
         : long.MinValue;
 
     /// <summary>Begins what is due. One caller at a time.</summary>
-    /// <param name="remote">What the partition has in the store.</param>
-    /// <param name="hasSeenStore">This broker finds it there, so its uploads will not go to another store.</param>
-    public void Look(RemoteLog remote, bool hasSeenStore)
+    public void Look(RemoteLog remote)
     {
+        Comparison.Look();
         var waiting = _partition.Log.RangesFrom(remote.EndOffset);
-        _backlog.Note(waiting, _partition.Settings);
-        _tiering.Copiers.Offer(_upload, hasSeenStore && Uploadable(waiting).Any());
-        _tiering.Trimmers.Offer(_trim, StartAfterRetention(remote, waiting) > remote.StartOffset);
+        _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
+        _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
+        _tiering.Trimmers.Offer(
+            _trim, !_partition.Replica.AwaitsStore && StartAfterRetention(remote, waiting) > remote.StartOffset);
         _tiering.Trimmers.Offer(
             _roll, _backlog.IsRollDue(waiting, _partition.Settings, _tiering.Config.TaskIntervalMs));
-        _sweeper.Look(remote);
+        if (Comparison.IsPassed)
+        {
+            _sweeper.Look(remote);
+        }
     }
+
+    public StoreScrub BeginScrub(bool readsObjects) => new(_led, Comparison, readsObjects);
 
     private IEnumerable<SegmentRange> Uploadable(List<SegmentRange> waiting) => waiting.TakeWhile(range =>
         !range.IsActive && range.EndOffset <= _partition.LastStableOffset && !_partition.Settings.IsRemoteCopyDisabled);
@@ -88,7 +95,7 @@ internal sealed class TieredLeader
             && StartAfterRetention(remote, _partition.Log.RangesFrom(remote.EndOffset, ExpiredBeforeMs)) is var start
             && start > remote.StartOffset)
         {
-            await _tiering.RaiseStartAsync(_partition, _leaderEpoch, _folder, start, _end).ConfigureAwait(false);
+            await _led.AppendAsync([], [], start).ConfigureAwait(false);
             _tiering.Logger.LogInformation(
                 "{Partition}: retention has deleted the offsets below {Start}", _partition, start);
         }
@@ -113,7 +120,7 @@ internal sealed class TieredLeader
         // An upload begins by reading its whole segment. A store that is down is not worth that on every try.
         if (_upload.BackoffMs > 0)
         {
-            await _tiering.Store.ListAsync(Names.OfStart(long.MaxValue), null, _end).ConfigureAwait(false);
+            await _tiering.Store.ListAsync(_led.Names.OfStart(long.MaxValue), null, _led.End).ConfigureAwait(false);
         }
 
         var ranges = Uploadable(_partition.Log.RangesFrom(remote.EndOffset))
@@ -150,22 +157,16 @@ internal sealed class TieredLeader
         }
 
         var segment = new RemoteSegment(
-            _tiering.Options.NewId(), firstOffset, range.EndOffset, range.SizeInBytes, -1, _leaderEpoch);
-        return new SegmentUpload(_partition.Log, range, _tiering.Options.ChunkBytes, _tiering.Context.Background)
-            .RunAsync(_tiering.Store, Names, segment, _tiering.Quota, _end);
+            _tiering.Options.NewId(), firstOffset, range.EndOffset, range.SizeInBytes, -1, _led.LeaderEpoch);
+        return _led.UploadAsync(range, segment);
     }
 
     private async Task RecordAsync(SegmentManifest manifest)
     {
-        var (segment, topicId) = (manifest.Segment, _partition.Replica.TopicId);
+        var segment = manifest.Segment;
         _unrecorded = manifest;
-        await _tiering.Store.PutAsync(Names.Of(segment, ObjectNames.Manifest), manifest.Encode(), _end)
-            .ConfigureAwait(false);
-        await _tiering.RecordAsync(
-            RemoteRecords.Of(topicId, _folder, _partition.Index, startOffset: 0, [segment], manifest.Epochs),
-            _leaderEpoch,
-            () => !(Remote?.EndOffset < segment.EndOffset),
-            _end).ConfigureAwait(false);
+        await _led.PutAsync(manifest).ConfigureAwait(false);
+        await _led.AppendAsync([segment], manifest.Epochs).ConfigureAwait(false);
         _tiering.Logger.LogDebug(
             "{Partition}: offsets {First} to {End} are uploaded", _partition, segment.FirstOffset, segment.EndOffset);
     }

@@ -1,7 +1,9 @@
+using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Replication.Partitions;
 using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication.Tiering;
@@ -19,35 +21,44 @@ internal sealed class TieredReplica : IDisposable
     private readonly Partition? _leading;
     private readonly int _leaderEpoch;
     private readonly CancellationToken _end;
+    private readonly (StoreClaim Claim, bool MayChange) _ownership;
+    private readonly Chore _probe;
     private readonly Chore _check;
     private readonly Chore _skip;
     private readonly Chore _drop;
     private byte[]? _damagedIndexes;
     private long _seenEndOffset;
+    private volatile int _seenLeaderEpoch;
 
     public TieredReplica(TieredStorage tiering, Replica replica, RemoteFolder folder, TieredReplica? before)
     {
         (_tiering, _replica, _folder, _end) = (tiering, replica, folder, _ended.Token);
         (_leading, _leaderEpoch) = (replica.Leading, replica.Image.LeaderEpoch);
         _seenEndOffset = before?._folder == folder ? Volatile.Read(ref before._seenEndOffset) : 0;
+        _seenLeaderEpoch = before?._folder == folder ? before._seenLeaderEpoch : -1;
+        _ownership = Ownership;
+        _probe = new Chore($"Finding the end of {replica} in the store", ProbeAsync, _end);
         _check = new Chore($"Finding {replica} in the store", CheckAsync, _end);
         _skip = new Chore($"Starting {replica} from the store", SkipAsync, _end);
         _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end);
-        Leader = _leading is null ? null : new TieredLeader(tiering, _leading, _leaderEpoch, folder, _end);
+        Leader = _leading is null ? null : new TieredLeader(new(tiering, _leading, _leaderEpoch, Names, _end));
     }
 
     /// <summary>What it does beyond that as the leader; null for a follower.</summary>
     public TieredLeader? Leader { get; }
 
-    public string? Problem => Leader?.Problem ?? _check.Problem ?? _skip.Problem ?? _drop.Problem;
+    public string? Problem => Leader?.Problem ?? _probe.Problem ?? _check.Problem ?? _skip.Problem ?? _drop.Problem;
+
+    private (StoreClaim, bool) Ownership => (_tiering.Ownership.Claim, _tiering.Ownership.MayChange);
 
     private ObjectNames Names => new(_folder, _replica.Index);
 
     private RemoteLog? Remote => _replica.Remote is { } remote && remote.Folder == _folder ? remote : null;
 
-    /// <summary>Whether the replica still has the role and the folder that this was made for.</summary>
+    /// <summary>Whether the replica still has the role, the folder and the rights that this was made for.</summary>
     public bool IsCurrent =>
-        Remote is not null && _replica.Leading == _leading && _replica.Image.LeaderEpoch == _leaderEpoch;
+        Remote is not null && _replica.Leading == _leading && _replica.Image.LeaderEpoch == _leaderEpoch
+        && Ownership == _ownership;
 
     /// <summary>Begins what is due.</summary>
     public void Look()
@@ -57,12 +68,13 @@ internal sealed class TieredReplica : IDisposable
             return;
         }
 
-        _tiering.Followers.Offer(_check, FindUnseen(remote) is not null);
+        LookAtProbe(remote);
+        _tiering.Followers.Offer(_check, IsCheckDue(remote));
         _tiering.Followers.Offer(
             _skip, _replica.Following is not null && _replica.Log.LogEndOffset < remote.EndOffset);
         _tiering.Trimmers.Offer(_drop, DroppableEnd(remote) > _replica.Log.LogStartOffset);
         _replica.ReleaseUploaded(_folder, SpareEnd(remote));
-        Leader?.Look(remote, hasSeenStore: FindUnseen(remote) is null);
+        Leader?.Look(remote);
     }
 
     public void Dispose()
@@ -72,30 +84,86 @@ internal sealed class TieredReplica : IDisposable
     }
 
     // The disk needs nothing below it: that is deleted, or this broker has found it in the store.
-    private long SpareEnd(RemoteLog remote) => Math.Max(remote.StartOffset, Volatile.Read(ref _seenEndOffset));
+    private long SpareEnd(RemoteLog remote) =>
+        Math.Max(remote.StartOffset, Math.Min(Volatile.Read(ref _seenEndOffset), Leader?.KeptOffset ?? long.MaxValue));
 
     // What is deleted goes at once. So does damage that the store has a whole copy of: other replicas may have none.
     private long DroppableEnd(RemoteLog remote) => Math.Min(
         _replica.HighWatermark,
         SpareEnd(remote) is var end && _replica.Log.Damage.Offset < end ? end : remote.StartOffset);
 
-    private RemoteSegment? FindUnseen(RemoteLog remote) =>
-        Math.Max(SpareEnd(remote), _replica.Log.LogStartOffset) is var offset && offset < remote.EndOffset
-            ? remote.Segments[remote.IndexOf(offset)]
-            : null;
+    private void LookAtProbe(RemoteLog remote)
+    {
+        var probe = _replica.Probe;
+        probe?.NoteTime(_tiering.Context.NowMs, _tiering.ProbeAnsweredMs, _tiering.Options.ProbeMsMax);
+        if (!_ownership.MayChange || (probe is { IsAnswered: true }
+            && probe.StoreEndOffset <= Math.Min(remote.EndOffset, _replica.Log.LogEndOffset)))
+        {
+            _replica.EndProbe(probe);
+        }
 
-    // Each segment, since any leader may have been given another store than this broker.
+        _tiering.Followers.Offer(_probe, _replica.Probe is { IsAnswered: false });
+    }
+
+    // Followers ask too, so that no failover waits for the store.
+    private async Task<bool> ProbeAsync()
+    {
+        if (Remote is { } remote && _replica.Probe is { } probe)
+        {
+            var stored = await ListAsync(remote.EndOffset, long.MaxValue).ConfigureAwait(false);
+            probe.StoreEndOffset = Math.Max(probe.StoreEndOffset, stored.EndOffset);
+            _tiering.ProbeAnsweredMs = _tiering.Context.NowMs;
+        }
+
+        return false;
+    }
+
+    private long FirstUnseen(RemoteLog remote) =>
+        Math.Max(Math.Max(remote.StartOffset, Volatile.Read(ref _seenEndOffset)), _replica.Log.LogStartOffset);
+
+    private long UnwantedEnd(RemoteLog remote, long firstOffset, long endOffset) =>
+        _replica.Log.Damage.Offset < remote.EndOffset ? endOffset : _replica.Log.FindExpiredEnd(firstOffset, endOffset);
+
+    // An object may be lost at any time, so it is looked for when its local copy is about to go. A new leader's first
+    // one is looked for at once, since that leader may have been given another store than this broker.
+    private bool IsCheckDue(RemoteLog remote) => FirstUnseen(remote) is var first && first < remote.EndOffset
+        && (remote.Segments[^1].LeaderEpoch != _seenLeaderEpoch || UnwantedEnd(remote, first, first + 1) > first);
+
     private async Task<bool> CheckAsync()
     {
-        if (Remote is not { } remote || FindUnseen(remote) is not { } segment)
+        if (Remote is not { } remote || FirstUnseen(remote) is var first && first >= remote.EndOffset)
         {
             return false;
         }
 
-        await _tiering.Store.GetAsync(Names.Of(segment, ObjectNames.Manifest), _end).ConfigureAwait(false);
-        Volatile.Write(ref _seenEndOffset, segment.EndOffset);
-        return true;
+        var (end, epoch) = (UnwantedEnd(remote, first, remote.EndOffset), remote.Segments[^1].LeaderEpoch);
+        var segments = remote.SegmentsIn(first, epoch == _seenLeaderEpoch ? Math.Max(end, first + 1) : long.MaxValue)
+            .ToList();
+
+        // The page that reaches the last segment holds all of it as a rule, which saves asking for an empty one.
+        var stored = await ListAsync(segments[0].FirstOffset, segments[^1].FirstOffset - 1).ConfigureAwait(false);
+        if (!stored.Find(segments[^1]).IsWhole)
+        {
+            stored = await ListAsync(segments[0].FirstOffset, segments[^1].FirstOffset).ConfigureAwait(false);
+        }
+
+        foreach (var segment in segments)
+        {
+            if (StoreFaults.WhyLacking(segment, stored) is { } why)
+            {
+                Leader?.Comparison.Ask();
+                throw new FileNotFoundException(why);
+            }
+
+            Volatile.Write(ref _seenEndOffset, Math.Min(end, segment.EndOffset));
+        }
+
+        _seenLeaderEpoch = epoch;
+        return false;
     }
+
+    private Task<StoredPartition> ListAsync(long firstOffset, long lastOffset) =>
+        StoredPartition.ListAsync(_tiering.Store, Names, firstOffset, lastOffset, _end);
 
     private async Task<bool> SkipAsync()
     {
@@ -106,7 +174,8 @@ internal sealed class TieredReplica : IDisposable
 
         // A restored leader does not know the lost cluster's producers either, and new ones may have their ids.
         ReadOnlyMemory<byte> producers = default;
-        if (remote.Segments is [.., var newest] && _leaderEpoch - newest.LeaderEpoch < RestoredTopic.LeaderEpochMargin)
+        if (remote.Segments is [.., { IsGap: false } newest]
+            && _leaderEpoch - newest.LeaderEpoch < RestoredTopic.LeaderEpochMargin)
         {
             var bytes = await _tiering.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end)
                 .ConfigureAwait(false);

@@ -5,6 +5,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Repair;
 using FastLog.Storage;
 using FastLog.Tiering;
 using FastLog.Tiering.Reading;
@@ -38,6 +39,7 @@ public sealed class TieredStorage : IAsyncDisposable
     private ITimer? _timer;
     private Tuple<string, long>? _readProblem;
     private long _remindAtMs = long.MinValue;
+    private long _probeAnsweredMs = long.MinValue;
     private bool _hadProblem;
     private bool _isFailureTold;
 
@@ -54,7 +56,8 @@ public sealed class TieredStorage : IAsyncDisposable
     {
         (Context, _replicas, _metadata, _controller, _config) = (context, replicas, metadata, controller, config);
         (Logger, Options) = (logger, options ?? new TieringOptions());
-        Store = new WatchedStore(store, Options.StallMsMax, context.Time);
+        Ownership = new StoreOwnership(this, _stopping.Token);
+        Store = new(store, Options.StallMsMax, context.Time) { BeforeChangeAsync = Ownership.ConfirmAsync };
         Reader = new RemoteReader(Store, config, context.Background, context.Time, OnReadFailed);
         Quota = new UploadQuota(() => Config.CopyBytesPerSecondMax, context.Time, context.Background);
         Copiers = NewPool(() => Config.CopiersCount);
@@ -74,11 +77,12 @@ public sealed class TieredStorage : IAsyncDisposable
     public RemoteReader Reader { get; }
 
     /// <summary>What fails, and why; null when nothing does. A read counts for a minute.</summary>
-    public string? Problem =>
-        _tiered.Select(pair => pair.Value.Problem).Concat(_retired.Select(pair => pair.Value.Problem))
+    public string? Problem => Ownership.Refusal
+        ?? _tiered.Select(pair => pair.Value.Problem).Concat(_retired.Select(pair => pair.Value.Problem))
             .Append(_describer.Problem)
             .OfType<string>()
             .Min(StringComparer.Ordinal)
+        ?? Ownership.Problem
         ?? (Volatile.Read(ref _readProblem) is var (text, atMs) && Context.NowMs - atMs < RemindMs ? text : null);
 
     internal ReplicationContext Context { get; }
@@ -86,6 +90,20 @@ public sealed class TieredStorage : IAsyncDisposable
     internal TieringOptions Options { get; }
 
     internal UploadQuota Quota { get; }
+
+    internal StoreOwnership Ownership { get; }
+
+    /// <summary>When the store last answered a <see cref="StoreProbe"/>. Thousands take their time.</summary>
+    internal long ProbeAnsweredMs
+    {
+        get => Volatile.Read(ref _probeAnsweredMs);
+        set => Volatile.Write(ref _probeAnsweredMs, value);
+    }
+
+    /// <summary>Offsets of the partitions led here that neither the store nor this broker's disk has.</summary>
+    internal IEnumerable<DamageReport> Reports => _tiered.SelectMany(
+        pair => pair.Value.Leader?.Comparison.FindLost() ?? [],
+        (pair, run) => new DamageReport(pair.Key.Log.Partition, run.FirstOffset, run.EndOffset, DamageState.Lost, []));
 
     internal ILogger Logger { get; }
 
@@ -96,7 +114,7 @@ public sealed class TieredStorage : IAsyncDisposable
     /// <summary>Upload segments.</summary>
     internal ChorePool Copiers { get; }
 
-    /// <summary>Delete objects.</summary>
+    /// <summary>Compare folders and delete objects.</summary>
     internal ChorePool Sweepers { get; }
 
     /// <summary>Move starts, which takes the controller or the disk and never the store.</summary>
@@ -106,7 +124,12 @@ public sealed class TieredStorage : IAsyncDisposable
     internal ChorePool Followers { get; }
 
     /// <summary>What a replica that leads here has not uploaded yet; nothing for any other.</summary>
-    public UploadLag LagOf(Replica replica) => _tiered.GetValueOrDefault(replica)?.Leader?.Lag ?? default;
+    public UploadLag LagOf(Replica replica) => LeaderOf(replica)?.Lag ?? default;
+
+    /// <summary>Lets readers pass offsets that the store has lost; false unless it has lost exactly these.</summary>
+    public bool TrySkip(TopicPartition partition, long firstOffset, long endOffset) =>
+        _replicas.FindReplica(partition) is { } replica
+        && LeaderOf(replica)?.Comparison.TrySkip(new(firstOffset, endOffset)) == true;
 
     /// <summary>Ends all work; the registry is to be closed after.</summary>
     public async ValueTask DisposeAsync()
@@ -133,6 +156,9 @@ public sealed class TieredStorage : IAsyncDisposable
         Store.Dispose();
     }
 
+    /// <summary>Null unless a replica is tiered and leads.</summary>
+    internal TieredLeader? LeaderOf(Replica replica) => _tiered.GetValueOrDefault(replica)?.Leader;
+
     /// <summary>Begins to work; the registry is open.</summary>
     internal void Start()
     {
@@ -144,7 +170,7 @@ public sealed class TieredStorage : IAsyncDisposable
     /// <exception cref="IOException">It refuses.</exception>
     /// <exception cref="TimeoutException">It may or may not be recorded.</exception>
     internal async Task RecordAsync(
-        IMetadataRecord change, int leaderEpoch, Func<bool> isShown, CancellationToken cancellation)
+        IMetadataRecord change, int leaderEpoch, Func<bool> isShown, int epochFloor, CancellationToken cancellation)
     {
         var request = new AssignReplicasToDirsRequest
         {
@@ -152,6 +178,7 @@ public sealed class TieredStorage : IAsyncDisposable
             BrokerEpoch = Context.BrokerEpoch,
             RemoteChange = MetadataCodec.Encode([new MetadataRecord(change, 0)])[0],
             RemoteLeaderEpoch = leaderEpoch,
+            RemoteEpochFloor = epochFloor,
         };
         var response = await _controller.SendAsync(request, ControllerTimeout, cancellation).ConfigureAwait(false);
         if (response.ErrorCode != ErrorCode.None)
@@ -175,6 +202,7 @@ public sealed class TieredStorage : IAsyncDisposable
             leaderEpoch,
             () => partition.Replica.Remote is not { } remote || remote.Folder != folder || remote.StartOffset >= offset
                 || partition.Failure != ErrorCode.None,
+            epochFloor: -1,
             cancellation);
 
     /// <summary>Waits for the disk on another thread than the one that brought an answer.</summary>
@@ -195,7 +223,8 @@ public sealed class TieredStorage : IAsyncDisposable
         {
             if (!_stopping.IsCancellationRequested && Image.ClusterFolder is not null)
             {
-                TellOfRecovery();
+                TellOfProblem();
+                Ownership.Look();
                 Reader.Tidy();
                 LookAtReplicas();
                 LookAtCluster();
@@ -246,8 +275,8 @@ public sealed class TieredStorage : IAsyncDisposable
         var image = Image;
         var isInCharge = Context.NodeId
             == Array.Find(image.Brokers.ToArray(), broker => broker is { IsActive: true, HasRemoteStore: true })?.Id;
-        _describer.Look(image, isInCharge);
-        var folders = isInCharge ? image.RetiredFolders : [];
+        _describer.Look(image, isInCharge && Ownership.MayChange);
+        var folders = isInCharge && Ownership.Refusal is null ? image.RetiredFolders : [];
         foreach (var gone in _retired.Keys.Except(folders))
         {
             _retired.TryRemove(gone, out _);
@@ -259,9 +288,17 @@ public sealed class TieredStorage : IAsyncDisposable
         }
     }
 
-    private void TellOfRecovery()
+    private void TellOfProblem()
     {
-        var hasProblem = Problem is not null;
+        var problem = Problem;
+        var hasProblem = problem is not null;
+
+        // What a comparison finds, or a new owner, makes no request fail.
+        if (hasProblem && !Volatile.Read(ref _isFailureTold) && Context.NowMs >= Volatile.Read(ref _remindAtMs))
+        {
+            OnFailed("Tiered storage", new IOException(problem));
+        }
+
         if (_hadProblem && !hasProblem && Interlocked.Exchange(ref _isFailureTold, false))
         {
             Logger.LogInformation(ClusterEvents.Of("remote-storage-recovered"), "Tiered storage works again");

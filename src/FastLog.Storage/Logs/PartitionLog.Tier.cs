@@ -46,6 +46,29 @@ public sealed partial class PartitionLog
         return ranges;
     }
 
+    /// <summary>How far into a range retention would delete now if <see cref="TieredEndOffset"/> let it.</summary>
+    /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    /// <exception cref="IOException">A segment cannot be read.</exception>
+    public long FindExpiredEnd(long firstOffset, long endOffset)
+    {
+        var reached = firstOffset;
+        RunLocked(() =>
+        {
+            var sizeInBytes = SizeInBytes;
+            for (var i = 0; i < _segments.Length && reached < endOffset; sizeInBytes -= _segments[i++].SizeInBytes)
+            {
+                var end = i + 1 < _segments.Length ? _segments[i + 1].BaseOffset : LogEndOffset;
+                if (end > reached && ReasonToGo(_segments[i], end, sizeInBytes, NowMs, Config) is null)
+                {
+                    break;
+                }
+
+                reached = Math.Max(reached, end);
+            }
+        });
+        return Math.Min(reached, endOffset);
+    }
+
     /// <summary>Begins to read a closed range that <see cref="RangesFrom"/> has named.</summary>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
     /// <exception cref="IOException">The log has that range no more.</exception>

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using FastLog.Metadata.Images;
+using FastLog.Records;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Stores;
 
@@ -41,6 +43,10 @@ public sealed class StoredPartition
 
     /// <summary>The highest epoch of a leader that has left anything; -1 for none.</summary>
     public int LeaderEpochMax => Segments.Select(one => one.Name.LeaderEpoch).Append(-1).Max();
+
+    /// <summary>No offset from it on was ever uploaded or deleted.</summary>
+    public long EndOffset => Segments
+        .Where(one => one.IsFinished || one.IsWhole).Select(one => one.Name.EndOffset).Append(MarkedStart).Max();
 
     /// <summary>Lists the objects that begin from one offset to another, both included, and maybe later ones.</summary>
     public static async Task<StoredPartition> ListAsync(
@@ -84,6 +90,42 @@ public sealed class StoredPartition
             Names.Folder,
             startOffset,
             wanted.ConvertAll(one => new FoundSegment(one.Name, one.IsFinished, one.Manifest)));
+    }
+
+    /// <summary>Whether recorded segments hold the same batches as an upload. Both are read.</summary>
+    /// <exception cref="IOException">The store fails.</exception>
+    public async Task<bool> IsDuplicateAsync(
+        IObjectStore store, StoredSegment upload, RemoteLog remote, CancellationToken cancellation)
+    {
+        var (first, end) = (Math.Max(upload.Name.FirstOffset, remote.StartOffset), upload.Name.EndOffset);
+        try
+        {
+            var own = await DigestAsync([upload]).ConfigureAwait(false);
+            first = Math.Max(first, own.FirstOffset);
+            return own == await DigestAsync(remote.SegmentsIn(first, end).Select(Find)).ConfigureAwait(false);
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
+
+        async Task<(long FirstOffset, uint Crc)> DigestAsync(IEnumerable<StoredSegment> segments)
+        {
+            var (lowest, crc) = (end, 0u);
+            foreach (var segment in segments)
+            {
+                await segment.ReadBatchesAsync(store, first, end, Add, cancellation).ConfigureAwait(false);
+            }
+
+            return (lowest, crc);
+
+            void Add(RecordBatchHeader batch)
+            {
+                ReadOnlySpan<long> identity = [batch.BaseOffset, batch.Crc];
+                crc = Crc32C.Append(crc, MemoryMarshal.AsBytes(identity));
+                lowest = Math.Min(lowest, batch.BaseOffset);
+            }
+        }
     }
 
     /// <summary>The objects that are missing or damaged where a chain leaves offsets out.</summary>

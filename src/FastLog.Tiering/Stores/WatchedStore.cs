@@ -30,6 +30,9 @@ public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvide
     private long _uploadedBytes;
     private long _downloadedBytes;
 
+    /// <summary>Awaited before each write and each deletion. It refuses them by throwing.</summary>
+    public Func<StoreRequest, CancellationToken, Task>? BeforeChangeAsync { get; init; }
+
     /// <summary>Bytes of the objects that were stored.</summary>
     public long UploadedBytes => Volatile.Read(ref _uploadedBytes);
 
@@ -112,6 +115,11 @@ public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvide
         StoreRequest kind, Func<CancellationTokenSource, Task> askAsync, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
+        if (kind is StoreRequest.Put or StoreRequest.Delete && BeforeChangeAsync is { } permitAsync)
+        {
+            await permitAsync(kind, cancellation).ConfigureAwait(false);
+        }
+
         Interlocked.Increment(ref _requestsCounts[(int)kind]);
         using var end = new CancellationTokenSource(TimeSpan.FromMilliseconds(stallMsMax), time);
         using var stop = cancellation.Register(end.Cancel);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Records;
+using FastLog.Tiering.Objects;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
@@ -26,6 +27,15 @@ internal sealed class MemoryStore : IObjectStore
     /// <summary>The objects that were asked for so far, once for each request.</summary>
     public List<string> Asked(StoreRequest kind, string suffix = "") =>
         [.. _requests.Where(one => Matches(one.Kind, one.Name, kind, suffix)).Select(one => one.Name)];
+
+    /// <summary>Loses objects, and gives what puts them back.</summary>
+    public Action Lose(string prefix)
+    {
+        var lost = Objects.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(lost);
+        lost.ForEach(pair => Objects.TryRemove(pair));
+        return () => lost.ForEach(pair => Objects[pair.Key] = pair.Value);
+    }
 
     /// <summary>Throttles requests until there is another <see cref="Fault"/>.</summary>
     public void Refuse(StoreRequest kind, string suffix = "") => Fault = (asked, name, _) =>
@@ -93,7 +103,8 @@ internal sealed class MemoryStore : IObjectStore
     }
 
     private static bool IsOfTopic(string name) =>
-        !name.StartsWith(InternalTopics.ClusterMetadata, StringComparison.Ordinal);
+        !name.StartsWith(InternalTopics.ClusterMetadata, StringComparison.Ordinal)
+        && !name.StartsWith(StoreOwners.Prefix, StringComparison.Ordinal);
 
     private static bool Matches(StoreRequest asked, string name, StoreRequest kind, string suffix) =>
         asked == kind && name.EndsWith(suffix, StringComparison.Ordinal);

@@ -38,6 +38,7 @@ public sealed class TieredReplicaTests : TieredTests
         await StopAsync(2);
         Start(2);
         Controller.Elect("t", 2, isr: [2]);
+        AwaitWritable();
         Assert.Equal(0, Client.Produce("t", batch));
         Assert.Equal(Values(0, 10), Client.Consume());
     }
@@ -160,14 +161,24 @@ public sealed class TieredReplicaTests : TieredTests
         Create([1, 2]);
         await WriteHistoryAsync(2);
         Write(3);
-        Store.Fault = (kind, name, _) => kind == StoreRequest.Get && ObjectNames.Parse(name)?.FirstOffset == 2
-            ? throw new FileNotFoundException("there is no such object")
-            : Task.CompletedTask;
+        Configure("local.retention.bytes", "1000000");
         await UploadAsync();
-        await Wait.UntilAsync(() => Broker(2).Tiering!.Problem is not null);
+        Store.Refuse(StoreRequest.Put);
+        var name = NameOf(1, ObjectNames.Log);
+        Store.Lose(name);
+        Configure("local.retention.bytes", "0");
+        foreach (var id in Controller["t"].Isr)
+        {
+            await Wait.UntilAsync(() => Broker(id).Tiering!.Problem is not null);
+            Assert.Equal(0, ReplicaOn(id).Log.DeleteOldSegments(highWatermark: 5));
+        }
 
-        Assert.Equal(0, ReplicaOn(2).Log.DeleteOldSegments(highWatermark: 5));
+        Assert.EndsWith($"{name} is missing", Broker(2).Tiering!.Problem, StringComparison.Ordinal);
+
+        // The leader uploads its copy again.
         Store.Fault = null;
-        await FreeDiskAsync(2);
+        await Task.WhenAll(FreeDiskAsync(1), FreeDiskAsync(2));
+        await Wait.UntilAsync(() => (Problem ?? Broker(2).Tiering!.Problem) is null);
+        Assert.Equal(Values(0, 5), Client.Consume());
     }
 }

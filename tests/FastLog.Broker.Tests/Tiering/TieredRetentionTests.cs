@@ -2,6 +2,8 @@ using System.Globalization;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
@@ -87,6 +89,21 @@ public sealed class TieredRetentionTests : TieredTests
         await WriteHistoryAsync();
         await NothingIsLeftOverAsync();
         Assert.Equal(Values(4, 6), Client.Consume(4));
+    }
+
+    [Fact]
+    public async Task A_full_store_is_emptied_and_still_tells_which_offsets_were_used()
+    {
+        Create([1]);
+        await WriteHistoryAsync(2, 2);
+        Store.Refuse(StoreRequest.Put);
+        Client.DeleteBefore(4);
+        await Wait.UntilAsync(() => Store.Names.TrueForAll(name => Path.GetExtension(name) == ObjectNames.Manifest));
+
+        var found = await new StoreSurvey(Store, TimeSpan.Zero).ReadTopicAsync(Remote.Folder, 1, default);
+        Assert.Equal(4, found.Partitions[0].Log.EndOffset);
+        Store.Fault = null;
+        await NothingIsLeftOverAsync();
     }
 
     [Fact]

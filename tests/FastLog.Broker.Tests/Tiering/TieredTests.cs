@@ -68,11 +68,45 @@ public abstract class TieredTests : IAsyncLifetime
     private protected Replica ReplicaOn(int id, int partition = 0) =>
         Broker(id).Replicas.Replicas.Single(replica => replica.Index == partition);
 
+    private protected string? Problem => Broker(LeaderId).Tiering!.Problem;
+
+    private protected string DiskOf(int id) => Path.Combine(_scratch.Path, "broker-" + id);
+
+    private protected string NameOf(int segment, string suffix) =>
+        new ObjectNames(Remote.Folder, 0).Of(Remote.Segments[segment], suffix);
+
+    /// <summary>Waits until the leader has heard which offsets the store has, or has given that up.</summary>
+    private protected void AwaitWritable() => Assert.True(SpinWait.SpinUntil(
+        () =>
+        {
+            // Between two changes of the metadata, since adopting replaces the partition.
+            var isWritable = false;
+            Controller.Decide(_ =>
+            {
+                isWritable = !ReplicaOn(LeaderId).AwaitsStore;
+                return [];
+            });
+            return isWritable;
+        },
+        Wait.Limit));
+
+    /// <summary>Waits for a sweep that began after this call, by a leftover that it deletes.</summary>
+    private protected async Task SweepAsync()
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            var leftover = new ObjectNames(Remote.Folder, 0)
+                .Of(Remote.Segments[^1] with { Id = Guid.NewGuid() }, ObjectNames.Log);
+            Store.Objects[leftover] = [];
+            await Wait.UntilAsync(() => !Store.Objects.ContainsKey(leftover));
+        }
+    }
+
     private protected void Start(int id)
     {
         var broker = new ReplicaBroker(
             id,
-            Path.Combine(_scratch.Path, "broker-" + id),
+            DiskOf(id),
             Controller,
             Quick,
             tiering: (context, replicas) => new TieredStorage(
@@ -131,6 +165,7 @@ public abstract class TieredTests : IAsyncLifetime
     /// <summary>Writes batches of one record each, whose value names its offset.</summary>
     private protected void Write(int count, string prefix = "v")
     {
+        AwaitWritable();
         var first = (int)ReplicaOn(LeaderId).Log.LogEndOffset;
         Values(first, first + count, prefix).ForEach(value => Client.Produce("t", TestBatch.Of(value)));
     }

@@ -63,7 +63,10 @@ public sealed class UploadTests : TieredTests
         Roll();
         await Wait.UntilAsync(() => Store.Asked(StoreRequest.Put, ObjectNames.Manifest).Count == 1);
         Store.Fault = null;
+        var arrive = Store.Lose(Remote.Folder.Prefix);
         await ElectAsync(2);
+        await Wait.UntilAsync(() => Broker(2).Tiering!.LeaderOf(ReplicaOn(2))?.Comparison.IsPassed == true);
+        arrive();
         var uploadedBytes = Broker(1).Tiering!.Store.UploadedBytes;
         arrives.SetResult();
         await Wait.UntilAsync(() => Broker(1).Tiering!.Store.UploadedBytes > uploadedBytes);

@@ -1,0 +1,62 @@
+using FastLog.Metadata.Images;
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+using FastLog.Storage.Logs;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
+using FastLog.Tiering.Stores;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>A partition's folder in the store, as its leader of one epoch has it.</summary>
+/// <param name="Tiering">The broker's tiered storage.</param>
+/// <param name="Partition">The partition.</param>
+/// <param name="LeaderEpoch">The epoch.</param>
+/// <param name="Names">The names in the folder.</param>
+/// <param name="End">Says that the epoch is over.</param>
+internal sealed record LedFolder(
+    TieredStorage Tiering, Partition Partition, int LeaderEpoch, ObjectNames Names, CancellationToken End)
+{
+    /// <summary>What the metadata says of it now; null when it was given up.</summary>
+    public RemoteLog? Remote => Partition.Replica.Remote is { } remote && remote.Folder == Names.Folder ? remote : null;
+
+    public IObjectStore Store => Tiering.Store;
+
+    public PartitionLog Log => Partition.Log;
+
+    public StoreFaults Faults { get; } = new();
+
+    /// <summary>Lists what begins up to an offset.</summary>
+    public Task<StoredPartition> ListAsync(long lastOffset = long.MaxValue) =>
+        StoredPartition.ListAsync(Store, Names, firstOffset: 0, lastOffset, End);
+
+    /// <summary>Stores a range's batches and their indexes, and gives its manifest.</summary>
+    public Task<SegmentManifest> UploadAsync(SegmentRange range, RemoteSegment segment) =>
+        new SegmentUpload(Log, range, Tiering.Options.ChunkBytes, Tiering.Context.Background)
+            .RunAsync(Store, Names, segment, Tiering.Quota, End);
+
+    public Task PutAsync(SegmentManifest manifest) =>
+        Store.PutAsync(Names.Of(manifest.Segment, ObjectNames.Manifest), manifest.Encode(), End);
+
+    /// <summary>Has the controller add segments and raise the start; with a floor, also the leader epoch.</summary>
+    public Task AppendAsync(
+        IReadOnlyList<RemoteSegment> segments,
+        IEnumerable<EpochEntry> epochs,
+        long startOffset = 0,
+        int epochFloor = -1) => Tiering.RecordAsync(
+            RemoteRecords.Of(Partition.Replica.TopicId, Names.Folder, Names.Partition, startOffset, segments, epochs),
+            LeaderEpoch,
+            () => Remote is not { } remote || (Partition.Replica.Image.LeaderEpoch > epochFloor
+                && remote.StartOffset >= startOffset && segments.All(one => one.EndOffset <= remote.EndOffset)),
+            epochFloor,
+            End);
+
+    /// <summary>Has the controller put segments in place of gaps, or gaps in place of segments.</summary>
+    public Task FillAsync(IReadOnlyList<RemoteSegment> segments, IEnumerable<EpochEntry> epochs) => Tiering.RecordAsync(
+        RemoteRecords.OfFillings(Partition.Replica.TopicId, Names.Folder, Names.Partition, segments, epochs),
+        LeaderEpoch,
+        () => Remote is not { } remote
+            || segments.All(one => remote.SegmentsIn(one.FirstOffset, one.EndOffset).All(now => now == one)),
+        epochFloor: -1,
+        End);
+}

@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+using FastLog.Metadata.Images;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>Where a leader has found its metadata and the store to differ. Thread-safe.</summary>
+internal sealed class StoreFaults
+{
+    private volatile IReadOnlyList<(RemoteSegment Segment, string Why)> _lacking = [];
+
+    /// <summary>Uploads whose objects are there and have failed a reading, and how.</summary>
+    public ConcurrentDictionary<ObjectName, string> Damaged { get; } = new();
+
+    /// <summary>Uploads with other records than the partition has at their offsets, and their names.</summary>
+    public ConcurrentDictionary<ObjectName, string> Conflicting { get; } = new();
+
+    /// <summary>Recorded segments that cannot be served, and gaps that nobody has accepted, oldest first.</summary>
+    public IEnumerable<RemoteSegment> Lacking => _lacking.Select(one => one.Segment);
+
+    public bool IsEmpty => _lacking.Count == 0 && Conflicting.IsEmpty;
+
+    /// <summary>Why a replica must keep its copy of a recorded segment; null when it need not.</summary>
+    public static string? WhyLacking(RemoteSegment segment, StoredPartition stored) =>
+        !segment.IsGap ? stored.Find(segment).Fault
+        : segment.LeaderEpoch >= 0 ? $"{stored.Names.Prefix} has no sound segment from offset {segment.FirstOffset} on"
+        : null;
+
+    /// <summary>Takes in a listing of the whole folder, and segments that were recorded before it began.</summary>
+    public void Note(IEnumerable<RemoteSegment> recorded, StoredPartition stored)
+    {
+        var listed = stored.Segments.Where(one => one.Has(ObjectNames.Log)).Select(one => one.Name).ToHashSet();
+        foreach (var gone in Damaged.Keys.Concat(Conflicting.Keys).Where(name => !listed.Contains(name)))
+        {
+            Damaged.TryRemove(gone, out _);
+            Conflicting.TryRemove(gone, out _);
+        }
+
+        _lacking =
+        [
+            .. from segment in recorded
+               let why = WhyLacking(segment, stored) ?? Damaged.GetValueOrDefault(ObjectName.Of(segment))
+               where why is not null
+               select (segment, why),
+        ];
+    }
+
+    /// <summary>What an operator is told; null when nothing is wrong.</summary>
+    public string? Describe(object partition) =>
+        _lacking is [var (first, why), ..] lacking
+            ? $"the store lacks {lacking.Count} segment(s) of {partition}, first the offsets {first.FirstOffset} to "
+                + $"{first.EndOffset - 1}: {why}. Put the objects back and run 'fastlog cluster verify --read-store'"
+        : Conflicting.Values.Min(StringComparer.Ordinal) is { } stem
+            ? $"the store has {Conflicting.Count} segment(s) with other records than {partition} has at their offsets, "
+                + $"first {stem}.*. They are kept but not served: save what you need of them, then delete them"
+        : null;
+}

@@ -1,0 +1,37 @@
+namespace FastLog.Replication.Tiering;
+
+/// <summary>
+/// The open question whether the store has offsets that a replica and its metadata do not know. A node that was put
+/// back from an older copy cannot tell that from a restart, so every replica asks at its broker's start.
+/// </summary>
+/// <param name="logEndOffset">Where the replica's log ends.</param>
+internal sealed class StoreProbe(long logEndOffset)
+{
+    private const long Unknown = -1;
+
+    private long _storeEndOffset = Unknown;
+    private long? _beganMs;
+    private volatile bool _isOverdue;
+
+    public bool IsAnswered => StoreEndOffset != Unknown;
+
+    /// <summary>Where the store's history ends.</summary>
+    public long StoreEndOffset
+    {
+        get => Volatile.Read(ref _storeEndOffset);
+        set => Volatile.Write(ref _storeEndOffset, value);
+    }
+
+    /// <summary>Whether the store has an offset, or has not had its time to answer yet.</summary>
+    public bool MayHold(long offset) => IsAnswered ? offset < StoreEndOffset : !_isOverdue;
+
+    /// <summary>Whether a log that ends there has taken records while nobody knew what the store has.</summary>
+    public bool WasPassedBy(long endOffset) => _isOverdue && endOffset > logEndOffset;
+
+    /// <summary>Stops waiting for a store that has answered no probe for a while. One caller at a time.</summary>
+    public void NoteTime(long nowMs, long lastAnswerMs, int waitMsMax)
+    {
+        _beganMs ??= nowMs;
+        _isOverdue |= !IsAnswered && nowMs - Math.Max(_beganMs.Value, lastAnswerMs) >= waitMsMax;
+    }
+}
