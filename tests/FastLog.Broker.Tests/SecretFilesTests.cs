@@ -21,6 +21,9 @@ public sealed class SecretFilesTests
         using (var client = broker.Connect())
         {
             Assert.Equal(ErrorCode.None, client.Configure(16, "m", ("metrics", Secret)).ErrorCode);
+            client.CreateTopic("t", 1);
+            client.Produce("t", TestBatch.Of("a"));
+            client.Produce("t", TestBatch.Of("b"));
         }
 
         InitialSnapshots.WriteBootstrap(new PosixFileSystem(), broker.DirectoryPath, [], 0);

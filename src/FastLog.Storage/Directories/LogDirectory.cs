@@ -278,7 +278,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             foreach (var partition in _unopened.Keys.OrderBy(PathOf, StringComparer.Ordinal))
             {
                 var isSynced = _foundSynced.ContainsKey(partition);
-                CachedPages.DropOfLog(_files, PathOf(partition), _recoveryPoints[partition], isSynced);
+                CachedPages.ReconcileLog(_files, PathOf(partition), _recoveryPoints[partition], isSynced);
             }
 
             // Also when this directory keeps no journal any more: the one before it may have.

@@ -4,7 +4,7 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// The files that can hold a password: the metadata log with its snapshots, the records that a cluster begins with, and
-/// the commit journal, which has copies of what is appended to the metadata log. Others may not open them. The group
+/// the commit journal, into which earlier releases copied the metadata log. Others may not open them. The group
 /// keeps what the umask gives it: volumes in Kubernetes and backups depend on that.
 /// </summary>
 internal static class SecretFiles

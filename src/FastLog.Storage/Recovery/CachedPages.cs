@@ -1,36 +1,113 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
 namespace FastLog.Storage;
 
 /// <summary>
-/// Makes recovery read the device. After a failed write Linux keeps the pages and marks them clean, so the next process
-/// would find bytes that no sync ever writes, and would append behind a hole.
+/// Makes recovery see only what the device has. After a failed write Linux keeps the pages and marks them clean, so the
+/// next process would find bytes that no sync ever writes, and would append behind a hole. Dropping the pages is not
+/// enough, because ext4 may then refuse to read the range. So what the device lacks is written again.
 /// </summary>
 internal static class CachedPages
 {
-    private static readonly string[] Suffixes = [SegmentNames.Log, .. SegmentNames.Indexes];
+    // The kernel drops whole folios only, and none is larger.
+    private const int StepBytes = 2 * 1024 * 1024;
 
-    /// <summary>Drops the cached pages of the segments and indexes that the recovery point does not cover.</summary>
-    public static void DropOfLog(IFileSystem files, string folder, long recoveryPoint, bool isSynced)
+    // Recovery rebuilds the entries that an index lacks, so only its newest ones are worth a second read.
+    private const int IndexTailBytes = 64 * 1024;
+    private const int IndexEntryBytes = 8;
+
+    /// <summary>Reconciles the segments and indexes that a log's recovery point does not cover.</summary>
+    public static void ReconcileLog(IFileSystem files, string folder, long recoveryPoint, bool isSynced)
     {
-        UnlessRefused(() =>
+        UnlessUnavailable(() =>
         {
-            var names = files.ListFiles(folder).ToHashSet();
-            var bases = SegmentNames.BaseOffsetsIn(names);
-            var unsynced = bases
-                .Skip(bases.FindLastIndex(baseOffset => baseOffset < recoveryPoint))
-                .SelectMany(baseOffset => Suffixes.Select(suffix => SegmentNames.Of(baseOffset, suffix)));
-            foreach (var name in unsynced.Where(names.Contains))
+            var bases = SegmentNames.BaseOffsetsIn(files.ListFiles(folder));
+            foreach (var baseOffset in bases.Skip(bases.FindLastIndex(offset => offset < recoveryPoint)))
             {
-                Drop(files, Path.Combine(folder, name), isSynced);
+                var syncedBytes = 0;
+                foreach (var suffix in SegmentNames.Indexes)
+                {
+                    WithSynced(files, SegmentNames.PathOf(folder, baseOffset, suffix), isSynced, index =>
+                    {
+                        Reconcile(index, Math.Max(0, index.Length - IndexTailBytes));
+                        if (suffix == SegmentNames.Index)
+                        {
+                            syncedBytes = PositionBefore(index, recoveryPoint - baseOffset);
+                        }
+                    });
+                }
+
+                var path = SegmentNames.PathOf(folder, baseOffset, SegmentNames.Log);
+                WithSynced(files, path, isSynced, segment => Reconcile(segment, syncedBytes));
             }
         });
     }
 
-    /// <summary>Drops the cached pages of a file. The kernel keeps dirty ones, so the file is synced first.</summary>
-    public static void Drop(IFileSystem files, string path, bool isSynced = false)
+    /// <summary>Drops the cached pages of a file whose reader copes with unreadable blocks.</summary>
+    public static void Drop(IFileSystem files, string path) =>
+        WithSynced(files, path, isSynced: false, file => file.Uncache(position: 0, length: 0));
+
+    // Reads each step, drops all pages up to its end, and reads it again.
+    private static void Reconcile(IFile file, long position)
     {
-        UnlessRefused(() =>
+        var buffer = ArrayPool<byte>.Shared.Rent(2 * StepBytes);
+        try
         {
-            if (files.FileLength(path) == 0)
+            for (long dropped = 0, length = file.Length; position < length; position = dropped)
+            {
+                var end = position - (position % StepBytes) + StepBytes;
+                var cached = buffer.AsSpan(0, file.Read(position, buffer.AsSpan(0, (int)(end - position))));
+                file.Uncache(dropped, end - dropped);
+                dropped = end;
+                if (!IsStored(file, position, cached, buffer.AsSpan(StepBytes, cached.Length)))
+                {
+                    file.Write(position, cached);
+                    file.FlushData();
+                }
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    private static bool IsStored(IFile file, long position, ReadOnlySpan<byte> cached, Span<byte> stored)
+    {
+        try
+        {
+            return cached.SequenceEqual(stored[..file.Read(position, stored)]);
+        }
+        catch (DiskException failure) when (failure.IsUnreadable)
+        {
+            return false;
+        }
+    }
+
+    // Any entry below the offset will do, so the search goes back from the end in growing steps.
+    private static int PositionBefore(IFile index, long relativeOffset)
+    {
+        Span<byte> entry = stackalloc byte[IndexEntryBytes];
+        for (long back = 1, count = index.Length / IndexEntryBytes; back <= count; back += 1 + (back / 8))
+        {
+            index.Read((count - back) * IndexEntryBytes, entry);
+            var position = BinaryPrimitives.ReadInt32BigEndian(entry[sizeof(int)..]);
+            if (position > 0 && BinaryPrimitives.ReadInt32BigEndian(entry) < relativeOffset)
+            {
+                return position;
+            }
+        }
+
+        return 0;
+    }
+
+    // The kernel does not drop dirty pages.
+    private static void WithSynced(IFileSystem files, string path, bool isSynced, Action<IFile> use)
+    {
+        UnlessUnavailable(() =>
+        {
+            if (!files.FileExists(path) || files.FileLength(path) == 0)
             {
                 return;
             }
@@ -41,17 +118,17 @@ internal static class CachedPages
                 file.FlushData();
             }
 
-            file.Uncache(position: 0, length: 0);
+            use(file);
         });
     }
 
-    private static void UnlessRefused(Action drop)
+    private static void UnlessUnavailable(Action action)
     {
         try
         {
-            drop();
+            action();
         }
-        catch (DiskException refusal) when (refusal.IsRefused)
+        catch (DiskException failure) when (failure.IsRefused || failure.IsUnreadable)
         {
             // The code that needs the file reports it.
         }

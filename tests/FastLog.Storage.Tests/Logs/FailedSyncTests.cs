@@ -28,4 +28,31 @@ public sealed class FailedSyncTests
         Assert.Equal(before, acknowledged[0]);
         Assert.Equal(acknowledged, stand.ReadAll());
     }
+
+    [Fact]
+    public void A_range_that_only_the_cache_can_read_is_written_again()
+    {
+        var stand = new LogStand(options: LogStand.WritingThrough, config: new LogConfig { IndexIntervalBytes = 1 });
+        var disk = stand.Simulation!;
+        var path = stand.LogPath(0, SegmentNames.Log);
+        Array.ForEach(["a", "b", "c"], text => stand.Append(text: text));
+        stand.Flush();
+        stand.Directory.CheckpointRecoveryPoints();
+        stand.Append(text: new string('x', 40_000));
+        var written = stand.ReadAll();
+        disk.Fault = (call, _) => call == "fdatasync" ? DiskException.OutOfSpace : 0;
+        stand.Flush();
+
+        var isCached = true;
+        var lastRead = "";
+        disk.OnUncache = (_, _) => isCached &= lastRead != path;
+        disk.OnWritten = (file, bytes) => isCached |= file == path && bytes.Length > 40_000;
+        disk.Fault = (call, file) =>
+            call == "pread" && (lastRead = file) == path && !isCached ? DiskException.InputOutputError : 0;
+        stand.Kill();
+        disk.Fault = null;
+        stand.CutPower(survival: 0);
+
+        Assert.Equal(written, stand.ReadAll());
+    }
 }

@@ -67,12 +67,9 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
     public void Uncache(long position, long length)
     {
         files.OnUncache?.Invoke(position, length);
-        if ((position, length) == (0, 0))
+        lock (files.Gate)
         {
-            lock (files.Gate)
-            {
-                inode.Uncache();
-            }
+            inode.Uncache(position, length == 0 ? long.MaxValue : position + length);
         }
     }
 

@@ -79,11 +79,11 @@ internal sealed class SimulatedInode
     }
 
     /// <summary>Programs see the disk's bytes from now on, unless some are still to be written.</summary>
-    public void Uncache()
+    public void Uncache(long position, long end)
     {
-        if (!HasUnsyncedChanges)
+        if (!HasUnsyncedChanges && position < _syncedLength)
         {
-            _synced.AsSpan(0, _syncedLength).CopyTo(_bytes);
+            _synced.AsSpan((int)position..(int)Math.Min(end, _syncedLength)).CopyTo(_bytes.AsSpan((int)position));
         }
     }
 
