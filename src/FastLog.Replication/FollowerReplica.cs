@@ -29,6 +29,7 @@ internal sealed class FollowerReplica : ILogListener
     private long _leaderHighWatermark = -1;
     private long _leaderLogStart = -1;
     private long _doubtedOffset = -1;
+    private long _blockedOffset = -1;
     private bool _isStopped;
     private bool _isInSync;
     private bool _hasFailed;
@@ -70,6 +71,13 @@ internal sealed class FollowerReplica : ILogListener
 
     /// <summary>Whether the leader lacks records that are committed here, and is not followed for that.</summary>
     public bool RefusesLeader => _state.RefusesLeader;
+
+    /// <summary>Whether the leader has found this log to be a part of its own, so that it will not be cut.</summary>
+    public bool AgreesWithLeader => Volatile.Read(ref _leaderHighWatermark) >= 0;
+
+    /// <summary>Where the leader has damaged records that keep this log from growing; null for nowhere.</summary>
+    public long? BlockedOffset =>
+        Volatile.Read(ref _blockedOffset) is var offset && offset == Log.LogEndOffset ? offset : null;
 
     private PartitionLog Log => Replica.Log;
 
@@ -151,6 +159,7 @@ internal sealed class FollowerReplica : ILogListener
                 return FollowerStep.None;
             }
 
+            Volatile.Write(ref _blockedOffset, data.ErrorCode == ErrorCode.CorruptMessage ? asked.Offset : -1);
             var records = data.Records.Bytes;
             var diverging = new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
             var answer = new FetchAnswer(data.ErrorCode, !records.IsEmpty, diverging)
@@ -222,6 +231,18 @@ internal sealed class FollowerReplica : ILogListener
             if (!_isStopped && Log.LogEndOffset < offset)
             {
                 Cut(offset, (log, start) => log.TruncateFullyAndStartAt(start, producerSnapshot));
+            }
+        }
+    }
+
+    /// <summary>Takes the leader's hole at <see cref="BlockedOffset"/> for its own, and fetches behind it.</summary>
+    public void PassHole(byte[] placeholder)
+    {
+        lock (_gate)
+        {
+            if (!_isStopped && BlockedOffset is not null && !OfThisLeader(new(placeholder)).IsEmpty)
+            {
+                Guarded(() => Log.AppendHole(placeholder));
             }
         }
     }

@@ -17,7 +17,7 @@ public sealed partial class ReplicaRegistry
     // Each takes a few small reads: ten thousand segments are seen within a minute, and no client notices.
     private const int SegmentEndsPerLookMax = 200;
 
-    private readonly ConcurrentDictionary<TopicPartition, byte> _lost = new();
+    private readonly ConcurrentDictionary<TopicPartition, LogRemains?> _lost = new();
     private long _damagedCount;
 
     /// <summary>A replica was lost, or has a log again: <see cref="DirectoryOf"/> says otherwise than before.</summary>
@@ -29,6 +29,9 @@ public sealed partial class ReplicaRegistry
     // Where the controller cannot be told, a replica that was given up would stay the leader.
     private bool CanTellLoss => FeatureLevels.HasDirectories(_image!);
 
+    /// <summary>The lost replicas, with what is left of each where that is known.</summary>
+    internal IReadOnlyDictionary<TopicPartition, LogRemains?> Lost => _lost;
+
     /// <summary>Looks at some more of what the start found, and gives up the replicas whose logs are in doubt. To
     /// be called every second.</summary>
     internal void GiveUpDamaged()
@@ -36,21 +39,21 @@ public sealed partial class ReplicaRegistry
         var checksLeft = SegmentEndsPerLookMax;
         foreach (var replica in Replicas)
         {
-            while (checksLeft > 0 && replica.Image.Replicas.Length > 1 && replica.Log.CheckNextSegmentEnd())
+            while (checksLeft > 0 && replica.Log.CheckNextSegmentEnd())
             {
                 checksLeft--;
             }
 
-            if (replica.Log.Damage is { DoubtedOffset: not null } or { HasGap: true, Offset: not null })
+            if (replica.Log.Damage.DoubtedOffset is { } offset)
             {
-                TryGiveUp(replica);
+                TryGiveUp(replica, offset);
             }
         }
     }
 
-    /// <summary>Has a damaged replica fetched anew from its first damaged segment on.</summary>
+    /// <summary>Has a damaged replica fetched again from an offset on.</summary>
     /// <returns>False when no other replica is known to have the records.</returns>
-    internal bool TryGiveUp(Replica replica)
+    internal bool TryGiveUp(Replica replica, long offset)
     {
         var isGivenUp = false;
         TryChange(replica, () =>
@@ -59,7 +62,8 @@ public sealed partial class ReplicaRegistry
             {
                 replicas.Set(replica.Index, null);
                 Release(replica, ErrorCode.NotLeaderOrFollower);
-                Lose(replica.Log.Partition, $"its log is damaged from offset {replica.Log.Damage.Offset} on");
+                replica.Log.Damage.Doubt(offset);
+                Lose(replica.Log);
                 isGivenUp = true;
             }
         });
@@ -89,7 +93,7 @@ public sealed partial class ReplicaRegistry
         if (_store.IsGoneWithItsDirectory(partition, image.DirectoryOf(_nodeId)))
         {
             // Thousands may have lain there, and the start has said so.
-            Lose(partition, "its log directory is gone", LogLevel.Debug);
+            Lose(partition, "its log directory is gone", remains: null, LogLevel.Debug);
             return null;
         }
 
@@ -101,16 +105,18 @@ public sealed partial class ReplicaRegistry
             if ((log.Damage.HasLostStart && image.Replicas.Length > 1 && CanTellLoss)
                 || (log.Damage.DoubtedOffset is not null && HasOtherHolder(image)))
             {
-                Lose(partition, $"its log is damaged from offset {log.Damage.Offset} on");
+                Lose(log);
                 return null;
             }
 
+            // Readers need to know where the holes end, and which transactions they leave undecided.
+            log.FindDamage();
             return log;
         }
         catch (Exception damage) when (damage is LogCorruptException or DiskException { IsRefused: true })
         {
             // Not the directory's failure: the others are served.
-            Lose(partition, damage.Message);
+            Lose(partition, damage.Message, (damage as LogCorruptException)?.Remains);
             return null;
         }
     }
@@ -132,10 +138,9 @@ public sealed partial class ReplicaRegistry
             return null;
         }
 
-        var home = _store.PlaceAnew(partition);
-        var log = isSalvaged
-            ? home.OpenWhatIsLeft(partition, replica.Topic.Id, replica.Config)
-            : home.OpenSoundPart(partition, replica.Topic.Id, replica.Config);
+        var log = _store.PlaceAnew(partition)
+            .OpenWhatIsLeft(partition, replica.Topic.Id, replica.Config, keepsDoubted: isSalvaged);
+        log.FindDamage();
         _logger.Log(
             isSalvaged ? LogLevel.Error : LogLevel.Information,
             "{Partition} continues from offset {End}, and {Rest}",
@@ -147,7 +152,15 @@ public sealed partial class ReplicaRegistry
         return log;
     }
 
-    private void Lose(TopicPartition partition, string problem, LogLevel level = LogLevel.Error)
+    // What is in doubt does not count in an election: a wrong epoch or offset would make the log look the longest.
+    private void Lose(PartitionLog log)
+    {
+        var offset = log.Damage.DoubtedOffset!.Value;
+        var remains = new LogRemains(log.EpochOf(offset - 1), offset, PromisedEnd: -1);
+        Lose(log.Partition, $"its log is damaged from offset {offset} on", remains);
+    }
+
+    private void Lose(TopicPartition partition, string problem, LogRemains? remains, LogLevel level = LogLevel.Error)
     {
         _logger.Log(
             level,
@@ -155,7 +168,7 @@ public sealed partial class ReplicaRegistry
             "{Partition} is offline here until another replica leads, and is then fetched from it: {Problem}",
             partition,
             problem);
-        _lost[partition] = 0;
+        _lost[partition] = remains;
         Interlocked.Increment(ref _damagedCount);
         LostOrRepaired?.Invoke();
     }

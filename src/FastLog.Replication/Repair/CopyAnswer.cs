@@ -25,6 +25,7 @@ internal sealed record CopyAnswer(CopyKind Kind)
     /// <summary>Whether the broker knows such questions. Kafka and older releases answer as to a consumer.</summary>
     public bool IsUnderstood { get; init; }
 
+    /// <summary>Its records, or the placeholder with which a follower may pass its damage.</summary>
     public byte[] Batches { get; init; } = [];
 
     public IReadOnlyList<AbortedTransaction> Aborted { get; init; } = [];

@@ -69,7 +69,11 @@ internal sealed class CopyClient(ReplicationContext context, ILeaderConnector co
                 Aborted = [.. data.AbortedTransactions?
                     .Select(aborted => new AbortedTransaction(aborted.ProducerId, aborted.FirstOffset)) ?? []],
             },
-            ErrorCode.CorruptMessage => new CopyAnswer(CopyKind.Damaged) { DamagedEndOffset = data.DamagedEndOffset },
+            ErrorCode.CorruptMessage => new CopyAnswer(CopyKind.Damaged)
+            {
+                DamagedEndOffset = data.DamagedEndOffset,
+                Batches = data.Records.Bytes.ToArray(),
+            },
             ErrorCode.OffsetOutOfRange when data.LogStartOffset > offset =>
                 new CopyAnswer(CopyKind.Damaged) { DamagedEndOffset = data.LogStartOffset },
             ErrorCode.None or ErrorCode.OffsetOutOfRange or ErrorCode.TopicAuthorizationFailed =>

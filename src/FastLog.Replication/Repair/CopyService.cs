@@ -40,7 +40,7 @@ public static class CopyService
                 : replicas.FindReadable(topic.TopicId, asked.Partition) is not { } partition
                     ? ErrorCode.NotLeaderOrFollower
                 : asked.DigestEndOffset >= 0 ? Digest(partition, asked, data)
-                : Read(partition.Log, asked, data);
+                : Read(partition, asked, data);
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)
         {
@@ -50,9 +50,10 @@ public static class CopyService
         return response;
     }
 
-    private static ErrorCode Read(PartitionLog log, FetchRequest.FetchPartition asked, FetchResponse.PartitionData data)
+    private static ErrorCode Read(
+        Partition partition, FetchRequest.FetchPartition asked, FetchResponse.PartitionData data)
     {
-        var offset = asked.FetchOffset;
+        var (log, offset) = (partition.Log, asked.FetchOffset);
         data.LogStartOffset = log.LogStartOffset;
         if (log.DoubtedRange is { } doubted && offset >= doubted.FirstOffset && offset < doubted.EndOffset)
         {
@@ -66,6 +67,15 @@ public static class CopyService
         if (read.Status != ReadStatus.Ok)
         {
             data.DamagedEndOffset = log.Damage.EndOfRangeAt(offset) ?? -1;
+
+            // A follower that passed the hole would have records acknowledged for which a producer still waits.
+            var isSettled = data.DamagedEndOffset <= partition.HighWatermark
+                || log.EpochOf(offset) < partition.LeaderEpoch;
+            if (isSettled && log.PlaceholderAt(offset) is { } placeholder)
+            {
+                data.Records = new RecordsField(placeholder);
+            }
+
             return read.Status == ReadStatus.OutOfRange ? ErrorCode.OffsetOutOfRange
                 : read.Status == ReadStatus.Corrupt || data.DamagedEndOffset >= 0 ? ErrorCode.CorruptMessage
                 : ErrorCode.KafkaStorageError;

@@ -28,10 +28,10 @@ internal sealed class RangeSearch(
     public List<DamageReport> Missing { get; } = [];
 
     /// <summary>
-    /// A replica that is in sync and whole there gave nothing that fits: the records were never committed, this log's
-    /// epochs or transactions are wrong too, or it is of another kind. Fetching the log anew helps in each case.
+    /// Where a replica that is in sync and whole gave nothing that fits: the records were never committed, this log's
+    /// epochs or transactions are wrong too, or it is of another kind. Fetching the rest again helps in each case.
     /// </summary>
-    public bool NeedsRefetch { get; private set; }
+    public long? RefetchOffset { get; private set; }
 
     public async Task SearchAsync(DamagedRange range, CancellationToken cancellation)
     {
@@ -44,6 +44,11 @@ internal sealed class RangeSearch(
         while (next < range.EndOffset && !Patch.IsFull)
         {
             next = await SearchFromAsync(next, range.EndOffset, cancellation).ConfigureAwait(false);
+        }
+
+        if (next < range.EndOffset)
+        {
+            Missing.Add(new DamageReport(replica.Log.Partition, next, range.EndOffset, DamageState.Waiting, []));
         }
     }
 
@@ -59,7 +64,7 @@ internal sealed class RangeSearch(
             if (answer.EndsSearch(brokerId == replica.Image.Leader, replica.Log.MayHaveGaps))
             {
                 // A leader that cannot be asked now may be of either kind, so it is waited for.
-                NeedsRefetch |= answer.Kind != CopyKind.Unknown;
+                RefetchOffset ??= answer.Kind != CopyKind.Unknown ? firstOffset : null;
                 NoteMissing(firstOffset, endOffset, [brokerId]);
                 return endOffset;
             }
@@ -90,7 +95,7 @@ internal sealed class RangeSearch(
             }
         }
 
-        NeedsRefetch |= isRefused;
+        RefetchOffset ??= isRefused ? firstOffset : null;
         NoteMissing(firstOffset, missingEnd, awaited);
         return missingEnd;
     }

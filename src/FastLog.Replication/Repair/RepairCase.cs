@@ -6,6 +6,7 @@ namespace FastLog.Replication.Repair;
 internal sealed class RepairCase
 {
     private const int BackoffMsMin = 500;
+    private const int StalledBackoffMs = 4_000;
     private const int BackoffMsMax = 10_000;
 
     private volatile IReadOnlyList<DamageReport> _reports = [];
@@ -25,6 +26,16 @@ internal sealed class RepairCase
 
     /// <summary>Lost records that an operator has given up.</summary>
     public IReadOnlyList<DamageReport> Skipped => _skipped;
+
+    /// <summary>Whether several tries in a row have brought nothing.</summary>
+    public bool IsStalled => _backoffMs >= StalledBackoffMs;
+
+    /// <summary>A try has brought something, so the next one need not wait.</summary>
+    public void NoteProgress()
+    {
+        _backoffMs = 0;
+        Volatile.Write(ref _retryAtMs, 0);
+    }
 
     public bool IsDue(long nowMs) => nowMs >= Volatile.Read(ref _retryAtMs);
 

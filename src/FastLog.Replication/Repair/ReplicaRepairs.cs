@@ -13,6 +13,7 @@ namespace FastLog.Replication.Repair;
 public sealed class ReplicaRepairs : IAsyncDisposable
 {
     private const int LookMs = 500;
+    private const int ReclaimMs = 2_000;
 
     private readonly ConcurrentDictionary<Replica, RepairCase> _cases = new();
     private readonly ReplicationContext _context;
@@ -20,6 +21,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     private readonly CopyClient _copies;
     private readonly ILogger _logger;
     private readonly BackgroundLoop _loop;
+    private readonly BackgroundLoop _reclaiming;
     private long _foundCount;
     private long _repairedCount;
 
@@ -29,6 +31,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         (_context, _replicas, _logger) = (context, replicas, logger);
         _copies = new CopyClient(context, connector);
         _loop = new BackgroundLoop(context, LookAsync, logger);
+        _reclaiming = new BackgroundLoop(context, ReclaimAsync, logger);
     }
 
     /// <summary>How many damaged ranges were found since the start.</summary>
@@ -37,8 +40,14 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     /// <summary>How many ranges were replaced since the start.</summary>
     public long RepairedCount => Volatile.Read(ref _repairedCount);
 
-    /// <summary>The damage that could not be repaired so far.</summary>
-    public IReadOnlyList<DamageReport> Reports => [.. _cases.Values.SelectMany(known => known.Reports)];
+    /// <summary>The damage that is not repaired, also before its first try.</summary>
+    public IReadOnlyList<DamageReport> Reports =>
+    [
+        .. _replicas.Replicas.SelectMany(replica =>
+            replica.Log.Damage.Offset is not { } offset ? []
+            : _cases.GetValueOrDefault(replica)?.Reports is { Count: > 0 } reports ? reports
+            : (IReadOnlyList<DamageReport>)[new(replica.Log.Partition, offset, offset, DamageState.Waiting, [])]),
+    ];
 
     /// <summary>Whether damage was met that has not had its first try.</summary>
     public bool IsBusy => _replicas.Replicas.Any(replica =>
@@ -72,15 +81,51 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        await _reclaiming.DisposeAsync().ConfigureAwait(false);
         await _loop.DisposeAsync().ConfigureAwait(false);
         await _copies.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Begins, once the replicas are open.</summary>
-    internal void Start() => _loop.Start(LookMs);
+    internal void Start()
+    {
+        _loop.Start(LookMs);
+        _reclaiming.Start(ReclaimMs);
+    }
+
+    private Task<int> ReclaimAsync(CancellationToken cancellation)
+    {
+        foreach (var directory in _replicas.Directories.Where(directory => !directory.IsOffline))
+        {
+            directory.Strays.Reclaim(FindCommitted, cancellation);
+        }
+
+        return Task.FromResult(ReclaimMs);
+
+        (PartitionLog, long)? FindCommitted(TopicPartition partition) =>
+            _replicas.FindReplica(partition) is { } replica
+            && replica is { Leading: not null } or { Following.AgreesWithLeader: true }
+                ? (replica.Log, replica.HighWatermark)
+                : null;
+    }
+
+    // What the leader lacks must not keep a follower from the records behind it.
+    private async Task PassHolesAsync(CancellationToken cancellation)
+    {
+        foreach (var replica in _replicas.Replicas.Where(one => one.Following?.BlockedOffset is not null).ToList())
+        {
+            if (replica.Following is { BlockedOffset: { } offset } follower
+                && await _copies.ReadAsync(replica.Image.Leader, replica, offset, cancellation).ConfigureAwait(false)
+                    is { Kind: CopyKind.Damaged } answer)
+            {
+                follower.PassHole(answer.Batches);
+            }
+        }
+    }
 
     private async Task<int> LookAsync(CancellationToken cancellation)
     {
+        await PassHolesAsync(cancellation).ConfigureAwait(false);
         foreach (var replica in _replicas.Replicas.Where(replica => replica.Log.Damage.Offset is not null).ToList())
         {
             var known = _cases.GetOrAdd(replica, _ => new RepairCase());
@@ -95,7 +140,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         {
             if (replica.Log.Damage.Offset is null || _replicas.FindReplica(replica.Log.Partition) != replica)
             {
-                replica.Log.Damage.IsBeyondRepair = false;
+                replica.Log.Damage.IsBeyondRepair = replica.Log.Damage.IsStalled = false;
                 _cases.TryRemove(replica, out _);
             }
         }
@@ -113,7 +158,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         var log = replica.Log;
         List<DamagedRange> ranges = [];
         List<DamageReport> reports = [];
-        var needsRefetch = false;
+        long? refetchOffset = null;
         try
         {
             ranges = log.FindDamage(cancellation);
@@ -128,28 +173,30 @@ public sealed class ReplicaRepairs : IAsyncDisposable
 
                 if (!search.Patch.IsEmpty && log.TryApply(search.Patch, cancellation))
                 {
+                    known.NoteProgress();
                     TellApplied(replica, search);
                 }
 
                 reports.AddRange(search.Missing);
-                needsRefetch |= search.NeedsRefetch;
+                // What the patch has brought before it may hold transactions that this log cannot judge.
+                refetchOffset ??= search.RefetchOffset is { } refused
+                    ? ofSegment.Last(range => range.FirstOffset <= refused).FirstOffset
+                    : null;
             }
 
-            // Reads the new segments back.
-            log.FindDamage(cancellation);
             reports.AddRange(ReportDoubt(replica, known));
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)
         {
             // A directory that failed says so itself, and a full one too.
             _logger.LogDebug(failure, "{Partition} cannot be repaired now", replica);
-            needsRefetch = failure is LogCorruptException;
+            refetchOffset = failure is LogCorruptException ? log.Damage.Offset : null;
             var (first, end) = (log.Damage.Offset ?? 0, log.LogEndOffset);
             reports = [.. ranges.DefaultIfEmpty(new DamagedRange(first, first, end)).Select(range =>
                 new DamageReport(log.Partition, range.FirstOffset, range.EndOffset, DamageState.Waiting, []))];
         }
 
-        if (!needsRefetch || !_replicas.TryGiveUp(replica))
+        if (refetchOffset is not { } offset || !_replicas.TryGiveUp(replica, offset))
         {
             TellMissing(replica, known, reports);
         }
@@ -235,6 +282,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         }
 
         replica.Log.Damage.IsBeyondRepair = lost.Count > 0;
+        replica.Log.Damage.IsStalled = known.IsStalled;
         known.Reports = reports;
     }
 }

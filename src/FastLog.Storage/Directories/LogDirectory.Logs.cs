@@ -45,7 +45,10 @@ public sealed partial class LogDirectory
     /// <exception cref="LogCorruptException">Durable data is damaged.</exception>
     /// <exception cref="LogUnavailableException">The directory is offline or closed.</exception>
     /// <exception cref="DiskException">The disk is full, or failed and the directory is offline.</exception>
-    public PartitionLog CreateOrOpen(TopicPartition partition, Guid topicId, LogConfig config)
+    public PartitionLog CreateOrOpen(TopicPartition partition, Guid topicId, LogConfig config) =>
+        CreateOrOpen(partition, topicId, config, acceptsShortEnd: false);
+
+    private PartitionLog CreateOrOpen(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
     {
         ArgumentNullException.ThrowIfNull(config);
         if (_logs.TryGetValue(partition, out PartitionLog? open))
@@ -56,7 +59,7 @@ public sealed partial class LogDirectory
             {
                 if (IsOffline || Volatile.Read(ref _isDisposed))
                     throw new LogUnavailableException(partition);
-                return _logs.TryGetValue(partition, out open) ? open : Load(partition, topicId, config);
+                return Find(partition) ?? Load(partition, topicId, config, acceptsShortEnd);
             }
         }
         catch (DiskException failure)
@@ -103,7 +106,7 @@ public sealed partial class LogDirectory
     /// <summary>Closes the files of segments that were not used since the last call. For the broker's scheduler.</summary>
     public void CloseIdleFiles() => _openFiles.CloseIdle();
 
-    private PartitionLog Load(TopicPartition partition, Guid topicId, LogConfig config)
+    private PartitionLog Load(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
     {
         if (_prepared.TryRemove(partition, out PreparedLog? prepared))
             return _logs[partition] = OpenPrepared(prepared, config);
@@ -127,6 +130,7 @@ public sealed partial class LogDirectory
         long? notedStart = _storedLogs.Contains(partition, id) ? _logStarts.FindLowest(partition) : null;
         LoadRequest request = new(_recoveryPoints[partition], _logStarts[partition], isClean, HighWatermark: highWatermark);
         SegmentStore store = new(this, path);
+        request = request with { NotedStart = notedStart, AcceptsShortEnd = acceptsShortEnd };
         LoadedLog? loaded = null;
         // Only the first attempt finds it synced: one that met a full disk may have changed it.
         Action load = () => loaded = new LogLoader(
@@ -135,6 +139,11 @@ public sealed partial class LogDirectory
             UseReserve(load);
         else
             load();
+        if (acceptsShortEnd)
+        {
+            LowerOffsets(partition, loaded!.LogEndOffset);
+        }
+
         PartitionLog log = new(this, partition, id, store, config, loaded!);
         if (log.LogStartOffset > notedStart)
             log.Damage.ReportLostStart(notedStart.Value, log.LogStartOffset);

@@ -24,77 +24,38 @@ public sealed partial class LogDirectory
     });
 
     /// <summary>
-    /// Opens a damaged log without its damaged segments and those behind them, for a replica that fetches them from
-    /// others. The log is closed first if it is open.
+    /// Opens a log with all its sound batches, although it ends before what it had promised. Its holes stay damaged.
     /// </summary>
     /// <param name="partition">Topic and number.</param>
     /// <param name="topicId">The topic's id.</param>
     /// <param name="config">The topic's settings.</param>
+    /// <param name="keepsDoubted">False for a replica that can fetch from a leader: it sets aside what may be wrong
+    /// although it passes every check (<see cref="LogDamage.DoubtedOffset"/>), and files that it may not open.</param>
     /// <exception cref="LogUnavailableException">The directory is offline or closed.</exception>
-    /// <exception cref="DiskException">The disk is full, or failed and the directory is offline.</exception>
-    public PartitionLog OpenSoundPart(TopicPartition partition, Guid topicId, LogConfig config)
+    /// <exception cref="DiskException">The disk is full, a file is refused, or the directory failed.</exception>
+    public PartitionLog OpenWhatIsLeft(
+        TopicPartition partition, Guid topicId, LogConfig config, bool keepsDoubted = true)
     {
-        StrayFolder? stray = null;
-        if (Find(partition) is { } open)
+        try
         {
-            Mend(partition, () => DropSegments(partition, open.Damage.Offset ?? long.MaxValue, ref stray));
-        }
-
-        while (true)
-        {
-            long from;
-            try
+            while (true)
             {
-                var log = CreateOrOpen(partition, topicId, config);
-                if (log.Damage.Offset is not { } damaged)
+                var log = CreateOrOpen(partition, topicId, config, acceptsShortEnd: true);
+                if (keepsDoubted || log.Damage.DoubtedOffset is not { } offset)
                 {
                     return log;
                 }
 
-                from = damaged;
+                // Of two starts the lower one loses nothing, and the leader tells the right one.
+                Mend(partition, log.Damage.HasLostStart
+                    ? () => _logStarts.Set(partition, offset)
+                    : () => SetAsideFrom(partition, offset));
             }
-            catch (LogCorruptException)
-            {
-                from = long.MaxValue;
-            }
-            catch (DiskException refusal) when (refusal.IsRefused && _files.DirectoryExists(PathOf(partition)))
-            {
-                _logger.LogWarning("{Partition} cannot be opened: kept as {Stray}", partition, SetAside(partition));
-                return CreateOrOpen(partition, topicId, config);
-            }
-
-            Mend(partition, () => DropSegments(partition, from, ref stray));
         }
-    }
-
-    /// <summary>
-    /// Opens a damaged log with all that can be read of it, for a replica that is to lead though it lacks records.
-    /// </summary>
-    /// <param name="partition">Topic and number.</param>
-    /// <param name="topicId">The topic's id.</param>
-    /// <param name="config">The topic's settings.</param>
-    /// <exception cref="LogUnavailableException">The directory is offline or closed.</exception>
-    /// <exception cref="DiskException">The disk is full, a file is refused, or the directory failed.</exception>
-    public PartitionLog OpenWhatIsLeft(TopicPartition partition, Guid topicId, LogConfig config)
-    {
-        try
+        catch (DiskException refusal)
+            when (refusal.IsRefused && !keepsDoubted && _files.DirectoryExists(PathOf(partition)))
         {
-            return CreateOrOpen(partition, topicId, config);
-        }
-        catch (LogCorruptException)
-        {
-            Mend(partition, () =>
-            {
-                var newest = SegmentsOf(partition).LastOrDefault(-1);
-                if (newest >= 0)
-                {
-                    NewStray(partition).Copy(SegmentNames.PathOf(PathOf(partition), newest, SegmentNames.Log), 0);
-                    _files.DeleteFile(SegmentNames.PathOf(PathOf(partition), newest, SegmentNames.Truncated));
-                }
-
-                // Recovery then takes the damage for a torn write, and cuts there.
-                LowerOffsets(partition, Math.Max(newest, 0));
-            });
+            _logger.LogWarning("{Partition} cannot be opened: kept as {Stray}", partition, SetAside(partition));
             return CreateOrOpen(partition, topicId, config);
         }
     }
@@ -134,48 +95,31 @@ public sealed partial class LogDirectory
         }
     }
 
-    // The segment that holds the offset goes, and all behind it; newest first, so that a crash leaves no hole.
-    private void DropSegments(TopicPartition partition, long offset, ref StrayFolder? stray)
+    // Newest first, so that a crash leaves no hole.
+    private void SetAsideFrom(TopicPartition partition, long offset)
     {
-        var bases = SegmentsOf(partition);
-        var first = Math.Max(0, bases.FindLastIndex(baseOffset => baseOffset <= offset));
-        LowerOffsets(partition, first > 0 ? bases[first] : 0);
         var store = new SegmentStore(this, PathOf(partition));
-        for (var i = bases.Count - 1; i >= first; i--)
-        {
-            (stray ??= NewStray(partition)).Move(store.PathOf(bases[i], SegmentNames.Log));
-            store.DeleteFiles(bases[i]);
-            store.SyncDirectory();
-        }
-
-        // Last, so that a crash on the way does not forget the damage.
-        store.List.Delete();
-        if (first == 0 && _logStarts.FindLowest(partition) is { } start)
-        {
-            _logStarts.Set(partition, start);
-        }
-    }
-
-    private StrayFolder NewStray(TopicPartition partition)
-    {
-        var stray = new StrayFolder(_files, PathOf(partition), partition);
+        var stray = new StrayFolder(_files, store.Directory, partition);
         _logger.LogWarning(
             "{Partition}: the data removed from its damaged log is kept in {Stray}", partition, stray.FolderPath);
-        return stray;
-    }
-
-    private List<long> SegmentsOf(TopicPartition partition)
-    {
-        List<long> bases = [];
-        foreach (var name in _files.ListFiles(PathOf(partition)))
+        foreach (var baseOffset in SegmentInventory.BasesOf(_files.ListFiles(store.Directory)).OrderDescending())
         {
-            if (SegmentNames.TryParse(name, SegmentNames.Log, out var baseOffset))
+            var path = store.PathOf(baseOffset, SegmentNames.Log);
+            if (baseOffset >= offset)
             {
-                bases.Add(baseOffset);
+                stray.Move(path);
+                store.DeleteFiles(baseOffset);
+                store.SyncDirectory();
+            }
+            else
+            {
+                stray.MoveFrom(path, offset);
+            }
+
+            if (baseOffset <= offset)
+            {
+                break;
             }
         }
-
-        bases.Sort();
-        return bases;
     }
 }

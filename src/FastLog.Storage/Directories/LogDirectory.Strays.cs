@@ -5,6 +5,9 @@ namespace FastLog.Storage;
 /// <content>Directories that belong to nobody.</content>
 public sealed partial class LogDirectory
 {
+    /// <summary>What was set aside here.</summary>
+    public StrayFolders Strays => field ??= new StrayFolders(_files, DirectoryPath, _logger);
+
     /// <summary>
     /// Renames the directory of a partition that is not open to <c>topic-partition.uuidhex-stray</c>: it is served no
     /// more and nothing of it is lost.

@@ -1,14 +1,17 @@
 namespace FastLog.Storage;
 
 /// <summary>
-/// <c>topic-partition.uuidhex-stray</c>: a folder beside the logs with segments that are served no more. Only an
-/// operator deletes it. Kafka knows the name, and passes it over too.
+/// <c>topic-partition.uuidhex-stray</c>: a folder beside the logs with segments that are served no more. They stay
+/// until the log has their records again (<see cref="StrayFolders"/>). Kafka knows the name, and passes it over too.
 /// </summary>
 internal sealed class StrayFolder
 {
+    public const string Suffix = "-stray";
+
     private const int CopyBytes = 1024 * 1024;
 
     private readonly IFileSystem _files;
+    private bool _hasMoved;
 
     /// <summary>Makes an empty one beside a log's folder.</summary>
     public StrayFolder(IFileSystem files, string logFolder, TopicPartition partition)
@@ -24,16 +27,32 @@ internal sealed class StrayFolder
     public string FolderPath { get; }
 
     public static string NewName(TopicPartition partition) =>
-        DeletedDirectoryName.Of(partition, Guid.NewGuid(), "-stray");
+        DeletedDirectoryName.Of(partition, Guid.NewGuid(), Suffix);
 
     /// <summary>Takes a segment's file away from its log.</summary>
     public void Move(string path)
     {
+        _hasMoved = true;
         _files.Rename(path, Path.Combine(FolderPath, Path.GetFileName(path)));
         _files.SyncDirectory(FolderPath);
     }
 
-    /// <summary>Copies a segment's file from a position on. Where that fails, the folder is removed.</summary>
+    /// <summary>Takes the batches from an offset on away from a segment's file.</summary>
+    public void MoveFrom(string path, long offset)
+    {
+        using var file = _files.Open(path, FileOpenMode.ReadWrite);
+        var scanner = new BatchScanner(file, stackalloc byte[BatchScanner.WindowBytes], 0, file.Length);
+        while (scanner.Peek()?.LastOffset < offset)
+        {
+            scanner.MoveNext();
+        }
+
+        Copy(path, scanner.NextPosition);
+        file.Truncate(scanner.NextPosition);
+        file.FlushData();
+    }
+
+    /// <summary>Copies a segment's file from a position on. Where that fails, the copy is removed.</summary>
     public void Copy(string path, long position)
     {
         try
@@ -51,7 +70,12 @@ internal sealed class StrayFolder
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
         {
-            _files.DeleteDirectory(FolderPath);
+            _files.DeleteFile(Path.Combine(FolderPath, Path.GetFileName(path)));
+            if (!_hasMoved)
+            {
+                _files.DeleteDirectory(FolderPath);
+            }
+
             throw;
         }
     }

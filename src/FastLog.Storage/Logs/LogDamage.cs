@@ -14,8 +14,11 @@ public sealed class LogDamage
 
     // By an offset in each damaged segment; null until the segment was surveyed.
     private SortedList<long, SegmentSurvey?>? _segments;
+    private volatile (long FirstOffset, long EndOffset)[] _undecided = [];
     private long _offset = long.MaxValue;
     private long _doubtedOffset = long.MaxValue;
+    private long _unreplayedOffset = -1;
+    private volatile bool _isStalled;
     private volatile bool _hasOtherCopies;
     private volatile bool _isBeyondRepair;
 
@@ -30,19 +33,10 @@ public sealed class LogDamage
     /// </summary>
     public long? DoubtedOffset => Volatile.Read(ref _doubtedOffset) is < long.MaxValue and var offset ? offset : null;
 
-    /// <summary>Whether the log starts later than was noted: its oldest segments are gone.</summary>
+    /// <summary>Whether the log's start is in doubt: its checkpoint says a later one than the copy of that.</summary>
     public bool HasLostStart { get; private set; }
 
-    /// <summary>
-    /// Whether offsets were missing between two segments when the log was opened. Its files may then be of different
-    /// ages, as after a restore under a running broker, and its table of epochs one of the old ones.
-    /// </summary>
-    public bool HasGap { get; private set; }
-
-    /// <summary>
-    /// Whether other replicas have the records too. Offsets that are missing between two segments are then answered
-    /// like damage, so that the reader gets them elsewhere. A reader of the only copy passes over them.
-    /// </summary>
+    /// <summary>Whether other replicas have the records too.</summary>
     public bool HasOtherCopies
     {
         get => _hasOtherCopies;
@@ -57,8 +51,30 @@ public sealed class LogDamage
         set => _isBeyondRepair = value;
     }
 
+    /// <summary>Whether the repair has tried for seconds in vain, so that producers should not wait for it.</summary>
+    public bool IsStalled
+    {
+        get => _isStalled;
+        set => _isStalled = value;
+    }
+
     /// <summary>Whether damage was met that <see cref="PartitionLog.FindDamage"/> has not looked at.</summary>
     public bool HasNews => Array.Exists(Segments, entry => entry.Value is null);
+
+    /// <summary>
+    /// The first damaged offset that the producers' state should know of and does not; null for none. No snapshot is
+    /// written behind it, so every start finds it again.
+    /// </summary>
+    internal long? UnreplayedOffset
+    {
+        get => Volatile.Read(ref _unreplayedOffset) is >= 0 and var offset ? offset : null;
+        set => Volatile.Write(ref _unreplayedOffset, value ?? -1);
+    }
+
+    /// <summary>Whether a batch that is sent again might be stored twice, which a repair is about to end.</summary>
+    internal bool HoldsProducersBack => UnreplayedOffset is not null && HasOtherCopies && !IsBeyondRepair && !IsStalled;
+
+    internal IEnumerable<DamagedRange> Ranges => Segments.SelectMany(entry => entry.Value?.Ranges ?? []);
 
     internal KeyValuePair<long, SegmentSurvey?>[] Segments
     {
@@ -78,16 +94,21 @@ public sealed class LogDamage
     public void Doubt(long offset) => Change(_ => Volatile.Write(ref _doubtedOffset, Math.Min(_doubtedOffset, offset)));
 
     /// <summary>The end of the damaged range that an offset is known to lie in; null for none.</summary>
-    public long? EndOfRangeAt(long offset) => Segments
-        .SelectMany(entry => entry.Value?.Ranges ?? [])
+    public long? EndOfRangeAt(long offset) => Ranges
         .Where(range => range.FirstOffset <= offset && offset < range.EndOffset)
         .Min(range => (long?)range.EndOffset);
+
+    /// <summary>How far a read_committed reader may go from an offset without meeting a transaction that may end in
+    /// damaged records. No further than the offset means not at all.</summary>
+    internal long DecidedEndFrom(long offset) => _undecided
+        .Where(range => offset < range.EndOffset)
+        .Min(range => (long?)range.FirstOffset) ?? long.MaxValue;
 
     /// <summary>What a survey has found takes the place of what was noted under an offset.</summary>
     internal void Settle(long offset, SegmentSurvey? survey) => Change(segments =>
     {
         segments.Remove(offset);
-        if (survey is { Ranges.Count: > 0 })
+        if (survey is { Holes.Length: > 0 })
         {
             segments[survey.Segment.BaseOffset] = survey;
         }
@@ -101,6 +122,7 @@ public sealed class LogDamage
 
     internal void NoteFoundAtStart(LogSegment segment)
     {
+        segment.Verified.Forget(segment.SizeInBytes);
         Note(segment.BaseOffset);
         if (segment.IsInDoubt)
         {
@@ -111,7 +133,7 @@ public sealed class LogDamage
     internal void ReportLostStart(long notedOffset, long foundOffset)
     {
         _logger.LogError(
-            "{Partition} starts at offset {Start} and not at {Noted}: its oldest segments are gone",
+            "{Partition} starts at offset {Start}, but the copy of that checkpoint says {Noted}",
             _partition, foundOffset, notedOffset);
         HasLostStart = true;
         Doubt(notedOffset);
@@ -139,7 +161,6 @@ public sealed class LogDamage
     /// <summary>The segment ends at an offset before the next one begins.</summary>
     internal void ReportGap(LogSegment segment, long offset)
     {
-        HasGap = true;
         if (NoteIfNew(segment, segment.SizeInBytes))
         {
             _logger.LogError(
@@ -175,7 +196,11 @@ public sealed class LogDamage
         lock (_lock)
         {
             change(_segments ??= []);
-            HasGap &= _segments.Count > 0;
+
+            // What a survey has found holds until the next one has ended.
+            var surveys = _segments.Values;
+            var kept = surveys.Contains(null) ? _undecided : [];
+            _undecided = [.. surveys.SelectMany(survey => survey?.Undecided ?? []).Union(kept)];
             var first = _segments.Count > 0 ? _segments.GetKeyAtIndex(0) : long.MaxValue;
             Volatile.Write(ref _offset, Math.Min(first, _doubtedOffset));
         }

@@ -159,6 +159,11 @@ public sealed partial class PartitionLog
     private AppendResult? Judge(in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin)
     {
         RecordBatchHeader header = admission.First;
+        if (origin == AppendOrigin.Client && Damage.HoldsProducersBack)
+        {
+            return AppendResult.Failed(AppendError.StorageError, "The log is being repaired.");
+        }
+
         if (origin == AppendOrigin.Client && _producers.FindForgetful(header) is { } producer)
             RecallEarlierBatches(producer);
         ProducerBatch duplicate = default;

@@ -249,10 +249,7 @@ public sealed partial class PartitionLog
     {
         _unflushedRecords = 0;
         _epochs.TruncateFromEnd(LogEndOffset);
-        var names = _home.Files.ListFiles(_store.Directory);
-        var believed = Array.FindAll(_segments, segment => !segment.IsInDoubt);
-        ProducerReplay.Rebuild(_store, names, _segments, LogStartOffset, LogEndOffset, _producers, MakeReady);
-        Array.ForEach(Array.FindAll(believed, segment => segment.IsInDoubt), Damage.NoteFoundAtStart);
+        _producers = ReplayProducers();
         _store.SyncDirectory();
         _home.SyncNames();
         CommitAll();

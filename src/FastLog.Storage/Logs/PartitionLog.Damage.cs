@@ -65,7 +65,7 @@ public sealed partial class PartitionLog
         lock (_shapeLock)
         {
             var segments = Segments;
-            var isNeeded = Config.IsCompacted
+            var isNeeded = MayHaveGaps
                 || Config.RetentionBytes >= 0
                 || Array.Exists(segments, segment => segment.Transactions.Checksum != 0);
             // Of a damaged log the list from before is the true one.
@@ -101,6 +101,6 @@ public sealed partial class PartitionLog
         }
 
         Damage.ReportGap(segment, offset);
-        return Damage.HasOtherCopies;
+        return true;
     }
 }

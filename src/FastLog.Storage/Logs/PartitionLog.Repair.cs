@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Storage;
 
 /// <content>
-/// Finding damaged ranges, and replacing them while the log is read and written. A segment is written anew and swapped
+/// Replacing damaged ranges while the log is read and written. A segment is written anew and swapped
 /// in as compaction does it (<see cref="SegmentSwap"/>), so a crash leaves the old one or the new one.
 /// </content>
 public sealed partial class PartitionLog
@@ -11,7 +11,7 @@ public sealed partial class PartitionLog
     private const int RewriteBufferBytes = 1024 * 1024;
 
     // For the new segment's indexes, and for what producers write meanwhile.
-    private const long SpareBytes = 64 * 1024 * 1024;
+    private const long SpareBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Whether offsets may be without records although nothing is damaged.</summary>
     public bool MayHaveGaps => Config.IsCompacted || Compaction.HasRun;
@@ -26,44 +26,6 @@ public sealed partial class PartitionLog
                 : offset < LogStartOffset && Damage.HasLostStart ? new DamagedRange(offset, offset, LogStartOffset)
                 : new DamagedRange(offset, offset, segments[FloorIndex(segments, offset)].NextOffset);
         }
-    }
-
-    /// <summary>
-    /// The damaged ranges, in their order. Reads each segment in which damage was met since the last call, and forgets
-    /// those that are whole or gone.
-    /// </summary>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="DiskException">An index cannot be read.</exception>
-    public List<DamagedRange> FindDamage(CancellationToken cancellation = default)
-    {
-        foreach (var (offset, known) in Damage.Segments)
-        {
-            var segments = Segments;
-            var index = FloorIndex(segments, offset);
-            var segment = segments[index];
-            if (offset < segment.BaseOffset)
-            {
-                Damage.Settle(offset, null);
-            }
-            else if (known?.Segment != segment && IsUsable && segment.Log.TryAcquire())
-            {
-                using var held = segment.Log;
-                var cuts = (CutsCount, held.TruncationsCount);
-                TryMakeReady(segment);
-                var survey = SegmentSurvey.Run(ViewOf(segments, index), MayHaveGaps, rewrite: null, cancellation);
-                if (IsUsable && !IsBeingCut && cuts == (CutsCount, held.TruncationsCount) && Segments.Contains(segment))
-                {
-                    Damage.Settle(offset, survey);
-                    if (survey.Ranges.Count == 0)
-                    {
-                        // The journal, the memory or an operator has put the records back.
-                        _home.Files.DeleteFile(held.PathOf(SegmentNames.Truncated));
-                    }
-                }
-            }
-        }
-
-        return [.. Damage.Segments.SelectMany(entry => entry.Value?.Ranges ?? [])];
     }
 
     /// <summary>The aborted transactions that reach into a range of offsets.</summary>
@@ -102,6 +64,11 @@ public sealed partial class PartitionLog
                 Roll();
             }
 
+            if (patch.IsFull)
+            {
+                SplitHoleAt(patch.Pieces[^1].EndOffset);
+            }
+
             var segments = Segments;
             var index = FloorIndex(segments, patch.SegmentOffset);
             var segment = segments[index];
@@ -111,7 +78,11 @@ public sealed partial class PartitionLog
             }
 
             using var held = segment.Log;
-            return TryRewrite(ViewOf(segments, index), patch, cancellation);
+            var isApplied = TryRewrite(ViewOf(segments, index), patch, cancellation);
+
+            // Reads the new segment back.
+            SurveyNoted(cancellation);
+            return isApplied;
         }
         catch (DiskException failure) when (!failure.IsOutOfSpace && IsUsable)
         {
@@ -159,21 +130,18 @@ public sealed partial class PartitionLog
         Damage.EndDoubt();
     });
 
-    internal (int Epoch, long From, long End) EpochSpanOf(long offset) => _epochs.SpanOf(offset);
+    internal LeaderEpochCache Epochs => _epochs;
 
     // A rewrite that fills the disk would have producers refused at each try.
     private bool HasRoomFor(SegmentPatch patch)
     {
         var segments = Segments;
-        long segmentBytes = segments[FloorIndex(segments, patch.SegmentOffset)].SizeInBytes;
-        var damagedCount = Damage.Segments
-            .SelectMany(entry => entry.Value?.Ranges ?? [])
-            .Where(range => range.SegmentOffset == patch.SegmentOffset)
-            .Sum(range => range.EndOffset - range.FirstOffset);
-        var isKept = patch.HasSkipped || patch.Pieces.Sum(piece => piece.EndOffset - piece.FirstOffset) < damagedCount;
+        var segment = segments[FloorIndex(segments, patch.SegmentOffset)];
+        var isKept = Array.Exists(segment.Holes, hole => hole.HasRemains && !patch.Restores(hole.Range));
         try
         {
-            var neededBytes = ((isKept ? 2 : 1) * segmentBytes) + patch.SizeInBytes + SpareBytes;
+            var spareBytes = Math.Min(SpareBytesMax, Config.SegmentBytes);
+            var neededBytes = ((isKept ? 2L : 1L) * segment.SizeInBytes) + patch.SizeInBytes + spareBytes;
             return _home.Files.SpaceOf(_store.Directory).UsableBytes >= neededBytes;
         }
         catch (DiskException)
@@ -199,10 +167,17 @@ public sealed partial class PartitionLog
         {
             using var writer = new CleanedSegmentWriter(
                 mended, Config.IndexIntervalBytes, RewriteBufferBytes, _ => { });
-            var rewrite = new SegmentRewrite(writer, patch);
+            var rewrite = new SegmentRewrite(writer, patch, _epochs);
             SegmentSurvey.Run(view, MayHaveGaps, rewrite, cancellation);
             writer.Finish(view.NextOffset, aborted);
-            if (patch.HasSkipped || rewrite.HasLeftDamage)
+            if (patch.AbortOffsets.Except(aborted.Select(entry => entry.LastOffset)).Any())
+            {
+                IndexAborts(mended);
+            }
+
+            // Its placeholders must not leave unchecked.
+            mended.Verified.Forget(mended.SizeInBytes);
+            if (rewrite.HasDroppedRemains)
             {
                 KeepDamagedFile(damaged);
             }

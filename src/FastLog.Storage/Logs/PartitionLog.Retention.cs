@@ -1,3 +1,4 @@
+using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -139,12 +140,12 @@ public sealed partial class PartitionLog
         return null;
     }
 
-    // Records without timestamps age from the last time that the file was written. A segment that compaction emptied is as
+    // Records without timestamps age from the last time that the file was written. A segment without records is as
     // old as what follows it.
     private long AgeFromMs(LogSegment segment, long expiredBeforeMs)
     {
-        if (segment.SizeInBytes == 0)
-            segment = Array.Find(_segments, other => other.BaseOffset > segment.BaseOffset && other.SizeInBytes > 0) ?? segment;
+        if (IsBlank(segment))
+            segment = Array.Find(_segments, one => one.BaseOffset > segment.BaseOffset && !IsBlank(one)) ?? segment;
         bool wasReady = segment.IsReady;
         (long timestampMs, _) = MaxTimestampOf(segment);
         if (timestampMs < expiredBeforeMs && segment.SoundFrom > 0)
@@ -153,6 +154,25 @@ public sealed partial class PartitionLog
         if (!wasReady)
             _store.OpenFiles.Close(segment.Log);
         return timestampMs >= 0 ? timestampMs : _home.Files.FileModifiedMs(segment.Log.File.Path);
+    }
+
+    // Compaction has emptied it, or it only stands for records that are lost.
+    private static bool IsBlank(LogSegment segment)
+    {
+        var size = segment.SizeInBytes;
+        if (size == 0 || segment.MaxTimestampMs >= 0 || size % RecordBatchHeader.SizeInBytes != 0)
+        {
+            return size == 0;
+        }
+
+        using var held = segment.Log.Acquire();
+        var scanner = new BatchScanner(held.File, stackalloc byte[BatchScanner.WindowBytes], 0, size);
+        while (scanner.Peek() is { RecordsCount: 0, MaxTimestamp: < 0 })
+        {
+            scanner.MoveNext();
+        }
+
+        return scanner.NextPosition == size;
     }
 
     // The time index has no checksum, and what this replica deletes its followers delete too. So before a segment of an

@@ -81,7 +81,13 @@ public sealed partial class PartitionLog
         {
             aborted.Clear();
             LogSegment[] segments = Segments;
-            ReadResult read = ReadRecords(offset, maxBytes, lastStableOffset, atLeastOneBatch);
+            var end = Math.Min(lastStableOffset, Damage.Offset is null ? long.MaxValue : Damage.DecidedEndFrom(offset));
+            if (end <= offset && offset < lastStableOffset && offset >= LogStartOffset)
+            {
+                return ReadResult.Empty(ReadStatus.Corrupt, offset);
+            }
+
+            ReadResult read = ReadRecords(offset, maxBytes, end, atLeastOneBatch);
             if (read.SizeInBytes == 0)
                 return read;
             try

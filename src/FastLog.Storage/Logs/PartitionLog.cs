@@ -19,7 +19,7 @@ public sealed partial class PartitionLog
     private volatile ILogHome _home;
     private volatile SegmentStore _store;
     private readonly LeaderEpochCache _epochs;
-    private readonly ProducerStateTable _producers;
+    private volatile ProducerStateTable _producers;
     private readonly LogOffsets _offsets;
     private LogSegment[] _segments;
     private LogConfig _config;
@@ -41,7 +41,7 @@ public sealed partial class PartitionLog
         _offsets = new LogOffsets(loaded.LogStartOffset, loaded.LogEndOffset);
         CommitAll();
         Compaction = new CompactionState(_offsets, home.CleanedOffset(partition), home.TombstoneOffset(partition));
-        Damage = new LogDamage(partition, home.Logger);
+        Damage = new LogDamage(partition, home.Logger) { UnreplayedOffset = loaded.UnreplayedOffset };
         Array.ForEach(Array.FindAll(_segments, segment => segment.IsDamaged), Damage.NoteFoundAtStart);
         store.OnTruncated = ReportTruncated;
         _uncheckedBelow = _segments[^1].BaseOffset;
@@ -204,6 +204,11 @@ public sealed partial class PartitionLog
     private void WriteProducerSnapshot(
         SegmentStore store, long offset, Action<Action>? writing = null, ProducerStateTable? producers = null)
     {
+        if (producers is null && Damage.UnreplayedOffset is not null)
+        {
+            return;
+        }
+
         void Write()
         {
             string path = store.PathOf(offset, SegmentNames.Snapshot);

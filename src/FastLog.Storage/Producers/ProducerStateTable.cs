@@ -146,6 +146,15 @@ internal sealed partial class ProducerStateTable
         return earlier;
     }
 
+    /// <summary>Takes over the transactions that are about to begin, which no batch tells of.</summary>
+    public void CopyGuardsOf(ProducerStateTable other)
+    {
+        foreach (var (producerId, guard) in other._guards)
+        {
+            _guards[producerId] = guard;
+        }
+    }
+
     public void Clear()
     {
         _producers.Clear();

@@ -11,6 +11,12 @@ internal readonly record struct LoadRequest(
 {
     /// <summary>No crash can have taken what lies below.</summary>
     public long PromisedEnd => Math.Max(RecoveryPoint, HighWatermark);
+
+    /// <summary>The lower of the start's checkpoint and its copy; null where they need not be up to date.</summary>
+    public long? NotedStart { get; init; }
+
+    /// <summary>A log that ends below <see cref="PromisedEnd"/> is opened all the same.</summary>
+    public bool AcceptsShortEnd { get; init; }
 }
 
 /// <summary>A log as it was found and put right; everything in it is synced.</summary>
@@ -21,6 +27,9 @@ internal sealed class LoadedLog
     public required LeaderEpochCache Epochs { get; init; }
 
     public required ProducerStateTable Producers { get; init; }
+
+    /// <summary>See <see cref="LogDamage.UnreplayedOffset"/>.</summary>
+    public long? UnreplayedOffset { get; init; }
 
     public required long LogStartOffset { get; init; }
 

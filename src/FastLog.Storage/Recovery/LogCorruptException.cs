@@ -1,8 +1,8 @@
 namespace FastLog.Storage;
 
 /// <summary>
-/// Data that was durable is damaged or gone. The log is not opened: cutting it would lose what was acknowledged and is
-/// still there behind the damage.
+/// Data that was durable is damaged or gone. The log is not opened where that is its end: it would give the offsets of
+/// acknowledged records to new ones.
 /// </summary>
 public sealed class LogCorruptException : IOException
 {
@@ -19,6 +19,9 @@ public sealed class LogCorruptException : IOException
 
     /// <summary>Where in the file, in bytes.</summary>
     public long Position { get; }
+
+    /// <summary>What is left of a log whose end is short; null for other damage.</summary>
+    public LogRemains? Remains { get; init; }
 
     /// <summary>What is wrong there.</summary>
     public string Problem { get; }

@@ -6,7 +6,8 @@ namespace FastLog.Storage;
 /// <summary>
 /// Opens a log's directory. After a clean stop only the tails of the indexes are looked at. After any other, what lies
 /// at or beyond the recovery point is walked and its CRCs checked, the first unsound batch and all behind it are cut,
-/// indexes, epochs and producer state are rebuilt, and the result is synced before anybody relies on it.
+/// indexes, epochs and producer state are rebuilt, and the result is synced before anybody relies on it. Damage in
+/// what was promised is never cut: it stays a hole of the open log, unless it is the log's end.
 /// </summary>
 internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartition partition, LogConfig config, LoadRequest request)
 {
@@ -20,6 +21,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     private bool _isEpochFileSound;
     private SegmentScanResult _lastScan;
     private EpochEntry? _witness;
+
+    private bool MayHaveGaps => config.IsCompacted || home.CleanedOffset(partition) > 0;
 
     public LoadedLog Load()
     {
@@ -40,7 +43,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         LoadEpochs(names);
         if (names.Contains(SegmentList.Name))
             _listed = store.List.Read(home.CleanedOffset(partition));
-        List<long> bases = FindSegments(names);
+        var inventory = FindSegments(names);
+        var bases = inventory.Bases;
         for (int i = 0; i < bases.Count; i++)
         {
             long limit = i + 1 < bases.Count ? bases[i + 1] : long.MaxValue;
@@ -50,28 +54,25 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
                 break;
             }
         }
+        _segments.FindAll(segment => inventory.Doubted.Contains(segment.BaseOffset)).ForEach(one => one.MarkDamaged());
         return Finish(names);
     }
 
-    private List<long> FindSegments(HashSet<string> names)
+    private SegmentInventory FindSegments(HashSet<string> names)
     {
-        List<long> bases = [];
-        foreach (string name in names)
+        var inventory = new SegmentInventory(store, names, _epochs);
+        inventory.DropObsolete(request.NotedStart ?? request.LogStartOffset);
+        if (request.NotedStart == request.LogStartOffset)
         {
-            if (SegmentNames.TryParse(name, SegmentNames.Log, out long offset))
-                bases.Add(offset);
+            inventory.FillStart(request.LogStartOffset);
         }
-        bases.Sort();
-        // Segments that end at or below the log's start were on their way out.
-        while (bases.Count > 1 && bases[1] <= request.LogStartOffset)
-        {
-            store.DeleteFiles(bases[0]);
-            store.Files.DeleteFile(store.PathOf(bases[0], SegmentNames.Snapshot));
-            names.Remove(SegmentNames.Of(bases[0], SegmentNames.Snapshot));
-            bases.RemoveAt(0);
-            _isChanged = true;
-        }
-        return bases;
+
+        // The list of a log with a short end names the segments that are given up.
+        inventory.FillListed(request.AcceptsShortEnd
+            ? _listed.Where(entry => entry.Key < inventory.Bases.LastOrDefault()).ToDictionary()
+            : _listed);
+        _isChanged |= inventory.IsChanged;
+        return inventory;
     }
 
     private void LoadEpochs(HashSet<string> names)
@@ -193,36 +194,47 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         bool hasLostEntries = !isTrusted && IndexChecks.KeepTrustedEntries(segment, Math.Min(request.RecoveryPoint, limit), size);
         // A clean stop vouches for every byte: there a CRC is not worth the reading.
         long crcFrom = isTrusted ? long.MaxValue : request.RecoveryPoint;
-        SegmentScanResult found = SegmentScan.Run(segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs);
-        _scannedBytes += found.ScannedBytes;
+        var isMarked = segment.IsDamaged;
+        var found = Walk(segment, size, crcFrom, isTrusted);
         // A clean stop noted where the log ended. When its last header says otherwise, the CRCs decide.
         if (request.IsClean && isLast && found.Problem is null && found.NextOffset != request.RecoveryPoint)
-            found = SegmentScan.Run(segment, size, config.IndexIntervalBytes, crcFromOffset: 0, epochs: null);
+            found = Walk(segment, size, crcFrom: 0, isTrusted);
+        if (found.Problem is not null
+            && (isMarked || found.IsOutOfOrder || IsDurableAt(found.NextOffset))
+            && TryFindHoles(segment, limit, size, isMarked))
+        {
+            _epochs.TruncateFromEnd(Math.Max(crcFrom, segment.BaseOffset));
+            found = Walk(segment, size, crcFrom, isTrusted);
+        }
+
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
-        // Behind the gap of a truncation lie acknowledged records, so it must not pass for a torn write.
-        bool hasGap = segment.IsDamaged && !(isLast && IsZeroFrom(segment.Log.File, found.SizeInBytes, size));
+        // What a truncation has taken was acknowledged, so it must not pass for a torn write.
+        bool hasGap = isMarked && !(isLast && IsZeroFrom(segment.Log.File, found.SizeInBytes, size));
         if (!isWhole && (hasGap || IsDurableAt(found.NextOffset)))
         {
-            if (isLast)
-                throw new LogCorruptException(segment.Log.File.Path, found.SizeInBytes, ProblemOf(found));
-            KeepDamaged(segment, limit, size, found);
-            return true;
+            if (!isLast)
+            {
+                KeepDamaged(segment, limit, size, found);
+                return true;
+            }
+
+            GiveUpEnd(segment, size, found);
         }
         segment.Appender.Publish(isWhole && !isLast ? EndOf(segment, limit) : found.NextOffset, found.SizeInBytes);
         if (!isWhole)
             Cut(segment, found, size);
         // No CRC covers a batch's epoch and base offset. A wrong one would make this log look longer than a whole one.
-        if (found.IsOutOfOrder || (found.EndsAfterGap && isLast && !config.IsCompacted && home.CleanedOffset(partition) == 0))
+        if (found.IsOutOfOrder || (found.EndsAfterGap && isLast && !MayHaveGaps))
             segment.MarkDamaged();
         if (found.SizeInBytes > 0)
             _lastScan = found;
         _witness = found.Witness ?? _witness;
-        segment.SoundFrom = (int)found.CheckedFrom;
+        segment.SoundFrom = (int)(segment.IsDamaged ? found.SizeInBytes : found.CheckedFrom);
         segment.IsReady = true;
         segment.Appender.StoreIndexes();
         // Most of many logs were idle: nothing was taken from them that could come back, and no record is new.
         bool wasIdle = request.IsSynced && !hasLostEntries && found.NextOffset == request.RecoveryPoint;
-        if (!(isTrusted || wasIdle) || !isWhole || !isLast)
+        if (!(isTrusted || wasIdle) || !isWhole || !isLast || segment.IsDamaged)
         {
             // An empty file was not opened to be walked; that it is empty may be what was not synced.
             segment.Log.EnsureOpen();
@@ -236,6 +248,77 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         segment.IsSealedAndSynced = !isLast;
         return isWhole;
     }
+
+    private SegmentScanResult Walk(LogSegment segment, long size, long crcFrom, bool isTrusted)
+    {
+        var found = SegmentScan.Run(
+            segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs, request.PromisedEnd);
+        _scannedBytes += found.ScannedBytes;
+        return found;
+    }
+
+    // Damage in promised records that has sound batches behind it. The next walk passes over it.
+    private bool TryFindHoles(LogSegment segment, long limit, long size, bool isMarked)
+    {
+        segment.Holes = Array.FindAll(
+            SegmentSurvey.FindHoles(segment, EndOf(segment, limit), (int)size, mayHaveGaps: true),
+            hole => hole.EndPosition < size && (isMarked || IsDurableAt(hole.Range.FirstOffset)));
+        if (segment.Holes is not [var first, ..])
+        {
+            return false;
+        }
+
+        home.Logger.LogError(
+            "Damage in {Log} at position {Position}, offset {Offset}: the records behind it are kept",
+            segment.Log.File.Path,
+            first.Position,
+            first.Range.FirstOffset);
+        segment.IsNewDamage(first.Position);
+        segment.Index.Clear();
+        segment.TimeIndex.Clear();
+        return true;
+    }
+
+    private void GiveUpEnd(LogSegment segment, long size, in SegmentScanResult found)
+    {
+        var file = segment.Log.File;
+        if (!request.AcceptsShortEnd)
+        {
+            throw new LogCorruptException(file.Path, found.SizeInBytes, ProblemOf(found))
+            {
+                Remains = RemainsTo(found.NextOffset),
+            };
+        }
+
+        if (!IsZeroFrom(file, found.SizeInBytes, size))
+        {
+            var stray = new StrayFolder(store.Files, store.Directory, partition);
+            stray.Copy(file.Path, found.SizeInBytes);
+            home.Logger.LogWarning("{Partition}: its damaged end is kept in {Stray}", partition, stray.FolderPath);
+        }
+    }
+
+    private void CheckEnd(long end)
+    {
+        if (_segments is [.., var last] && end < request.RecoveryPoint)
+        {
+            const string Problem = "the file ends below its recovery point";
+            throw new LogCorruptException(last.Log.File.Path, last.SizeInBytes, Problem) { Remains = RemainsTo(end) };
+        }
+
+        if (Math.Max(end, request.LogStartOffset) < request.PromisedEnd)
+        {
+            var remains = RemainsTo(end);
+            var lack = remains.PromisedEnd < 0 ? "may have been longer" : $"had reached {remains.PromisedEnd}";
+            throw new LogCorruptException(store.Directory, $"the log ends at offset {end}, and {lack}")
+            {
+                Remains = remains,
+            };
+        }
+    }
+
+    private LogRemains RemainsTo(long end) =>
+        new(_epochs.EpochOf(end - 1), end, request.PromisedEnd < long.MaxValue ? request.PromisedEnd : -1);
 
     private bool IsDurableAt(long offset) => request.IsClean || offset < request.PromisedEnd;
 
@@ -308,13 +391,17 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     private LoadedLog Finish(HashSet<string> names)
     {
         long end = _segments.Count > 0 ? _segments[^1].NextOffset : request.LogStartOffset;
-        if (_segments.Count > 0 && end < request.RecoveryPoint)
-            throw new LogCorruptException(_segments[^1].Log.File.Path, _segments[^1].SizeInBytes, "the file ends below its recovery point");
-        if (Math.Max(end, request.LogStartOffset) < request.PromisedEnd)
-            throw new LogCorruptException(store.Directory, $"the log ends at offset {end}, and had reached {request.PromisedEnd}");
+        if (request.AcceptsShortEnd)
+        {
+            store.List.Delete();
+        }
+        else
+        {
+            CheckEnd(end);
+        }
+
         if (_segments.Count == 0 || end < request.LogStartOffset)
             StartEmptyAt(request.LogStartOffset);
-        MarkWhatIsNotAsListed();
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
         _epochs.TruncateFromEnd(end);
@@ -324,8 +411,9 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         LogSegment[] segments = [.. _segments];
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
-        ProducerStateTable producers = new();
-        _scannedBytes += ProducerReplay.Rebuild(store, names, segments, start, end, producers, MakeReady, _unindexed);
+        var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady);
+        var producers = replay.Rebuild(_unindexed);
+        _scannedBytes += replay.WalkedBytes;
         FlushTransactions();
         if (_isChanged)
             store.SyncDirectory();
@@ -344,30 +432,13 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             Segments = segments,
             Epochs = _epochs,
             Producers = producers,
+            UnreplayedOffset = replay.UnreplayedOffset,
             LogStartOffset = start,
             LogEndOffset = end,
             IsStored = request.IsClean && !_isChanged && names.Contains(SegmentNames.Of(end, SegmentNames.Snapshot)),
             ScannedBytes = _scannedBytes,
             CutBytes = _cutBytes,
         };
-    }
-
-    private void MarkWhatIsNotAsListed()
-    {
-        int floor = 0;
-        foreach ((long baseOffset, SegmentList.Entry listed) in _listed.OrderBy(entry => entry.Key))
-        {
-            if (listed.SizeInBytes is not { } listedBytes || baseOffset < _segments[0].BaseOffset)
-                continue;
-            while (floor + 1 < _segments.Count && _segments[floor + 1].BaseOffset <= baseOffset)
-                floor++;
-            long foundBytes = _segments[floor].BaseOffset == baseOffset ? _segments[floor].SizeInBytes : 0;
-            if (foundBytes == listedBytes)
-                continue;
-            home.Logger.LogError(
-                "Damage in {Log}: it had {Listed} bytes, and {Found} are found", store.PathOf(baseOffset, SegmentNames.Log), listedBytes, foundBytes);
-            _segments[floor].MarkDamaged();
-        }
     }
 
     // Replicas find out by epochs where their logs part, so a table that is lost or wrong would cut or mix them.
@@ -389,7 +460,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         {
             using SegmentFile held = segment.Log.Acquire();
             BatchScanner scanner = new(segment.Log.File, window, 0, segment.SizeInBytes);
-            while (scanner.MoveNext())
+            while (scanner.MoveNext(segment.Holes))
             {
                 // Where the first epoch began is not known any more; it covers what compaction took from before.
                 long from = _epochs.LatestEpoch < 0 ? Math.Min(start, scanner.Header.BaseOffset) : scanner.Header.BaseOffset;

@@ -1,83 +1,131 @@
-using FastLog.Records;
-
 namespace FastLog.Storage;
 
 /// <summary>
-/// Producer state of a log from the newest sound snapshot and the batches behind it. A segment whose headers cannot be
-/// believed is put in doubt (<see cref="LogSegment.IsInDoubt"/>), because no repair of its records mends the state.
+/// Producer state and transaction indexes of a log, from its newest sound snapshot and the batches behind it. Damaged
+/// batches are left out, and the replay is repeated when they are repaired.
 /// </summary>
-internal static class ProducerReplay
+/// <param name="store">The log's files.</param>
+/// <param name="names">Their names.</param>
+/// <param name="segments">The log's segments, in order.</param>
+/// <param name="logStartOffset">What lies below it is gone.</param>
+/// <param name="mayHaveGaps">Whether compaction may have left offsets without records.</param>
+/// <param name="makeReady">Sees to a segment's indexes before they are used.</param>
+internal sealed class ProducerReplay(
+    SegmentStore store,
+    IEnumerable<string> names,
+    LogSegment[] segments,
+    long logStartOffset,
+    bool mayHaveGaps,
+    Action<LogSegment> makeReady)
 {
-    /// <summary>Fills the table up to the end of the segments; snapshots beyond it or broken are removed.</summary>
-    /// <param name="store">The log's files.</param>
-    /// <param name="names">Their names.</param>
-    /// <param name="segments">The log's segments, in order.</param>
-    /// <param name="logStartOffset">What lies below it is gone.</param>
-    /// <param name="logEndOffset">Where the segments end.</param>
-    /// <param name="table">Is emptied and filled.</param>
-    /// <param name="makeReady">Sees to a segment's indexes before they are used.</param>
-    /// <param name="unindexed">Base offsets of segments whose transaction index was reset and is to be filled too.</param>
-    /// <returns>Bytes walked over.</returns>
-    public static long Rebuild(
-        SegmentStore store,
-        IReadOnlyCollection<string> names,
-        LogSegment[] segments,
-        long logStartOffset,
-        long logEndOffset,
-        ProducerStateTable table,
-        Action<LogSegment> makeReady,
-        IReadOnlySet<long>? unindexed = null)
+    private readonly List<long> _snapshots =
+    [
+        .. names
+            .Select(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out var offset) ? offset : -1)
+            .Where(offset => offset >= 0)
+            .Order(),
+    ];
+
+    private readonly HashSet<LogSegment> _surveyed = [];
+    private ProducerStateTable _table = new();
+
+    /// <summary>Bytes walked over.</summary>
+    public long WalkedBytes { get; private set; }
+
+    /// <summary>The first damaged offset that the last table should know of; null when it knows all.</summary>
+    public long? UnreplayedOffset { get; private set; }
+
+    /// <summary>The same for the transaction indexes that were filled.</summary>
+    public long? UnindexedOffset { get; private set; }
+
+    /// <summary>The producers at the log's end. Snapshots beyond it or broken are removed.</summary>
+    /// <param name="unindexed">Base offsets of the segments whose transaction index is to be filled.</param>
+    public ProducerStateTable Rebuild(IReadOnlySet<long> unindexed)
     {
-        List<long> snapshots = FindSnapshots(store, names, logEndOffset);
-        long firstUnindexed = unindexed is { Count: > 0 } ? unindexed.Min() : long.MaxValue;
-        List<long> olderSnapshots = snapshots.FindAll(offset => offset <= firstUnindexed);
-        long from = Math.Max(LoadNewest(store, snapshots, table), logStartOffset);
-        if (from <= firstUnindexed)
-            return Replay(segments, from, table, makeReady, unindexed);
+        var end = segments[^1].NextOffset;
+        DropSnapshotsBeyond(end);
+
+        // A crash may have come between a repair and its replay, so no index behind the newest snapshot is believed.
+        var from = Walk(end, end, (segment, start) => segment.BaseOffset >= start
+            && (unindexed.Contains(segment.BaseOffset) || (UnreplayedOffset is null && IsExactFrom(start))));
+        var (table, unreplayed) = (_table, UnreplayedOffset);
+
         // What the newest snapshot knows may be more than the batches before it still tell: two walks, not one.
-        ProducerStateTable scratch = new();
-        long older = Math.Max(LoadNewest(store, olderSnapshots, scratch), logStartOffset);
-        return Replay(segments, older, scratch, makeReady, unindexed) + Replay(segments, from, table, makeReady, unindexed: null);
-    }
-
-    private static List<long> FindSnapshots(SegmentStore store, IReadOnlyCollection<string> names, long logEndOffset)
-    {
-        List<long> offsets = [];
-        foreach (string name in names)
+        var older = Array.FindAll(segments, one => one.BaseOffset < from && unindexed.Contains(one.BaseOffset));
+        if (older.Length > 0)
         {
-            if (!SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset))
-                continue;
-            if (offset <= logEndOffset)
-                offsets.Add(offset);
-            else
-                store.Files.DeleteFile(store.PathOf(offset, SegmentNames.Snapshot));
+            Walk(older[0].BaseOffset, older[^1].NextOffset, (segment, _) => unindexed.Contains(segment.BaseOffset)
+                && segment.BaseOffset < from);
         }
-        offsets.Sort();
-        return offsets;
+
+        UnreplayedOffset = UnindexedOffset ?? unreplayed;
+        DropSnapshotsBeyond(UnreplayedOffset ?? end);
+        return table;
     }
 
-    private static long LoadNewest(SegmentStore store, List<long> snapshots, ProducerStateTable table)
+    /// <summary>Fills the transaction index of one segment.</summary>
+    public void Reindex(LogSegment segment) =>
+        Walk(segment.BaseOffset, segment.NextOffset, (walked, _) => walked == segment);
+
+    /// <summary>The producers as they were at an offset.</summary>
+    public ProducerStateTable TableAt(long offset)
     {
-        for (int i = snapshots.Count - 1; i >= 0; i--)
+        Walk(offset, offset, (_, _) => false);
+        return _table;
+    }
+
+    /// <summary>Makes every start replay the batches from an offset on.</summary>
+    public void DropSnapshotsBeyond(long offset)
+    {
+        if (_snapshots.FindAll(snapshot => snapshot > offset) is { Count: > 0 } dropped)
         {
-            string path = store.PathOf(snapshots[i], SegmentNames.Snapshot);
-            if (TryLoad(store.Files, path, table))
+            dropped.ForEach(DropSnapshot);
+            store.SyncDirectory();
+        }
+    }
+
+    private bool IsExactFrom(long offset) => !mayHaveGaps && (offset == 0 || _snapshots.Contains(offset));
+
+    /// <returns>Where the walk began: at the newest snapshot up to <paramref name="offset"/>.</returns>
+    private long Walk(long offset, long endOffset, Func<LogSegment, long, bool> isToIndex)
+    {
+        while (true)
+        {
+            var from = Math.Max(LoadNewest(offset), logStartOffset);
+            if (segments
+                .Where(segment => segment.NextOffset > from && segment.BaseOffset < endOffset)
+                .All(segment => TryReplay(segment, from, endOffset, isToIndex)))
             {
-                // Who was idle for long is forgotten here too; a log that nobody writes to would keep him for ever.
-                table.Expire(store.Home.Time.GetUtcNow().ToUnixTimeMilliseconds(), store.Home.ProducerIdExpirationMs);
-                return snapshots[i];
+                return from;
             }
-            store.Files.DeleteFile(path);
         }
-        table.Clear();
+    }
+
+    private long LoadNewest(long offsetMax)
+    {
+        (_table, UnreplayedOffset) = (new(), null);
+        foreach (var offset in _snapshots.Where(offset => offset <= offsetMax).Reverse())
+        {
+            if (TryLoad(offset))
+            {
+                // A log that nobody writes to would keep its idle producers for ever.
+                _table.Expire(store.Home.Time.GetUtcNow().ToUnixTimeMilliseconds(), store.Home.ProducerIdExpirationMs);
+                return offset;
+            }
+
+            DropSnapshot(offset);
+        }
+
+        _table.Clear();
         return 0;
     }
 
-    private static bool TryLoad(IFileSystem files, string path, ProducerStateTable table)
+    private bool TryLoad(long offset)
     {
         try
         {
-            return ProducerSnapshot.TryDecode(AtomicFile.ReadBytes(files, path), table);
+            var path = store.PathOf(offset, SegmentNames.Snapshot);
+            return ProducerSnapshot.TryDecode(AtomicFile.ReadBytes(store.Files, path), _table);
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {
@@ -85,42 +133,63 @@ internal static class ProducerReplay
         }
     }
 
-    private static long Replay(
-        LogSegment[] segments, long from, ProducerStateTable table, Action<LogSegment> makeReady, IReadOnlySet<long>? unindexed)
+    private void DropSnapshot(long offset)
     {
-        long walkedBytes = 0;
-        foreach (LogSegment segment in segments)
-        {
-            if (segment.NextOffset <= from)
-                continue;
-            using SegmentFile held = segment.Log.Acquire();
-            makeReady(segment);
-            walkedBytes += Replay(segment, from, table, unindexed?.Contains(segment.BaseOffset) == true);
-        }
-        return walkedBytes;
+        store.Files.DeleteFile(store.PathOf(offset, SegmentNames.Snapshot));
+        _snapshots.Remove(offset);
     }
 
-    private static long Replay(LogSegment segment, long from, ProducerStateTable table, bool isUnindexed)
+    // False when the table has taken headers that turned out to be damaged.
+    private bool TryReplay(LogSegment segment, long from, long endOffset, Func<LogSegment, long, bool> isToIndex)
     {
-        int size = segment.SizeInBytes;
-        BatchScanner scanner = BatchScanner.From(
-            segment, stackalloc byte[BatchScanner.WindowBytes], Math.Max(from, segment.BaseOffset), size);
-        long start = scanner.NextPosition;
-        ProducerHeaderCheck check = new(segment.Log.File);
-        while (scanner.MoveNext())
+        using var held = segment.Log.Acquire();
+        makeReady(segment);
+        var (nextOffset, size) = segment.Tail;
+        var (next, holes) = (Math.Max(from, segment.BaseOffset), segment.Holes);
+        var scanner = BatchScanner.From(segment, stackalloc byte[BatchScanner.WindowBytes], next, size);
+        WalkedBytes += size - scanner.NextPosition;
+        var check = new ProducerHeaderCheck(held.File);
+        List<AbortedTransactionEntry> aborted = [];
+        var lastAbortOffset = -1L;
+        while ((next < endOffset || endOffset >= nextOffset) && scanner.MoveNext(holes))
         {
-            RecordBatchHeader header = scanner.Header;
-            if (header.LastOffset < from)
-                continue;
-            check.Add(header, scanner.Position);
-            if (!header.HasProducerId)
-                continue;
-            EndMarker? marker = header.IsControl ? EndMarker.Read(segment.Log.File, header, scanner.Position) : null;
-            if (table.Append(header, marker) is { } aborted && isUnindexed)
-                segment.Transactions.Append(aborted);
+            var header = scanner.Header;
+            next = header.NextOffset;
+            if (header.LastOffset >= from)
+            {
+                check.Add(header, scanner.Position);
+                var marker = header is { HasProducerId: true, IsControl: true }
+                    ? EndMarker.Read(held.File, header, scanner.Position)
+                    : null;
+                lastAbortOffset = marker?.IsAbort == true ? header.LastOffset : lastAbortOffset;
+                if (_table.Append(header, marker) is { } entry)
+                {
+                    aborted.Add(entry);
+                }
+            }
         }
-        if (scanner.IsBroken || !check.Finish())
-            segment.MarkDamaged();
-        return size - start;
+
+        var isShort = !mayHaveGaps && next < Math.Min(endOffset, nextOffset);
+        if ((scanner.IsBroken || isShort || !check.Finish()) && _surveyed.Add(segment))
+        {
+            segment.Holes = SegmentSurvey.FindHoles(segment, nextOffset, size, mayHaveGaps);
+            segment.IsNewDamage(-1);
+            return false;
+        }
+
+        UnreplayedOffset ??= holes
+            .Where(hole => hole.Range.EndOffset > from && hole.Range.FirstOffset < endOffset)
+            .Min(hole => (long?)Math.Max(from, hole.Range.FirstOffset));
+        if (isToIndex(segment, from))
+        {
+            if (UnreplayedOffset is { } lacking && lacking < lastAbortOffset)
+            {
+                UnindexedOffset = Math.Min(lacking, UnindexedOffset ?? lacking);
+            }
+
+            segment.Transactions.Replace(aborted);
+        }
+
+        return true;
     }
 }

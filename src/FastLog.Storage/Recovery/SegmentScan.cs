@@ -37,20 +37,31 @@ internal static class SegmentScan
     /// <param name="indexIntervalBytes">index.interval.bytes.</param>
     /// <param name="crcFromOffset">The CRC of batches that end at or beyond it is checked.</param>
     /// <param name="epochs">Learns the epochs of those batches; null where they are known.</param>
+    /// <param name="promisedEnd">A wrong CRC below it is no torn write, so the walk notes it and goes on.</param>
     public static SegmentScanResult Run(
-        LogSegment segment, long end, int indexIntervalBytes, long crcFromOffset, LeaderEpochCache? epochs)
+        LogSegment segment,
+        long end,
+        int indexIntervalBytes,
+        long crcFromOffset,
+        LeaderEpochCache? epochs,
+        long promisedEnd = 0)
     {
-        SegmentScanResult found = Walk(segment, end, indexIntervalBytes, crcFromOffset, epochs);
+        SegmentScanResult found = Walk(segment, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
         // An entry points at a batch. From where there is none the walk does not begin, and the index was not true.
         if (found.ScannedBytes > 0 || segment.Index.Count == 0)
             return found;
         segment.Index.Clear();
         segment.TimeIndex.Clear();
-        return Walk(segment, end, indexIntervalBytes, crcFromOffset, epochs);
+        return Walk(segment, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
     }
 
     private static SegmentScanResult Walk(
-        LogSegment segment, long end, int indexIntervalBytes, long crcFromOffset, LeaderEpochCache? epochs)
+        LogSegment segment,
+        long end,
+        int indexIntervalBytes,
+        long crcFromOffset,
+        LeaderEpochCache? epochs,
+        long promisedEnd)
     {
         (long lastIndexed, int indexPosition) =
             segment.Index.Count > 0 ? segment.Index[segment.Index.Count - 1] : (segment.BaseOffset - 1, 0);
@@ -70,12 +81,33 @@ internal static class SegmentScan
         bool endsAfterGap = false;
         long gapStart = 0;
         EpochEntry? witness = null;
-        while (scanner.MoveNext())
+        var holes = Array.FindAll(segment.Holes, hole => hole.HasRemains && hole.EndPosition < end);
+        for (var expected = start; scanner.MoveNext(holes); expected = scanner.NextPosition)
         {
             RecordBatchHeader header = scanner.Header;
             bool isFresh = header.LastOffset >= crcFromOffset;
-            problem = FindProblem(header, segment.BaseOffset, nextOffset)
-                ?? (isFresh && !crc.IsValid(header, scanner.Position) ? "the CRC is wrong" : null);
+            if (scanner.Position > expected)
+            {
+                // An epoch that began within the hole cannot be learned from the batches.
+                isOutOfOrder |= isFresh && epochs?.LatestEpoch >= 0
+                    && epochs.LatestEpoch != header.PartitionLeaderEpoch;
+                nextOffset = header.BaseOffset;
+                segment.Appender.BytesSinceIndexEntry = int.MaxValue;
+            }
+
+            problem = FindProblem(header, segment.BaseOffset, nextOffset);
+            if (problem is null && (Placeholder.Matches(header) || (isFresh && !crc.IsValid(header, scanner.Position))))
+            {
+                if (Placeholder.Matches(header) || header.NextOffset <= promisedEnd)
+                {
+                    segment.IsNewDamage((int)scanner.Position);
+                }
+                else
+                {
+                    problem = "the CRC is wrong";
+                }
+            }
+
             // An offset within the gap tells against the batch before. A lower one is wrong itself, as when a write is torn.
             isOutOfOrder |= endsAfterGap && header.BaseOffset >= gapStart && header.BaseOffset < nextOffset;
             if (problem is not null)

@@ -32,6 +32,14 @@ internal ref struct BatchScanner
     public static BatchScanner From(LogSegment segment, Span<byte> window, long offset, long end)
     {
         int start = segment.Index.PositionAtOrBefore(offset);
+        foreach (var hole in segment.Holes)
+        {
+            if (hole.Range.EndOffset <= offset && hole.EndPosition < end)
+            {
+                start = Math.Max(start, hole.EndPosition);
+            }
+        }
+
         BatchScanner scanner = new(segment.Log.File, window, start, end);
         return start == 0 || scanner.IsAtBatchOf(offset) ? scanner : new BatchScanner(segment.Log.File, window, 0, end);
     }
@@ -61,6 +69,20 @@ internal ref struct BatchScanner
         Position = NextPosition;
         NextPosition += header.TotalSizeInBytes;
         return true;
+    }
+
+    /// <summary>Goes to the next batch that lies in none of some holes.</summary>
+    public bool MoveNext(ReadOnlySpan<SegmentHole> holes)
+    {
+        foreach (var hole in holes)
+        {
+            if (hole.Position <= NextPosition && NextPosition < hole.EndPosition)
+            {
+                JumpTo(hole.EndPosition);
+            }
+        }
+
+        return MoveNext();
     }
 
     /// <summary>The header of the batch at <see cref="NextPosition"/>; null when no whole one lies there.</summary>

@@ -87,6 +87,9 @@ internal sealed class LogSegment
     /// <summary>Whether a damaged place was met.</summary>
     public bool IsDamaged => Volatile.Read(ref _damages) is not null;
 
+    /// <summary>What the last survey found, so that scanners reach the batches behind the damage.</summary>
+    public SegmentHole[] Holes { get; set; } = [];
+
     /// <summary>Something in it is wrong, and nobody knows where.</summary>
     public bool IsInDoubt { get; private set; }
 
@@ -104,6 +107,21 @@ internal sealed class LogSegment
             _damages ??= [];
             return _damages.Count < DamagesMax && _damages.Add(position);
         }
+    }
+
+    /// <summary>The same files as a sealed segment that ends earlier, at an offset behind all its records.</summary>
+    public LogSegment EndingAt(long nextOffset)
+    {
+        var shorter = new LogSegment(BaseOffset, Log, CreatedMs)
+        {
+            IsReady = IsReady,
+            IsSealedAndSynced = IsSealedAndSynced,
+            MaxTimestampMs = MaxTimestampMs,
+            MaxTimestampOffset = MaxTimestampOffset,
+            SoundFrom = SizeInBytes,
+        };
+        shorter.Appender.Publish(nextOffset, SizeInBytes);
+        return shorter;
     }
 
     public uint Relative(long offset) => checked((uint)(offset - BaseOffset));

@@ -9,6 +9,7 @@ namespace FastLog.Storage;
 public sealed class SegmentPatch
 {
     // A longer range takes several patches.
+    private const int SizeBytesMin = 1024 * 1024;
     private const int SizeBytesMax = 64 * 1024 * 1024;
 
     private readonly PartitionLog _log;
@@ -25,8 +26,8 @@ public sealed class SegmentPatch
     /// <summary>Bytes of the batches that were gathered.</summary>
     public long SizeInBytes { get; private set; }
 
-    /// <summary>Whether it holds as much as is kept in memory.</summary>
-    public bool IsFull => SizeInBytes >= SizeBytesMax;
+    /// <summary>Whether it holds a segment, or as much as is kept in memory.</summary>
+    public bool IsFull => SizeInBytes >= Math.Clamp(_log.Config.SegmentBytes, SizeBytesMin, SizeBytesMax);
 
     /// <summary>Whether it would change nothing.</summary>
     public bool IsEmpty => Pieces.Count == 0;
@@ -41,6 +42,9 @@ public sealed class SegmentPatch
     /// <summary>Whether it has batches without records, which consumers must be helped over.</summary>
     internal bool HasEmptyBatches { get; private set; }
 
+    /// <summary>The offsets of its markers that abort a transaction.</summary>
+    internal List<long> AbortOffsets { get; } = [];
+
     /// <summary>Whether it gives records up.</summary>
     internal bool HasSkipped { get; private set; }
 
@@ -54,9 +58,7 @@ public sealed class SegmentPatch
         long firstOffset, long endOffset, ReadOnlySpan<byte> batches, IEnumerable<AbortedTransaction> aborted)
     {
         var next = firstOffset;
-        // Without its entry in this log's index, an aborted transaction would be served as committed.
-        var known = _log.AbortedBetween(firstOffset, _log.LogEndOffset);
-        if (aborted.Any(transaction => transaction.FirstOffset < endOffset && !known.Contains(transaction)))
+        if (!KnowsAll(aborted, firstOffset, endOffset, batches))
         {
             return next;
         }
@@ -81,6 +83,11 @@ public sealed class SegmentPatch
             var sizeBytes = (int)header.TotalSizeInBytes;
             Pieces.Add((next, header.NextOffset, batches[..sizeBytes].ToArray()));
             HasEmptyBatches |= header.RecordsCount == 0;
+            if (IsAbort(header, batches))
+            {
+                AbortOffsets.Add(header.LastOffset);
+            }
+
             SizeInBytes += sizeBytes;
             next = header.NextOffset;
             batches = batches[sizeBytes..];
@@ -100,32 +107,43 @@ public sealed class SegmentPatch
     /// <summary>Gives records up. Empty batches stand for them, as after compaction; followers copy those.</summary>
     public void Skip(long firstOffset, long endOffset)
     {
-        Pieces.AddRange(EmptyBatches(firstOffset, endOffset));
+        Pieces.AddRange(Placeholder.EmptyBatches(firstOffset, endOffset, _log.Epochs));
         HasEmptyBatches = HasSkipped = true;
     }
 
-    /// <summary>One for each leader epoch of the offsets.</summary>
-    internal IEnumerable<(long FirstOffset, long EndOffset, byte[] Batch)> EmptyBatches(
-        long firstOffset, long endOffset)
+    /// <summary>Whether it has the records of all offsets of a range.</summary>
+    internal bool Restores(DamagedRange range) => !HasSkipped && range.EndOffset - range.FirstOffset == Pieces
+        .Where(piece => piece.FirstOffset >= range.FirstOffset && piece.EndOffset <= range.EndOffset)
+        .Sum(piece => piece.EndOffset - piece.FirstOffset);
+
+    private static bool IsAbort(in RecordBatchHeader header, ReadOnlySpan<byte> batch) =>
+        header.IsControl
+        && EndMarker.Read(header, batch[RecordBatchHeader.SizeInBytes..(int)header.TotalSizeInBytes])?.IsAbort == true;
+
+    // Without its entry in this log's index, an aborted transaction would be served as committed. An entry that was
+    // lost with its marker comes back with it: in these batches, or when later damage is repaired.
+    private bool KnowsAll(
+        IEnumerable<AbortedTransaction> aborted, long firstOffset, long endOffset, ReadOnlySpan<byte> batches)
     {
-        for (var next = firstOffset; next < endOffset;)
+        var unknown = aborted
+            .Where(transaction => transaction.FirstOffset < endOffset)
+            .Except(_log.AbortedBetween(firstOffset, _log.LogEndOffset))
+            .ToList();
+        var next = firstOffset;
+        while (unknown.Count > 0 && IsOwn(batches, out var header) && header.NextOffset <= endOffset)
         {
-            var (epoch, _, epochEnd) = _log.EpochSpanOf(next);
-            var header = new RecordBatchHeader
+            if (IsAbort(header, batches))
             {
-                BaseOffset = next,
-                PartitionLeaderEpoch = epoch,
-                LastOffsetDelta = (int)(Math.Min(endOffset, epochEnd) - next - 1),
-                MaxTimestamp = RecordBatchHeader.NoTimestamp,
-                ProducerId = RecordBatchHeader.NoProducerId,
-                ProducerEpoch = RecordBatchHeader.NoProducerEpoch,
-                BaseSequence = RecordBatchHeader.NoSequence,
-            };
-            var batch = new byte[RecordBatchHeader.SizeInBytes];
-            header.WriteEmptyBatchTo(batch);
-            yield return (next, header.NextOffset, batch);
+                unknown.RemoveAll(one => one.ProducerId == header.ProducerId && one.FirstOffset < header.BaseOffset);
+            }
+
             next = header.NextOffset;
+            batches = batches[(int)header.TotalSizeInBytes..];
         }
+
+        next = IsOwn(batches, out _) ? endOffset : next;
+        var isMoreToCome = _log.Damage.Ranges.Any(range => range.EndOffset > next);
+        return unknown.Count == 0 || isMoreToCome || _log.Damage.UnreplayedOffset is not null;
     }
 
     // One leader wrote an epoch, so two batches of the same epoch and offset are the same.

@@ -4,15 +4,15 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// Writes a damaged segment anew as a survey walks it: its sound batches, and what a patch has for the rest. Offsets
-/// that the patch lacks get an empty batch with a wrong CRC, so that they stay damaged and no reader passes them.
+/// that the patch lacks get a <see cref="Placeholder"/>.
 /// </summary>
-internal sealed class SegmentRewrite(CleanedSegmentWriter writer, SegmentPatch patch)
+internal sealed class SegmentRewrite(CleanedSegmentWriter writer, SegmentPatch patch, LeaderEpochCache epochs)
 {
     private byte[] _batch = [];
     private int _batchBytes;
 
-    /// <summary>Whether the patch lacked offsets, so that the new segment has less of them than the old one.</summary>
-    public bool HasLeftDamage { get; private set; }
+    /// <summary>Whether the old segment has bytes of records that the new one lacks.</summary>
+    public bool HasDroppedRemains { get; private set; }
 
     /// <summary>Reads the current batch; false if it is not sound this second time.</summary>
     public bool TryRead(ref CheckedBatches batches)
@@ -31,9 +31,10 @@ internal sealed class SegmentRewrite(CleanedSegmentWriter writer, SegmentPatch p
     /// <summary>Writes the batch that was read last.</summary>
     public void KeepBatch() => writer.Append(_batch.AsSpan(0, _batchBytes));
 
-    public void Fill(in DamagedRange range)
+    public void Fill(in SegmentHole hole)
     {
-        var next = range.FirstOffset;
+        var (range, next) = (hole.Range, hole.Range.FirstOffset);
+        HasDroppedRemains |= hole.HasRemains && !patch.Restores(range);
         foreach (var (firstOffset, endOffset, batch) in patch.Pieces)
         {
             if (firstOffset >= next && endOffset <= range.EndOffset)
@@ -53,11 +54,9 @@ internal sealed class SegmentRewrite(CleanedSegmentWriter writer, SegmentPatch p
 
     private void MarkDamaged(long firstOffset, long endOffset)
     {
-        foreach (var (_, _, batch) in patch.EmptyBatches(firstOffset, endOffset))
+        foreach (var batch in Placeholder.Between(firstOffset, endOffset, epochs))
         {
-            RecordBatchHeader.WriteCrc(batch, ~new RecordBatchView(batch).Header.Crc);
             writer.Append(batch);
-            HasLeftDamage = true;
         }
     }
 }

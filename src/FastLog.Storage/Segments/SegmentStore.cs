@@ -105,6 +105,13 @@ internal sealed class SegmentStore(ILogHome home, string directory)
         OnTruncated?.Invoke(file, foundBytes);
     }
 
+    /// <summary>Leaves the marker that makes every start look for the segment's damage.</summary>
+    public void MarkTruncated(long baseOffset)
+    {
+        Files.Open(PathOf(baseOffset, SegmentNames.Truncated), FileOpenMode.OpenOrCreate).Dispose();
+        SyncDirectory();
+    }
+
     public void SyncDirectory() => Files.SyncDirectory(_directory);
 
     public string PathOf(long offset, string suffix) => SegmentNames.PathOf(_directory, offset, suffix);

@@ -1,8 +1,13 @@
 namespace FastLog.Storage;
 
 /// <summary>A walk over all of a segment that goes on behind damage, and the damaged ranges that it found.</summary>
-internal sealed record SegmentSurvey(LogSegment Segment, IReadOnlyList<DamagedRange> Ranges)
+internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
 {
+    public IEnumerable<DamagedRange> Ranges => Holes.Select(hole => hole.Range);
+
+    /// <summary>Offsets whose transactions may end in a hole, so that nobody knows whether they count.</summary>
+    public (long FirstOffset, long EndOffset)[] Undecided { get; init; } = [];
+
     /// <summary>Walks a segment whose files the caller holds.</summary>
     /// <param name="view">The segment.</param>
     /// <param name="mayHaveGaps">Whether compaction may have left its last offsets without records.</param>
@@ -12,7 +17,8 @@ internal sealed record SegmentSurvey(LogSegment Segment, IReadOnlyList<DamagedRa
         in SegmentView view, bool mayHaveGaps, SegmentRewrite? rewrite, CancellationToken cancellation)
     {
         var segment = view.Segment;
-        List<DamagedRange> ranges = [];
+        List<SegmentHole> holes = [];
+        var (soundPosition, hasRemains) = (0, false);
         var (soundOffset, resumedAt, entry, isInDamage) = (segment.BaseOffset, 0, 0, false);
         var batches = new CheckedBatches(view, 0);
         try
@@ -23,22 +29,25 @@ internal sealed record SegmentSurvey(LogSegment Segment, IReadOnlyList<DamagedRa
                 var isSound = TryNext(ref batches, rewrite);
                 if (isSound == true && batches.Header.BaseOffset >= soundOffset)
                 {
-                    EndDamage(batches.Header.BaseOffset);
+                    EndDamage(batches.Header.BaseOffset, batches.Position);
                     rewrite?.KeepBatch();
-                    (soundOffset, resumedAt) = (batches.Header.NextOffset, batches.NextPosition);
+                    soundOffset = batches.Header.NextOffset;
+                    soundPosition = resumedAt = batches.NextPosition;
                     continue;
                 }
 
                 isInDamage = true;
+                hasRemains |= isSound is null || !Placeholder.Matches(batches.Header);
                 if (isSound is null)
                 {
-                    // A wrong length leads anywhere, so only the index knows where a batch begins.
+                    // A wrong length leads anywhere, so the search begins at the last place that is known.
                     while (entry < segment.Index.Count && segment.Index[entry].Position <= resumedAt)
                     {
                         entry++;
                     }
 
-                    resumedAt = entry < segment.Index.Count ? segment.Index[entry++].Position : view.SizeInBytes;
+                    var indexed = entry < segment.Index.Count ? segment.Index[entry].Position : int.MaxValue;
+                    resumedAt = FindBatch(segment, resumedAt, Math.Min(indexed, view.SizeInBytes), soundOffset);
                     batches.JumpTo(resumedAt);
                 }
             }
@@ -49,17 +58,40 @@ internal sealed record SegmentSurvey(LogSegment Segment, IReadOnlyList<DamagedRa
         }
 
         isInDamage |= !mayHaveGaps && soundOffset < view.NextOffset;
-        EndDamage(view.NextOffset);
-        return new SegmentSurvey(segment, ranges);
+        EndDamage(view.NextOffset, view.SizeInBytes);
+        return new SegmentSurvey(segment, [.. holes]);
 
-        void EndDamage(long endOffset)
+        void EndDamage(long endOffset, int endPosition)
         {
             if (isInDamage)
             {
-                ranges.Add(new DamagedRange(segment.BaseOffset, soundOffset, endOffset));
-                rewrite?.Fill(ranges[^1]);
-                isInDamage = false;
+                holes.Add(new(new(segment.BaseOffset, soundOffset, endOffset), soundPosition, endPosition, hasRemains));
+                rewrite?.Fill(holes[^1]);
+                isInDamage = hasRemains = false;
             }
+        }
+    }
+
+    /// <summary>The holes of a segment whose leader epochs are not known yet.</summary>
+    public static SegmentHole[] FindHoles(LogSegment segment, long nextOffset, int sizeInBytes, bool mayHaveGaps)
+    {
+        var view = new SegmentView(segment, isSealed: true, new LeaderEpochCache(), hasOtherCopies: false, nowMs: 0)
+        {
+            NextOffset = nextOffset,
+            SizeInBytes = sizeInBytes,
+        };
+        return Run(view, mayHaveGaps, rewrite: null, CancellationToken.None).Holes;
+    }
+
+    private static int FindBatch(LogSegment segment, int position, int end, long offset)
+    {
+        try
+        {
+            return BatchSearch.Find(segment.Log.File, position, end, offset);
+        }
+        catch (DiskException failure) when (failure.IsUnreadable)
+        {
+            return end;
         }
     }
 

@@ -20,7 +20,7 @@ internal readonly struct SegmentView
 
     public long NowMs { get; }
 
-    public long NextOffset { get; }
+    public long NextOffset { get; init; }
 
-    public int SizeInBytes { get; }
+    public int SizeInBytes { get; init; }
 }

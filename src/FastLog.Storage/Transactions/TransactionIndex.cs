@@ -119,6 +119,27 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
         }
     }
 
+    /// <summary>Has exactly these entries from now on, durably. Readers see the old ones or the new ones.</summary>
+    public void Replace(List<AbortedTransactionEntry> entries)
+    {
+        lock (_lock)
+        {
+            if (entries.Aggregate(0L, (sum, entry) => unchecked(sum + ChecksumOf(entry))) != _checksum)
+            {
+                // The file stays, since a segment that is being swapped in needs one.
+                _waiting.Clear();
+                if (LookUp())
+                {
+                    _file.Truncate(0);
+                }
+
+                (_stored, _checksum, _isDirty) = (0, 0, true);
+                entries.ForEach(entry => Append(entry));
+                Flush();
+            }
+        }
+    }
+
     /// <summary>Makes the file, empty, although there is no entry.</summary>
     public void MakeFile()
     {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace FastLog.Storage.Tests;
 
-/// <summary>A log of three segments with two records each notices what it lacks, and is opened without it.</summary>
+/// <summary>A log of three segments with two records each notices what it lacks, and keeps all the rest.</summary>
 public sealed class RepairTests
 {
     private const int NoSpace = 28;
@@ -65,16 +65,16 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public async Task A_follower_goes_on_behind_its_last_sound_segment_and_keeps_the_rest_aside()
+    public async Task A_follower_goes_on_behind_its_last_sound_batch_and_keeps_the_rest_aside()
     {
         await TearTheEndAsync();
 
-        var log = _stand.Directory.OpenSoundPart(LogStand.Partition, LogStand.TopicId, _stand.Config);
+        var log = OpenAsFollower();
 
-        Assert.Equal((4, 1), (log.LogEndOffset, log.LatestEpoch));
-        Assert.Equal([BatchBytes + 10], StrayLengths());
+        Assert.Equal((5, 2), (log.LogEndOffset, log.LatestEpoch));
+        Assert.Equal([10], StrayLengths());
         _stand.Kill();
-        Assert.Equal(4, _stand.ReadAll().Count);
+        Assert.Equal(5, _stand.ReadAll().Count);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class RepairTests
         var log = _stand.Directory.OpenWhatIsLeft(LogStand.Partition, LogStand.TopicId, _stand.Config);
 
         Assert.Equal(5, log.LogEndOffset);
-        Assert.Equal([BatchBytes + 10], StrayLengths());
+        Assert.Equal([10], StrayLengths());
     }
 
     [Theory]
@@ -103,7 +103,7 @@ public sealed class RepairTests
         Assert.Equal(0, _stand.Log.Damage.Offset);
         var read = _stand.Log.Read(2, int.MaxValue, long.MaxValue, atLeastOneBatch: true);
         LogStand.Take(read);
-        Assert.Equal(hasOtherCopies ? ReadStatus.Corrupt : ReadStatus.Ok, read.Status);
+        Assert.Equal(ReadStatus.Corrupt, read.Status);
     }
 
     [Fact]
@@ -115,29 +115,20 @@ public sealed class RepairTests
         Assert.Null(_stand.Log.Damage.Offset);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_log_that_lost_its_start_knows_that_at_every_start_until_it_is_repaired(bool isFileGone)
+    [Fact]
+    public async Task A_start_that_its_copy_disputes_deletes_nothing_and_stays_in_doubt_until_a_leader_is_there()
     {
         await _stand.Directory.DisposeAsync();
-        if (isFileGone)
-        {
-            Disk.Lose(Segment(0));
-        }
-        else
-        {
-            Disk.WriteAll($"/data/{OffsetCheckpointFile.LogStart}", "0\n1\norders 0 4\n"u8.ToArray());
-        }
+        Disk.WriteAll($"/data/{OffsetCheckpointFile.LogStart}", "0\n1\norders 0 4\n"u8.ToArray());
 
         _stand.Start();
         await _stand.RestartCleanly();
         Assert.True(_stand.Log.Damage.HasLostStart);
 
-        _stand.Directory.OpenSoundPart(LogStand.Partition, LogStand.TopicId, _stand.Config);
+        OpenAsFollower();
         await _stand.RestartCleanly();
         Assert.Equal(
-            (0, 0, false), (_stand.Log.LogStartOffset, _stand.Log.LogEndOffset, _stand.Log.Damage.HasLostStart));
+            (0, 6, false), (_stand.Log.LogStartOffset, _stand.ReadAll().Count, _stand.Log.Damage.HasLostStart));
     }
 
     [Theory]
@@ -217,9 +208,9 @@ public sealed class RepairTests
     }
 
     [Theory]
-    [InlineData(null, 0)]
+    [InlineData(null, 2)]
     [InlineData(0, 2)]
-    [InlineData(1, 2)]
+    [InlineData(1, 3)]
     public async Task A_compacted_log_notices_a_segment_that_is_gone_or_short(int? batchesLeft, long damagedOffset)
     {
         _stand.Log.Config = _stand.Config = new LogConfig { IsCompacted = true };
@@ -236,9 +227,8 @@ public sealed class RepairTests
         _stand.Start();
         await _stand.RestartCleanly();
 
-        Assert.Equal(damagedOffset, _stand.Log.Damage.Offset);
-        var repaired = _stand.Directory.OpenSoundPart(LogStand.Partition, LogStand.TopicId, _stand.Config);
-        Assert.Equal((damagedOffset, null), (repaired.LogEndOffset, repaired.Damage.Offset));
+        Assert.Equal([new(damagedOffset, damagedOffset, 4)], _stand.Log.FindDamage());
+        Assert.Equal((6, null), (_stand.Log.LogEndOffset, _stand.Log.Damage.DoubtedOffset));
     }
 
     [Fact]
@@ -343,6 +333,9 @@ public sealed class RepairTests
     }
 
     private string Segment(long baseOffset) => _stand.LogPath(baseOffset, SegmentNames.Log);
+
+    private PartitionLog OpenAsFollower() =>
+        _stand.Directory.OpenWhatIsLeft(LogStand.Partition, LogStand.TopicId, _stand.Config, keepsDoubted: false);
 
     private async Task TearTheEndAsync()
     {

@@ -82,7 +82,7 @@ public sealed class RecoveryTests
                 Assert.Equal(4, stand.Log.LogEndOffset);
             else
                 Assert.True(stand.Log.LogEndOffset >= 4);
-            Assert.Equal(whole[..lastStart], stand.ReadAll()[..2].SelectMany(batch => batch));
+            Assert.Equal(whole[..lastStart], LogStand.Take(stand.Log.Read(0, lastStart, long.MaxValue, true)));
         }
     }
 

@@ -136,7 +136,7 @@ public sealed class ProducerReplayTests
     [InlineData(50, 0)]
     [InlineData(52, 0)]
     [InlineData(56, 0)]
-    public void A_damaged_header_that_a_replay_meets_puts_the_log_in_doubt(int place, int bit)
+    public void A_damaged_header_that_a_replay_meets_is_left_out_until_it_is_repaired(int place, int bit)
     {
         foreach (bool isCut in (bool[])[false, true])
         {
@@ -159,7 +159,8 @@ public sealed class ProducerReplayTests
                 else
                     stand.Kill();
 
-                Assert.Equal(0, stand.Log.Damage.DoubtedOffset);
+                Assert.Equal([new(0, damaged, damaged + 1)], stand.Log.FindDamage());
+                Assert.Equal((damaged, null), (stand.Log.Damage.UnreplayedOffset, stand.Log.Damage.DoubtedOffset));
             }
         }
     }

@@ -141,7 +141,7 @@ public sealed class PatchTests
         var standIns = _stand.ReadAll()[14..16].ConvertAll(batch => new RecordBatchView(batch).Header);
         Assert.Equal([(0, 2), (0, 4)], standIns.Select(header => (header.RecordsCount, header.PartitionLeaderEpoch)));
         Assert.Equal(_whole[16], LogStand.Take(Log.ReadRecords(14, 1, long.MaxValue, atLeastOneBatch: true)));
-        Assert.Equal(2, Strays().Count);
+        Assert.Single(Strays());
     }
 
     [Fact]

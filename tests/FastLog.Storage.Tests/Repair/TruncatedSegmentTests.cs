@@ -45,11 +45,11 @@ public sealed class TruncatedSegmentTests
         _stand.MustAppend(TestBatches.Make(1, Large));
         _stand.Flush();
 
-        Assert.Throws<LogCorruptException>(() => _stand.CutPower(survival: 0));
+        _stand.CutPower(survival: 0);
 
         Assert.Equal(6 * _whole[0].Length, _stand.Files.FileLength(SegmentPath));
-        var left = _stand.Directory.OpenWhatIsLeft(LogStand.Partition, LogStand.TopicId, _stand.Config);
-        Assert.Equal(4, left.LogEndOffset);
+        Assert.Equal([new(0, 4, 5)], _stand.Log.FindDamage());
+        Assert.Single(_stand.ReadAll(5));
     }
 
     [Fact]
