@@ -67,7 +67,7 @@ internal sealed class ClusterHealth
         partition.InSyncReplicasCount < partition.ReplicasCount - partition.Replica.Image.AddingReplicas.Length;
 
     public static bool IsAtMinIsr(Partition partition) =>
-        partition.InSyncReplicasCount == Math.Min(partition.Settings.InsyncReplicasMin, partition.ReplicasCount);
+        partition.InSyncReplicasCount == partition.Replica.Image.InSyncCountMin(partition.Settings.InsyncReplicasMin);
 
     private int Count(Func<TopicImage, int, bool> isCounted) =>
         _node.Image.AllPartitions().Count(each => isCounted(each.Topic, each.Index));

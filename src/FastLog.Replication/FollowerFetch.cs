@@ -32,4 +32,7 @@ public readonly record struct BrokerStanding(long Epoch, bool MayBeInSync, strin
 
     /// <summary>It announces <see cref="FeatureLevels.ReplicaReports"/>.</summary>
     public bool ReportsReplicas { get; init; }
+
+    /// <summary>It announces <see cref="FeatureLevels.Pulses"/>.</summary>
+    public bool SendsPulses { get; init; }
 }

@@ -11,12 +11,17 @@ namespace FastLog.Replication;
 /// </summary>
 internal sealed class LeaderReplication : ILogListener
 {
+    private static readonly TimeSpan HoldLookPeriod = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _lock = new();
     private readonly Partition _partition;
     private readonly ReplicationContext _context;
     private readonly LeaderState _state;
     private readonly OffsetWaiters _endWaiters;
     private OffsetWaiters? _startWaiters;
+    private long _acknowledgedEnd = -1;
+    private volatile int _readyHandoverEpoch = -1;
+    private bool _isLookPlanned;
 
     /// <summary>This broker begins to lead.</summary>
     /// <param name="partition">The partition.</param>
@@ -62,6 +67,21 @@ internal sealed class LeaderReplication : ILogListener
         }
     }
 
+    /// <summary>See <see cref="LeaderLease.HasHeldTooLong"/>.</summary>
+    public bool HasHeldTooLong
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _state.Lease.HasHeldTooLong(_context.NowMs);
+            }
+        }
+    }
+
+    /// <summary>See <see cref="LeaderState.ReadyHandoverEpoch"/>.</summary>
+    public int ReadyHandoverEpoch => _readyHandoverEpoch;
+
     /// <summary>See <see cref="Partition.LowWatermark"/>.</summary>
     public long LowWatermark
     {
@@ -90,6 +110,18 @@ internal sealed class LeaderReplication : ILogListener
 
         _endWaiters.Advance(_partition.Log.LogEndOffset);
         OnDurableEndAdvanced(_partition.Log, _partition.Log.DurableEndOffset);
+    }
+
+    /// <summary>Begins a handover, or goes on with it.</summary>
+    /// <returns>Whether the followers have all that was acknowledged.</returns>
+    public bool PrepareHandover()
+    {
+        lock (_lock)
+        {
+            var nowMs = Refresh();
+            _state.Lease.BeginHandover(nowMs);
+            return _state.IsReadyToHandOver(nowMs);
+        }
     }
 
     /// <summary>Waits until the log has reached an offset, durable or not: see
@@ -137,11 +169,11 @@ internal sealed class LeaderReplication : ILogListener
     {
         ErrorCode error;
         IsrChange? change = null;
-        long highWatermark;
+        News news;
         lock (_lock)
         {
-            Refresh();
-            error = _state.OnFetch(fetch, _partition.Log.LogEndOffset, _context.NowMs);
+            var nowMs = Refresh();
+            error = _state.OnFetch(fetch, _partition.Log.LogEndOffset, nowMs);
             if (error == ErrorCode.None)
             {
                 change = _state.TryExpand(fetch.ReplicaId) ?? TryGoOn();
@@ -152,10 +184,10 @@ internal sealed class LeaderReplication : ILogListener
                 ReleaseTombstones();
             }
 
-            highWatermark = _state.HighWatermark;
+            news = TakeNews(nowMs);
         }
 
-        CarryOut(highWatermark, change);
+        CarryOut(news, change);
         Volatile.Read(ref _startWaiters)?.Advance(LowWatermark);
         return error;
     }
@@ -164,31 +196,33 @@ internal sealed class LeaderReplication : ILogListener
     public void CheckLag()
     {
         IsrChange? change;
+        News news;
         lock (_lock)
         {
-            Refresh();
-            change = _state.TryShrink(_partition.Log.LogEndOffset, _context.NowMs) ?? TryGoOn();
+            var nowMs = Refresh();
+            change = _state.TryShrink(_partition.Log.LogEndOffset, nowMs) ?? TryGoOn();
             ReleaseTombstones();
+            news = TakeNews(nowMs);
         }
 
-        CarryOut(highWatermark: 0, change);
+        CarryOut(news, change);
     }
 
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
     public void Follow(PartitionImage image)
     {
         IsrChange? change;
-        long highWatermark;
+        News news;
         lock (_lock)
         {
-            Refresh();
-            _state.Follow(image, _partition.Log.LogEndOffset, _context.NowMs);
+            var nowMs = Refresh();
+            _state.Follow(image, _partition.Log.LogEndOffset, nowMs);
             change = TryGoOn();
-            highWatermark = _state.HighWatermark;
+            news = TakeNews(nowMs);
             _partition.InSyncReplicasCount = _state.Isr.Committed.Length;
         }
 
-        CarryOut(highWatermark, change);
+        CarryOut(news, change);
 
         // A follower that has gone is not waited for.
         Volatile.Read(ref _startWaiters)?.Advance(LowWatermark);
@@ -200,18 +234,18 @@ internal sealed class LeaderReplication : ILogListener
     {
         bool asksAgain;
         IsrChange? next;
-        long highWatermark;
+        News news;
         lock (_lock)
         {
-            Refresh();
-            asksAgain = _state.OnAnswer(change, answer, _context.NowMs);
+            var nowMs = Refresh();
+            asksAgain = _state.OnAnswer(change, answer, nowMs);
             // After a refusal the metadata has news, and is waited for.
             next = answer.Error == ErrorCode.None ? TryGoOn() : null;
-            highWatermark = _state.HighWatermark;
+            news = TakeNews(nowMs);
             _partition.InSyncReplicasCount = _state.Isr.Committed.Length;
         }
 
-        CarryOut(highWatermark, next);
+        CarryOut(news, next);
         return asksAgain && _partition.Failure == ErrorCode.None;
     }
 
@@ -259,25 +293,35 @@ internal sealed class LeaderReplication : ILogListener
 
     public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
     {
-        _partition.AdvanceDurableWaiters(durableEndOffset);
         IsrChange? change;
-        long highWatermark;
+        News news;
         lock (_lock)
         {
-            Refresh();
-            _state.OnDurable(durableEndOffset, _context.NowMs);
+            var nowMs = Refresh();
+            _state.OnDurable(durableEndOffset, nowMs);
             change = TryGoOn();
-            highWatermark = _state.HighWatermark;
+            news = TakeNews(nowMs);
         }
 
-        CarryOut(highWatermark, change);
+        CarryOut(news, change);
     }
 
     public void OnFailed(PartitionLog log, Exception failure) => ((ILogListener)_partition).OnFailed(log, failure);
 
-    // Both change at run time.
-    private void Refresh() =>
+    /// <summary>Gives the state what changes at run time.</summary>
+    /// <returns>The time.</returns>
+    private long Refresh()
+    {
+        var nowMs = _context.NowMs;
         (_state.InsyncReplicasMin, _state.Ailments) = (_partition.Settings.InsyncReplicasMin, _context.Ailments);
+        _state.Lease.IsInMinority = _context.IsInMinority;
+        if (_context.IsLeaving)
+        {
+            _state.Lease.BeginHandover(nowMs);
+        }
+
+        return nowMs;
+    }
 
     private IsrChange? TryGoOn() => _state.Isr.Former.Length == 0 || _partition.Failure != ErrorCode.None
         ? null
@@ -286,12 +330,65 @@ internal sealed class LeaderReplication : ILogListener
     private void ReleaseTombstones() => _partition.Log.Compaction.ReleaseTombstonesBelow(_state.CleanedEverywhere(
         _partition.Log.Compaction.CleanedOffset, _context.Options.CleanerWaitMsMax, _context.NowMs));
 
-    private void CarryOut(long highWatermark, IsrChange? change)
+    private News TakeNews(long nowMs)
     {
-        _partition.AdvanceHighWatermark(highWatermark);
+        var (acknowledgedEnd, readyEpoch) = (_state.Lease.AcknowledgedEnd, _state.ReadyHandoverEpoch(nowMs));
+        var news = new News(
+            _state.HighWatermark,
+            acknowledgedEnd > _acknowledgedEnd ? acknowledgedEnd : null,
+            HasGotReady: readyEpoch > _readyHandoverEpoch,
+            NeedsLook: _state.IsHolding && !_isLookPlanned);
+        _acknowledgedEnd = acknowledgedEnd;
+        _readyHandoverEpoch = readyEpoch;
+        _isLookPlanned |= news.NeedsLook;
+        return news;
+    }
+
+    private void CarryOut(in News news, IsrChange? change)
+    {
+        if (news.AcknowledgedEnd is { } acknowledgedEnd)
+        {
+            _partition.AdvanceDurableWaiters(acknowledgedEnd);
+        }
+
+        _partition.AdvanceHighWatermark(news.HighWatermark);
         if (change is not null)
         {
             _context.IsrChanges.Submit(this, _partition.Replica, change);
         }
+
+        if (news.HasGotReady)
+        {
+            _context.ReportSoon();
+        }
+
+        if (news.NeedsLook)
+        {
+            _ = LookAgainAsync();
+        }
     }
+
+    // Held answers may be waiting for a follower that never fetches again.
+    private async Task LookAgainAsync()
+    {
+        await Task.Delay(HoldLookPeriod, _context.Time).ConfigureAwait(false);
+        if (_partition.Failure != ErrorCode.None)
+        {
+            return;
+        }
+
+        News news;
+        lock (_lock)
+        {
+            var nowMs = Refresh();
+            _isLookPlanned = false;
+            _state.Advance(nowMs);
+            news = TakeNews(nowMs);
+        }
+
+        CarryOut(news, change: null);
+    }
+
+    /// <summary>What was decided under the lock, to be carried out once it is free.</summary>
+    private readonly record struct News(long HighWatermark, long? AcknowledgedEnd, bool HasGotReady, bool NeedsLook);
 }

@@ -5,8 +5,9 @@ using FastLog.Protocol;
 namespace FastLog.Replication;
 
 /// <summary>
-/// What the leader of a replicated partition decides: how far the high watermark goes, and which followers are in sync.
-/// A state machine without clock, lock or log; <see cref="LeaderReplication"/> is the shell around it.
+/// What the leader of a replicated partition decides: how far the high watermark goes, which followers are in sync, and
+/// what its <see cref="LeaderLease"/> goes by. A state machine without clock, lock or log;
+/// <see cref="LeaderReplication"/> is the shell around it.
 /// </summary>
 internal sealed class LeaderState
 {
@@ -26,6 +27,7 @@ internal sealed class LeaderState
     private long _durableEnd;
     private long _formerSinceMs;
     private long _aloneEnd;
+    private int _handoverEpoch = -1;
 
     /// <summary>This broker begins to lead.</summary>
     /// <param name="nodeId">This broker.</param>
@@ -54,7 +56,15 @@ internal sealed class LeaderState
         HighWatermark = highWatermark;
         FollowReplicas(image.Replicas);
         GiveTime(nowMs);
+        NoteHandover(image, nowMs);
     }
+
+    /// <summary>How far writes with acks=1 are acknowledged.</summary>
+    public LeaderLease Lease { get; } = new();
+
+    /// <summary>Whether answers to durable writes are held back; <see cref="Advance"/> is then to be called as time
+    /// passes.</summary>
+    public bool IsHolding => Lease.AcknowledgedEnd < _durableEnd;
 
     /// <summary>All below is on the disk of every in-sync replica. Never goes back.</summary>
     public long HighWatermark { get; private set; }
@@ -81,9 +91,27 @@ internal sealed class LeaderState
     public bool IsFollowed(long nowMs) => _isr.Committed.All(id => id == _nodeId
         || (_followers.TryGetValue(id, out var follower) && nowMs - follower.NextFetchDueMs <= LateFetchMsMax));
 
+    /// <summary>Whether a handover has begun, and each replica that may succeed has all that is acknowledged.</summary>
+    public bool IsReadyToHandOver(long nowMs) =>
+        Lease.IsHandingOver(nowMs) && CopiedEnd(nowMs) >= Lease.AcknowledgedEnd;
+
+    /// <summary>The partition epoch that asked for the handover, once the leader is ready for it; else -1.</summary>
+    public int ReadyHandoverEpoch(long nowMs) => IsReadyToHandOver(nowMs) ? _handoverEpoch : -1;
+
+    /// <summary>Commits and acknowledges what may be by now.</summary>
+    public void Advance(long nowMs)
+    {
+        AdvanceHighWatermark(nowMs);
+        if (!Lease.IsSettled(_durableEnd))
+        {
+            Lease.Advance(_durableEnd, CopiedEnd(nowMs), IsInDoubt(nowMs), nowMs);
+        }
+    }
+
     /// <summary>The controller changed the partition, and this broker leads on.</summary>
     public void Follow(PartitionImage image, long logEndOffset, long nowMs)
     {
+        NoteHandover(image, nowMs);
         if (image.PartitionEpoch < _isr.PartitionEpoch)
         {
             // An answer of the controller told of a newer state already.
@@ -102,7 +130,7 @@ internal sealed class LeaderState
             GiveTime(nowMs);
         }
 
-        AdvanceHighWatermark(nowMs);
+        Advance(nowMs);
     }
 
     /// <summary>
@@ -115,7 +143,7 @@ internal sealed class LeaderState
     public void OnDurable(long durableEnd, long nowMs)
     {
         _durableEnd = Math.Max(_durableEnd, durableEnd);
-        AdvanceHighWatermark(nowMs);
+        Advance(nowMs);
     }
 
     /// <summary>A follower fetched.</summary>
@@ -135,7 +163,7 @@ internal sealed class LeaderState
         }
 
         follower.OnFetch(fetch, logEndOffset, nowMs);
-        AdvanceHighWatermark(nowMs);
+        Advance(nowMs);
         return ErrorCode.None;
     }
 
@@ -151,7 +179,16 @@ internal sealed class LeaderState
             return null;
         }
 
-        return _isr.Propose([.. _isr.Committed.Select(Member), Member(replicaId)], isExpansion: true);
+        var nowMs = follower.LastFetchMs;
+        if (Array.IndexOf(_image.RemovingReplicas, _nodeId) >= 0)
+        {
+            // This may complete the reassignment that takes the leader away.
+            Lease.BeginHandover(nowMs);
+        }
+
+        return !Lease.IsHandingOver(nowMs) || Math.Min(follower.DurableEnd, CopiedEnd(nowMs)) >= Lease.AcknowledgedEnd
+            ? _isr.Propose([.. _isr.Committed.Select(Member), Member(replicaId)], isExpansion: true)
+            : null;
     }
 
     /// <summary>
@@ -191,7 +228,7 @@ internal sealed class LeaderState
         var before = (_isr.Committed, _isr.Former);
         var asksAgain = _isr.OnAnswer(change, answer);
         NoteWhoLeft(before, nowMs);
-        AdvanceHighWatermark(nowMs);
+        Advance(nowMs);
         return asksAgain;
     }
 
@@ -247,7 +284,54 @@ internal sealed class LeaderState
         return Math.Min(cleanedOffset, HighWatermark);
     }
 
-    private bool IsEnough(int inSyncCount) => inSyncCount >= Math.Min(InsyncReplicasMin, _followers.Count + 1);
+    private bool IsEnough(int inSyncCount) => inSyncCount >= (_image.PartitionEpoch < _isr.PartitionEpoch
+        // The controller's answer does not tell whether it has named eligible leader replicas.
+        ? Math.Min(InsyncReplicasMin, _image.Replicas.Length)
+        : _image.InSyncCountMin(InsyncReplicasMin));
+
+    private void NoteHandover(PartitionImage image, long nowMs)
+    {
+        if (image.HandoverEpoch > _handoverEpoch)
+        {
+            _handoverEpoch = image.HandoverEpoch;
+            Lease.BeginHandover(nowMs);
+        }
+    }
+
+    // A failover takes an in-sync replica without a fault, but a leader in the minority cannot tell who has one.
+    private bool MayTakeOver(int id) =>
+        _isr.IsInMaximal(id) && (Lease.IsInMinority || Ailments.Find(_image, id) is null);
+
+    private bool IsInDoubt(long nowMs)
+    {
+        var isInDoubt = Ailments.Find(_image, _nodeId) is not null;
+        foreach (var (id, follower) in _followers)
+        {
+            isInDoubt |= nowMs - Math.Max(follower.NextFetchDueMs, _startedMs) > LateFetchMsMax && MayTakeOver(id);
+        }
+
+        // Beside a broker without pulses there is no quick failover.
+        return isInDoubt && Array.TrueForAll(_image.Replicas, id => _standingOf(id).SendsPulses);
+    }
+
+    private long CopiedEnd(long nowMs)
+    {
+        var lowest = _durableEnd;
+        foreach (var (id, follower) in _followers)
+        {
+            var maySucceed = Lease.IsHandingOver(nowMs)
+                ? IsAwaited(id, follower, nowMs) || (Array.IndexOf(_isr.Former, id) >= 0 && _standingOf(id).MayBeInSync)
+                : MayTakeOver(id);
+            lowest = maySucceed ? Math.Min(lowest, follower.DurableEnd) : lowest;
+        }
+
+        return Math.Max(lowest, Math.Min(HighWatermark, _durableEnd));
+    }
+
+    // One that has caught up is about to join, and never could if the high watermark ran ahead of it.
+    private bool IsAwaited(int id, FollowerProgress follower, long nowMs) =>
+        _isr.IsInMaximal(id)
+        || (nowMs - follower.CaughtUpMs <= Math.Min(_lagMsMax, JoiningLagMsMax) && IsEligible(id, follower));
 
     private bool IsTimeToGoOn(long logEndOffset, long nowMs) =>
         logEndOffset > HighWatermark
@@ -280,9 +364,7 @@ internal sealed class LeaderState
         var lowest = _durableEnd;
         foreach (var (id, follower) in _followers)
         {
-            // One that has caught up is about to join, and never could if the high watermark ran ahead of it.
-            if (_isr.IsInMaximal(id)
-                || (nowMs - follower.CaughtUpMs <= Math.Min(_lagMsMax, JoiningLagMsMax) && IsEligible(id, follower)))
+            if (IsAwaited(id, follower, nowMs))
             {
                 lowest = Math.Min(lowest, follower.DurableEnd);
             }
@@ -321,9 +403,9 @@ internal sealed class LeaderState
     private bool IsEligible(int id, FollowerProgress follower) =>
         _standingOf(id) is { MayBeInSync: true } standing
         && (follower.BrokerEpoch < 0 || follower.BrokerEpoch == standing.Epoch)
-        && !(Ailments.KeepOut(_image, id) && HasEnoughWell());
+        && !(Ailments.KeepOut(_image, id) && CanDoWithout(id));
 
-    private bool HasEnoughWell()
+    private bool CanDoWithout(int replicaId)
     {
         var wellCount = 0;
         foreach (var id in _isr.Committed)
@@ -331,7 +413,8 @@ internal sealed class LeaderState
             wellCount += Ailments.Find(_image, id) is null ? 1 : 0;
         }
 
-        return IsEnough(wellCount);
+        // A replica that is only on probation is better than no second copy.
+        return IsEnough(wellCount) && (wellCount > 1 || Ailments.Find(_image, replicaId) is not null);
     }
 
     private IsrMember Member(int id) =>

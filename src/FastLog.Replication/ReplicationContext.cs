@@ -24,6 +24,8 @@ internal sealed class ReplicationContext(
     private readonly long _startTimestamp = time.GetTimestamp();
     private long _uncleanTruncationsCount;
     private volatile Ailments _ailments = Ailments.None;
+    private volatile bool _isInMinority;
+    private volatile bool _isLeaving;
 
     /// <summary>The controller should hear soon what <see cref="Replicator.AddReports"/> says.</summary>
     public event Action? ReportsChanged;
@@ -49,6 +51,20 @@ internal sealed class ReplicationContext(
     {
         get => _ailments;
         set => _ailments = value;
+    }
+
+    /// <summary>Whether the quorum may replace this broker's leaders without its hearing of it.</summary>
+    public bool IsInMinority
+    {
+        get => _isInMinority;
+        set => _isInMinority = value;
+    }
+
+    /// <summary>Whether this broker is about to stop in order.</summary>
+    public bool IsLeaving
+    {
+        get => _isLeaving;
+        set => _isLeaving = value;
     }
 
     public IIsrChanges IsrChanges { get; } = isrChanges;

@@ -15,6 +15,8 @@ namespace FastLog.Replication;
 /// </summary>
 internal sealed class Replicator : IAsyncDisposable
 {
+    private static readonly TimeSpan HandoverLookPeriod = TimeSpan.FromMilliseconds(10);
+
     private readonly ReplicaRegistry _replicas;
     private readonly IReplicaFetchers _fetchers;
     private readonly ILogger _logger;
@@ -67,7 +69,7 @@ internal sealed class Replicator : IAsyncDisposable
     }
 
     /// <summary>Tells the controller where the logs end that an election may need, which leaders are
-    /// refused, and which losses accepted.</summary>
+    /// refused or ready to hand over, and which losses are accepted.</summary>
     public void AddReports(BrokerHeartbeatRequest heartbeat)
     {
         foreach (var replica in _replicas.Replicas)
@@ -77,11 +79,46 @@ internal sealed class Replicator : IAsyncDisposable
             {
                 AddReport(heartbeat, replica, follower.LeaderEpoch).RefusesLeader = follower.RefusesLeader;
             }
-            else if (replica is { Leading: { AcceptsLoss: true } leading, Image.Lost: not null })
+            else if (replica.Leading is { } leading)
             {
-                AddReport(heartbeat, replica, leading.LeaderEpoch).AcceptsLoss = true;
+                var acceptsLoss = leading.AcceptsLoss && replica.Image.Lost is not null;
+                var handoverEpoch = leading.Followers?.ReadyHandoverEpoch ?? -1;
+                if (acceptsLoss || handoverEpoch >= 0)
+                {
+                    var report = AddReport(heartbeat, replica, leading.LeaderEpoch);
+                    (report.AcceptsLoss, report.HandoverEpoch) = (acceptsLoss, handoverEpoch);
+                }
             }
         }
+    }
+
+    /// <summary>This broker is about to stop: waits until its followers have all that it acknowledged, and
+    /// acknowledges nothing without them any more.</summary>
+    public async Task HandOverAsync()
+    {
+        Context.IsLeaving = true;
+        var deadlineMs = Context.NowMs + Handover.WaitMsMax;
+        while (Context.NowMs < deadlineMs && !PrepareHandovers(directoryId: null))
+        {
+            await Task.Delay(HandoverLookPeriod, Context.Time).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Has leaders acknowledge nothing without their followers for a while.</summary>
+    /// <param name="directoryId">The log directory whose leaders are about to be replaced; null for all.</param>
+    /// <returns>Whether the followers have all that was acknowledged before.</returns>
+    public bool PrepareHandovers(Guid? directoryId)
+    {
+        var isReady = true;
+        foreach (var partition in _replicas.Partitions)
+        {
+            if (directoryId is null || partition.Replica.Image.DirectoryOf(Context.NodeId) == directoryId)
+            {
+                isReady &= partition.Followers?.PrepareHandover() ?? true;
+            }
+        }
+
+        return isReady;
     }
 
     /// <summary>An operator accepts what a partition that is led here went on without.</summary>
@@ -102,18 +139,23 @@ internal sealed class Replicator : IAsyncDisposable
     /// one caller at a time.</summary>
     /// <param name="ailments">Who is kept out of the in-sync replicas.</param>
     /// <param name="isOutOfDate">Whether this broker ails, and cannot get metadata that others have.</param>
+    /// <param name="isInMinority">Whether a majority of the voters may be alive without its hearing them.</param>
     /// <param name="cutOffFrom">The brokers that it does not hear, while it hears no node at all.</param>
-    public void StepBack(Ailments ailments, bool isOutOfDate, IReadOnlyList<int> cutOffFrom)
+    public void StepBack(Ailments ailments, bool isOutOfDate, bool isInMinority, IReadOnlyList<int> cutOffFrom)
     {
-        Context.Ailments = ailments;
-        var isUnwell = cutOffFrom.Count > 0 || ailments.Lasting.Any(ailment => ailment.NodeId == Context.NodeId);
+        (Context.Ailments, Context.IsInMinority) = (ailments, isInMinority);
+        var isUnwell = isInMinority
+            || cutOffFrom.Count > 0
+            || ailments.Lasting.Any(ailment => ailment.NodeId == Context.NodeId);
         foreach (var replica in isUnwell || _wasUnwell ? _replicas.Replicas : [])
         {
             var image = replica.Image;
             var ailment = ailments.Find(image, Context.NodeId);
-            replica.Leading?.TurnAway(
+            var (leading, isCutOff) = (replica.Leading, image.Isr.Any(cutOffFrom.Contains));
+            leading?.TurnAway(
                 isOutOfDate && ailment is not null && image.Isr.Length > 1 ? TurnedAway.Everybody
-                : image.Isr.Any(cutOffFrom.Contains) ? TurnedAway.AcksAll
+                : isInMinority && (isCutOff || leading.Followers is { HasHeldTooLong: true }) ? TurnedAway.Producers
+                : isCutOff ? TurnedAway.AcksAll
                 : TurnedAway.Nobody);
             if (ailment is { Kind: AilmentKind.SlowDisk, DirectoryId: not null })
             {

@@ -55,6 +55,33 @@ public sealed class LeaderStateTests
         Assert.NotNull(leader.TryExpand(3));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_only_other_copy_joins_as_soon_as_its_fault_is_over(bool isOver)
+    {
+        var leader = Lead([1], [1, 2]);
+        leader.Ailments = new Ailments([new(2, AilmentKind.SlowDisk) { IsOver = isOver }]);
+
+        Fetch(leader, 2, 10);
+
+        Assert.Equal(isOver, leader.TryExpand(2) is not null);
+    }
+
+    [Theory]
+    [InlineData(new int[0], 10)]
+    [InlineData(new[] { 2 }, 5)]
+    public void Added_replicas_do_not_raise_the_minimum_unless_one_may_be_elected(int[] eligible, long committed)
+    {
+        var leader = Lead([1], insyncMin: 2);
+        var moving = Image([1], [1, 2, 3], partitionEpoch: 1) with { AddingReplicas = [2, 3] };
+        leader.Follow(moving with { EligibleLeaderReplicas = eligible }, _end, nowMs: 0);
+
+        leader.OnDurable(10, nowMs: 0);
+
+        Assert.Equal(committed, leader.HighWatermark);
+    }
+
     [Fact]
     public void Nothing_is_committed_below_min_insync_replicas()
     {

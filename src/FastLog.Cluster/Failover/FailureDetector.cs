@@ -145,6 +145,7 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
             MustResign = !times.HasFetchTimeout && controllerId == nodeId
                 && _peers.TryGetValue(nodeId, out var self) && IsSlowAndSpare(self),
             IsOutOfDate = isBehind && _ailments.Lasting.Any(ailment => ailment.NodeId == nodeId),
+            IsInMinority = IsInMinority(),
             CutOffFrom = FindCutOff(),
         };
     }

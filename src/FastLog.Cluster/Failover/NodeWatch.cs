@@ -1,3 +1,4 @@
+using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -25,6 +26,7 @@ internal sealed class NodeWatch
     private readonly FailureDetector _detector;
     private readonly Remedies _remedies;
     private readonly (IWatchedDisk Disk, DiskGauge Gauge)[] _disks;
+    private readonly Dictionary<Guid, long> _tellFullAtMs = [];
     private readonly TimeProvider _time;
     private readonly BackgroundWork _background;
     private MetadataImage? _image;
@@ -142,13 +144,31 @@ internal sealed class NodeWatch
 
             var reading = pulse.Disks.Add();
             (reading.DirectoryId, reading.Path) = (disk.DirectoryId, disk.Path);
-            (reading.HoldsMetadata, reading.IsFull) = (disk.HoldsMetadata, gauge.IsFull);
+            (reading.HoldsMetadata, reading.IsFull) = (disk.HoldsMetadata, TellsFull(disk.DirectoryId, gauge, nowMs));
             reading.SyncMs = (int)Math.Min(gauge.SyncMs, int.MaxValue);
             pulse.IsStalled |= gauge.IsStalled;
             pulse.WantsSyncProbes |= gauge.IsSuspect;
         }
 
         return pulse;
+    }
+
+    // The news replaces the leaders in that directory, so their followers first get what was acknowledged.
+    private bool TellsFull(Guid directoryId, DiskGauge gauge, long nowMs)
+    {
+        if (!gauge.IsFull)
+        {
+            _tellFullAtMs.Remove(directoryId);
+            return false;
+        }
+
+        _tellFullAtMs.TryAdd(directoryId, nowMs + Handover.WaitMsMax);
+        if (nowMs < _tellFullAtMs[directoryId] && _node.Replicator?.PrepareHandovers(directoryId) != false)
+        {
+            _tellFullAtMs[directoryId] = nowMs;
+        }
+
+        return nowMs >= _tellFullAtMs[directoryId];
     }
 
     private void OnProbed(DiskGauge gauge, bool hasRoom)

@@ -10,9 +10,11 @@ internal sealed class Probation
     private const long LongestMs = 30_000;
     private const long ForgivenAfterMs = 300_000;
     private const long LatelyMs = 10_000;
+    private const long BriefMs = 5_000;
 
     private long _durationMs;
     private long _ailedMs;
+    private long _beganMs;
 
     /// <summary>What keeps it out; null when it is taken back, or has never ailed.</summary>
     public Ailment? Ailment { get; private set; }
@@ -37,6 +39,8 @@ internal sealed class Probation
                 : Math.Clamp(_durationMs * 2, FirstMs, LongestMs);
         }
 
-        (Ailment, _ailedMs) = (found, nowMs);
+        _beganMs = IsAiling ? _beganMs : nowMs;
+        var isBrief = found.Kind != AilmentKind.FullDisk && nowMs - _beganMs < BriefMs;
+        (Ailment, _ailedMs) = (found with { IsBrief = isBrief }, nowMs);
     }
 }

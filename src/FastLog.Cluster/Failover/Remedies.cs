@@ -33,7 +33,7 @@ internal sealed class Remedies(IWatchedNode node, Func<Verdict> verdict, ILogger
             node.Resign();
         }
 
-        node.Replicator?.StepBack(found.Ailments, found.IsOutOfDate, found.CutOffFrom);
+        node.Replicator?.StepBack(found.Ailments, found.IsOutOfDate, found.IsInMinority, found.CutOffFrom);
         RemindOfOwn(found.Ailments, nowMs);
         TellCluster(found.Ailments);
         return node.Controller is { IsActive: true } controller

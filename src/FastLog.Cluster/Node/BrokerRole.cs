@@ -144,6 +144,11 @@ internal sealed class BrokerRole : IAsyncDisposable
             return;
         }
 
+        if (_replicator is { } replicator && !IsLast(Image))
+        {
+            await replicator.HandOverAsync().ConfigureAwait(false);
+        }
+
         try
         {
             Leave(ShutdownTimeoutMs);
@@ -234,7 +239,8 @@ internal sealed class BrokerRole : IAsyncDisposable
             listener.SecurityProtocol = endPoint.SecurityProtocol;
         }
 
-        SupportedFeature[] own = [FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Schemas];
+        SupportedFeature[] own =
+            [FeatureLevels.ReplicaReports, FeatureLevels.Pulses, FeatureLevels.Handovers, FeatureLevels.Schemas];
         SupportedFeature[] store = _parts.Tiering is null ? [] : [FeatureLevels.RemoteStore];
         SupportedFeature[] unsynced =
             _parts.Config.Given.TopicDefaults.FlushMessages > 1 ? [FeatureLevels.Unsynced] : [];

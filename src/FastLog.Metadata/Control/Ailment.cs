@@ -32,6 +32,9 @@ public sealed record Ailment(int NodeId, AilmentKind Kind)
     /// <summary>Whether it has passed, and the node has only to stay well for a while.</summary>
     public bool IsOver { get; init; }
 
+    /// <summary>Whether it began so recently that it may be a mere pause.</summary>
+    public bool IsBrief { get; init; }
+
     /// <summary>The node's <c>min.insync.replicas</c>, which a controller's own file may not have.</summary>
     public int InsyncReplicasMin { get; init; } = 1;
 

@@ -41,7 +41,7 @@ public sealed partial class Controller
         ElectionType type, IReadOnlyList<TopicPartition>? partitions, CancellationToken cancellation = default)
     {
         // Elections do not hang together, and all partitions may be too many for one batch.
-        var (error, message, outcomes) = await RunAsync(
+        var (error, message, outcomes) = await HandOverAsync(
             image => _state.ElectLeaders(image, type, partitions, Sessions), cancellation, isAtomic: false)
             .ConfigureAwait(false);
         return (
@@ -58,7 +58,7 @@ public sealed partial class Controller
         IReadOnlyList<PartitionReassignment> reassignments, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(reassignments);
-        var (error, message, outcomes) = await RunAsync(
+        var (error, message, outcomes) = await HandOverAsync(
             image => _state.AlterReassignments(image, reassignments), cancellation, isAtomic: false)
             .ConfigureAwait(false);
         return outcomes

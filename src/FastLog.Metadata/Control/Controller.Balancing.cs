@@ -21,14 +21,14 @@ public sealed record ReplicaChanges(
 public sealed partial class Controller
 {
     /// <summary>Makes changes that are chosen on the newest image, with no other request in between.</summary>
-    /// <param name="choose">Chooses them; null when they are no longer wanted. It must be quick.</param>
+    /// <param name="choose">Chooses them; null when they are no longer wanted. It must be quick, and is asked
+    /// again while leaders get ready to hand over.</param>
     /// <param name="cancellation">Gives up waiting for the turn; what has begun is completed.</param>
     /// <returns>Null when they were made, else why not.</returns>
     public async ValueTask<string?> ChangeReplicasAsync(
         Func<MetadataImage, ReplicaChanges?> choose, CancellationToken cancellation)
     {
-        var outcome = await DecideAsync((image, _) => Decide(image, choose(image)), cancellation: cancellation)
-            .ConfigureAwait(false);
+        var outcome = await HandOverAsync(image => Decide(image, choose(image)), cancellation).ConfigureAwait(false);
         return outcome.Error == ErrorCode.None ? outcome.Result : outcome.Message ?? outcome.Error.Message();
     }
 

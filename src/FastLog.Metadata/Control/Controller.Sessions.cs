@@ -11,6 +11,7 @@ public sealed partial class Controller
 {
     private long _balanceDueMs;
     private long _uncleanDueMs;
+    private Handover? _balancing;
     private int _isChecking;
 
     /// <summary>
@@ -129,6 +130,7 @@ public sealed partial class Controller
 
     private void PlanChecks(long nowMs)
     {
+        _balancing = null;
         _balanceDueMs = Config.IsLeaderRebalanceEnabled
             ? nowMs + Config.LeaderImbalanceCheckIntervalMs
             : long.MaxValue;
@@ -141,9 +143,11 @@ public sealed partial class Controller
         if (nowMs >= _balanceDueMs)
         {
             // The rest comes with the next tick, so that requests get their turn in between.
-            var (error, _, isMoreLeft) = await DecideAsync((image, _) => _state.BalanceLeaders(image))
+            var handover = _balancing = _balancing is { IsWaiting: true } waiting ? waiting : new Handover(nowMs);
+            var (error, _, isMoreLeft) = await DecideAsync(
+                (image, _) => handover.Prepare(_state.BalanceLeaders(image), image, Sessions, nowMs))
                 .ConfigureAwait(false);
-            if (error == ErrorCode.None && !isMoreLeft)
+            if (error == ErrorCode.None && !isMoreLeft && !handover.IsWaiting)
             {
                 _balanceDueMs = nowMs + Config.LeaderImbalanceCheckIntervalMs;
             }

@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Protocol;
 using FastLog.Raft;
 using FastLog.Records;
 using FastLog.Storage;
@@ -18,6 +19,7 @@ public sealed partial class Controller : IDisposable
     internal const string LoggerName = "FastLog.Cluster.Controller";
 
     private static readonly TimeSpan TimerPeriodMax = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan HandoverLookPeriod = TimeSpan.FromMilliseconds(25);
 
     private readonly ControllerState _state;
     private readonly MetadataPublisher _metadata;
@@ -136,6 +138,25 @@ public sealed partial class Controller : IDisposable
         var outcome = await DecideAsync((image, _) => decide(image), isAtomic, cancellation).ConfigureAwait(false);
         await _metadata.Shown.ConfigureAwait(false);
         return outcome;
+    }
+
+    // The same for what may replace working leaders. Other requests have their turns while those get ready.
+    private async ValueTask<Outcome<TResult>> HandOverAsync<TResult>(
+        Func<MetadataImage, Decision<TResult>> decide, CancellationToken cancellation, bool isAtomic = true)
+    {
+        var handover = new Handover(NowMs);
+        while (true)
+        {
+            var outcome = await RunAsync(
+                image => handover.Prepare(decide(image), image, Sessions, NowMs), cancellation, isAtomic)
+                .ConfigureAwait(false);
+            if (outcome.Error != ErrorCode.None || !handover.IsWaiting)
+            {
+                return outcome;
+            }
+
+            await Task.Delay(HandoverLookPeriod, _time, CancellationToken.None).ConfigureAwait(false);
+        }
     }
 
     private void OnLeaderChanged(LeaderAndEpoch leader) =>

@@ -51,7 +51,10 @@ public sealed partial class ControllerState
 
         var well = Array.FindAll(partition.Isr, id => ailments.Find(partition, id) is null);
         var ofBrokers = partition.Isr.Max(id => ailments.Find(partition, id)?.InsyncReplicasMin ?? 1);
-        if (well.Length >= (rules.TopicInsyncReplicasMin ?? ofBrokers))
+
+        // A pause is not worth the risk of going on with a single copy.
+        var copiesMin = partition.Isr.Any(id => ailments.Find(partition, id) is { IsBrief: true }) ? 2 : 1;
+        if (well.Length >= Math.Max(copiesMin, rules.TopicInsyncReplicasMin ?? ofBrokers))
         {
             change.Isr = well;
         }

@@ -47,7 +47,9 @@ internal sealed class PartitionRules
     public PartitionChange Change(int index) => new(_topic.Id, index, _topic.Partitions[index])
     {
         BrokerOf = _image.FindBroker,
-        MinIsrOfEligibleLeaders = _minIsrOfEligibleLeaders,
+        MinIsrOfEligibleLeaders = _minIsrOfEligibleLeaders is { } min
+            ? Math.Min(min, _topic.Partitions[index].ReplicationFactor)
+            : null,
         IsUnsynced = IsUnsynced,
     };
 

@@ -52,11 +52,26 @@ public sealed record PartitionImage
     /// <summary>What an election went on without; null when nothing was lost, or an operator accepted it.</summary>
     public LostOffsets? Lost { get; init; }
 
+    /// <summary>The partition epoch that last asked this leader for a handover; -1 for none. Snapshots lack it, since
+    /// it counts for seconds.</summary>
+    public int HandoverEpoch { get; init; } = -1;
+
+    /// <summary>How many replicas there are without those that a reassignment is still adding.</summary>
+    public int ReplicationFactor => Replicas.Length - AddingReplicas.Length;
+
     /// <summary>The replicas that were given every committed record.</summary>
     internal IEnumerable<int> Holders => Isr.Union(EligibleLeaderReplicas).Union(Succession.FormerIsr);
 
     /// <summary>Who may lead without an operator's word: the holders, and without any the last leader.</summary>
     internal IEnumerable<int> PossibleLeaders => Holders.Any() ? Holders : LastKnownElr;
+
+    /// <summary>
+    /// How many in-sync replicas a commit takes: never more than the replication factor. Kafka's controllers count
+    /// added replicas too, and rely on the leader to do so while they name eligible leader replicas.
+    /// </summary>
+    /// <param name="insyncReplicasMin">min.insync.replicas.</param>
+    public int InSyncCountMin(int insyncReplicasMin) =>
+        Math.Min(insyncReplicasMin, EligibleLeaderReplicas.Length > 0 ? Replicas.Length : ReplicationFactor);
 
     /// <summary>Whether the broker holds a replica.</summary>
     /// <param name="brokerId">The broker.</param>

@@ -51,6 +51,9 @@ internal static class PartitionRecords
                 : record.LeaderRecoveryState,
             Succession = ToSuccession(
                 record.FormerIsr, record.Doubted, record.Unsynced, new(record.FloorEpoch, record.FloorOffset)),
+            HandoverEpoch = record.AsksForHandover ? before.PartitionEpoch + 1
+                : leaderNamed ? -1
+                : before.HandoverEpoch,
             Lost = record.LostEndOffset < 0
                 ? before.Lost
                 : LostOffsets.Of(record.LostFirstOffset, record.LostEndOffset),

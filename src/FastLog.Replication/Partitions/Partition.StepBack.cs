@@ -13,6 +13,9 @@ public enum TurnedAway
 
     /// <summary>Producers and consumers: the leader ails, and others have metadata that it cannot get.</summary>
     Everybody,
+
+    /// <summary>All producers: the leader is cut off from its followers and from a majority of the voters.</summary>
+    Producers,
 }
 
 /// <content>A leader that may have been replaced, and cannot learn it.</content>
@@ -39,7 +42,7 @@ public sealed partial class Partition
             _highWatermarkWaiters.Dismiss(IsWriteOfClient, ErrorCode.NotLeaderOrFollower);
         }
 
-        if (who == TurnedAway.Everybody)
+        if (TurnsAway(isAcksAll: false))
         {
             _durableWaiters.Dismiss(IsWriteOfClient, ErrorCode.NotLeaderOrFollower);
         }
@@ -52,5 +55,5 @@ public sealed partial class Partition
     private static bool IsWriteOfClient(IOffsetWaiter waiter) => waiter is PendingWrite { IsOfClient: true };
 
     private bool TurnsAway(bool isAcksAll) =>
-        _turnedAway == TurnedAway.Everybody || (isAcksAll && _turnedAway == TurnedAway.AcksAll);
+        _turnedAway is TurnedAway.Everybody or TurnedAway.Producers || (isAcksAll && _turnedAway == TurnedAway.AcksAll);
 }

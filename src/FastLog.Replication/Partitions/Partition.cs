@@ -113,7 +113,7 @@ public sealed partial class Partition : ILogListener
 
     /// <summary>Whether acks=all may be answered: as many replicas in sync as min.insync.replicas asks for.</summary>
     public bool HasEnoughInSyncReplicas =>
-        InSyncReplicasCount >= Math.Min(Settings.InsyncReplicasMin, ReplicasCount);
+        InSyncReplicasCount >= Replica.Image.InSyncCountMin(Settings.InsyncReplicasMin);
 
     /// <summary>None while the partition can be written to and read; else the error that answers everything.</summary>
     public ErrorCode Failure => (ErrorCode)(short)Volatile.Read(ref _failure);
@@ -231,7 +231,8 @@ public sealed partial class Partition : ILogListener
         }
     }
 
-    /// <summary>Waits until all below an offset is on this broker's disk; false if it is already.</summary>
+    /// <summary>Waits until all below an offset is on this broker's disk, and a leader's <see cref="LeaderLease"/>
+    /// lets it say so; false if it is already.</summary>
     internal bool TryWaitForDurable(IOffsetWaiter w, long endOffset) => _durableWaiters.TryAdd(w, endOffset);
 
     /// <summary>Waits until the high watermark has reached an offset; false if it has already.</summary>

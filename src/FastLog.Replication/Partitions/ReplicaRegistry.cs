@@ -160,6 +160,7 @@ public sealed partial class ReplicaRegistry
             {
                 IsStopping = broker.IsInControlledShutdown,
                 ReportsReplicas = broker.ReportsReplicas,
+                SendsPulses = broker.SendsPulses,
             }
             : BrokerStanding.Unknown;
 

@@ -23,6 +23,31 @@ public sealed class FailureDetectorTests
     }
 
     [Fact]
+    public void A_silence_may_be_a_pause_for_five_seconds()
+    {
+        At(1).IsPaused = true;
+        RunUntil(() => Seen(by: 2) == "1 Silent");
+
+        Assert.Equal(5_000, RunUntil(() => !At(2).Verdict.Ailments.Lasting.Single().IsBrief));
+    }
+
+    [Fact]
+    public void A_node_is_in_the_minority_while_most_voters_are_unheard_and_may_be_alive()
+    {
+        At(2).IsPaused = true;
+        Run(2_000);
+        Assert.False(At(1).Verdict.IsInMinority);
+        At(3).IsPaused = true;
+        Run(2_000);
+        Assert.True(At(1).Verdict.IsInMinority);
+
+        At(1).Detector.OnRefused(3);
+        Run(FailureDetector.TickMs);
+
+        Assert.False(At(1).Verdict.IsInMinority);
+    }
+
+    [Fact]
     public void Nobody_is_silent_on_the_word_of_one_node()
     {
         At(2).IsPaused = At(3).IsPaused = true;

@@ -41,6 +41,17 @@ public sealed class StepBackTests
     }
 
     [Fact]
+    public void A_short_pause_moves_the_leader_but_leaves_two_in_sync()
+    {
+        Create("1");
+        var paused = new Ailment(1, AilmentKind.Silent) { IsBrief = true };
+
+        Assert.Equal("2: 2 3", StepBack(paused));
+        Assert.Equal("3: 2 3", StepBack(paused with { NodeId = 2 }));
+        Assert.Equal("3: 3", StepBack(paused with { NodeId = 2, IsBrief = false }));
+    }
+
+    [Fact]
     public void What_is_over_moves_nothing()
     {
         Create("2");

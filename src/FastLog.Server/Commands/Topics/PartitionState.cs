@@ -44,7 +44,7 @@ internal sealed record PartitionState(PartitionMetadata Partition)
     public bool Has(PartitionTrouble trouble)
     {
         var (inSync, isLed) = (Partition.Isr.Count, Partition.LeaderId >= 0);
-        var inSyncMin = Math.Min(InSyncReplicasMin, Partition.Replicas.Count);
+        var inSyncMin = Math.Min(InSyncReplicasMin, Partition.Replicas.Count - AddingReplicas.Count);
         return trouble switch
         {
             PartitionTrouble.UnderReplicated => inSync < Partition.Replicas.Count - AddingReplicas.Count,

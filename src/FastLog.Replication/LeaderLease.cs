@@ -1,0 +1,62 @@
+using FastLog.Metadata.Control;
+
+namespace FastLog.Replication;
+
+/// <summary>
+/// How far a leader acknowledges writes with acks=1. As a rule its own disk decides. While it may be replaced, by a
+/// failover or by plan, it holds each answer until its successors have the records too. A state machine.
+/// </summary>
+internal sealed class LeaderLease
+{
+    /// <summary>A leader that hears the quorum, and has not been replaced after this time, goes on alone.</summary>
+    public const int HoldMsMax = 3_000;
+
+    // The controller decides within half of this, or has given its plan up.
+    private const int HandoverMs = 2 * Handover.WaitMsMax;
+
+    // The first answer that a doubt held back.
+    private (long SinceMs, long EndOffset)? _held;
+    private long _handoverUntilMs = long.MinValue;
+    private long _minorityMs = long.MinValue / 2;
+
+    /// <summary>Writes below this offset may be acknowledged. Never goes back.</summary>
+    public long AcknowledgedEnd { get; private set; }
+
+    /// <summary>Whether the quorum may replace this leader without its hearing of it.</summary>
+    public bool IsInMinority { get; set; }
+
+    /// <summary>Another replica is to lead soon.</summary>
+    public void BeginHandover(long nowMs) => _handoverUntilMs = nowMs + HandoverMs;
+
+    public bool IsHandingOver(long nowMs) => nowMs < _handoverUntilMs;
+
+    public bool HasHeldTooLong(long nowMs) => nowMs - _held?.SinceMs >= HoldMsMax;
+
+    /// <summary>Whether <see cref="Advance"/> has nothing to decide.</summary>
+    public bool IsSettled(long durableEnd) => AcknowledgedEnd >= durableEnd && _held is null;
+
+    /// <summary>Acknowledges what may be.</summary>
+    /// <param name="durableEnd">What the leader has on its disk.</param>
+    /// <param name="copiedEnd">What each replica that may succeed it has of that.</param>
+    /// <param name="isInDoubt">Whether a failover may be under way.</param>
+    /// <param name="nowMs">The time.</param>
+    public void Advance(long durableEnd, long copiedEnd, bool isInDoubt, long nowMs)
+    {
+        // A fetch alone ends no hold, because it may have been sent before the network was cut.
+        if (copiedEnd >= _held?.EndOffset)
+        {
+            _held = null;
+        }
+
+        if (isInDoubt && durableEnd > Math.Max(AcknowledgedEnd, copiedEnd))
+        {
+            _held ??= (nowMs, durableEnd);
+        }
+
+        // When the cut ends, the leader needs a moment to learn whether it was replaced.
+        _minorityMs = IsInMinority ? nowMs : _minorityMs;
+        var isTrusted = HasHeldTooLong(nowMs) && nowMs - _minorityMs >= HoldMsMax;
+        var holds = IsHandingOver(nowMs) || (_held is not null && !isTrusted);
+        AcknowledgedEnd = Math.Max(AcknowledgedEnd, holds ? copiedEnd : durableEnd);
+    }
+}

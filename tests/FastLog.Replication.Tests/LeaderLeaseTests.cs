@@ -1,0 +1,146 @@
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+
+namespace FastLog.Replication.Tests;
+
+/// <summary>What broker 1 acknowledges with acks=1. Its followers fetched at 0, and each fetch waits 500 ms.</summary>
+public sealed class LeaderLeaseTests
+{
+    private static readonly PartitionImage Whole =
+        new() { Replicas = [1, 2, 3], Isr = [1, 2, 3], Leader = 1, LeaderEpoch = 0, PartitionEpoch = 0 };
+
+    private readonly LeaderState _leader;
+    private int _kafkaId;
+    private long _end;
+
+    public LeaderLeaseTests()
+    {
+        _leader = new(1, 30_000, id => new(id, true) { SendsPulses = id != _kafkaId }, Whole, 0, 0, nowMs: 0);
+        Fetch(0, nowMs: 0, 2, 3);
+    }
+
+    private long Acknowledged => _leader.Lease.AcknowledgedEnd;
+
+    [Fact]
+    public void Long_polling_followers_delay_no_answer_and_nothing_is_allocated()
+    {
+        int[] followers = [2, 3];
+        Write(nowMs: 0);
+        Fetch(_end, nowMs: 0, followers);
+        var (allocatedBefore, heldCount) = (GC.GetAllocatedBytesForCurrentThread(), 0);
+        for (var nowMs = 500; nowMs < 60_000; nowMs += 500)
+        {
+            heldCount += Write(nowMs) ? 0 : 1;
+            Fetch(_end - 1, nowMs, followers);
+        }
+
+        Assert.Equal((allocatedBefore, 0), (GC.GetAllocatedBytesForCurrentThread(), heldCount));
+    }
+
+    [Fact]
+    public void A_leader_that_is_cut_off_stops_after_800_ms_and_old_fetches_do_not_start_it_again()
+    {
+        Assert.True(Write(nowMs: 800));
+        Assert.False(Write(nowMs: 801));
+        _leader.Lease.IsInMinority = true;
+        Assert.False(Write(nowMs: 60_000));
+
+        _leader.Lease.IsInMinority = false;
+        Fetch(1, nowMs: 60_100, 2, 3);
+        Assert.Equal(1, Acknowledged);
+
+        Fetch(2, nowMs: 60_200, 2, 3);
+        Assert.Equal(3, Acknowledged);
+    }
+
+    [Fact]
+    public void A_follower_is_waited_for_until_it_is_known_to_be_silent()
+    {
+        Assert.False(Write(nowMs: 900));
+        Fetch(1, nowMs: 900, 2);
+        Assert.Equal(0, Acknowledged);
+
+        _leader.Ailments = new Ailments([new(3, AilmentKind.Silent)]);
+
+        Assert.True(Write(nowMs: 1_300));
+    }
+
+    [Fact]
+    public void A_leader_that_nobody_replaces_goes_on_without_dead_followers()
+    {
+        Assert.False(Write(nowMs: 1_000));
+        Assert.False(Write(nowMs: 3_999));
+
+        _leader.Advance(nowMs: 4_000);
+
+        Assert.Equal(2, Acknowledged);
+        Assert.True(Write(nowMs: 4_001));
+    }
+
+    [Fact]
+    public void Beside_a_broker_without_quick_failover_nothing_is_held()
+    {
+        _kafkaId = 3;
+
+        Assert.True(Write(nowMs: 2_000));
+    }
+
+    [Fact]
+    public void A_leader_that_is_about_to_step_back_acknowledges_only_what_its_followers_have()
+    {
+        _leader.Ailments = new Ailments([new(1, AilmentKind.SlowDisk)]);
+        Assert.False(Write(nowMs: 0));
+
+        Fetch(1, nowMs: 0, 2, 3);
+
+        Assert.Equal(1, Acknowledged);
+        Assert.False(Write(nowMs: 0));
+    }
+
+    [Fact]
+    public void A_handover_is_ready_when_all_followers_have_what_was_acknowledged_and_lapses_unused()
+    {
+        Assert.True(Write(nowMs: 0));
+        _leader.Follow(Whole with { PartitionEpoch = 1, HandoverEpoch = 1 }, _end, nowMs: 0);
+        Assert.False(Write(nowMs: 0));
+        Fetch(2, nowMs: 0, 2);
+        Assert.Equal(-1, _leader.ReadyHandoverEpoch(nowMs: 0));
+
+        Fetch(1, nowMs: 0, 3);
+        Assert.Equal((1, 1), (_leader.ReadyHandoverEpoch(nowMs: 0), Acknowledged));
+
+        Fetch(2, nowMs: 10_000, 2, 3);
+        Assert.True(Write(nowMs: 10_000));
+        Assert.Equal(-1, _leader.ReadyHandoverEpoch(nowMs: 10_000));
+    }
+
+    [Fact]
+    public void A_leader_completes_its_own_removal_only_when_the_new_replica_has_all()
+    {
+        var moving = Whole with { PartitionEpoch = 1, Isr = [1, 2], AddingReplicas = [3], RemovingReplicas = [1] };
+        _leader.Follow(moving, _end, nowMs: 0);
+        Assert.True(Write(nowMs: 0));
+        Assert.Null(_leader.TryExpand(3));
+        Assert.False(Write(nowMs: 0));
+
+        Fetch(1, nowMs: 0, 2, 3);
+
+        Assert.NotNull(_leader.TryExpand(3));
+        Assert.Equal(1, Acknowledged);
+    }
+
+    // Whether it is acknowledged at once.
+    private bool Write(long nowMs)
+    {
+        _leader.OnDurable(++_end, nowMs);
+        return Acknowledged == _end;
+    }
+
+    private void Fetch(long durableEnd, long nowMs, params int[] ids)
+    {
+        foreach (var id in ids)
+        {
+            _leader.OnFetch(new FollowerFetch(id, id, durableEnd, 0) { WaitMsMax = 500 }, _end, nowMs);
+        }
+    }
+}
