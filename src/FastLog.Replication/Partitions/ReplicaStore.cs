@@ -335,7 +335,7 @@ internal sealed class ReplicaStore(
         {
             if (!_homes.TryGetValue(partition, out var home))
             {
-                if (_missing.TryGetValue(partition, out var missing) && missing.TopicId == topicId)
+                if (_missing.TryGetValue(partition, out var missing) && (missing.TopicId ?? topicId) == topicId)
                 {
                     throw new LogCorruptException(
                         Path.Combine(missing.Directory.DirectoryPath, partition.ToString()), "the folder is gone");

@@ -25,13 +25,15 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
         {
             lock (_lock)
             {
-                return [.. _topicIds.Select(log => new ExistingPartition(log.Key, log.Value))];
+                return [.. _topicIds.Select(log => new ExistingPartition(log.Key, KnownOrNull(log.Value)))];
             }
         }
     }
 
-    /// <summary>Reads the file; a damaged one is done without.</summary>
-    public void Load()
+    /// <summary>Reads the file.</summary>
+    /// <param name="checkpointed">Logs without a folder that have had records by Kafka's checkpoints. They stand in
+    /// for a file that is damaged or missing, without their topics' ids.</param>
+    public void Load(IEnumerable<TopicPartition> checkpointed)
     {
         lock (_lock)
         {
@@ -44,6 +46,11 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
                 logger.LogWarning("{Problem}. The broker continues without the file", damage.Message);
                 _topicIds.Clear();
                 _isChanged = true;
+            }
+
+            foreach (var partition in _isChanged || !files.FileExists(_path) ? checkpointed : [])
+            {
+                Note(partition, Guid.Empty);
             }
         }
     }
@@ -98,7 +105,7 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
     {
         lock (_lock)
         {
-            _isChanged |= _topicIds.GetValueOrDefault(partition) != topicId;
+            _isChanged |= !Contains(partition, topicId);
             _topicIds[partition] = topicId;
         }
     }
@@ -112,10 +119,13 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
         }
     }
 
+    private static Guid? KnownOrNull(Guid topicId) => topicId == Guid.Empty ? null : topicId;
+
     private static string LineOf(KeyValuePair<TopicPartition, Guid> log) => string.Create(
         CultureInfo.InvariantCulture, $"{log.Key.Topic} {log.Key.Partition} {UuidText.Format(log.Value)}");
 
-    private void Read()
+    /// <exception cref="CheckpointFormatException">The file is damaged.</exception>
+    public void Read()
     {
         if (AtomicFile.ReadText(files, _path) is not { } text)
         {

@@ -257,7 +257,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _highWatermarks.Load(_unopened.ContainsKey);
         _cleanedOffsets.Load(_unopened.ContainsKey);
         _tombstoneOffsets.Load(_unopened.ContainsKey);
-        _storedLogs.Load();
+        _storedLogs.Load(_recoveryPoints.Absent.Union(_highWatermarks.Absent).Where(log => !log.IsMetadata));
         // A clean stop removes the guard first, so a marker beside it is from another time.
         WasCleanShutdown = _cleanShutdown.Exists && !new JournalGuard(_files, DirectoryPath).Exists;
         // After a clean stop the recovery points say as much, and another broker may have cut the logs.

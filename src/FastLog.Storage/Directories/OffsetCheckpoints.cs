@@ -28,6 +28,9 @@ internal sealed class OffsetCheckpoints(
     /// <summary>Whether the start found the file, could read it, and found every log that it tells of.</summary>
     public bool WasWhole { get; private set; }
 
+    /// <summary>The logs that the start did not find, although their offsets were above 0.</summary>
+    public List<TopicPartition> Absent { get; private set; } = [];
+
     /// <summary>Whether anything is told of any log.</summary>
     public bool IsEmpty
     {
@@ -47,6 +50,7 @@ internal sealed class OffsetCheckpoints(
         lock (_lock)
         {
             _offsets = ReadOrReplace(isNew);
+            Absent = [.. _offsets.Keys.Where(partition => _offsets[partition] > 0 && !isKept(partition))];
             Drop([.. _offsets.Keys.Where(partition => !isKept(partition))]);
             WasWhole &= _dropped.Count == 0;
         }

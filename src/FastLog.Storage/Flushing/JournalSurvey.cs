@@ -121,6 +121,14 @@ internal sealed class JournalSurvey
             .DefaultIfEmpty()
             .Max();
         Keep(run);
+
+        // The older half ends just before the newer one starts.
+        var start = Entries.FindLastIndex(entry => entry.Head.Kind == JournalEntryKind.Start);
+        if (start > 0 && Entries[start - 1].Sequence < Entries[start].Sequence - 1)
+        {
+            _unknown.Add(Entries[start].Sequence - 1);
+        }
+
         _unknown.RemoveAll(sequence => sequence >= UnsyncedSequence);
         _unknown.Sort();
     }

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace FastLog.Storage.Inspection;
 
 /// <summary>The checkpoints of a log directory, read before its logs, and held against where the logs end.</summary>
@@ -14,6 +16,7 @@ internal sealed class HomeCheckpoints
     private readonly string _directory;
     private readonly FindingSink _sink;
     private readonly Dictionary<string, Dictionary<TopicPartition, long>> _offsets = [];
+    private readonly Dictionary<TopicPartition, long> _journaledEnds;
     private readonly bool _isClean;
     private readonly bool _hasJournal;
 
@@ -22,7 +25,8 @@ internal sealed class HomeCheckpoints
         _files = files;
         _directory = directory;
         _sink = sink;
-        _isClean = new CleanShutdownFile(files, directory).Exists;
+        _isClean = new CleanShutdownFile(files, directory).Exists && !new JournalGuard(files, directory).Exists;
+        _journaledEnds = _isClean ? [] : Read(OffsetCheckpointFile.JournaledEnd);
         _hasJournal = files.FileExists(Path.Combine(directory, JournalName));
         foreach (string name in Names)
             _offsets[name] = Read(name);
@@ -42,6 +46,16 @@ internal sealed class HomeCheckpoints
         {
             sink.Error(exception.Path, -1, exception.Problem);
         }
+
+        try
+        {
+            new StoredLogs(files, directory, NullLogger.Instance).Read();
+        }
+        catch (CheckpointFormatException exception)
+        {
+            sink.Error(exception.Path, -1, exception.Problem);
+        }
+
         return new HomeCheckpoints(files, directory, sink);
     }
 
@@ -60,6 +74,13 @@ internal sealed class HomeCheckpoints
 
     public void CheckEnd(TopicPartition partition, long endOffset, FindingSink sink)
     {
+        if (_journaledEnds.TryGetValue(partition, out var journaled) && journaled > endOffset)
+        {
+            var lack = journaled == JournaledLog.UnknownEnd ? "may have been longer" : $"had reached {journaled}";
+            var path = Path.Combine(_directory, OffsetCheckpointFile.JournaledEnd);
+            sink.Error(path, -1, $"{partition}: the log ends at offset {endOffset}, and {lack}");
+        }
+
         foreach ((string name, Dictionary<TopicPartition, long> offsets) in _offsets)
         {
             if (!offsets.TryGetValue(partition, out long offset) || offset <= endOffset)

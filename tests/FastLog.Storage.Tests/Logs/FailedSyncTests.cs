@@ -45,7 +45,7 @@ public sealed class FailedSyncTests
 
         var isCached = true;
         var lastRead = "";
-        disk.OnUncache = (_, _) => isCached &= lastRead != path;
+        disk.OnUncache = (_, length) => isCached &= length == 0 || lastRead != path;
         disk.OnWritten = (file, bytes) => isCached |= file == path && bytes.Length > 40_000;
         disk.Fault = (call, file) =>
             call == "pread" && (lastRead = file) == path && !isCached ? DiskException.InputOutputError : 0;
