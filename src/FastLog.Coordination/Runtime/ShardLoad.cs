@@ -9,7 +9,8 @@ internal static class ShardLoad
 
     /// <summary>Replays everything.</summary>
     /// <returns>How many records there were.</returns>
-    public static long Run<TShard>(ICoordinatorLog log, TShard shard, CancellationToken cancellation)
+    public static long Run<TShard>(
+        ICoordinatorLog log, TShard shard, Action<string> onHeldUp, CancellationToken cancellation)
         where TShard : class, IShard
     {
         using var reader = new CoordinatorBatchReader(TShard.NewMessages);
@@ -23,6 +24,7 @@ internal static class ShardLoad
             var sizeInBytes = log.Read(offset, ref buffer, out var nextOffset);
             if (sizeInBytes == ICoordinatorLog.UnderRepair)
             {
+                onHeldUp($"offset {offset} is damaged and waits for the copy of another replica");
                 cancellation.WaitHandle.WaitOne(RepairPollMs);
                 continue;
             }

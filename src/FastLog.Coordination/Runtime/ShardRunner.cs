@@ -15,11 +15,13 @@ public sealed class ShardRunner<TShard> : IDisposable
     private const int RefusedDeadlineDelayMs = 500;
 
     private readonly Lock _turns = new();
-    private readonly TShard _shard;
     private readonly ICoordinatorLog _log;
     private readonly ShardRunnerOptions _options;
     private readonly CoordinatorBatchWriter _writer;
     private readonly ITimer _timer;
+    private readonly LoadRetry _retry;
+    private TShard _shard;
+    private volatile bool _isEnded;
     private volatile ErrorCode _refusal = ErrorCode.CoordinatorLoadInProgress;
     private long _endOffset;
     private long? _timerAtMs;
@@ -37,6 +39,7 @@ public sealed class ShardRunner<TShard> : IDisposable
         _log = log;
         _options = options;
         _writer = new CoordinatorBatchWriter(options.Compression);
+        _retry = new LoadRetry(log, options, () => OnRetryDue?.Invoke(this));
         _timer = options.Time.CreateTimer(
             _ => RunDeadlines(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -46,6 +49,12 @@ public sealed class ShardRunner<TShard> : IDisposable
 
     /// <summary>Whether requests are taken.</summary>
     public bool IsActive => _refusal == ErrorCode.None;
+
+    /// <summary>Why the shard cannot be loaded; null when it is loaded, or nothing has held it up so far.</summary>
+    public string? Problem => _retry.Problem;
+
+    /// <summary>Called a while after a failure; it is to call <see cref="LoadAgain"/>.</summary>
+    internal Action<ShardRunner<TShard>>? OnRetryDue { get; init; }
 
     /// <summary>
     /// Reads the whole log into the shard and takes requests from then on. When the log cannot be read or understood,
@@ -58,10 +67,10 @@ public sealed class ShardRunner<TShard> : IDisposable
         try
         {
             var started = _options.Time.GetTimestamp();
-            var records = ShardLoad.Run(_log, _shard, cancellation);
+            var records = ShardLoad.Run(_log, _shard, problem => _retry.Report(problem), cancellation);
             lock (_turns)
             {
-                if (_refusal != ErrorCode.CoordinatorLoadInProgress)
+                if (_isEnded || IsActive)
                 {
                     return;
                 }
@@ -74,8 +83,8 @@ public sealed class ShardRunner<TShard> : IDisposable
                 }
 
                 // Before any request is taken: what was decided meanwhile for all ids must hold for whoever asks first.
-                _whenLoaded.ForEach(static run => run());
-                _whenLoaded = [];
+                _retry.OnLoaded();
+                Interlocked.Exchange(ref _whenLoaded, []).ForEach(static run => run());
             }
 
             _options.Logger.LogDebug(
@@ -87,13 +96,7 @@ public sealed class ShardRunner<TShard> : IDisposable
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            _options.Logger.LogError(
-                e,
-                "{Log} cannot be loaded: requests about the {Contents} kept there are refused until this broker is "
-                + "restarted",
-                _log,
-                _options.Contents);
-            Unload(ErrorCode.NotCoordinator);
+            Fail(e);
         }
     }
 
@@ -138,7 +141,7 @@ public sealed class ShardRunner<TShard> : IDisposable
         IReadOnlyList<string> ids;
         lock (_turns)
         {
-            if (_refusal == ErrorCode.CoordinatorLoadInProgress)
+            if (!IsActive && !_isEnded)
             {
                 _whenLoaded.Add(() => RunForAll(decide));
                 return;
@@ -173,6 +176,48 @@ public sealed class ShardRunner<TShard> : IDisposable
     /// <param name="error">What to answer.</param>
     public void Unload(ErrorCode error)
     {
+        _isEnded = true;
+        StopServing(error);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Unload(ErrorCode.NotCoordinator);
+        _timer.Dispose();
+        lock (_turns)
+        {
+            _retry.Dispose();
+            _writer.Dispose();
+        }
+    }
+
+    /// <summary>Loads the log into an empty shard: the one that failed holds a part of it.</summary>
+    internal void LoadAgain(TShard empty, CancellationToken cancellation)
+    {
+        lock (_turns)
+        {
+            _shard = empty;
+        }
+
+        Load(cancellation);
+    }
+
+    private void Fail(Exception cause)
+    {
+        lock (_turns)
+        {
+            if (!_isEnded)
+            {
+                _retry.Report(cause.Message, cause);
+                _retry.Schedule();
+                StopServing(ErrorCode.NotCoordinator);
+            }
+        }
+    }
+
+    private void StopServing(ErrorCode error)
+    {
         Ready ready = default;
         lock (_turns)
         {
@@ -187,17 +232,6 @@ public sealed class ShardRunner<TShard> : IDisposable
         }
 
         ready.Go();
-    }
-
-    /// <inheritdoc/>
-    public void Dispose()
-    {
-        Unload(ErrorCode.NotCoordinator);
-        _timer.Dispose();
-        lock (_turns)
-        {
-            _writer.Dispose();
-        }
     }
 
     private bool RunForOne(Action<TShard, Turn, string> decide, string id)
@@ -327,15 +361,10 @@ public sealed class ShardRunner<TShard> : IDisposable
 
             turn.CompleteAppend();
         }
-        catch
+        catch (Exception e)
         {
-            // The log says what the state does not, so this state answers nobody any more; a start reads the log anew.
-            _refusal = ErrorCode.NotCoordinator;
-            _options.Logger.LogError(
-                "{Log}: what is in memory is not what was written, so requests about the {Contents} kept there are "
-                + "refused until this broker is restarted",
-                _log,
-                _options.Contents);
+            // The log says what the state does not, so this state answers nobody any more.
+            Fail(e);
             throw;
         }
     }

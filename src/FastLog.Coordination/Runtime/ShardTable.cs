@@ -21,6 +21,13 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
     /// <summary>The shards led here that take requests or will.</summary>
     public IEnumerable<ShardRunner<TShard>> Runners => Volatile.Read(ref _runners).OfType<ShardRunner<TShard>>();
 
+    /// <summary>A sentence for each shard led here that cannot be loaded. Such a shard keeps trying.</summary>
+    public IEnumerable<string> Problems =>
+        from runner in Runners
+        let problem = runner.Problem
+        where problem is not null && !runner.Log.IsFailed
+        select $"the {options.Contents} in {runner.Log} cannot be loaded: {problem}";
+
     /// <summary>Follows which partitions of the coordinator's topic are led here, and by which logs.</summary>
     /// <param name="logs">
     /// By partition; null for one that is not led here. Empty while the topic does not exist.
@@ -56,12 +63,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
 
             // Before the loads: a loaded shard sends its markers, and their answers look for it in this table.
             Volatile.Write(ref _runners, after);
-            var ending = _ending.Token;
-            unloaded.ForEach(runner => _ = options.Background.Run(() =>
-            {
-                runner.Load(ending);
-                return Task.CompletedTask;
-            }));
+            unloaded.ForEach(runner => InBackground(runner.Load));
         }
     }
 
@@ -141,9 +143,18 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         }
     }
 
+    private void InBackground(Action<CancellationToken> load) => _ = options.Background.Run(() =>
+    {
+        load(_ending.Token);
+        return Task.CompletedTask;
+    });
+
     private ShardRunner<TShard> Begin(ICoordinatorLog log, List<ShardRunner<TShard>> unloaded)
     {
-        var runner = new ShardRunner<TShard>(newShard(), log, options);
+        var runner = new ShardRunner<TShard>(newShard(), log, options)
+        {
+            OnRetryDue = failed => InBackground(ending => failed.LoadAgain(newShard(), ending)),
+        };
         if (log.EndOffset == log.StartOffset)
         {
             // There is nothing to read, so the first client of a new topic need not be told to come again.

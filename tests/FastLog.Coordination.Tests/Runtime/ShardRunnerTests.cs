@@ -71,6 +71,42 @@ public sealed class ShardRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_load_is_named_and_repeated_and_then_does_what_was_asked_for_meanwhile()
+    {
+        Flushed(Add("a"));
+        _runner.Dispose();
+        _log.IsUnreadable = true;
+        var (logger, attemptsCount) = (new RecordingLogger(), 0);
+        using var shards = new ShardTable<CounterShard>(NewShard, Options with { Logger = logger });
+        List<long> counts = [];
+
+        shards.Follow([_log]);
+        await AdvanceUntilAsync(() => Volatile.Read(ref attemptsCount) > 2);
+        shards.RunForAll((shard, _, id) => counts.Add(shard.CountOf(id)));
+
+        Assert.Contains("cannot be loaded", Assert.Single(shards.Problems));
+        Assert.Single(logger.Lines);
+
+        _log.IsUnreadable = false;
+        await AdvanceUntilAsync(() => counts.Count > 0);
+
+        Assert.Equal([1], counts);
+        Assert.Empty(shards.Problems);
+
+        CounterShard NewShard()
+        {
+            Interlocked.Increment(ref attemptsCount);
+            return new CounterShard(() => _countMax);
+        }
+
+        Task AdvanceUntilAsync(Func<bool> isDone) => Wait.UntilAsync(() =>
+        {
+            _time.Advance(100);
+            return isDone();
+        });
+    }
+
+    [Fact]
     public void A_deadline_runs_at_its_time_and_again_when_the_log_refuses_it()
     {
         Add("a");

@@ -138,7 +138,7 @@ public sealed class ShareStateShardTests
         ShareStateShard Load()
         {
             var shard = new ShareStateShard(() => true);
-            ShardLoad.Run(_coordinator.Log, shard, CancellationToken.None);
+            ShardLoad.Run(_coordinator.Log, shard, Assert.Fail, CancellationToken.None);
             return shard;
         }
     }
