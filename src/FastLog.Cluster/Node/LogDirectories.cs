@@ -108,6 +108,7 @@ internal sealed class LogDirectories
         try
         {
             FormatFile.WriteIfMissing(files, path);
+            MetaProperties.Refresh(files, path);
         }
         catch (DiskException exception)
         {

@@ -39,13 +39,10 @@ internal static class MetadataQuorums
     }
 
     /// <summary>What the directory was formatted with; null when nobody said.</summary>
-    public static IReadOnlyList<IMetadataRecord>? ReadBootstrap(LogDirectories directories, IFileSystem files)
-    {
-        var path = Path.Combine(directories.Metadata.DirectoryPath, MetadataSnapshot.BootstrapFileName);
-        return files.FileExists(path)
-            ? [.. MetadataSnapshot.Read(files, path).Values.Select(MetadataCodec.Decode)]
-            : null;
-    }
+    public static IReadOnlyList<IMetadataRecord>? ReadBootstrap(
+        LogDirectories directories, IFileSystem files, ILoggerFactory loggers) => InitialSnapshots
+        .ReadBootstrap(files, directories.Metadata.DirectoryPath, loggers.CreateLogger<MetadataQuorum>())
+        ?.Select(MetadataCodec.Decode).ToList();
 
     private static MetadataQuorumOptions ToQuorumOptions(BrokerConfig config, LogDirectories directories)
     {

@@ -70,6 +70,7 @@ internal sealed class NodeParts
         ILoggerFactory loggers,
         TimeProvider time)
     {
+        var bootstrap = MetadataQuorums.ReadBootstrap(directories, files, loggers);
         var live = new LiveBrokerConfig(config);
         var opened = directories.Opened;
         var store = new ReplicaStore(
@@ -109,7 +110,6 @@ internal sealed class NodeParts
         var quorum = await MetadataQuorums
             .OpenAsync(config, directories, files, metadata, network, loggers, time)
             .ConfigureAwait(false);
-        var bootstrap = MetadataQuorums.ReadBootstrap(directories, files);
         var state = new ControllerState(ControllerOptions.From(live) with { Bootstrap = bootstrap }, RandomIds.New);
         var controller = new Controller(state, metadata, quorum, loggers.CreateLogger(Controller.LoggerName), time);
         var apis = new ControllerApis(controller);

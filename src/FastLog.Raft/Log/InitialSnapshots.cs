@@ -1,5 +1,6 @@
 using FastLog.Raft.Quorum;
 using FastLog.Storage;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Raft.Log;
 
@@ -21,6 +22,31 @@ public static class InitialSnapshots
             files,
             Path.Combine(directory, MetadataSnapshot.BootstrapFileName),
             file => SnapshotWriter.Write(file, default, null, 0, values, nowMs));
+
+    /// <summary>Reads those records from a log directory, and repairs a flipped bit; null without the file.</summary>
+    /// <exception cref="RaftException">The file is damaged.</exception>
+    public static IReadOnlyList<ReadOnlyMemory<byte>>? ReadBootstrap(
+        IFileSystem files, string directory, ILogger logger)
+    {
+        ArgumentNullException.ThrowIfNull(files);
+        var path = Path.Combine(directory, MetadataSnapshot.BootstrapFileName);
+        if (!files.FileExists(path))
+        {
+            return null;
+        }
+
+        try
+        {
+            BitSearch.RepairSnapshot(files, path, logger);
+            return MetadataSnapshot.Read(files, path).Values;
+        }
+        catch (RaftException damage) when (damage.IsDamage)
+        {
+            throw new RaftException(
+                $"{damage.Message}. Only a cluster's first start needs this file: remove it if the cluster has run",
+                damage);
+        }
+    }
 
     /// <summary>Writes who votes, for a quorum whose log says so.</summary>
     /// <param name="files">The disk.</param>

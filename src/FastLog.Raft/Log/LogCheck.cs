@@ -15,9 +15,7 @@ internal static class LogCheck
     public static void CheckSegments(IFileSystem files, string folder, long promisedOffset)
     {
         var found = PartitionFiles.List(files, folder);
-        var snapshotOffset = found.MetadataSnapshots is [.., var name] ? MetadataSnapshot.ParseName(name).EndOffset : 0;
-        var first = Math.Max(0, found.BaseOffsets.FindLastIndex(offset => offset <= snapshotOffset));
-        foreach (var baseOffset in found.BaseOffsets.Skip(first))
+        foreach (var baseOffset in found.BaseOffsets)
         {
             using var batches = new BatchFileReader(files, found.PathOf(baseOffset, ".log"));
             var (offset, position) = (baseOffset, 0L);
@@ -33,6 +31,16 @@ internal static class LogCheck
             {
                 throw Damage($"{batches.Path} is damaged at position {position}, offset {offset}");
             }
+        }
+    }
+
+    /// <summary>Sees that a snapshot stands for all before the log's noted start: opening the log deletes it.</summary>
+    public static void CheckStart(IFileSystem files, string folder, long startOffset)
+    {
+        if (startOffset > 0 && !PartitionFiles.List(files, folder).MetadataSnapshots
+            .Exists(name => MetadataSnapshot.ParseName(name).EndOffset >= startOffset))
+        {
+            throw Damage($"{folder} starts at offset {startOffset}, and there is no snapshot of the records before it");
         }
     }
 

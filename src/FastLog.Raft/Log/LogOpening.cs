@@ -6,13 +6,13 @@ namespace FastLog.Raft.Log;
 
 /// <summary>
 /// Opens a node's replica of the metadata log and holds it against what the node has promised. A damaged one is set
-/// aside where other nodes can give the records back; where none can, the start stops and nothing is changed.
+/// aside where other nodes can give the records back. Where none can, it is repaired, or else the start stops.
 /// </summary>
 internal sealed class LogOpening(
     LogDirectory directory, IFileSystem files, LogConfig config, RaftNodeOptions options, ILogger logger)
 {
     private readonly string _root = directory.DirectoryPath;
-    private readonly string _folder = Path.Combine(directory.DirectoryPath, MetadataLog.Partition.ToString());
+    private readonly string _folder = MetadataLog.FolderIn(directory.DirectoryPath);
     private readonly VoterHistory _voters = new();
     private Promises? _promised;
 
@@ -43,11 +43,7 @@ internal sealed class LogOpening(
         {
             if (!CanFetchAnew)
             {
-                throw new RaftException(
-                    $"{damage.Message}. No other controller is known to have the metadata log: restore {_root} from a "
-                    + "backup"
-                    + (HasPromisesFile ? $", or remove {PromisesFile.PathIn(_root)} to accept the loss" : ""),
-                    damage);
+                return Repair(damage);
             }
 
             SetAside(damage.Message);
@@ -60,7 +56,35 @@ internal sealed class LogOpening(
 
     private bool IsAlone(VoterSet voters) => voters.Count == 1 && voters.Find(options.Self.Id) is not null;
 
-    private StoredLog Load()
+    private StoredLog Repair(IOException damage)
+    {
+        var state = ReadState().State;
+        var epochMax = Merge(state).LeaderEpoch is > 0 and var epoch ? epoch : int.MaxValue;
+        if (!LogRepair.TryRun(directory, files, FindPromisedEnd(state), epochMax, logger))
+        {
+            throw Refusal(damage);
+        }
+
+        try
+        {
+            // An odd epoch that is left does no harm where no other voter compares logs.
+            var stored = Load(doubtsEpochs: false);
+            logger.LogWarning("{Finding}. The metadata log is repaired, and nothing is lost", damage.Message);
+            return stored;
+        }
+        catch (IOException lasting) when (IsDamage(lasting))
+        {
+            throw Refusal(lasting);
+        }
+    }
+
+    private RaftException Refusal(IOException damage) => new(
+        $"{damage.Message}. No other controller is known to have the metadata log. Run 'fastlog storage "
+        + "recover-metadata' with the arguments of this server: it shows what is lost, and with --execute keeps the "
+        + $"rest and all partitions. Or restore {_root} from a backup, which gives up all that was written since",
+        damage);
+
+    private StoredLog Load(bool doubtsEpochs = true)
     {
         var (state, stateDamage) = ReadState();
         var promisedEnd = FindPromisedEnd(state);
@@ -73,7 +97,7 @@ internal sealed class LogOpening(
 
         // Others may ask a voter for what its snapshot stands for.
         var fromOffset = options.CanVote && CanFetchAnew ? log.LogStartOffset : snapshotOffset;
-        LogCheck.Scan(log, fromOffset, snapshotOffset, _voters, doubtsEpochs: CanFetchAnew);
+        LogCheck.Scan(log, fromOffset, snapshotOffset, _voters, doubtsEpochs);
         LogCheck.CheckEpoch(log, snapshotOffset, promisedEnd);
         CheckStaticVoters();
         if (stateDamage is not null)
@@ -115,6 +139,7 @@ internal sealed class LogOpening(
             throw LogCheck.Damage($"{_folder} is gone");
         }
 
+        LogCheck.CheckStart(files, _folder, directory.CheckpointsOf(MetadataLog.Partition).StartOffset);
         if (promisedOffset > 0 && !directory.WasCleanShutdown)
         {
             LogCheck.CheckSegments(files, _folder, promisedOffset);
@@ -140,7 +165,9 @@ internal sealed class LogOpening(
         }
 
         return standing != Standing.Whole && IsConfiguredAlone
-            ? throw LogCheck.Damage($"{_folder} has not been fetched to its end from the other controllers")
+            ? throw new RaftException(
+                $"{_folder} has not been fetched to its end from the other controllers: name them in "
+                + "controller.quorum.voters again")
             : standing;
     }
 
@@ -150,10 +177,19 @@ internal sealed class LogOpening(
         {
             return (StateFile.Read(), null);
         }
-        catch (RaftException damage) when (damage.IsDamage)
+        catch (RaftException damage) when (damage.IsDamage || IsStateAlmostItsCopy())
         {
             return (QuorumState.Initial, damage);
         }
+    }
+
+    // A flipped bit in the version must not pass for a newer release.
+    private bool IsStateAlmostItsCopy()
+    {
+        using var file = files.Open(Path.Combine(_folder, QuorumStateFile.FileName), FileOpenMode.Read);
+        var bytes = new byte[file.Length];
+        file.Read(0, bytes);
+        return _promised is not null && BitSearch.AreWithinOneBit(bytes, QuorumStateFormat.Write(_promised.State).Span);
     }
 
     // The copy is written first and has a checksum. The file knows more only when another release has run since.
@@ -223,9 +259,7 @@ internal sealed class LogOpening(
         PromisesFile.Create(files, _root, _promised);
         if (files.DirectoryExists(_folder))
         {
-            var aside = Enumerable.Range(1, int.MaxValue)
-                .Select(number => $"{_folder}.{number:x32}-stray")
-                .First(path => !files.DirectoryExists(path));
+            var aside = MetadataLog.NewStrayPath(files, _folder);
             files.Rename(_folder, aside);
             files.SyncDirectory(_root);
             finding += $". The files are kept in {aside}";

@@ -22,4 +22,12 @@ public static class MetadataLog
         MaxMessageBytes = int.MaxValue,
         MayGather = false,
     };
+
+    /// <summary>The log's folder in a log directory.</summary>
+    internal static string FolderIn(string directory) => Path.Combine(directory, Partition.ToString());
+
+    /// <summary>An unused path for files that are taken out of that folder.</summary>
+    internal static string NewStrayPath(IFileSystem files, string folder) => Enumerable.Range(1, int.MaxValue)
+        .Select(number => $"{folder}.{number:x32}-stray")
+        .First(path => !files.DirectoryExists(path));
 }

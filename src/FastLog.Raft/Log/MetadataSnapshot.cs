@@ -70,6 +70,24 @@ public sealed class MetadataSnapshot
         return snapshot;
     }
 
+    /// <summary>The newest snapshot in a folder that is not damaged; null when there is none.</summary>
+    internal static MetadataSnapshot? ReadNewestWhole(IFileSystem files, PartitionFiles found)
+    {
+        foreach (var name in Enumerable.Reverse(found.MetadataSnapshots))
+        {
+            try
+            {
+                return Read(files, System.IO.Path.Combine(found.Directory, name));
+            }
+            catch (RaftException damage) when (damage.IsDamage)
+            {
+                // An older one may be whole.
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>The name of the file of a snapshot that ends at an offset.</summary>
     internal static string NameOf(OffsetAndEpoch end) =>
         string.Create(CultureInfo.InvariantCulture, $"{end.Offset:D20}-{end.Epoch:D10}{FileSuffix}");

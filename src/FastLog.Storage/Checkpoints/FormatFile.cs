@@ -20,7 +20,7 @@ public static class FormatFile
     public static void Check(IFileSystem files, string directory)
     {
         var path = Path.Combine(directory, Name);
-        if (AtomicFile.ReadText(files, path) is not { } text)
+        if (CheckedText.Read(files, path) is not { } text)
         {
             return;
         }
@@ -43,14 +43,15 @@ public static class FormatFile
         }
     }
 
-    /// <summary>Writes the file where it is missing. The caller holds the directory's lock.</summary>
+    /// <summary>Writes the file where it, or its checksum, is missing. The caller holds the directory's lock.</summary>
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public static void WriteIfMissing(IFileSystem files, string directory)
     {
         var path = Path.Combine(directory, Name);
+        CheckedText.Refresh(files, path);
         if (!files.FileExists(path))
         {
-            AtomicFile.WriteText(files, path, $"{Key}{CurrentVersion}\n");
+            CheckedText.Write(files, path, $"{Key}{CurrentVersion}\n");
         }
     }
 }

@@ -16,7 +16,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
     public static MetaProperties? Read(IFileSystem files, string directory)
     {
         string path = Path.Combine(directory, Name);
-        string? text = AtomicFile.ReadText(files, path);
+        string? text = CheckedText.Read(files, path);
         if (text is null)
             return null;
         Dictionary<string, string> properties = [];
@@ -28,20 +28,17 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
         }
         if (properties.Count == 0)
         {
-            throw new CheckpointFormatException(
-                path,
-                "the file is empty or damaged. Restore it from a copy, or write into it the lines version=1, "
-                + "cluster.id=ID and node.id=NUMBER; if you remove it, the directory starts a new cluster");
+            throw Damage(path, "the file is empty or damaged");
         }
         if (properties.GetValueOrDefault("version") != "1")
-            throw new CheckpointFormatException(path, "version must be 1");
+            throw Damage(path, "version must be 1");
         if (!properties.TryGetValue("cluster.id", out string? clusterId))
-            throw new CheckpointFormatException(path, "cluster.id is missing");
+            throw Damage(path, "cluster.id is missing");
         if (!int.TryParse(properties.GetValueOrDefault("node.id"), NumberStyles.None, CultureInfo.InvariantCulture, out int nodeId))
-            throw new CheckpointFormatException(path, "node.id is missing or not a number");
+            throw Damage(path, "node.id is missing or not a number");
         Guid directoryId = Guid.Empty;
         if (properties.TryGetValue("directory.id", out string? idText) && !UuidText.TryParse(idText, out directoryId))
-            throw new CheckpointFormatException(path, "directory.id is not a uuid");
+            throw Damage(path, "directory.id is not a uuid");
         // Java writes a backslash before these signs, and an id in base64 ends with two of them.
         foreach (char sign in "=:#!")
             clusterId = clusterId.Replace($"\\{sign}", $"{sign}", StringComparison.Ordinal);
@@ -50,10 +47,20 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
 
     /// <summary>Writes the file of a log directory.</summary>
     public void Write(IFileSystem files, string directory) =>
-        AtomicFile.WriteText(
+        CheckedText.Write(
             files,
             Path.Combine(directory, Name),
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"cluster.id={ClusterId}\ndirectory.id={UuidText.Format(DirectoryId)}\nnode.id={NodeId}\nversion=1\n"));
+
+    /// <summary>Gives the file a checksum if it has none, and stores the repair of a flipped bit. The caller holds the
+    /// directory's lock.</summary>
+    public static void Refresh(IFileSystem files, string directory) =>
+        CheckedText.Refresh(files, Path.Combine(directory, Name));
+
+    private static CheckpointFormatException Damage(string path, string problem) => new(
+        path,
+        $"{problem}. Restore it from a copy, or write into it the lines version=1, "
+        + "cluster.id=ID and node.id=NUMBER; if you remove it, the directory starts a new cluster");
 }

@@ -15,7 +15,7 @@ public sealed class DataFormatTests
 
         await broker.RestartAsync();
 
-        Assert.Equal("version=1\n", await File.ReadAllTextAsync(file));
+        Assert.Matches("^version=1\n#.*\n$", await File.ReadAllTextAsync(file));
     }
 
     [Theory]

@@ -37,25 +37,55 @@ public sealed class LogOpeningTests : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [Theory]
-    [MemberData(nameof(Damages))]
-    public async Task The_only_voter_stops_and_cuts_nothing_until_the_operator_accepts_the_loss(string damage)
+    [InlineData("flipped")]
+    [InlineData("epoch")]
+    [InlineData("last epoch")]
+    public async Task The_only_voter_repairs_a_flipped_bit(string damage)
     {
-        // An epoch that went up and down again passes for a lost table, as long as the last one is right.
-        var damaged = Damage(damage == "epoch" ? "last epoch" : damage);
+        var sound = _files.ReadAll(Segment);
+        Damage(damage);
+
+        await using var node = await TestNode.OpenAsync(_files);
+
+        Assert.Equal(sound, _files.ReadAll(Segment)[..sound.Length]);
+    }
+
+    [Fact]
+    public async Task Every_bit_of_a_log_with_several_epochs_is_found()
+    {
+        // An epoch without records, and one with.
+        await (await TestNode.OpenAsync(_files)).DisposeAsync();
+        await using (var node = await TestNode.OpenAsync(_files))
+        {
+            await node.AppendAsync("c", "d");
+        }
+
+        var (sound, end) = (_files.ReadAll(Segment), PromisesFile.Read(_files, "/data")!.LogEnd);
+        for (var bit = 0; bit < sound.Length * 8; bit++)
+        {
+            _files.FlipBit(Segment, bit / 8, bit % 8);
+            var search = new BitSearch(_files, 0);
+
+            Assert.True(search.Read(Segment));
+            search.CheckEpochs(end, end.Epoch);
+            search.Repair(NullLogger.Instance);
+
+            Assert.Equal(sound, _files.ReadAll(Segment));
+        }
+    }
+
+    [Theory]
+    [InlineData("two bits")]
+    [InlineData("short")]
+    [InlineData("folder")]
+    public async Task The_only_voter_stops_and_cuts_nothing_when_records_are_lost(string damage)
+    {
+        var damaged = Damage(damage);
 
         var refusal = await Assert.ThrowsAsync<RaftException>(() => TestNode.OpenAsync(_files));
 
-        Assert.EndsWith(
-            $"restore /data from a backup, or remove {PromisesPath} to accept the loss",
-            refusal.Message,
-            StringComparison.Ordinal);
+        Assert.Contains("'fastlog storage recover-metadata'", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(damaged, _files.FileExists(Segment) ? _files.ReadAll(Segment) : null);
-        if (damage is "short" or "folder")
-        {
-            _files.DeleteFile(PromisesPath);
-            await using var node = await TestNode.OpenAsync(_files);
-            await node.AppendAsync("c");
-        }
     }
 
     [Theory]
@@ -166,6 +196,9 @@ public sealed class LogOpeningTests : IAsyncLifetime
             case "flipped":
                 _files.FlipBit(Segment, _secondPosition + 30, 0);
                 break;
+            case "two bits":
+                _files.FlipBit(Segment, _secondPosition + 31, 0);
+                return Damage("flipped");
             case "epoch":
                 _files.FlipBit(Segment, _secondPosition + EpochLowByte, 1);
                 break;

@@ -241,7 +241,8 @@ public sealed class MetadataSnapshotTests
 
         if (damages)
         {
-            bytes[^1] ^= 1;
+            // One bit would be repaired.
+            bytes[^1] ^= 3;
         }
 
         using var file = _files.Open(Path.Combine(LogPath, name), FileOpenMode.CreateOrTruncate);

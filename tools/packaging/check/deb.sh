@@ -73,7 +73,7 @@ check_service() {
   rm /etc/fastlog/broker.pem
   quietly systemctl revert fastlog
   follow install.md "Remove"
-  expect "purge leaves other disks alone" "version=1" cat /srv/fastlog/fastlog-format
+  expect "purge leaves other disks alone" "version=1" head -n 1 /srv/fastlog/fastlog-format
 }
 
 check_upgrade() {

@@ -16,6 +16,7 @@ internal static class StorageCommand
         FormatCommand.Create(),
         Info(),
         RandomUuid(),
+        RecoverMetadataCommand.Create(),
     };
 
     /// <summary><c>--config</c>.</summary>
