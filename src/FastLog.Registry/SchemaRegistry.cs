@@ -2,6 +2,7 @@ using FastLog.Broker;
 using FastLog.Broker.Schemas;
 using FastLog.Configs;
 using FastLog.Http;
+using FastLog.Protocol;
 using FastLog.Registry.Api;
 using FastLog.Registry.Store;
 using FastLog.Registry.Validation;
@@ -27,6 +28,7 @@ public sealed class SchemaRegistry : IAsyncDisposable
     private readonly RegistryMetrics? _metrics;
     private readonly PeriodicTimer? _timer;
     private HttpServer? _server;
+    private volatile string[] _problems = [];
 
     /// <summary>Begins to read <c>_schemas</c>. Only a request creates it.</summary>
     /// <param name="server">A node that is a broker.</param>
@@ -43,6 +45,7 @@ public sealed class SchemaRegistry : IAsyncDisposable
         if (follows)
         {
             _metrics = _config.HttpListeners.Count > 0 ? new RegistryMetrics(_store, server.AttachMetrics()) : null;
+            server.Node.Coordinators.Watch(() => _problems);
             _timer = new PeriodicTimer(FollowPeriod, time);
             _ = Task.Run(() => FollowAsync(_timer));
         }
@@ -87,6 +90,11 @@ public sealed class SchemaRegistry : IAsyncDisposable
         _metrics?.Dispose();
     }
 
+    // A missing leader has its own check, and a leader of an older release must not hold up a rolling upgrade.
+    private static bool IsUnreadable(ErrorCode error) => error
+        is ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.InvalidRecord
+        or ErrorCode.InvalidConfig;
+
     // Ids that are known are served and validated without asking the leader. This is how their deletion arrives.
     private async Task FollowAsync(PeriodicTimer timer)
     {
@@ -94,13 +102,16 @@ public sealed class SchemaRegistry : IAsyncDisposable
         {
             try
             {
-                if (_broker.Topic.Exists && await _store.TryCatchUpAsync() is { } failure)
+                var failure = _broker.Topic.Exists ? await _store.TryCatchUpAsync() : null;
+                _problems = failure is not null && IsUnreadable(failure.Error) ? [SchemaStore.Describe(failure)] : [];
+                if (failure is not null)
                 {
                     _logger.LogDebug("The schema registry is behind, since {Reason}", SchemaStore.Describe(failure));
                 }
             }
             catch (Exception failure)
             {
+                _problems = [$"the topic _schemas cannot be loaded: {failure.Message}"];
                 _logger.LogWarning(failure, "The schema registry could not read _schemas, and will try again");
             }
         }

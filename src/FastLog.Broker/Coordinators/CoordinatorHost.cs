@@ -65,6 +65,10 @@ internal sealed class CoordinatorHost : IAsyncDisposable
     /// <summary>Completes when all changes so far have been followed: a new topic has its coordinators then.</summary>
     public Task Followed => _followed;
 
+    /// <summary>A sentence for each partition that a coordinator cannot load.</summary>
+    public IEnumerable<string> FindProblems() =>
+        [.. Groups.Shards.Problems, .. Transactions.Coordinator.Shards.Problems, .. Shares.Shards.Problems];
+
     /// <summary>Answers all who wait, and writes nothing more.</summary>
     public async ValueTask DisposeAsync()
     {

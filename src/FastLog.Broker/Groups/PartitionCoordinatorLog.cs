@@ -46,7 +46,7 @@ internal sealed class PartitionCoordinatorLog(Partition partition, int readBytes
 
         if (read.Error != ErrorCode.None)
         {
-            throw new IOException($"{Partition}: offset {offset} cannot be read ({read.Error.Name()})");
+            throw new IOException($"offset {offset} cannot be read ({read.Error.Name()})");
         }
 
         if (buffer.Length < read.SizeInBytes)

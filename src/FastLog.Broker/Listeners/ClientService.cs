@@ -73,6 +73,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
         Coordinators = new CoordinatorHost(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time);
+        node.Coordinators.Watch(Coordinators.FindProblems);
         History = new BrokerHistory(node, Coordinators, time);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));
         var quotas = new ClientQuotas(config.Quotas, time);

@@ -30,6 +30,11 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
             Describe(response.Results.Add(), path, asked);
         }
 
+        if (request.IncludeTroubles)
+        {
+            response.LoadProblems.AddRange([.. node.Coordinators.FindProblems()]);
+        }
+
         if (request.IncludeTiers && node.Tiering is { } tiering)
         {
             DescribeTiers(response, tiering);

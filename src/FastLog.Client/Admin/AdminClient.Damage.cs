@@ -55,6 +55,7 @@ public sealed partial class AdminClient
                     [.. told.Brokers]));
                 return new BrokerDamage([.. ranges])
                 {
+                    CoordinatorProblems = [.. response.LoadProblems],
                     VerificationId = response.Verification.Id,
                     IsVerifying = response.Verification.IsRunning,
                     ReadBytes = response.Verification.ReadBytes,

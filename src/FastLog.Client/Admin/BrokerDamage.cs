@@ -24,6 +24,9 @@ public sealed record BrokerDamage(IReadOnlyList<DamagedRecords> Ranges)
     /// <summary>The id of its last verification; 0 when there was none since its start.</summary>
     public long VerificationId { get; init; }
 
+    /// <summary>A sentence for each partition that a coordinator or the schema registry cannot load.</summary>
+    public IReadOnlyList<string> CoordinatorProblems { get; init; } = [];
+
     /// <summary>Whether that still runs.</summary>
     public bool IsVerifying { get; init; }
 

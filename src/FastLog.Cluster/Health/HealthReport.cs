@@ -28,6 +28,7 @@ public sealed record HealthReport(
         [
             .. readiness,
             .. facts.IsBroker ? Troubles(facts) : [],
+            .. CoordinatorHealth.Check(facts.CoordinatorProblems),
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
             Descriptors(facts.Descriptors),

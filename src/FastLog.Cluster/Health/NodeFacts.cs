@@ -35,6 +35,9 @@ public sealed record NodeFacts(
     /// <summary>Replicas here that are damaged, refuse their leader, or have none.</summary>
     public IReadOnlyList<TroubledReplica> Troubled { get; init; } = [];
 
+    /// <summary>What its coordinators cannot load, and why.</summary>
+    public IReadOnlyList<string> CoordinatorProblems { get; init; } = [];
+
     /// <summary>Why this node has stepped back.</summary>
     public IReadOnlyList<Ailment> Ailments { get; init; } = [];
 
@@ -51,6 +54,7 @@ public sealed record NodeFacts(
         {
             IsBroker = node.Config.IsBroker,
             Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
+            CoordinatorProblems = node.Coordinators.FindProblems(),
             Uploads = UploadFacts.Read(node),
         };
         return facts.WithReplicas(node.Image, node.Replicas, node.Scrubber);

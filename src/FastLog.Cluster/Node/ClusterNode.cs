@@ -1,6 +1,7 @@
 using FastLog.Cluster.Balancing;
 using FastLog.Cluster.Events;
 using FastLog.Cluster.Failover;
+using FastLog.Cluster.Health;
 using FastLog.Cluster.Node;
 using FastLog.Cluster.Node.Network;
 using FastLog.Configs;
@@ -91,6 +92,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     /// <summary>What automatic balancing is doing; set by whoever runs it.</summary>
     public BalancingReport Balancing { get; set; } = BalancingReport.Off;
+
+    /// <summary>What the coordinators on this node cannot load.</summary>
+    public CoordinatorHealth Coordinators { get; } = new();
 
     /// <summary>Follows the metadata log, and tells what changed.</summary>
     public MetadataPublisher Metadata => _parts.Metadata;

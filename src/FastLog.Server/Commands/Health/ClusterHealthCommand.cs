@@ -77,6 +77,7 @@ internal static class ClusterHealthCommand
         List<ReplicaTrouble> troubles = [];
         HashSet<NodeAilment> ailments = [];
         List<DamagedRecords> damage = [];
+        List<string> unloaded = [];
         List<UploadFacts> uploads = [];
         IReadOnlyList<ConfigEntry>? configs = null;
         foreach (var broker in brokers.Where(broker => !broker.IsFenced))
@@ -90,7 +91,9 @@ internal static class ClusterHealthCommand
                 var seen = admin.ListAilmentsAsync(broker.NodeId, cancellationToken);
                 ailments.UnionWith(await AskAsync("ailments", seen).ConfigureAwait(false) ?? []);
                 var described = admin.DescribeDamageAsync(broker.NodeId, cancellationToken);
-                damage.AddRange((await AskAsync("damaged-records", described).ConfigureAwait(false))?.Ranges ?? []);
+                var found = await AskAsync("damaged-records", described).ConfigureAwait(false);
+                damage.AddRange(found?.Ranges ?? []);
+                unloaded.AddRange(found?.CoordinatorProblems.Select(one => $"on broker {broker.NodeId}, {one}") ?? []);
                 var failing = admin.DescribeRemoteStorageProblemAsync(broker.NodeId, cancellationToken);
                 var problem = await AskAsync("remote-storage", failing).ConfigureAwait(false);
                 uploads.Add(ClusterChecks.Uploads(broker.NodeId, problem, directories));
@@ -101,6 +104,7 @@ internal static class ClusterHealthCommand
         checks.AddRange(ClusterChecks.Replicas(troubles));
         checks.AddRange(ailments.Select(ailment => AilmentCheck.Of(ailment.Kind, ailment.Text)));
         checks.AddRange(ClusterChecks.Damage(damage));
+        checks.AddRange(CoordinatorHealth.Check(unloaded));
         checks.AddRange(UploadFacts.Check(uploads));
         checks.AddRange(ClusterChecks.NewTopics(brokers.Count, configs ?? []));
         return CheckReport.Of(checks);
