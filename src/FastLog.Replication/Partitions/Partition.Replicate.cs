@@ -15,7 +15,7 @@ public sealed partial class Partition
     /// <param name="records">One record batch.</param>
     /// <param name="origin">Who wrote it.</param>
     /// <param name="guard">Lets a transaction begin: see <see cref="GuardTransaction"/>.</param>
-    /// <param name="isAcksAll">False checks no replicas, and waits for this broker's disk alone.</param>
+    /// <param name="isAcksAll">False checks no replicas, and as a rule waits for this broker's disk alone.</param>
     /// <param name="write">Told the outcome once, even a refusal, maybe before this returns; or null.</param>
     /// <param name="appended">Where the records are, or what the log finds wrong with them.</param>
     /// <returns>None, or why nothing was appended.</returns>
