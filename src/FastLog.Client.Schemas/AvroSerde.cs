@@ -28,6 +28,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
 
     /// <summary>Null for generic records, each of which brings its own.</summary>
     private readonly Schema? _schema;
+    private readonly bool _dropsLength;
     private readonly ConcurrentDictionary<string, LocalSchema> _localsByText = new();
     private readonly ConditionalWeakTable<Schema, LocalSchema> _locals = [];
     private readonly ConditionalWeakTable<Schema, DatumWriter<T>> _writers = [];
@@ -38,6 +39,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
     public AvroSerde(SchemaRegistryClient registry, SchemaSerdeOptions? options = null)
         : base(SchemaType.Avro, registry, options)
     {
+        _dropsLength = options?.DropAvroBytesLength == true;
         _schema = typeof(T) == typeof(GenericRecord) ? null
             : Primitives.TryGetValue(typeof(T), out var name) ? Schema.Parse($"\"{name}\"")
             : typeof(T).IsAssignableTo(typeof(ISpecificRecord)) && !typeof(T).IsAbstract
@@ -52,6 +54,15 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
 
     private protected override byte[] Write(T value, LocalSchema local, ParsedSchema? registered)
     {
+        // Where the whole schema is "bytes", the wire format leaves their length out.
+        var body = value as byte[] ?? Encode(value);
+        return registered is null || registered.Canonical == local.Parsed.Canonical
+            ? body
+            : registered.FromRecord(local.Parsed, body);
+    }
+
+    private byte[] Encode(T value)
+    {
         using var bytes = new MemoryStream();
         _writers
             .GetValue(
@@ -60,9 +71,7 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
                     ? new SpecificDatumWriter<T>(schema)
                     : new GenericDatumWriter<T>(schema))
             .Write(value, new BinaryEncoder(bytes));
-        return registered is null || registered.Canonical == local.Parsed.Canonical
-            ? bytes.ToArray()
-            : registered.FromRecord(local.Parsed, bytes.ToArray());
+        return bytes.ToArray();
     }
 
     private protected override T Read(ParsedSchema writer, ReadOnlyMemory<byte> body)
@@ -71,8 +80,17 @@ public sealed class AvroSerde<T> : SchemaSerde<T>
         writer.Validate(body);
         try
         {
-            using var bytes = new MemoryStream(body.ToArray());
-            return _readers.GetValue(writer, ReaderOf).Read(default!, new BinaryDecoder(bytes));
+            var reader = _readers.GetValue(writer, ReaderOf);
+            using var bytes = new MemoryStream();
+            if (((reader.WriterSchema as LogicalSchema)?.BaseSchema ?? reader.WriterSchema).Tag == Schema.Type.Bytes)
+            {
+                body = _dropsLength ? WireFormat.WithoutLength(body) : body;
+                new BinaryEncoder(bytes).WriteLong(body.Length);
+            }
+
+            bytes.Write(body.Span);
+            bytes.Position = 0;
+            return reader.Read(default!, new BinaryDecoder(bytes));
         }
         catch (Exception e) when (e is AvroException or InvalidCastException or ArgumentException or OverflowException)
         {

@@ -41,7 +41,9 @@ public abstract class SchemaSerde<T> : ISerializer<T>, IDeserializer<T>
         try
         {
             var header = context.Headers?.LastValue(context.IsKey ? WireFormat.KeyHeader : WireFormat.ValueHeader);
-            record = await _registry.OpenAsync(bytes, header ?? default, cancellationToken).ConfigureAwait(false)
+            var subject = WireFormat.Subject(context.Topic, context.IsKey);
+            record = await _registry.OpenInAsync(subject, bytes, header ?? default, cancellationToken)
+                .ConfigureAwait(false)
                 ?? throw new SchemaException("the record does not start with a schema id");
         }
         catch (SchemaRegistryException e) when (e.ErrorCode == SchemaRegistryException.SchemaNotFound)
@@ -82,7 +84,8 @@ public abstract class SchemaSerde<T> : ISerializer<T>, IDeserializer<T>
 
         // A JSON Schema is needed either way, since nothing else holds a value to it.
         return _options.UseLatestVersion || _type == SchemaType.Json
-            ? new(found.Id, await _registry.GetParsedAsync(found.Id, cancellation).ConfigureAwait(false))
+            ? new(
+                found.Id, await _registry.GetParsedInAsync(found.Subject, found.Id, cancellation).ConfigureAwait(false))
             : new(found.Id, null);
     }
 

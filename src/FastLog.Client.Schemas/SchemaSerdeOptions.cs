@@ -28,6 +28,12 @@ public sealed record SchemaSerdeOptions
     /// <summary>Whether the registry normalizes the schema first (normalize.schemas).</summary>
     public bool NormalizeSchemas { get; init; }
 
+    /// <summary>
+    /// Whether to drop the length that earlier releases wrote before the value of the Avro schema "bytes". Set it only
+    /// to read their records: a newer value that happens to start with its own length loses that start.
+    /// </summary>
+    public bool DropAvroBytesLength { get; init; }
+
     /// <summary>Which subject to use (subject.name.strategy).</summary>
     public SubjectNameStrategy SubjectNameStrategy { get; init; }
 }

@@ -16,6 +16,14 @@ internal static class ByteWriter
     public static void AddZigzag(this List<byte> bytes, long value) =>
         bytes.AddVarint((ulong)((value << 1) ^ (value >> 63)));
 
+    /// <summary>Bytes behind their length, as Avro writes them.</summary>
+    public static byte[] Sized(ReadOnlySpan<byte> content)
+    {
+        List<byte> length = [];
+        length.AddZigzag(content.Length);
+        return [.. length, .. content];
+    }
+
     public static void AddLittleEndian(this List<byte> bytes, ulong value, int size)
     {
         for (var i = 0; i < size; i++)

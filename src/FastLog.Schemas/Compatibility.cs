@@ -38,6 +38,8 @@ public sealed record Incompatibility(string Rule, string Path, string Descriptio
 /// <summary>Holds a new schema against the versions of its subject.</summary>
 public static class Compatibility
 {
+    internal const string Undecided = "SCHEMA_TOO_COMPLEX";
+
     private static readonly string[] Names =
         ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 
@@ -63,6 +65,7 @@ public static class Compatibility
     /// <param name="candidate">The new schema.</param>
     /// <param name="earlier">The live versions, oldest first.</param>
     /// <param name="lenient">Whether a JSON Schema may add and remove optional properties freely.</param>
+    /// <exception cref="SchemaTooLargeException">The check gave up, so there is no verdict.</exception>
     public static IReadOnlyList<string> Check(
         CompatibilityLevel level,
         ParsedSchema candidate,
@@ -75,13 +78,13 @@ public static class Compatibility
         {
             if (level is not (CompatibilityLevel.Forward or CompatibilityLevel.ForwardTransitive))
             {
-                messages.AddRange(candidate.CheckReading(schema, lenient)
+                messages.AddRange(Decided(candidate.CheckReading(schema, lenient), version)
                     .Select(found => $"the new schema cannot read what version {version} wrote: {found}"));
             }
 
             if (level is not (CompatibilityLevel.Backward or CompatibilityLevel.BackwardTransitive))
             {
-                messages.AddRange(schema.CheckReading(candidate, lenient)
+                messages.AddRange(Decided(schema.CheckReading(candidate, lenient), version)
                     .Select(found => $"version {version} cannot read what the new schema writes: {found}"));
             }
 
@@ -94,4 +97,11 @@ public static class Compatibility
 
         return messages;
     }
+
+    private static IReadOnlyList<Incompatibility> Decided(IReadOnlyList<Incompatibility> found, int version) =>
+        found is [{ Rule: Undecided } reason]
+            ? throw new SchemaTooLargeException(
+                $"The check against version {version} gave up without a verdict: {reason.Description}. To register "
+                + "the schema unchecked, set the subject's compatibility to NONE.")
+            : found;
 }

@@ -13,13 +13,32 @@ internal static class JsonText
 {
     private const int ShownCharsMax = 60;
 
-    public static JsonElement Parse(string text, bool allowsComments = false) => JsonElement.Parse(
-        text,
-        new JsonDocumentOptions
+    /// <summary>An optional record in a record takes four brackets. Those who read the types count them.</summary>
+    public const int BracketsMax = 5 * SchemaLimits.NestingMax;
+
+    public static JsonElement Parse(string text, bool allowsComments = false, int depthMax = SchemaLimits.NestingMax)
+    {
+        var comments = allowsComments ? JsonCommentHandling.Skip : JsonCommentHandling.Disallow;
+        try
         {
-            MaxDepth = SchemaLimits.NestingMax,
-            CommentHandling = allowsComments ? JsonCommentHandling.Skip : JsonCommentHandling.Disallow,
-        });
+            return JsonElement.Parse(text, new() { MaxDepth = depthMax, CommentHandling = comments });
+        }
+        catch (JsonException e)
+        {
+            throw Explain(e, text);
+        }
+    }
+
+    public static JsonElement ParseSchema(string text, bool allowsComments = false) =>
+        Parse(text, allowsComments, BracketsMax);
+
+    /// <summary>Reads a record that is to be stored, and refuses JSON that has no single meaning.</summary>
+    public static JsonElement ParseRecord(string text, int depthMax = BracketsMax)
+    {
+        var json = Parse(text, depthMax: depthMax);
+        CheckMeaning(json, "the value");
+        return json;
+    }
 
     /// <summary>A property of an object, or null.</summary>
     public static JsonElement? Find(this JsonElement json, string name) =>
@@ -40,7 +59,9 @@ internal static class JsonText
     public static double? AsFloating(this JsonElement json) => json.ValueKind switch
     {
         JsonValueKind.Number when json.TryGetDouble(out var number) && double.IsFinite(number) => number,
-        JsonValueKind.String when json.ValueEquals("NaN") => double.NaN,
+
+        // Other languages write NaN without the sign bit, and equal keys must have equal bytes.
+        JsonValueKind.String when json.ValueEquals("NaN") => double.CopySign(double.NaN, 1),
         JsonValueKind.String when json.ValueEquals("Infinity") => double.PositiveInfinity,
         JsonValueKind.String when json.ValueEquals("-Infinity") => double.NegativeInfinity,
         _ => null,
@@ -112,5 +133,54 @@ internal static class JsonText
     {
         var digits = number.ToString(null, CultureInfo.InvariantCulture);
         return T.IsFinite(number) ? text.Append(digits) : text.AppendQuoted(digits);
+    }
+
+    /// <summary>The library's messages count from 0 and advise on its own options.</summary>
+    private static SchemaException Explain(JsonException failure, string text)
+    {
+        if (failure.Message.Contains("maximum configured depth"))
+        {
+            return new SchemaTooLargeException($"the JSON is nested more than {SchemaLimits.NestingMax} levels deep");
+        }
+
+        var lines = text.Split('\n');
+        var number = (int)Math.Min(failure.LineNumber ?? 0, lines.Length - 1);
+        var bytes = Encoding.UTF8.GetBytes(lines[number]);
+        var at = Encoding.UTF8.GetCharCount(bytes, 0, (int)Math.Min(failure.BytePositionInLine ?? 0, bytes.Length));
+        var place = (lines.Length > 1 ? $"line {number + 1}, " : "") + $"column {at + 1}";
+        var what = at < lines[number].Length ? $"unexpected {lines[number][at]}" : "it ends too early";
+        var before = string.Concat(lines[number].Take(at).TakeLast(ShownCharsMax / 2)).Trim();
+        return new($"it is not JSON: {what} at {place}{(before == "" ? "" : ", after " + before)}", failure);
+    }
+
+    private static void CheckMeaning(JsonElement json, string name)
+    {
+        try
+        {
+            switch (json.ValueKind)
+            {
+                case JsonValueKind.Object:
+                    HashSet<string> names = [];
+                    foreach (var property in json.EnumerateObject())
+                    {
+                        var key = property.Name;
+                        CheckMeaning(
+                            names.Add(key) ? property.Value : throw new SchemaException($"{key}: it is given twice"),
+                            key);
+                    }
+
+                    break;
+                case JsonValueKind.Array:
+                    json.EnumerateArray().ToList().ForEach(item => CheckMeaning(item, name));
+                    break;
+                case JsonValueKind.String:
+                    _ = json.GetString();
+                    break;
+            }
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new SchemaException($"{name}: {json.Shown()} has half of a surrogate pair", e);
+        }
     }
 }

@@ -33,6 +33,15 @@ public abstract class ParsedSchema
     /// <summary>The canonical text, with whatever has no order sorted and Protobuf's type names qualified.</summary>
     public abstract string Normalized { get; }
 
+    /// <summary>What all spellings of it have in common. For Avro, that includes one with references inside.</summary>
+    public SchemaFingerprint Fingerprint => field ??= Guarded(TakeFingerprint);
+
+    /// <summary>
+    /// Whether it spells out the entry of a Protobuf map before another message. Java's serializers then give that
+    /// message another index than they would in a text with <c>map</c>.
+    /// </summary>
+    public virtual bool CountsMapEntries => false;
+
     /// <summary>Parses a schema. Nothing is downloaded or read from disk.</summary>
     /// <param name="source">The schema.</param>
     /// <param name="find">Gives the schema that a reference names, or null if there is none.</param>
@@ -46,7 +55,7 @@ public abstract class ParsedSchema
         {
             SchemaType.Avro => new AvroSchema(source, referenced, isNew),
             SchemaType.Protobuf => new ProtobufSchema(source, referenced),
-            _ => new JsonSchema(source, referenced),
+            _ => new JsonSchema(source, referenced, isNew),
         });
     }
 
@@ -64,6 +73,15 @@ public abstract class ParsedSchema
     {
     }
 
+    /// <summary>Builds what validates records, which is large, and otherwise left to the first record.</summary>
+    /// <exception cref="SchemaException">A keyword of a JSON Schema has a value that it may not have.</exception>
+    public virtual void CheckKeywords()
+    {
+    }
+
+    /// <summary>Whether its outermost record, messages or object have a field of this name.</summary>
+    public abstract bool HasField(string name);
+
     /// <summary>Says why this schema cannot read all that another may have written. Empty if it can.</summary>
     /// <param name="writer">The other schema.</param>
     /// <param name="lenient">Whether a JSON Schema may add and remove optional properties freely.</param>
@@ -80,7 +98,7 @@ public abstract class ParsedSchema
         }
         catch (SchemaException e)
         {
-            return [new("SCHEMA_TOO_COMPLEX", "the schema", e.Message)];
+            return [new(Compatibility.Undecided, "the schema", e.Message)];
         }
     }
 
@@ -107,6 +125,8 @@ public abstract class ParsedSchema
     /// <exception cref="SchemaException">The record does not fit.</exception>
     public void Validate(ReadOnlyMemory<byte> body) => Guarded(() => Check(body));
 
+    private protected abstract SchemaFingerprint TakeFingerprint();
+
     private protected virtual string? FormatAs(string? format) => null;
 
     private protected abstract IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient);
@@ -121,7 +141,7 @@ public abstract class ParsedSchema
     private protected virtual object Check(ReadOnlyMemory<byte> body) => Decode(body);
 
     /// <summary>The libraries answer bad input with exceptions of many types. Callers get one.</summary>
-    private static T Guarded<T>(Func<T> work)
+    private protected static T Guarded<T>(Func<T> work)
     {
         try
         {

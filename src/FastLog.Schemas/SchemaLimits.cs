@@ -9,7 +9,7 @@ public static class SchemaLimits
     /// <summary>The length of a schema and all that it refers to.</summary>
     public const int TotalCharsMax = 8 << 20;
 
-    /// <summary>How deep brackets, the values of a record, and references may nest.</summary>
+    /// <summary>How deep types, the values of a record, and references may nest.</summary>
     public const int NestingMax = 100;
 
     /// <summary>How many schemas one schema may refer to, directly or not.</summary>

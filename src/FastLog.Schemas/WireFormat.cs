@@ -44,6 +44,16 @@ public static class WireFormat
         return data;
     }
 
+    /// <summary>What follows Avro's length, if the bytes start with the length of the rest; else all of them.</summary>
+    public static ReadOnlyMemory<byte> WithoutLength(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new ByteReader(bytes);
+        return bytes.Span.IndexOfAnyInRange((byte)0, (byte)0x7F) is >= 0 and < 5
+            && reader.Zigzag() == reader.Rest.Length
+            ? reader.Rest
+            : bytes;
+    }
+
     /// <summary>The subject that holds the schemas of a topic's keys or values by default.</summary>
     public static string Subject(string topic, bool isKey) => topic + (isKey ? "-key" : "-value");
 

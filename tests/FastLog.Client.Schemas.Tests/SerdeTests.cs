@@ -49,6 +49,40 @@ public sealed class SerdeTests(RegistryNode node) : IClassFixture<RegistryNode>
     }
 
     [Fact]
+    public async Task Every_primitive_has_the_bytes_of_Confluents_serializer()
+    {
+        using var registry = Theirs();
+        await CompareAsync("boolean", true, "true");
+        await CompareAsync("int", int.MinValue, "-2147483648");
+        await CompareAsync("long", long.MaxValue, "9223372036854775807");
+        await CompareAsync("float", 0.1f, "0.1");
+        await CompareAsync("double", -0.1, "-0.1");
+        await CompareAsync("string", "é", "\"é\"");
+        await CompareAsync<byte[]>("bytes", [2, 65], "\"\\u0002A\"");
+        await CompareAsync<byte[]>("bytes", [], "\"\"");
+
+        async Task CompareAsync<T>(string topic, T value, string json)
+        {
+            var serde = new AvroSerde<T>(node.Client);
+            var theirs = await new AvroSerializer<T>(registry).SerializeAsync(value, Value(topic));
+            var decoded = (await node.Client.DecodeAsync(theirs))!;
+            Assert.Equal(theirs, await WriteAsync(serde, topic, value));
+            Assert.Equal(value, await ReadAsync(serde, theirs));
+            Assert.Equal(json, decoded.Json);
+            Assert.Equal(theirs, await node.Client.EncodeAsync(decoded.SchemaId!.Value, json));
+        }
+    }
+
+    [Fact]
+    public async Task Bytes_of_an_earlier_release_lose_their_length_on_request()
+    {
+        var serde = new AvroSerde<byte[]>(node.Client, new() { DropAvroBytesLength = true });
+        var id = await WriteAsync(serde, "old-bytes", []);
+        Assert.Equal("abc"u8.ToArray(), await ReadAsync(serde, [.. id, 6, .. "abc"u8]));
+        Assert.Equal("abc"u8.ToArray(), await ReadAsync(serde, [.. id, .. "abc"u8]));
+    }
+
+    [Fact]
     public async Task A_generated_class_and_a_primitive_go_both_ways_too()
     {
         using var registry = Theirs();

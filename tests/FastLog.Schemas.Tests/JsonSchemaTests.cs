@@ -86,6 +86,15 @@ public sealed class JsonSchemaTests
         "{'properties':{'n':{'$ref':'#'},'v':{'maximum':2}}}",
         "{'properties':{'n':{'$ref':'#'},'v':{'maximum':1}}}",
         "MAXIMUM_DECREASED")]
+    [InlineData(
+        "{'unevaluatedProperties':false,'properties':{'a':{'type':'null'}}}",
+        "{'unevaluatedProperties':false}",
+        "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL")]
+    [InlineData(
+        "{'unevaluatedItems':false,'prefixItems':[{},{'type':'null'}]}",
+        "{'unevaluatedItems':false,'prefixItems':[{}]}",
+        "TYPE_CHANGED")]
+    [InlineData("{'additionalItems':true}", "{'additionalItems':false}", "TYPE_CHANGED")]
     public void A_reader_may_only_be_looser(string looser, string tighter, string rule)
     {
         Assert.Equal("", Rules(JsonSchema(looser), JsonSchema(tighter)));
@@ -107,5 +116,6 @@ public sealed class JsonSchemaTests
         var required = JsonSchema("{" + Closed + ",'properties':{'a':{'default':1}},'required':['a']}");
         Assert.Equal("", Rules(required, JsonSchema("{" + Closed + "}")));
         Assert.Equal("", Rules(JsonSchema("{'properties':{'a':{'type':'string'}}}"), JsonSchema("{}"), lenient: true));
+        Assert.Equal("", Rules(JsonSchema("{" + Closed + "}"), JsonSchema("{}"), lenient: true));
     }
 }

@@ -25,6 +25,24 @@ public sealed class LimitTests(ITestOutputHelper output)
             "[]", Sample.Avro(Repeat("{'type':'array','items':", 90) + "'int'" + Repeat("}", 90)).ToJson(new byte[1]));
 
     [Fact]
+    public void The_nesting_limit_counts_types_and_not_brackets()
+    {
+        static string Records(int count) => Enumerable.Range(0, count).Aggregate(
+            "'int'", (inner, i) => Record($"{{'name':'f','type':['null',{inner}]}}").Replace("'R'", $"'R{i}'"));
+        static string Objects(int count) =>
+            Repeat("{'properties':{'f':{'anyOf':[{'type':'null'},", count) + "{}" + Repeat("]}}}", count);
+        var record = Json(Repeat("{'f':", 100) + "1" + Repeat("}", 100));
+        var messages = Proto3(Repeat("message A {", 100) + Repeat("}", 100));
+
+        Assert.All(
+            [Sample.Avro(Records(100)), JsonSchema(Objects(100))],
+            schema => Assert.Equal(record, schema.ToJson(schema.FromJson(record))));
+        Assert.Equal(messages.Canonical, Proto(messages.Format("serialized")).Canonical);
+        TooLarge(() => Sample.Avro(Records(101)));
+        TooLarge(() => JsonSchema(Objects(101)));
+    }
+
+    [Fact]
     public void References_and_imports_may_form_a_cycle()
     {
         SchemaSource File(string name, string other) => new(
@@ -39,7 +57,7 @@ public sealed class LimitTests(ITestOutputHelper output)
     {
         byte[] huge = [0xFE, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F];
         TooLarge(() => Sample.Avro("{'type':'array','items':'null'}").ToJson(huge));
-        Assert.Contains("ends too early", Refusal(() => Sample.Avro("'bytes'").ToJson(huge)));
+        Assert.Contains("ends too early", Refusal(() => Sample.Avro("['bytes']").ToJson((byte[])[0, .. huge])));
         TooLarge(() => Sample.Avro(Record("{'name':'self','type':'R'}")).ToJson(new byte[1]));
         TooLarge(() => Proto3("message A {}").ToJson((byte[])[0, .. Enumerable.Repeat((byte)0x0B, 100_000)]));
     }

@@ -139,7 +139,7 @@ public sealed class ProtobufTests
     [InlineData("{'nope':1}", "shop.Order has no field nope")]
     [InlineData("{'lines':[{'count':2147483648}]}", "shop.Order.Line.count: expected sint32")]
     [InlineData("{'card':'a','token':''}", "shop.Order.payment takes only one value")]
-    [InlineData("{'at':'noon'}", "expected google.protobuf.Timestamp")]
+    [InlineData("{'at':'noon'}", "shop.Order.at: expected google.protobuf.Timestamp")]
     public void JSON_that_does_not_fit_is_refused(string json, string start) =>
         Assert.StartsWith(start, Refusal(() => Proto(Order).FromJson(Json(json))));
 
@@ -166,6 +166,9 @@ public sealed class ProtobufTests
         "oneof o { int32 a = 1; } int32 b = 2;",
         "oneof o { int32 a = 1; int32 b = 2; }",
         "FIELD_MOVED_TO_EXISTING_ONEOF")]
+    [InlineData("oneof o { int32 a = 1; int32 b = 2; }", "oneof p { int32 a = 1; }", "ONEOF_FIELD_REMOVED")]
+    [InlineData("oneof o { int32 a = 1; int32 b = 2; }", "oneof o { int32 a = 1; } int32 b = 2;", "")]
+    [InlineData("oneof o { int32 a = 1; int32 b = 2; }", "", "")]
     public void Fields_are_compared_by_number(string writer, string reader, string rules) =>
         Assert.Equal(rules, Rules(Proto3($"message A {{ {reader} }}"), Proto3($"message A {{ {writer} }}")));
 
@@ -177,6 +180,16 @@ public sealed class ProtobufTests
         var schema = Proto(Text, other);
         Assert.Equal(Json("{'b':{'n':1}}"), schema.ToJson(schema.FromJson(Json("{'b':{'n':1}}"))));
         Assert.Contains("the import b.proto is not", Refusal(() => Proto("import 'other.proto'; " + Text, other)));
+    }
+
+    [Fact]
+    public void An_imported_message_may_move_to_another_package()
+    {
+        static ParsedSchema From(string package, string type) => Proto(
+            $"import 'b.proto'; message A {{ optional {package}.B b = 1; }}",
+            ("b.proto", $"package {package}; message B {{ optional {type} n = 1; }}"));
+        Assert.Equal("", Rules(From("v2", "int32"), From("v1", "int32")));
+        Assert.Equal("FIELD_SCALAR_KIND_CHANGED", Rules(From("v2", "string"), From("v1", "int32")));
     }
 
     [Fact]

@@ -36,8 +36,8 @@ internal sealed class AvroDecoder(ByteReader reader)
             "float" => _json.AppendNumber(BinaryPrimitives.ReadSingleLittleEndian(_reader.Take(4).Span)),
             "double" => _json.AppendNumber(BinaryPrimitives.ReadDoubleLittleEndian(_reader.Take(8).Span)),
             "string" => _json.AppendQuoted(ReadString()),
-            "bytes" => DecodeBytes(type, _reader.Take(_reader.Zigzag()).Span),
-            "fixed" => DecodeBytes(type, _reader.Take(type.Size).Span),
+            "bytes" => DecodeBytes(type, _reader.Take(_reader.Zigzag())),
+            "fixed" => DecodeBytes(type, _reader.Take(type.Size)),
             "enum" => _json.AppendQuoted(type.Symbols.GetAt(ReadIndex(type.Symbols.Count, type)).Key),
             "union" => Decode(type.Branches[ReadIndex(type.Branches.Count, type)], depth),
             "record" => DecodeFields(type, depth + 1),
@@ -53,10 +53,10 @@ internal sealed class AvroDecoder(ByteReader reader)
 
     private string ReadString() => ByteReader.Text(_reader.Take(_reader.Zigzag()));
 
-    private StringBuilder DecodeBytes(AvroType type, ReadOnlySpan<byte> bytes) =>
-        type.Decimal is { } digits && bytes.Length is > 0 and <= AvroDecimal.DigitsMax
-            ? _json.Append(AvroDecimal.ToText(bytes, digits.Scale))
-            : _json.AppendQuoted(Encoding.Latin1.GetString(bytes), plainMax: '~');
+    private StringBuilder DecodeBytes(AvroType type, ReadOnlyMemory<byte> bytes) =>
+        AvroDecimal.ToText(bytes, type) is { } number
+            ? _json.Append(number)
+            : _json.AppendQuoted(Encoding.Latin1.GetString(bytes.Span), plainMax: '~');
 
     private StringBuilder DecodeFields(AvroType record, int depth)
     {

@@ -7,11 +7,16 @@ namespace FastLog.Schemas.AvroSchemas;
 /// Turns JSON into an Avro record. A union takes a plain value, or <c>{"branch": value}</c> as in Avro's own JSON.
 /// Trying a branch is routine, so a value that does not fit is a result and no exception.
 /// </summary>
-internal sealed class AvroEncoder(int jsonChars)
+/// <param name="jsonChars">The length of the JSON.</param>
+/// <param name="isInput">
+/// Whether a user wrote it, who means the logical type: "12" for a decimal is twelve. In a default it is two bytes.
+/// </param>
+internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
 {
     private readonly List<byte> _bytes = [];
     private readonly int _bytesMax = SchemaLimits.ConvertedSizeOf(jsonChars);
     private readonly Budget _budget = new(1_000_000 + (20L * jsonChars), "fitting the value to its type");
+    private bool _isInput = isInput;
 
     public byte[] Encode(AvroType type, JsonElement json, string? path = null) => Write(type, json, 0) is { } misfit
         ? throw new SchemaException($"{path ?? type.ShortName ?? "the value"}{misfit.Path}: {misfit.Reason()}")
@@ -26,11 +31,32 @@ internal sealed class AvroEncoder(int jsonChars)
     private static Misfit Expected(AvroType type, JsonElement json) => new("", () =>
         type.Decimal is var (precision, scale)
             ? $"{json.Shown()} is no decimal with {precision} digits, {scale} of them after the point"
-            : $"expected {type}, found {json.Shown()}");
+            : $"expected {type}{(type.Logical is null ? "" : $" ({type.Logical})")}, found {json.Shown()}");
 
     /// <summary>Where several branches take a value, the one that changes it least gets it.</summary>
-    private static int Rank(AvroType branch) =>
-        branch.Kind switch { "int" or "long" => 0, "float" or "bytes" or "fixed" => 2, _ => 1 };
+    private static int Rank(AvroType branch, JsonElement json) => branch.Kind switch
+    {
+        "int" or "long" => 0,
+        _ when branch.IsDecimal && json.ValueKind == JsonValueKind.Number => 1,
+        "double" => 3,
+        "float" or "bytes" or "fixed" => 4,
+        _ => 2,
+    };
+
+    /// <summary>Readers throw on a value that its logical type does not have, or read another.</summary>
+    private static bool FitsLogical(AvroType type, JsonElement json) => (type.Logical, type.Kind) switch
+    {
+        ("time-millis", "int") => json.GetInt64() is >= 0 and < TimeSpan.MillisecondsPerDay,
+        ("time-micros", "long") => json.GetInt64() is >= 0 and < TimeSpan.MicrosecondsPerDay,
+        ("uuid", "string") => json.TryGetGuid(out _),
+
+        // Without a valid precision it is plain bytes, which whoever writes a number does not mean.
+        ("decimal", "bytes" or "fixed") => type.IsDecimal || !AvroDecimal.Numeral().IsMatch(json.ToString()),
+
+        // Twelve printable bytes would be millions of years: they are a text such as P1Y2M3DT4H5S.
+        ("duration", "fixed") => json.GetString()!.Any(c => c is < ' ' or > '~'),
+        _ => true,
+    };
 
     private Misfit? Write(AvroType type, JsonElement json, int depth)
     {
@@ -43,7 +69,7 @@ internal sealed class AvroEncoder(int jsonChars)
             ("record", JsonValueKind.Object) => WriteRecord(type, json, depth + 1),
             ("array", JsonValueKind.Array) => WriteArray(type.Element!, json, depth + 1),
             ("map", JsonValueKind.Object) => WriteMap(type.Element!, json, depth + 1),
-            _ => TryWriteSimple(type, json) ? null : Expected(type, json),
+            _ => TryWriteSimple(type, json) && (!_isInput || FitsLogical(type, json)) ? null : Expected(type, json),
         };
     }
 
@@ -73,10 +99,14 @@ internal sealed class AvroEncoder(int jsonChars)
             case ("string", JsonValueKind.String):
                 WriteSized(Encoding.UTF8.GetBytes(json.GetString()!));
                 return true;
+            case (_, JsonValueKind.Number) when type.IsDecimal:
+            case (_, JsonValueKind.String) when type.IsDecimal && _isInput:
+                return AvroDecimal.ToBytes(json.ToString(), type) is { } bytes && TryWriteBytes(type, bytes);
+            case ("fixed", JsonValueKind.String)
+                when type is { Logical: "uuid", Size: 16 } && _isInput && json.TryGetGuid(out var uuid):
+                return TryWriteBytes(type, uuid.ToByteArray(bigEndian: true));
             case ("bytes" or "fixed", JsonValueKind.String) when json.GetString() is { } text:
                 return text.All(c => c <= byte.MaxValue) && TryWriteBytes(type, Encoding.Latin1.GetBytes(text));
-            case (_, JsonValueKind.Number) when type.Decimal is not null:
-                return AvroDecimal.ToBytes(json.GetRawText(), type) is { } bytes && TryWriteBytes(type, bytes);
             default:
                 return false;
         }
@@ -105,7 +135,7 @@ internal sealed class AvroEncoder(int jsonChars)
     private Misfit? WriteUnion(AvroType union, JsonElement json, int depth)
     {
         _budget.Spend(union.Branches.Count / 4);
-        var tries = union.Branches.Index().OrderBy(branch => Rank(branch.Item)).Select(branch => (branch, json));
+        var tries = union.Branches.Index().OrderBy(branch => Rank(branch.Item, json)).Select(branch => (branch, json));
         if (json.ValueKind == JsonValueKind.Object && json.GetPropertyCount() == 1)
         {
             var only = json.EnumerateObject().First();
@@ -115,7 +145,7 @@ internal sealed class AvroEncoder(int jsonChars)
         }
 
         var start = _bytes.Count;
-        var reported = Expected(union, json);
+        var reported = Expected(union.Branches is [{ Kind: "null" }, { Logical: not null } one] ? one : union, json);
         foreach (var ((index, branch), value) in tries)
         {
             _bytes.AddZigzag(index);
@@ -147,8 +177,8 @@ internal sealed class AvroEncoder(int jsonChars)
 
         foreach (var (name, field) in record.Fields)
         {
-            var misfit = (given.TryGetValue(name, out var found) ? found : field.Default) is { } value
-                ? Write(field.Type, value, depth)
+            var misfit = given.TryGetValue(name, out var value) ? Write(field.Type, value, depth)
+                : field.Default is { } fallback ? WriteDefault(field.Type, fallback, depth)
                 : new("", () => "the field is missing, and has no default");
             if (misfit is not null)
             {
@@ -157,6 +187,14 @@ internal sealed class AvroEncoder(int jsonChars)
         }
 
         return null;
+    }
+
+    private Misfit? WriteDefault(AvroType type, JsonElement json, int depth)
+    {
+        (var wasInput, _isInput) = (_isInput, false);
+        var misfit = Write(type, json, depth);
+        _isInput = wasInput;
+        return misfit;
     }
 
     private Misfit? WriteArray(AvroType element, JsonElement json, int depth)

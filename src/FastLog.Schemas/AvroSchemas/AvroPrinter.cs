@@ -6,7 +6,8 @@ namespace FastLog.Schemas.AvroSchemas;
 /// <summary>Prints a type with the keys in the order of Avro's Java library, which is what registries store.</summary>
 /// <param name="known">The types to print only by name.</param>
 /// <param name="sorted">Whether to sort aliases and properties.</param>
-internal sealed class AvroPrinter(IEnumerable<AvroType> known, bool sorted)
+/// <param name="evensNumbers">Whether a double's default of 1.0 is printed like one of 1. Libraries differ.</param>
+internal sealed class AvroPrinter(IEnumerable<AvroType> known, bool sorted, bool evensNumbers = false)
 {
     private static readonly string[] NamedKeys = ["type", "name", "namespace", "doc", "aliases"];
     private static readonly string[] FieldKeys = ["name", "type", "doc", "default", "order", "aliases"];
@@ -113,7 +114,16 @@ internal sealed class AvroPrinter(IEnumerable<AvroType> known, bool sorted)
         _text.AppendComma().Append('{').AppendKey("name").AppendQuoted(field.Name).AppendKey("type");
         Print(field.Type, space);
         PrintDoc(field.Json);
-        PrintProperty(field.Json, "default");
+        if (evensNumbers && (field.Type.Branches.FirstOrDefault() ?? field.Type).Kind is "float" or "double"
+            && field.Default?.AsFloating() is { } number)
+        {
+            _text.AppendKey("default").AppendNumber(number);
+        }
+        else
+        {
+            PrintProperty(field.Json, "default");
+        }
+
         if (field.Json.FindText("order")?.ToLowerInvariant() is { } order and not "ascending")
         {
             _text.AppendKey("order").AppendQuoted(order);

@@ -49,21 +49,40 @@ internal sealed class AvroSchema : ParsedSchema
         }
     }
 
+    public override bool HasField(string name) => _type.Fields.ContainsKey(name);
+
+    private protected override SchemaFingerprint TakeFingerprint() =>
+        SchemaFingerprint.Of(new AvroPrinter([], sorted: true, evensNumbers: true).Print(_type));
+
     private protected override string? FormatAs(string? format) => format == "resolved" ? Resolved : null;
 
     private protected override IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient) =>
         new AvroComparison().Run(_type, ((AvroSchema)writer)._type);
 
-    private protected override string Decode(ReadOnlyMemory<byte> body) => new AvroDecoder(new(body)).Decode(_type);
+    private protected override string Decode(ReadOnlyMemory<byte> body) =>
+        new AvroDecoder(new(DatumOf(body))).Decode(_type);
 
     private protected override byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message)
     {
         writer.Validate(body);
-        return new AvroRewriter(new(body)).Rewrite(((AvroSchema)writer)._type, _type);
+        var from = (AvroSchema)writer;
+        return BodyOf(new AvroRewriter(new(from.DatumOf(body))).Rewrite(from._type, _type));
     }
 
     private protected override byte[] Encode(string json, string? message) =>
-        new AvroEncoder(json.Length).Encode(_type, JsonText.Parse(json));
+        BodyOf(new AvroEncoder(json.Length, isInput: true).Encode(_type, JsonText.ParseRecord(json)));
+
+    /// <summary>Where the whole schema is "bytes", the wire format leaves their length out.</summary>
+    private byte[] BodyOf(byte[] datum) => _type.Kind == "bytes" ? WireFormat.WithoutLength(datum).ToArray() : datum;
+
+    private ReadOnlyMemory<byte> DatumOf(ReadOnlyMemory<byte> body)
+    {
+        // Earlier releases wrote the length. That shows in a decimal which has too many digits with it.
+        var mayHaveLength = _type.Decimal is { } digits && !AvroDecimal.Fits(body.Span, digits.Precision);
+        return _type.Kind == "bytes"
+            ? ByteWriter.Sized((mayHaveLength ? WireFormat.WithoutLength(body) : body).Span)
+            : body;
+    }
 
     private static bool IsIdentifier(string name) =>
         name.Length > 0 && !char.IsDigit(name[0]) && name.All(c => c == '_' || char.IsLetterOrDigit(c));
@@ -96,6 +115,7 @@ internal sealed class AvroSchema : ParsedSchema
             }
         }
 
-        Avro.Schema.Parse(text);
+        // The specification also has a UUID in a fixed, which the library refuses.
+        Avro.Schema.Parse(text.Replace(",\"logicalType\":\"uuid\"", ""));
     }
 }

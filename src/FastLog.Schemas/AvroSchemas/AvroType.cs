@@ -43,6 +43,13 @@ internal sealed class AvroType(string kind, JsonElement json)
     /// <summary>The digits of a decimal in all and after the point, or null for any other type.</summary>
     public (int Precision, int Scale)? Decimal { get; } = AvroDecimal.Of(kind, json);
 
+    public string? Logical { get; } = json.FindText("logicalType");
+
+    /// <summary>Whether it is a decimal whose values each have their own scale.</summary>
+    public bool IsBigDecimal => kind == "bytes" && Logical == "big-decimal";
+
+    public bool IsDecimal => Decimal is not null || IsBigDecimal;
+
     public static string Qualify(string name, string space) =>
         name.Contains('.') ? name.TrimStart('.') : space == "" ? name : $"{space}.{name}";
 

@@ -13,11 +13,12 @@ internal sealed class AvroTypeReader
 
     // A long namespace is written once, and is part of every name in it.
     private readonly Budget _names = new(SchemaLimits.TotalCharsMax, "spelling out the schema's full names");
+    private int _depth;
 
     /// <summary>All named types so far, by their full names.</summary>
     public Dictionary<string, AvroType> Named { get; } = [];
 
-    public AvroType Read(string text) => Read(JsonText.Parse(text, allowsComments: true), "");
+    public AvroType Read(string text) => Read(JsonText.ParseSchema(text, allowsComments: true), "");
 
     private static string Required(JsonElement json, string key) =>
         json.FindText(key) ?? throw new SchemaException($"\"{key}\" must be a string in {json.Shown()}");
@@ -73,8 +74,13 @@ internal sealed class AvroTypeReader
         };
     }
 
-    private AvroType ReadPart(JsonElement json, string key, string space) =>
-        Read(json.Find(key) ?? throw new SchemaException($"\"{key}\" is missing in {json.Shown()}"), space);
+    private AvroType ReadPart(JsonElement json, string key, string space)
+    {
+        SchemaLimits.CheckDepth(++_depth, "the schema");
+        var part = Read(json.Find(key) ?? throw new SchemaException($"\"{key}\" is missing in {json.Shown()}"), space);
+        _depth--;
+        return part;
+    }
 
     private AvroType ReadUnion(JsonElement json, string space)
     {

@@ -17,6 +17,9 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
 
     private readonly List<Incompatibility> _found = [];
 
+    /// <summary>Otherwise the reader's "unevaluated" keywords must be the writer's.</summary>
+    private bool BothStandAlone => reader.StandsAlone && writer.StandsAlone;
+
     public static string Words(JsonTypes types) =>
         types == JsonTypes.All ? "any type" : types.ToString().ToLowerInvariant();
 
@@ -59,9 +62,18 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
 
     private static double? Number(Subschema schema, string keyword) => schema.Value(keyword)?.GetDouble();
 
-    private static Subschema ItemAt(Subschema schema, int index) => schema.Lists.TryGetValue("items", out var tuple)
-        ? tuple.ElementAtOrDefault(index) ?? schema.Single("additionalItems")
-        : schema.Single("items");
+    private static Subschema ItemAt(Subschema schema, int index, bool isUnevaluated) =>
+        (schema.Lists.TryGetValue("items", out var tuple)
+            ? tuple.ElementAtOrDefault(index) ?? schema.Singles.GetValueOrDefault("additionalItems")
+            : schema.Singles.GetValueOrDefault("items"))
+        ?? (isUnevaluated ? schema.Single("unevaluatedItems") : Subschema.Anything);
+
+    /// <summary>What a property must fit that the subschema neither names nor has a pattern for.</summary>
+    private static Subschema RestOf(Subschema schema, Func<bool> isUnevaluated) =>
+        schema.Singles.GetValueOrDefault("additionalProperties")
+        ?? (schema.Singles.TryGetValue("unevaluatedProperties", out var rest) && isUnevaluated()
+            ? rest
+            : Subschema.Anything);
 
     /// <summary>The tighter of a bound and its exclusive form, such that a smaller result is tighter.</summary>
     private static (double Limit, bool IsIncluded) Bound(Subschema schema, string keyword, string exclusive, int sign)
@@ -104,7 +116,8 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
 
         foreach (var (_, keywords) in Unchangeable.Where(group => (group.Types & types) != JsonTypes.None))
         {
-            if (keywords.Any(reader.Singles.ContainsKey) && !keywords.All(keyword =>
+            if (keywords.Any(reader.Singles.ContainsKey)
+                && !(keywords is ["unevaluatedItems" or "unevaluatedProperties"] && BothStandAlone) && !keywords.All(keyword =>
                 reader.Singles.ContainsKey(keyword) == writer.Singles.ContainsKey(keyword)
                 && comparison.AreSame(reader.Single(keyword), writer.Single(keyword))))
             {
@@ -181,7 +194,14 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
             reader.Lists.GetValueOrDefault("items")?.Count ?? 0, writer.Lists.GetValueOrDefault("items")?.Count ?? 0);
         for (var index = 0; index <= count; index++)
         {
-            _found.AddRange(comparison.Compare(ItemAt(reader, index), ItemAt(writer, index)));
+            _found.AddRange(comparison.Compare(
+                ItemAt(reader, index, index < count || BothStandAlone), ItemAt(writer, index, writer.StandsAlone)));
+        }
+
+        // The keyword has no effect without a tuple, but Confluent's registry compares it all the same.
+        if (count == 0)
+        {
+            _found.AddRange(comparison.Compare(reader.Single("additionalItems"), writer.Single("additionalItems")));
         }
     }
 
@@ -195,7 +215,16 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
                 .Where(pattern => comparison.Budget.IsMatch(schema.Patterns[pattern.Key], SchemaLimits.CheckName(name)))
                 .Select(pattern => pattern.Value),
         ];
-        return rules.Count > 0 ? rules : [schema.Single("additionalProperties")];
+        return rules.Count > 0 ? rules : [RestOf(schema, () => !PartMayEvaluate(schema, name, []))];
+    }
+
+    private bool PartMayEvaluate(Subschema schema, string name, HashSet<Subschema> seen)
+    {
+        comparison.Budget.Spend();
+        return schema.InPlace.Where(seen.Add).Any(part => part.Map("properties").ContainsKey(name)
+            || part.Maps.ContainsKey("patternProperties")
+            || part.Singles.Keys.Any(keyword => keyword is "additionalProperties" or "unevaluatedProperties")
+            || PartMayEvaluate(part, name, seen));
     }
 
     private void CompareProperties()
@@ -273,7 +302,8 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
         foreach (var (name, rule) in reader.Map("dependentSchemas"))
         {
             var written = writer.Map("dependentSchemas").GetValueOrDefault(name, Subschema.Anything);
-            _found.AddRange(comparison.Compare(rule, written, JsonTypes.Object));
+            var types = written.Types.HasFlag(JsonTypes.Object) ? JsonTypes.Object : JsonTypes.All;
+            _found.AddRange(comparison.Compare(rule, written, types));
         }
     }
 
@@ -281,7 +311,7 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
     private void CompareEvaluatedProperties()
     {
         if (reader.Single("unevaluatedProperties") is { HasOwnRules: false, Lists.Count: 0 }
-            || reader.Singles.ContainsKey("additionalProperties"))
+            || reader.Singles.ContainsKey("additionalProperties") || BothStandAlone || comparison.IsLenient)
         {
             return;
         }
@@ -312,7 +342,7 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
     private void CompareUnnamedProperties()
     {
         var (read, written) = (reader.Map("patternProperties"), writer.Map("patternProperties"));
-        var (readRest, writtenRest) = (reader.Single("additionalProperties"), writer.Single("additionalProperties"));
+        var (readRest, writtenRest) = (RestOf(reader, () => BothStandAlone), RestOf(writer, () => writer.StandsAlone));
         foreach (var (pattern, rule) in read)
         {
             // A name that matches a new pattern may have matched any of the writer's, or none.
@@ -323,7 +353,8 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
         }
 
         var unnamed = written.Where(pattern => !read.ContainsKey(pattern.Key)).Select(pattern => pattern.Value);
-        if (unnamed.Append(writtenRest).Any(source => comparison.Compare(readRest, source).Count > 0))
+        var isExcused = comparison.IsLenient && (readRest.Types == JsonTypes.None || !writtenRest.HasOwnRules);
+        if (!isExcused && unnamed.Append(writtenRest).Any(source => comparison.Compare(readRest, source).Count > 0))
         {
             Add(
                 readRest.Types == JsonTypes.None ? "ADDITIONAL_PROPERTIES_REMOVED" : "ADDITIONAL_PROPERTIES_NARROWED",

@@ -8,17 +8,22 @@ internal sealed class JsonSchema : ParsedSchema
 {
     private readonly JsonElement _json;
     private readonly Subschema _root;
-    private readonly JsonValidator _validator;
+    private readonly Lazy<JsonValidator> _validator;
 
-    public JsonSchema(SchemaSource source, List<ReferencedSchema> referenced)
+    public JsonSchema(SchemaSource source, List<ReferencedSchema> referenced, bool isNew)
         : base(source)
     {
-        _json = JsonText.Parse(source.Text);
+        _json = JsonText.ParseSchema(source.Text);
         var reader = new SubschemaReader();
         _root = reader.Read(_json, referenced);
-        _validator = new JsonValidator(_root, reader.All);
+        var all = reader.All;
+        _validator = new(() => new(_root, all), LazyThreadSafetyMode.PublicationOnly);
         Canonical = JsonText.Compact(_json);
         Name = _json.FindText("title");
+        if (isNew)
+        {
+            CheckKeywords();
+        }
     }
 
     public override string? Name { get; }
@@ -26,6 +31,12 @@ internal sealed class JsonSchema : ParsedSchema
     public override string Canonical { get; }
 
     public override string Normalized => field ??= JsonText.Compact(_json, sorted: true);
+
+    public override void CheckKeywords() => Guarded(() => _validator.Value);
+
+    public override bool HasField(string name) => _root.Map("properties").ContainsKey(name);
+
+    private protected override SchemaFingerprint TakeFingerprint() => SchemaFingerprint.Of(Normalized);
 
     private protected override IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient) =>
         new JsonComparison(lenient).Compare(_root, ((JsonSchema)writer)._root);
@@ -43,8 +54,8 @@ internal sealed class JsonSchema : ParsedSchema
 
     private JsonElement Validated(string text)
     {
-        var record = JsonText.Parse(text);
-        _validator.Validate(record, text.Length);
+        var record = JsonText.ParseRecord(text, SchemaLimits.NestingMax);
+        _validator.Value.Validate(record, text.Length);
         return record;
     }
 }

@@ -37,7 +37,7 @@ internal sealed class JsonValidator
         }
 
         text.Append('}').AppendKey("$ref").AppendQuoted($"#/$defs/s{root.Number}").Append('}');
-        _schema = Build(JsonElement.Parse(text.ToString(), new() { MaxDepth = 2 * SchemaLimits.NestingMax }));
+        _schema = Build(JsonElement.Parse(text.ToString(), new() { MaxDepth = 2 * JsonText.BracketsMax }));
     }
 
     public void Validate(JsonElement record, int chars)

@@ -53,6 +53,18 @@ internal sealed class Subschema(Subschema? parent, string step)
 
     public string Path => parent is null ? step : $"{parent.Path}/{step[..Math.Min(step.Length, 100)]}";
 
+    /// <summary>How many types lie around it. A choice between types is none.</summary>
+    public int Depth { get; } =
+        parent is null ? 0 : parent.Depth + (step.Split('/')[0] is "allOf" or "anyOf" or "oneOf" ? 0 : 1);
+
+    /// <summary>The subschemas that apply to the same value, and whose properties count as evaluated.</summary>
+    public IEnumerable<Subschema> InPlace => AllOf.Concat(Choices.SelectMany(choices => choices))
+        .Concat(Singles.Where(one => one.Key is "if" or "then" or "else").Select(one => one.Value))
+        .Concat(Map("dependentSchemas").Values);
+
+    /// <summary>Whether nothing else evaluates its value, so that "unevaluated" means "additional".</summary>
+    public bool StandsAlone => !InPlace.Any() && !Singles.ContainsKey("contains");
+
     public bool HasOwnRules =>
         Types != JsonTypes.All || Values.Count + Singles.Count + Maps.Count > 0 || Lists.ContainsKey("items");
 

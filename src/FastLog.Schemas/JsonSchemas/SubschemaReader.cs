@@ -27,7 +27,7 @@ internal sealed class SubschemaReader
         foreach (var (name, text) in referenced)
         {
             var address = Uri.TryCreate(Rebased(root).Base, name, out var uri) ? uri : DefaultBase;
-            Read(Open(JsonText.Parse(text), name, address), null, name + "#");
+            Read(Open(JsonText.ParseSchema(text), name, address), null, name + "#");
         }
 
         while (_links.TryDequeue(out var link))
@@ -155,6 +155,7 @@ internal sealed class SubschemaReader
 
         var schema = _read[key] = new Subschema(parent, step) { Number = All.Count };
         All.Add(schema);
+        SchemaLimits.CheckDepth(schema.Depth, "the schema");
         if (All.Count > SchemaLimits.PartsMax)
         {
             throw new SchemaTooLargeException($"the schema has more than {SchemaLimits.PartsMax} subschemas");

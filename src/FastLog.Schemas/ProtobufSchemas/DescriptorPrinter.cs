@@ -17,7 +17,7 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
 
     public string Print()
     {
-        var file = JsonText.Parse(Decode());
+        var file = JsonText.ParseSchema(Decode());
         _syntax = file.FindText("syntax") is { Length: > 0 } syntax ? syntax : "proto2";
         _text.Clear();
         Line(_syntax == "editions"
@@ -25,14 +25,16 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
             : $"syntax = {Quoted(_syntax)};");
         Line(file.FindText("package") is { Length: > 0 } package ? $"package {package};" : "");
         var exported = Items(file, "public_dependency").Select(index => index.GetInt32()).ToHashSet();
+        var weak = Items(file, "weak_dependency").Select(index => index.GetInt32()).ToHashSet();
         foreach (var (index, path) in Items(file, "dependency").Index())
         {
-            Line($"import {(exported.Contains(index) ? "public " : "")}{Quoted(path.GetString()!)};");
+            var kind = exported.Contains(index) ? "public" : weak.Contains(index) ? "weak" : "";
+            Line($"import {kind} {Quoted(path.GetString()!)};");
         }
 
+        Items(file, "option_dependency").ForEach(path => Line($"import option {Quoted(path.GetString()!)};"));
         PrintOptions(file, "FileOptions");
-        Items(file, "message_type").ForEach(message => PrintMessage("message " + Name(message), message));
-        PrintEnumsAndExtensions(file);
+        PrintTypes(file, ByName(Items(file, "message_type")));
         Items(file, "service").ForEach(PrintService);
         return _text.ToString();
     }
@@ -41,6 +43,12 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
         json.Find(key) is { } array ? [.. array.EnumerateArray()] : [];
 
     private static string Name(JsonElement json) => json.FindText("name") ?? "";
+
+    private static OrderedDictionary<string, JsonElement> ByName(List<JsonElement> messages) =>
+        new(messages.Select(type => KeyValuePair.Create(Name(type), type)));
+
+    private static string Visibility(JsonElement type) =>
+        type.FindText("visibility") switch { "VISIBILITY_LOCAL" => "local", "VISIBILITY_EXPORT" => "export", _ => "" };
 
     private static int Number(JsonElement json, string key) => json.Find(key)?.GetInt32() ?? 0;
 
@@ -122,7 +130,8 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
         {
             var (start, end) = (Number(range, "start"), Number(range, "end") - beyond);
             var isMax = end == int.MaxValue || (beyond == 1 && end >= FieldNumberMax);
-            Line($"{keyword} {start}{(start == end ? "" : isMax ? " to max" : $" to {end}")};");
+            var options = Bracketed(Options(range, "ExtensionRangeOptions"));
+            Line($"{keyword} {start}{(start == end ? "" : isMax ? " to max" : $" to {end}")}{options};");
         }
     }
 
@@ -141,8 +150,7 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
         PrintOptions(message, "MessageOptions");
         PrintReserved(message, beyond: 1);
         PrintRanges(message, "extension_range", "extensions", beyond: 1);
-        var nested = new OrderedDictionary<string, JsonElement>(
-            Items(message, "nested_type").Select(type => KeyValuePair.Create(Name(type), type)));
+        var nested = ByName(Items(message, "nested_type"));
         var fields = Items(message, "field")
             .ToLookup(field => IsSet(field, "proto3_optional") ? null : field.Find("oneof_index")?.GetInt32());
         foreach (var field in fields[null])
@@ -158,8 +166,7 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
             Line("}");
         }
 
-        PrintFirst(nested, nested.Count);
-        PrintEnumsAndExtensions(message);
+        PrintTypes(message, nested);
         Line("}");
     }
 
@@ -169,7 +176,7 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
         {
             var (name, message) = nested.GetAt(0);
             nested.RemoveAt(0);
-            PrintMessage("message " + name, message);
+            PrintMessage($"{Visibility(message)} message {name}", message);
         }
     }
 
@@ -186,7 +193,8 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
             if (field.FindText("type") == "TYPE_GROUP" && _syntax == "proto2")
             {
                 nested.Remove(ownName);
-                PrintMessage($"{label} group {ownName} = {Number(field, "number")}", own);
+                PrintMessage(
+                    $"{label} group {ownName} = {Number(field, "number")}{Bracketed(FieldOptions(field))}", own);
                 return;
             }
 
@@ -221,11 +229,11 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
         }
     }
 
-    private void PrintEnumsAndExtensions(JsonElement owner)
+    private void PrintTypes(JsonElement owner, OrderedDictionary<string, JsonElement> nested)
     {
         foreach (var type in Items(owner, "enum_type"))
         {
-            Line($"enum {Name(type)} {{");
+            Line($"{Visibility(type)} enum {Name(type)} {{");
             PrintOptions(type, "EnumOptions");
             PrintReserved(type, beyond: 0);
             foreach (var value in Items(type, "value"))
@@ -239,9 +247,11 @@ internal sealed class DescriptorPrinter(ProtoTypes types, byte[] descriptor)
         foreach (var extensions in Items(owner, "extension").GroupBy(field => field.FindText("extendee")))
         {
             Line($"extend {extensions.Key} {{");
-            extensions.ToList().ForEach(field => PrintField(field, [], isInOneof: false));
+            extensions.ToList().ForEach(field => PrintField(field, nested, isInOneof: false));
             Line("}");
         }
+
+        PrintFirst(nested, nested.Count);
     }
 
     private void PrintService(JsonElement service)

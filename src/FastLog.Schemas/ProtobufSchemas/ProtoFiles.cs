@@ -10,29 +10,11 @@ internal sealed record ProtoFile(
 /// <summary>Parses a file and its imports, which are references or built in.</summary>
 internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
 {
+    public const string FileType = ".google.protobuf.FileDescriptorProto";
+
     private const string DescriptorFile = "google/protobuf/descriptor.proto";
 
-    private static readonly Dictionary<string, string> ConfluentFiles = new()
-    {
-        ["confluent/meta.proto"] = """
-            syntax = "proto3";
-            package confluent;
-            import "google/protobuf/descriptor.proto";
-            message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }
-            extend google.protobuf.FileOptions { Meta file_meta = 1088; }
-            extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
-            extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
-            extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
-            extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }
-            """,
-        ["confluent/type/decimal.proto"] = """
-            syntax = "proto3";
-            package confluent.type;
-            message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }
-            """,
-    };
-
-    private readonly HashSet<string> _imported = [];
+    private readonly Dictionary<string, ProtoFile?> _imported = [];
     private readonly HashSet<string> _named = [];
     private readonly Budget _budget = new(100_000_000, "checking the names in the schema's messages");
 
@@ -51,22 +33,27 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
         var file = LoadText(first, depth);
 
         // Custom options can be read only now that the files which declare them are loaded.
+        ImportOptions();
         return printer.Print() is var second && second == first ? file : LoadText(second, depth);
     }
 
-    private static string? BuiltIn(string path)
+    /// <summary>Adds the options that need no import: Protobuf's own and, as in its registry, Confluent's.</summary>
+    public void ImportOptions()
     {
-        using var stream = path.StartsWith("google/", StringComparison.Ordinal)
-            ? typeof(FileDescriptorSet).Assembly.GetManifestResourceStream("ProtoBuf." + path.Replace('/', '.'))
-            : null;
-        using var reader = stream is null ? null : new StreamReader(stream);
-        return reader?.ReadToEnd() ?? ConfluentFiles.GetValueOrDefault(path);
+        if (Types.Resolve(FileType, "") is not null)
+        {
+            _imported.TryAdd(DescriptorFile, null);
+        }
+
+        TryImport(DescriptorFile, 0);
+        TryImport("confluent/meta.proto", 0);
     }
 
-    private static FileDescriptorProto Describe(string canonical)
+    private static FileDescriptorProto Describe(List<ProtoStatement> statements, string canonical)
     {
         var set = new FileDescriptorSet();
-        set.Add("default", includeInOutput: true, new StackCheckingReader(canonical));
+        var text = ProtoLayout.Print(CustomOptions.Seal(statements));
+        set.Add("default", includeInOutput: true, new StackCheckingReader(text));
 
         // Confluent's registry has stored maps with their entries spelled out.
         var error = set.GetErrors().FirstOrDefault(found => found.IsError && !found.Message.Contains("'map_entry'"));
@@ -75,7 +62,7 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
             return set.Files[0];
         }
 
-        var line = error.LineContents?.Trim() ?? "";
+        var line = canonical.Split('\n').ElementAtOrDefault(error.LineNumber - 1)?.Trim() ?? "";
         throw new SchemaException($"{error.Message}, in: {line[..Math.Min(line.Length, 200)]}");
     }
 
@@ -89,7 +76,7 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
             throw new SchemaException("the schema is empty");
         }
 
-        var descriptor = Describe(canonical);
+        var descriptor = Describe(statements, canonical);
         foreach (var import in statements.Where(statement => statement.Keyword == "import"))
         {
             var path = import.Tokens[^1].Trim('"', '\'');
@@ -97,6 +84,17 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
             if (import.Tokens[1] == "public")
             {
                 descriptor.PublicDependencies = [.. descriptor.PublicDependencies ?? [], descriptor.Dependencies.Count];
+            }
+            else if (import.Tokens[1] == "weak")
+            {
+                descriptor.WeakDependencies = [.. descriptor.WeakDependencies ?? [], descriptor.Dependencies.Count];
+            }
+            else if (import.Tokens[1] == "option")
+            {
+                // Generated code does not have such a file, so serializers send no reference for it.
+                TryImport(path, depth + 1);
+                descriptor.OptionDependencies.Add(path);
+                continue;
             }
 
             descriptor.Dependencies.Add(path);
@@ -112,24 +110,31 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
             }
         }
 
-        return new(statements, canonical, descriptor, Types.Add(descriptor));
+        // A file that only passes another on has that file's records.
+        var messages = Types.Add(descriptor);
+        var passedOn = descriptor is { MessageTypes: [], EnumTypes: [], Services: [], Extensions: [] }
+            and { Dependencies: [var only], PublicDependencies: [_] }
+            ? _imported.GetValueOrDefault(only)
+            : null;
+        return new(statements, canonical, descriptor, passedOn?.Messages ?? messages);
     }
 
     private bool TryImport(string path, int depth)
     {
         SchemaLimits.CheckDepth(depth, "the chain of imports");
-        if (_imported.Contains(path))
+        if (_imported.ContainsKey(path))
         {
             return true;
         }
 
-        if ((referenced.FindLast(schema => schema.Name == path)?.Text ?? BuiltIn(path)) is not { } text)
+        if ((referenced.FindLast(schema => schema.Name == path)?.Text ?? BuiltInFiles.Find(path)) is not { } text)
         {
             return false;
         }
 
-        _imported.Add(path);
-        Load(text, depth);
+        // A file may import itself through others.
+        _imported[path] = null;
+        _imported[path] = Load(text, depth);
         return true;
     }
 

@@ -37,40 +37,9 @@ internal sealed class ProtoNormalizer(ProtoTypes types)
     private static string OptionName(List<string> tokens) => string.Concat(tokens.TakeWhile(token => token != "="));
 
     private static IEnumerable<ProtoStatement> SplitRanges(ProtoStatement statement) => statement.Keyword == "reserved"
-        ? SplitAtCommas(statement.Tokens[1..]).Select(range => new ProtoStatement(["reserved", .. range], null))
+        ? ProtoStatement.SplitAtCommas(statement.Tokens[1..])
+            .Select(range => new ProtoStatement(["reserved", .. range], null))
         : [statement];
-
-    private static List<List<string>> SplitAtCommas(List<string> tokens)
-    {
-        List<List<string>> parts = [[]];
-        var open = 0;
-        foreach (var token in tokens)
-        {
-            open += token switch { "{" or "[" => 1, "}" or "]" => -1, _ => 0 };
-            if (open == 0 && token == ",")
-            {
-                parts.Add([]);
-            }
-            else
-            {
-                parts[^1].Add(token);
-            }
-        }
-
-        return parts;
-    }
-
-    private static List<string> SortOptions(List<string> tokens)
-    {
-        var start = tokens.IndexOf("[") + 1;
-        if (start == 0 || tokens[^1] != "]")
-        {
-            return tokens;
-        }
-
-        var options = SplitAtCommas(tokens[start..^1]).OrderBy(OptionName, StringComparer.Ordinal);
-        return [.. tokens[..start], .. options.SelectMany(option => option.Prepend(",")).Skip(1), "]"];
-    }
 
     /// <summary>Where the names of types stand in a statement.</summary>
     private static IEnumerable<int> TypePositions(ProtoStatement statement) => statement.Tokens switch
@@ -103,7 +72,7 @@ internal sealed class ProtoNormalizer(ProtoTypes types)
             : tokens.IndexOf("=") is >= 2 and var sign && tokens[sign - 2] == "group" ? tokens[sign - 1] : null;
         var inner = name is null ? scope : ProtoTypes.Qualify(scope, name);
         return new(
-            SortOptions(tokens),
+            ProtoStatement.WithOptions(tokens, options => options.OrderBy(OptionName, StringComparer.Ordinal)),
             statement.Body is null ? null : Normalize(statement.Body, inner, statement.Keyword == "enum"));
     }
 }

@@ -24,6 +24,40 @@ internal sealed record ProtoStatement(List<string> Tokens, List<ProtoStatement>?
 
     public static bool IsWord(char c) => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-' or '+';
 
+    public static List<List<string>> SplitAtCommas(List<string> tokens)
+    {
+        List<List<string>> parts = [[]];
+        var open = 0;
+        foreach (var token in tokens)
+        {
+            open += token switch { "{" or "[" => 1, "}" or "]" => -1, _ => 0 };
+            if (open == 0 && token == ",")
+            {
+                parts.Add([]);
+            }
+            else
+            {
+                parts[^1].Add(token);
+            }
+        }
+
+        return parts;
+    }
+
+    /// <summary>Changes the options in the brackets at the end of a statement, if it has any.</summary>
+    public static List<string> WithOptions(
+        List<string> tokens, Func<List<List<string>>, IEnumerable<List<string>>> change)
+    {
+        var start = tokens.IndexOf("[") + 1;
+        if (start == 0 || tokens[^1] != "]")
+        {
+            return tokens;
+        }
+
+        var options = change(SplitAtCommas(tokens[start..^1]));
+        return [.. tokens[..start], .. options.SelectMany(option => option.Prepend(",")).Skip(1), "]"];
+    }
+
     private static List<ProtoStatement> ReadBlock(IEnumerator<string> tokens, int depth, ref int count)
     {
         List<ProtoStatement> block = [];

@@ -37,6 +37,9 @@ internal sealed class ProtoMessage(string fullName) : ProtoType(fullName)
 
     public List<ProtoMessage> Nested { get; } = [];
 
+    /// <summary>Its name without its package.</summary>
+    public string LocalName { get; set; } = "";
+
     public bool IsMapEntry { get; init; }
 
     /// <summary>
@@ -46,6 +49,11 @@ internal sealed class ProtoMessage(string fullName) : ProtoType(fullName)
         fullName.StartsWith("google.protobuf.", StringComparison.Ordinal)
             ? fullName["google.protobuf.".Length..]
             : null;
+
+    public bool IsAny => WellKnown == "Any" && Fields.ContainsKey(1) && Fields.ContainsKey(2);
+
+    /// <summary>Whether its JSON is other than its fields. An Any has such JSON under "value".</summary>
+    public bool HasOwnJson => IsWrapper || WellKnown is "Any" or "Value" or "Timestamp" or "Duration" or "FieldMask";
 
     /// <summary>Whether its JSON is that of its only field.</summary>
     public bool IsWrapper => Fields.ContainsKey(1) && WellKnown
@@ -65,6 +73,12 @@ internal sealed record ProtoField(string Name, int Number, FieldType Kind, Proto
 
     /// <summary>Whether zero counts as no value, and is not written.</summary>
     public bool OmitsZero { get; init; }
+
+    /// <summary>Whether readers drop a number that its enum does not name.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>Whether it is an option that protoc leaves out of generated code.</summary>
+    public bool IsSourceOnly { get; init; }
 
     public bool IsRepeated => Label == "repeated";
 

@@ -14,17 +14,23 @@ internal sealed class ProtoTypes
 
     public static string Qualify(string scope, string name) => scope == "" ? name : $"{scope}.{name}";
 
-    /// <summary>Looks for a name from the innermost scope outwards.</summary>
-    public ProtoType? Resolve(string name, string scope)
+    /// <summary>The full names that a name may stand for, from the innermost scope outwards.</summary>
+    public static IEnumerable<string> Meanings(string name, string scope)
     {
-        for (scope = name.StartsWith('.') ? "" : scope; ; scope = scope[..Math.Max(scope.LastIndexOf('.'), 0)])
+        for (; scope != "" && !name.StartsWith('.'); scope = scope[..Math.Max(scope.LastIndexOf('.'), 0)])
         {
-            if (_types.TryGetValue(Qualify(scope, name.TrimStart('.')), out var type) || scope == "")
-            {
-                return type;
-            }
+            yield return Qualify(scope, name);
         }
+
+        yield return name.TrimStart('.');
     }
+
+    public ProtoType? Resolve(string name, string scope) =>
+        Meanings(name, scope).Select(full => _types.GetValueOrDefault(full)).FirstOrDefault(type => type is not null);
+
+    /// <summary>The message that an Any names.</summary>
+    public ProtoMessage? OfUrl(string url) =>
+        url.Contains('/') ? Resolve(url[(url.LastIndexOf('/') + 1)..], "") as ProtoMessage : null;
 
     /// <summary>Adds a file after its imports, and completes its descriptor. Returns its outermost messages.</summary>
     public List<ProtoMessage> Add(FileDescriptorProto file)
@@ -33,6 +39,7 @@ internal sealed class ProtoTypes
         var messages = Declare(file.MessageTypes, file.EnumTypes, file.Package, all);
         foreach (var (descriptor, message) in all)
         {
+            message.LocalName = message.FullName[file.Package.Length..].TrimStart('.');
             foreach (var field in descriptor.Fields)
             {
                 var oneof = field.ShouldSerializeOneofIndex() && !field.Proto3Optional
@@ -145,6 +152,8 @@ internal sealed class ProtoTypes
         {
             Label = label,
             Oneof = oneof,
+            IsClosed = isProto2 && type is ProtoEnum,
+            IsSourceOnly = field.Options?.Retention == FieldOptions.OptionRetention.RetentionSource,
             IsPacked = field.Options is { } options && options.ShouldSerializePacked() ? options.Packed : !isProto2,
             OmitsZero = file.Syntax == "proto3" && label is null && oneof is null && type is not ProtoMessage,
         };

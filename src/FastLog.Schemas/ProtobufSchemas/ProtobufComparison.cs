@@ -94,7 +94,8 @@ internal sealed class ProtobufComparison
         }
         else if (read.Message is { } reader && written.Message is { } writer)
         {
-            if (reader.FullName == writer.FullName || (reader.IsMapEntry && writer.IsMapEntry))
+            if (reader.FullName == writer.FullName || reader.LocalName == writer.LocalName
+                || (reader.IsMapEntry && writer.IsMapEntry))
             {
                 _pending.Enqueue((reader, writer));
             }
@@ -118,15 +119,19 @@ internal sealed class ProtobufComparison
     private void CompareOneofs(ProtoMessage reader, ProtoMessage writer)
     {
         var written = writer.Fields.Values.Where(field => field.Oneof is not null).ToLookup(field => field.Oneof);
-        var read = reader.Fields.Values.Where(field => field.Oneof is not null).GroupBy(field => field.Oneof);
+        var read = reader.Fields.Values.Where(field => field.Oneof is not null).ToLookup(field => field.Oneof);
+        bool IsLost(ProtoField field) => !reader.Fields.ContainsKey(field.Number);
+
+        // A field may move elsewhere, and a oneof may go as a whole.
+        var staying = written.Where(oneof => !oneof.All(IsLost) || read.Contains(oneof.Key));
+        foreach (var field in staying.SelectMany(oneof => oneof.Where(IsLost)))
+        {
+            Add("ONEOF_FIELD_REMOVED", writer, field, $"the reader lacks this field of the oneof {field.Oneof}");
+        }
+
         foreach (var oneof in read)
         {
             var name = oneof.Key;
-            var lost = written[name].Where(old => reader.Fields.GetValueOrDefault(old.Number)?.Oneof != name);
-            foreach (var field in lost)
-            {
-                Add("ONEOF_FIELD_REMOVED", writer, field, $"the reader's oneof {name} does not have this field");
-            }
 
             // Fields that the writer may set together, of which the reader would keep only one.
             var sources = oneof.Select(field => writer.Fields.GetValueOrDefault(field.Number))

@@ -6,7 +6,8 @@ namespace FastLog.Schemas.ProtobufSchemas;
 /// <summary>Turns one message into Protobuf's JSON, with the field names of the .proto file.</summary>
 /// <param name="size">The size of the record.</param>
 /// <param name="isPlain">Whether maps and well-known types are printed like any other message.</param>
-internal sealed class ProtobufDecoder(int size, bool isPlain = false)
+/// <param name="types">The messages that an Any is unpacked to. Any other shows its URL and its bytes.</param>
+internal sealed class ProtobufDecoder(int size, bool isPlain = false, ProtoTypes? types = null)
 {
     private readonly StringBuilder _json = new();
     private readonly int _charsMax = SchemaLimits.ConvertedSizeOf(size);
@@ -17,24 +18,60 @@ internal sealed class ProtobufDecoder(int size, bool isPlain = false)
     private StringBuilder AppendMessage(ProtoMessage message, List<WireValue> parts, int depth)
     {
         SchemaLimits.CheckDepth(depth, "the record");
-        var fields = WireFields.Read(message, parts);
+        var fields = WireFields.Read(message, parts, mayBePartial: isPlain);
         if (!isPlain && message.WellKnown is not null && TryAppendWellKnown(message, fields, depth))
         {
             return _json;
         }
 
         _json.Append('{');
+        return AppendFields(message, fields, depth).Append('}');
+    }
+
+    private StringBuilder AppendFields(ProtoMessage message, Dictionary<int, List<WireValue>> fields, int depth)
+    {
         foreach (var (number, values) in fields.OrderBy(pair => pair.Key))
         {
             _json.AppendKey(message.Fields[number].Name);
             AppendField(message.Fields[number], values, depth + 1);
         }
 
-        return _json.Append('}');
+        return _json;
+    }
+
+    private bool TryAppendAny(Dictionary<int, List<WireValue>> fields, int depth)
+    {
+        var url = ByteReader.Text(fields.GetValueOrDefault(1, []).LastOrDefault().Bytes);
+        if (types?.OfUrl(url) is not { } packed)
+        {
+            return false;
+        }
+
+        var start = _json.Length;
+        List<WireValue> value = [fields.GetValueOrDefault(2, []).LastOrDefault()];
+        try
+        {
+            _json.Append('{').AppendKey("@type").AppendQuoted(url).Append(packed.HasOwnJson ? ",\"value\":" : "");
+            (packed.HasOwnJson
+                ? AppendMessage(packed, value, depth)
+                : AppendFields(packed, WireFields.Read(packed, value), depth)).Append('}');
+            return true;
+        }
+        catch (SchemaException e) when (e is not SchemaTooLargeException)
+        {
+            // The record is valid whatever its Any holds.
+            _json.Length = start;
+            return false;
+        }
     }
 
     private bool TryAppendWellKnown(ProtoMessage message, Dictionary<int, List<WireValue>> fields, int depth)
     {
+        if (message.IsAny)
+        {
+            return TryAppendAny(fields, depth + 1);
+        }
+
         if (message.IsWrapper || (message.WellKnown == "Value" && fields.Count == 1))
         {
             var number = message.IsWrapper ? 1 : fields.Keys.First();

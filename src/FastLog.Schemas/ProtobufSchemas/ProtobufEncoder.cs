@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
@@ -8,13 +7,59 @@ using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 namespace FastLog.Schemas.ProtobufSchemas;
 
 /// <summary>Turns Protobuf's JSON into a message.</summary>
-internal static class ProtobufEncoder
+internal sealed class ProtobufEncoder(ProtoTypes types)
 {
-    public static List<byte> Encode(ProtoMessage message, JsonElement json)
+    private const string TypeKey = "@type";
+
+    private int _depth;
+
+    /// <summary>Writes a string, bytes, a message or a group, with its tag.</summary>
+    public static void WriteBytes(List<byte> bytes, ProtoField field, IReadOnlyCollection<byte> content)
     {
-        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (field.Wire == WireType.GroupStart)
+        {
+            WriteTag(bytes, field, WireType.GroupStart);
+            bytes.AddRange(content);
+            WriteTag(bytes, field, WireType.GroupEnd);
+        }
+        else if (content.Count > 0 || !field.OmitsZero)
+        {
+            WriteTag(bytes, field, WireType.Sized);
+            bytes.AddVarint((ulong)content.Count);
+            bytes.AddRange(content);
+        }
+    }
+
+    /// <summary>Writes a number, a bool or an enum, with its tag.</summary>
+    public static bool TryWriteNumber(List<byte> bytes, ProtoField field, JsonElement json)
+    {
+        var bits = Bits(field, json);
+        if (bits > 0 || (bits == 0 && !field.OmitsZero))
+        {
+            WriteTag(bytes, field, field.Wire);
+            WriteBits(bytes, field, bits.Value);
+        }
+
+        return bits is not null;
+    }
+
+    public List<byte> Encode(ProtoMessage message, JsonElement json) =>
+        TryEncode(message, json) ?? throw new SchemaException($"expected {message.FullName}, found {json.Shown()}");
+
+    private List<byte>? TryEncode(ProtoMessage message, JsonElement json)
+    {
+        SchemaLimits.CheckDepth(_depth++, "the record");
+        var bytes = message.IsAny && json.FindText(TypeKey) is { } url ? Pack(message, url, json)
+            : FieldsOf(message, json) is { } fields ? Write(message, fields)
+            : null;
+        _depth--;
+        return bytes;
+    }
+
+    private List<byte> Write(ProtoMessage message, List<(ProtoField Field, JsonElement Value)> fields)
+    {
         List<byte> bytes = [];
-        foreach (var (field, value) in FieldsOf(message, json).OrderBy(given => given.Field.Number))
+        foreach (var (field, value) in fields.OrderBy(given => given.Field.Number))
         {
             WriteField(bytes, message, field, value);
         }
@@ -22,7 +67,21 @@ internal static class ProtobufEncoder
         return bytes;
     }
 
-    private static List<(ProtoField Field, JsonElement Value)> FieldsOf(ProtoMessage message, JsonElement json)
+    private List<byte> Pack(ProtoMessage any, string url, JsonElement json)
+    {
+        var packed = types.OfUrl(url)
+            ?? throw new SchemaException($"{TypeKey}: {url} is not the URL of a message in the schema or its imports");
+        var rest = json.EnumerateObject().Where(property => property.Name != TypeKey).ToList();
+        var value = !packed.HasOwnJson ? Write(packed, NamedFields(packed, rest))
+            : rest is [{ Name: "value" } only] ? Encode(packed, only.Value)
+            : throw new SchemaException($"an Any of {packed.FullName} has the keys {TypeKey} and value");
+        List<byte> bytes = [];
+        WriteBytes(bytes, any.Fields[1], Encoding.UTF8.GetBytes(url));
+        WriteBytes(bytes, any.Fields[2], value);
+        return bytes;
+    }
+
+    private static List<(ProtoField Field, JsonElement Value)>? FieldsOf(ProtoMessage message, JsonElement json)
     {
         if (message.IsWrapper)
         {
@@ -47,15 +106,16 @@ internal static class ProtobufEncoder
             ? WellKnownText.Parse(message.WellKnown, json.GetString()!)
             : json;
         return fields is { ValueKind: JsonValueKind.Object } properties
-            ? NamedFields(message, properties)
-            : throw new SchemaException($"expected {message.FullName}, found {json.Shown()}");
+            ? NamedFields(message, properties.EnumerateObject())
+            : null;
     }
 
-    private static List<(ProtoField Field, JsonElement Value)> NamedFields(ProtoMessage message, JsonElement json)
+    private static List<(ProtoField Field, JsonElement Value)> NamedFields(
+        ProtoMessage message, IEnumerable<JsonProperty> properties)
     {
         List<(ProtoField, JsonElement)> given = [];
         HashSet<string> taken = [];
-        foreach (var property in json.EnumerateObject())
+        foreach (var property in properties)
         {
             var field = message.Named.GetValueOrDefault(property.Name)
                 ?? throw new SchemaException($"{message.FullName} has no field {property.Name}");
@@ -79,7 +139,7 @@ internal static class ProtobufEncoder
             : given;
     }
 
-    private static void WriteField(List<byte> bytes, ProtoMessage owner, ProtoField field, JsonElement json)
+    private void WriteField(List<byte> bytes, ProtoMessage owner, ProtoField field, JsonElement json)
     {
         if (!field.IsRepeated)
         {
@@ -95,8 +155,7 @@ internal static class ProtobufEncoder
                     : new StringBuilder().AppendQuoted(pair.Name).ToString();
                 WriteTagged(inner, entry, entry.Fields[1], JsonText.Parse(key));
                 WriteTagged(inner, entry, entry.Fields[2], pair.Value);
-                WriteTag(bytes, field, WireType.Sized);
-                WriteSized(bytes, inner);
+                WriteBytes(bytes, field, inner);
             }
         }
         else if (Expect(json, JsonValueKind.Array, owner, field).EnumerateArray().ToList() is [_, ..] items)
@@ -104,9 +163,8 @@ internal static class ProtobufEncoder
             if (field is { IsPacked: true, IsNumeric: true })
             {
                 List<byte> packed = [];
-                items.ForEach(item => WriteValue(packed, owner, field, item));
-                WriteTag(bytes, field, WireType.Sized);
-                WriteSized(bytes, packed);
+                items.ForEach(item => WriteBits(packed, field, Bits(field, item) ?? throw Misfit(item, owner, field)));
+                WriteBytes(bytes, field, packed);
             }
             else
             {
@@ -115,53 +173,35 @@ internal static class ProtobufEncoder
         }
     }
 
-    private static void WriteTagged(List<byte> bytes, ProtoMessage owner, ProtoField field, JsonElement json)
+    private void WriteTagged(List<byte> bytes, ProtoMessage owner, ProtoField field, JsonElement json)
     {
-        var start = bytes.Count;
-        WriteTag(bytes, field, field.Wire);
-        var valueStart = bytes.Count;
-        WriteValue(bytes, owner, field, json);
-        if (field.OmitsZero && bytes.FindIndex(valueStart, next => next != 0) < 0)
+        if (field.IsNumeric && TryWriteNumber(bytes, field, json))
         {
-            bytes.RemoveRange(start, bytes.Count - start);
+            return;
         }
+
+        IReadOnlyCollection<byte>? content = (field.Kind, json.ValueKind) switch
+        {
+            (FieldType.TypeMessage or FieldType.TypeGroup, _) => TryEncode(field.Message!, json),
+            (FieldType.TypeString, JsonValueKind.String) => Encoding.UTF8.GetBytes(json.GetString()!),
+            (FieldType.TypeBytes, JsonValueKind.String) => FromBase64(json.GetString()!),
+            _ => null,
+        };
+        WriteBytes(bytes, field, content ?? throw Misfit(json, owner, field));
     }
 
     private static void WriteTag(List<byte> bytes, ProtoField field, WireType wire) =>
         bytes.AddVarint(((ulong)field.Number << 3) | (uint)wire);
 
-    private static void WriteSized(List<byte> bytes, IReadOnlyCollection<byte> content)
+    private static void WriteBits(List<byte> bytes, ProtoField field, ulong bits)
     {
-        bytes.AddVarint((ulong)content.Count);
-        bytes.AddRange(content);
-    }
-
-    private static void WriteValue(List<byte> bytes, ProtoMessage owner, ProtoField field, JsonElement json)
-    {
-        switch (field.Kind)
+        if (field.Wire == WireType.Varint)
         {
-            case FieldType.TypeMessage:
-                WriteSized(bytes, Encode(field.Message!, json));
-                break;
-            case FieldType.TypeGroup:
-                bytes.AddRange(Encode(field.Message!, json));
-                WriteTag(bytes, field, WireType.GroupEnd);
-                break;
-            case FieldType.TypeString:
-                WriteSized(
-                    bytes, Encoding.UTF8.GetBytes(Expect(json, JsonValueKind.String, owner, field).GetString()!));
-                break;
-            case FieldType.TypeBytes:
-                var base64 = Expect(json, JsonValueKind.String, owner, field).GetString()!;
-                WriteSized(bytes, FromBase64(base64) ?? throw Misfit(json, owner, field));
-                break;
-            case var _ when field.Wire == WireType.Varint:
-                bytes.AddVarint(Bits(field, json) ?? throw Misfit(json, owner, field));
-                break;
-            default:
-                var size = field.Wire == WireType.Fixed32 ? 4 : 8;
-                bytes.AddLittleEndian(Bits(field, json) ?? throw Misfit(json, owner, field), size);
-                break;
+            bytes.AddVarint(bits);
+        }
+        else
+        {
+            bytes.AddLittleEndian(bits, field.Wire == WireType.Fixed32 ? 4 : 8);
         }
     }
 
@@ -176,6 +216,8 @@ internal static class ProtobufEncoder
         (FieldType.TypeEnum, JsonValueKind.Null) when field.TypeName == WellKnownText.NullValue => 0,
         (FieldType.TypeEnum, JsonValueKind.String) =>
             ((ProtoEnum)field.Type!).Numbers.TryGetValue(json.GetString()!, out var number) ? (ulong)number : null,
+        (FieldType.TypeEnum, _)
+            when field.IsClosed && !((ProtoEnum)field.Type!).Names.ContainsKey(Number<int>(json) ?? 0) => null,
         (FieldType.TypeUint32 or FieldType.TypeFixed32, _) => Number<uint>(json),
         (FieldType.TypeUint64 or FieldType.TypeFixed64, _) => Number<ulong>(json),
         (FieldType.TypeInt64 or FieldType.TypeSfixed64, _) => (ulong?)Number<long>(json),
@@ -201,7 +243,9 @@ internal static class ProtobufEncoder
     {
         var standard = text.Replace('-', '+').Replace('_', '/').PadRight((text.Length + 3) / 4 * 4, '=');
         var bytes = new byte[standard.Length];
-        return Convert.TryFromBase64String(standard, bytes, out var length) ? bytes[..length] : null;
+        return !text.Contains(' ') && Convert.TryFromBase64String(standard, bytes, out var length)
+            ? bytes[..length]
+            : null;
     }
 
     private static JsonElement Expect(JsonElement json, JsonValueKind kind, ProtoMessage owner, ProtoField field) =>

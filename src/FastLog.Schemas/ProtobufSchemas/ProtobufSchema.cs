@@ -1,5 +1,3 @@
-using Google.Protobuf.Reflection;
-
 namespace FastLog.Schemas.ProtobufSchemas;
 
 /// <summary>A Protobuf schema: one .proto file.</summary>
@@ -7,6 +5,7 @@ internal sealed class ProtobufSchema : ParsedSchema
 {
     private readonly ProtoTypes _types;
     private readonly ProtoFile _file;
+    private readonly Lazy<CompiledFile> _compiled;
 
     public ProtobufSchema(SchemaSource source, List<ReferencedSchema> referenced)
         : base(source)
@@ -14,7 +13,7 @@ internal sealed class ProtobufSchema : ParsedSchema
         var files = new ProtoFiles(referenced);
         _file = files.Load(source.Text);
         _types = files.Types;
-        DropCustomOptions(_file.Descriptor);
+        _compiled = new(() => new(_file.Canonical, referenced), LazyThreadSafetyMode.PublicationOnly);
         if (Canonical.Length > SchemaLimits.TextCharsMax)
         {
             throw new SchemaTooLargeException($"the schema has more than {SchemaLimits.TextCharsMax} characters");
@@ -28,29 +27,33 @@ internal sealed class ProtobufSchema : ParsedSchema
     public override string Normalized =>
         field ??= ProtoLayout.Print(new ProtoNormalizer(_types).Normalize(_file.Statements, _file.Descriptor.Package));
 
-    private protected override string? FormatAs(string? format)
-    {
-        if (format != "serialized")
-        {
-            return null;
-        }
+    public override bool CountsMapEntries => HasMessageBehindEntry(_file.Statements);
 
-        using var bytes = new MemoryStream();
-        ProtoBuf.Serializer.Serialize(bytes, _file.Descriptor);
-        return Convert.ToBase64String(bytes.ToArray());
-    }
+    public override bool HasField(string name) =>
+        _file.Messages.Exists(message => message.Named.GetValueOrDefault(name)?.Name == name);
+
+    private protected override SchemaFingerprint TakeFingerprint() => _compiled.Value.Fingerprint;
+
+    private protected override string? FormatAs(string? format) =>
+        format == "serialized" ? Convert.ToBase64String(_compiled.Value.Bytes) : null;
 
     private protected override IEnumerable<Incompatibility> Compare(ParsedSchema writer, bool lenient) =>
         new ProtobufComparison().Run(_file, ((ProtobufSchema)writer)._file);
 
-    private protected override string Decode(ReadOnlyMemory<byte> body)
+    private protected override string Decode(ReadOnlyMemory<byte> body) => Decode(body, _types);
+
+    /// <summary>An Any stays packed, since this version may not know its message.</summary>
+    private protected override byte[] Rewrite(ParsedSchema writer, ReadOnlyMemory<byte> body, string? message) =>
+        Encode(((ProtobufSchema)writer).Decode(body, unpacked: null), message);
+
+    private string Decode(ReadOnlyMemory<byte> body, ProtoTypes? unpacked)
     {
         var (indexes, bytes) = WireFormat.SplitMessageIndexes(body);
 
         // Java's serializer does not count the entries of maps, the others do.
         var message = At(indexes, countsMaps: true) ?? At(indexes, countsMaps: false)
             ?? throw new SchemaException($"the schema has no message at the indexes {string.Join(", ", indexes)}");
-        return new ProtobufDecoder(body.Length).Decode(message, bytes);
+        return new ProtobufDecoder(body.Length, types: unpacked).Decode(message, bytes);
     }
 
     private protected override byte[] Encode(string json, string? message)
@@ -61,7 +64,8 @@ internal sealed class ProtobufSchema : ParsedSchema
             as ProtoMessage;
         var indexes = IndexesOf(type, _file.Messages)
             ?? throw new SchemaException($"the schema has no message {message}".TrimEnd());
-        return [.. WireFormat.MessageIndexes(indexes), .. ProtobufEncoder.Encode(type!, JsonText.Parse(json))];
+        var bytes = new ProtobufEncoder(_types).Encode(type!, JsonText.ParseRecord(json));
+        return [.. WireFormat.MessageIndexes(indexes), .. bytes];
     }
 
     private static int[]? IndexesOf(ProtoMessage? wanted, List<ProtoMessage> messages) => messages
@@ -70,35 +74,12 @@ internal sealed class ProtobufSchema : ParsedSchema
             : IndexesOf(wanted, message.Nested)?.Prepend(index).ToArray())
         .FirstOrDefault(indexes => indexes is not null);
 
-    /// <summary>The descriptor has them only as unresolved text, which other libraries refuse.</summary>
-    private static void DropCustomOptions(FileDescriptorProto file)
+    private static bool HasMessageBehindEntry(List<ProtoStatement> block)
     {
-        file.Options?.UninterpretedOptions.Clear();
-        DropCustomOptions(file.MessageTypes, file.EnumTypes, file.Extensions);
-        foreach (var service in file.Services)
-        {
-            service.Options?.UninterpretedOptions.Clear();
-            service.Methods.ForEach(method => method.Options?.UninterpretedOptions.Clear());
-        }
-    }
+        var bodies = block.Where(one => one.Keyword == "message").Select(one => one.Body ?? []).ToList();
+        return !bodies.SkipWhile(body => !IsEntry(body)).All(IsEntry) || bodies.Exists(HasMessageBehindEntry);
 
-    private static void DropCustomOptions(
-        List<DescriptorProto> messages, List<EnumDescriptorProto> enums, List<FieldDescriptorProto> fields)
-    {
-        fields.ForEach(field => field.Options?.UninterpretedOptions.Clear());
-        foreach (var type in enums)
-        {
-            type.Options?.UninterpretedOptions.Clear();
-            type.Values.ForEach(value => value.Options?.UninterpretedOptions.Clear());
-        }
-
-        foreach (var message in messages)
-        {
-            message.Options?.UninterpretedOptions.Clear();
-            message.OneofDecls.ForEach(oneof => oneof.Options?.UninterpretedOptions.Clear());
-            message.ExtensionRanges.ForEach(range => range.Options?.UninterpretedOptions.Clear());
-            DropCustomOptions(message.NestedTypes, message.EnumTypes, [.. message.Fields, .. message.Extensions]);
-        }
+        static bool IsEntry(List<ProtoStatement> body) => body.Exists(one => one.Tokens is ["option", "map_entry", ..]);
     }
 
     private ProtoMessage? At(int[] indexes, bool countsMaps)

@@ -12,6 +12,7 @@ internal static partial class WellKnownText
     private const int NanosPerSecond = 1_000_000_000;
     private const long FirstSecond = -62_135_596_800;
     private const long LastSecond = 253_402_300_799;
+    private const long DurationSecondsMax = 315_576_000_000;
 
     /// <summary>Null for another type, and for a value that has no such string.</summary>
     public static string? Print(string type, Dictionary<int, List<WireValue>> fields)
@@ -23,6 +24,7 @@ internal static partial class WellKnownText
             "Timestamp" when seconds is >= FirstSecond and <= LastSecond && nanos is >= 0 and < NanosPerSecond =>
                 $"{DateTimeOffset.FromUnixTimeSeconds(seconds):s}{Fraction(nanos)}Z",
             "Duration" when nanos is > -NanosPerSecond and < NanosPerSecond
+                && Int128.Abs(seconds) <= DurationSecondsMax
                 && Math.Sign(seconds) * Math.Sign(nanos) >= 0 =>
                 $"{(seconds < 0 || nanos < 0 ? "-" : "")}{Int128.Abs(seconds)}{Fraction(Math.Abs(nanos))}s",
             "FieldMask" => string.Join(',', fields.GetValueOrDefault(1, []).Select(
@@ -49,7 +51,8 @@ internal static partial class WellKnownText
         {
             seconds = time.ToUnixTimeSeconds();
         }
-        else if (type != "Duration" || unit != "s" || !long.TryParse(whole, CultureInfo.InvariantCulture, out seconds))
+        else if (type != "Duration" || unit != "s" || !long.TryParse(whole, CultureInfo.InvariantCulture, out seconds)
+            || Int128.Abs(seconds) > DurationSecondsMax)
         {
             return null;
         }

@@ -9,7 +9,8 @@ internal readonly record struct WireValue(WireType Wire, ulong Number, ReadOnlyM
 internal static class WireFields
 {
     /// <summary>The known fields that are set. A message that is given in several parts is their merger.</summary>
-    public static Dictionary<int, List<WireValue>> Read(ProtoMessage message, IEnumerable<WireValue> parts)
+    public static Dictionary<int, List<WireValue>> Read(
+        ProtoMessage message, IEnumerable<WireValue> parts, bool mayBePartial = false)
     {
         Dictionary<int, List<WireValue>> fields = [];
         Dictionary<string, int>? chosen = null;
@@ -39,7 +40,7 @@ internal static class WireFields
             }
         }
 
-        return message.Required.Find(field => !fields.ContainsKey(field.Number)) is { } missing
+        return !mayBePartial && message.Required.Find(field => !fields.ContainsKey(field.Number)) is { } missing
             ? throw new SchemaException($"{message.FullName}.{missing.Name} is required, but missing")
             : fields;
     }

@@ -1,7 +1,14 @@
 namespace FastLog.Schemas.Rest;
 
 /// <summary>One version of a subject, with its schema and that schema's id.</summary>
-public sealed record RegisteredSchema(string Subject, int Version, int Id, SchemaSource Source);
+public sealed record RegisteredSchema(string Subject, int Version, int Id, SchemaSource Source)
+{
+    /// <summary>The tags and properties of its data contract, as JSON.</summary>
+    public string? Metadata { get; init; }
+
+    /// <summary>The rules of its data contract, as JSON.</summary>
+    public string? RuleSet { get; init; }
+}
 
 /// <summary>One version of a subject.</summary>
 public sealed record SubjectVersion(string Subject, int Version);

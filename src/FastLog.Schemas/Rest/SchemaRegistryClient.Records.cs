@@ -10,7 +10,7 @@ public sealed partial class SchemaRegistryClient
 
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<(int Id, Guid Guid), Lookup> _schemas = new();
+    private readonly ConcurrentDictionary<(int Id, Guid Guid, string? Subject), Lookup> _schemas = new();
 
     /// <summary>Parses a schema, with its references from the registry.</summary>
     /// <exception cref="SchemaException">The schema is invalid.</exception>
@@ -29,9 +29,9 @@ public sealed partial class SchemaRegistryClient
                 var target =
                     await GetVersionAsync(next.Subject, next.Version, next.Version != Latest, cancellationToken)
                     .ConfigureAwait(false);
-                found[next] = target.Source;
+                found[next] = InContextOf(target.Subject, target.Source);
                 chars += target.Source.Text.Length;
-                target.Source.References.ToList().ForEach(pending.Enqueue);
+                found[next].References.ToList().ForEach(pending.Enqueue);
             }
         }
 
@@ -41,26 +41,42 @@ public sealed partial class SchemaRegistryClient
     /// <summary>The schema that has an id. It is fetched once; that an id is unknown is believed for 10 s.</summary>
     /// <exception cref="SchemaException">The schema is invalid.</exception>
     public ValueTask<ParsedSchema> GetParsedAsync(int id, CancellationToken cancellationToken = default) =>
-        GetCachedAsync((id, Guid.Empty), cancellationToken);
+        GetParsedInAsync(null, id, cancellationToken);
+
+    /// <summary>The schema that has an id in the context of a subject. Contexts may count their ids apart.</summary>
+    /// <exception cref="SchemaException">The schema is invalid.</exception>
+    public ValueTask<ParsedSchema> GetParsedInAsync(
+        string? subject, int id, CancellationToken cancellationToken = default) =>
+        GetCachedAsync((id, Guid.Empty, subject), cancellationToken);
 
     /// <summary>Finds the schema of a key or a value. Null if it names none.</summary>
     /// <param name="data">The key or the value.</param>
     /// <param name="idHeader">Its <see cref="WireFormat.KeyHeader"/> or <see cref="WireFormat.ValueHeader"/>.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    public async ValueTask<RecordBody?> OpenAsync(
+    public ValueTask<RecordBody?> OpenAsync(
+        ReadOnlyMemory<byte> data,
+        ReadOnlyMemory<byte> idHeader = default,
+        CancellationToken cancellationToken = default) => OpenInAsync(null, data, idHeader, cancellationToken);
+
+    /// <summary>Like <see cref="OpenAsync"/>, with the subject that tells the context of the id.</summary>
+    public async ValueTask<RecordBody?> OpenInAsync(
+        string? subject,
         ReadOnlyMemory<byte> data,
         ReadOnlyMemory<byte> idHeader = default,
         CancellationToken cancellationToken = default)
     {
         if (WireFormat.TryReadGuid(idHeader.Span, out var guid))
         {
-            var schema = await GetCachedAsync((0, guid), cancellationToken).ConfigureAwait(false);
+            var schema = await GetCachedAsync((0, guid, null), cancellationToken).ConfigureAwait(false);
             var indexes = idHeader[WireFormat.GuidHeaderSize..];
             return new(null, schema, indexes.IsEmpty ? data : (byte[])[.. indexes.Span, .. data.Span]);
         }
 
         return WireFormat.TryReadId(data.Span, out var id)
-            ? new(id, await GetParsedAsync(id, cancellationToken).ConfigureAwait(false), data[WireFormat.HeaderSize..])
+            ? new(
+                id,
+                await GetParsedInAsync(subject, id, cancellationToken).ConfigureAwait(false),
+                data[WireFormat.HeaderSize..])
             : null;
     }
 
@@ -90,7 +106,17 @@ public sealed partial class SchemaRegistryClient
         return WireFormat.Frame(id, schema.FromJson(json, message));
     }
 
-    private ValueTask<ParsedSchema> GetCachedAsync((int Id, Guid Guid) key, CancellationToken cancellationToken)
+    /// <summary>A reference that names no context is in the context of the schema that has it.</summary>
+    private static SchemaSource InContextOf(string? subject, SchemaSource source)
+    {
+        var context = subject is [':', '.', ..] ? subject[..(subject.IndexOf(':', 1) + 1)] : "";
+        var references = source.References.Select(
+            one => one.Subject is [':', '.', ..] ? one : one with { Subject = context + one.Subject });
+        return source with { References = [.. references] };
+    }
+
+    private ValueTask<ParsedSchema> GetCachedAsync(
+        (int Id, Guid Guid, string? Subject) key, CancellationToken cancellationToken)
     {
         if (!_schemas.TryGetValue(key, out var lookup) || lookup.IsStale)
         {
@@ -99,16 +125,20 @@ public sealed partial class SchemaRegistryClient
                 _schemas.Clear();
             }
 
-            lookup = _schemas[key] = new(FetchAsync(key.Id, key.Guid), Stopwatch.GetTimestamp());
+            lookup = _schemas[key] = new(FetchAsync(key.Id, key.Guid, key.Subject), Stopwatch.GetTimestamp());
         }
 
         return new(lookup.Schema.WaitAsync(cancellationToken));
     }
 
     /// <summary>Several callers share the result, so none of them may cancel it.</summary>
-    private async Task<ParsedSchema> FetchAsync(int id, Guid guid)
+    private async Task<ParsedSchema> FetchAsync(int id, Guid guid, string? subject)
     {
-        var source = guid == Guid.Empty ? GetByIdAsync(id) : GetAsync($"schemas/guids/{guid}", ReadSource, default);
+        var byId = FormattableString.Invariant($"schemas/ids/{id}{In(subject)}");
+        var source = GetAsync(
+            guid == Guid.Empty ? byId : $"schemas/guids/{guid}",
+            json => InContextOf(json.FindText("subject"), ReadSource(json)),
+            default);
         return await ParseAsync(await source.ConfigureAwait(false)).ConfigureAwait(false);
     }
 

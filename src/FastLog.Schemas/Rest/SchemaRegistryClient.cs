@@ -45,7 +45,16 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
 
     /// <summary>The versions that have the schema with an id.</summary>
     public Task<IReadOnlyList<SubjectVersion>> ListUsesAsync(int id, CancellationToken cancellationToken = default) =>
-        GetAsync($"schemas/ids/{id}/versions", Each(ReadVersion), cancellationToken);
+        ListUsesInAsync(null, id, cancellationToken);
+
+    /// <summary>The versions that have the schema with an id, in the context of a subject.</summary>
+    public Task<IReadOnlyList<SubjectVersion>> ListUsesInAsync(
+        string? subject, int id, CancellationToken cancellationToken = default) =>
+        GetAsync($"schemas/ids/{id}/versions{In(subject)}", Each(ReadVersion), cancellationToken);
+
+    /// <summary>The names of the contexts. That of the default context is a dot.</summary>
+    public Task<IReadOnlyList<string>> ListContextsAsync(CancellationToken cancellationToken = default) =>
+        GetAsync("contexts", Each(name => name.GetString()!), cancellationToken);
 
     /// <summary>The ids of the schemas that refer to a version.</summary>
     public Task<IReadOnlyList<int>> ListReferencedByAsync(
@@ -110,6 +119,21 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
     public Task ResetCompatibilityAsync(string? subject, CancellationToken cancellationToken = default) =>
         DeleteAsync(ConfigRoute(subject), _ => true, cancellationToken);
 
+    /// <summary>The mode that is in force for a subject, such as READWRITE.</summary>
+    public Task<string> GetModeAsync(string subject, CancellationToken cancellationToken = default) => GetAsync(
+        $"mode/{Escaped(subject)}?defaultToGlobal=true", json => $"{json.GetProperty("mode")}", cancellationToken);
+
+    /// <summary>Sets the mode of a subject.</summary>
+    public Task SetModeAsync(string subject, string mode, CancellationToken cancellationToken = default) =>
+        _connection.SendAsync(
+            HttpMethod.Put,
+            "mode/" + Escaped(subject),
+            new StringBuilder("{").AppendKey("mode").AppendQuoted(mode).Append('}').ToString(),
+            _ => true,
+            cancellationToken);
+
+    private static string In(string? subject) => subject is null ? "" : "?subject=" + Uri.EscapeDataString(subject);
+
     private static string Flag(bool value) => value ? "true" : "false";
 
     /// <summary>Without the parameter, the subject's own setting decides.</summary>
@@ -150,7 +174,14 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
             item.GetProperty("name").ToString(), ReadVersion(item).Subject, ReadVersion(item).Version)));
 
     private static RegisteredSchema ReadRegistered(JsonElement json) =>
-        new(ReadVersion(json).Subject, ReadVersion(json).Version, json.GetProperty("id").GetInt32(), ReadSource(json));
+        new(ReadVersion(json).Subject, ReadVersion(json).Version, json.GetProperty("id").GetInt32(), ReadSource(json))
+        {
+            Metadata = ObjectText(json, "metadata"),
+            RuleSet = ObjectText(json, "ruleSet"),
+        };
+
+    private static string? ObjectText(JsonElement json, string key) =>
+        json.Find(key) is { ValueKind: JsonValueKind.Object } found ? found.GetRawText() : null;
 
     private Task<T> GetAsync<T>(string path, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
         _connection.SendAsync(HttpMethod.Get, path, null, read, cancellationToken);

@@ -165,6 +165,12 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
     {
         while (_linesLeft > 0 && lines.TryTake(out var text))
         {
+            // A blank line is no JSON, but -Z makes a null of an empty one.
+            if (ValueEncoder is not null && text.Trim(" \t\r"u8).IsEmpty && !(EmptyIsNull && text.IsEmpty))
+            {
+                continue;
+            }
+
             _takesRecords ??= Json && !Raw && IsRecord(text);
             var number = lines.LineNumber;
             if (!(_takesRecords.Value ? TrySendRecord(target, text, number) : TrySendText(target, text, number)))

@@ -61,10 +61,10 @@ internal sealed class RecordDecoder(SchemaRegistryClient registry, bool leavesKe
         try
         {
             // A record is a view into its batch, and cannot outlive an await. Only a new schema makes this wait.
-            var decoding =
-                registry.DecodeAsync((isKey ? record.Key : record.Value).ToArray(), idHeader, cancellationToken);
-            return decoding.AsTask().GetAwaiter().GetResult() is { } decoded
-                ? Encoding.UTF8.GetBytes(decoded.Json)
+            var data = (isKey ? record.Key : record.Value).ToArray();
+            var opening = registry.OpenInAsync(WireFormat.Subject(topic, isKey), data, idHeader, cancellationToken);
+            return opening.AsTask().GetAwaiter().GetResult() is { } opened
+                ? Encoding.UTF8.GetBytes(opened.Schema.ToJson(opened.Body))
                 : null;
         }
         catch (Exception e) when (e is SchemaException or SchemaRegistryException { ErrorCode: > 40400 and < 40500 })

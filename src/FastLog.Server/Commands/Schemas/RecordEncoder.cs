@@ -37,7 +37,7 @@ internal sealed class RecordEncoder(string part, int id, ParsedSchema schema, st
         ParseResult parsed, string topic, CancellationToken cancellationToken)
     {
         async Task<RecordEncoder?> OneAsync(string part) => parsed.Given($"--{part}-schema") is { } name
-            ? await FetchAsync(parsed, part, name == "latest" ? $"{topic}-{part}" : name, cancellationToken)
+            ? await FetchAsync(parsed, part, $"{topic}-{part}", name, cancellationToken)
                 .ConfigureAwait(false)
             : parsed.Given($"--{part}-message") is null
                 ? null
@@ -66,15 +66,16 @@ internal sealed class RecordEncoder(string part, int id, ParsedSchema schema, st
     }
 
     private static async Task<RecordEncoder> FetchAsync(
-        ParseResult parsed, string part, string name, CancellationToken cancellationToken)
+        ParseResult parsed, string part, string subject, string name, CancellationToken cancellationToken)
     {
         using var registry = RegistryOption.Connect(parsed);
         if (!int.TryParse(name, CultureInfo.InvariantCulture, out var id))
         {
-            id = (await SchemaFile.FetchAsync(registry, name, cancellationToken).ConfigureAwait(false)).Id;
+            (subject, _, id, _) = await SchemaFile
+                .FetchAsync(registry, name == "latest" ? subject : name, cancellationToken).ConfigureAwait(false);
         }
 
-        var schema = await registry.GetParsedAsync(id, cancellationToken).ConfigureAwait(false);
+        var schema = await registry.GetParsedInAsync(subject, id, cancellationToken).ConfigureAwait(false);
         var message = parsed.Given($"--{part}-message");
         return message is null || schema.Type == SchemaType.Protobuf
             ? new(part, id, schema, message)

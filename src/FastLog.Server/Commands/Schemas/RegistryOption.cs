@@ -11,8 +11,8 @@ namespace FastLog.Server.Commands.Schemas;
 internal static class RegistryOption
 {
     public const string Name = "--schema-registry";
+    public const string Variable = "FASTLOG_SCHEMA_REGISTRY";
 
-    private const string Variable = "FASTLOG_SCHEMA_REGISTRY";
     private const string Prefix = "schema.registry.";
     private const int DefaultPort = 8081;
 

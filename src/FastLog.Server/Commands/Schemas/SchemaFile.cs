@@ -66,11 +66,11 @@ internal sealed class SchemaFile
     }
 
     /// <summary>Avro schemas end in .json too, so that ending says nothing.</summary>
-    private static string TypeOf(string path) => Path.GetExtension(path) switch
+    private static string TypeOf(string path) => Path.GetExtension(path).ToLowerInvariant() switch
     {
         ".avsc" => "avro",
         ".proto" => "protobuf",
-        _ when path.EndsWith(".schema.json", StringComparison.Ordinal) => "json",
+        _ when path.EndsWith(".schema.json", StringComparison.OrdinalIgnoreCase) => "json",
         _ => throw new FormatException(
             $"the name {path} does not tell the schema's type: add --type avro, protobuf or json"),
     };

@@ -80,6 +80,18 @@ public sealed class SchemaCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Blank_lines_are_passed_over_and_still_counted()
+    {
+        Save("ORDER.AVSC", Order);
+        Save("lines", "\n{\"id\":7}\n \n{\"id\":8,}\n");
+        await _shell.SucceedAsync("fastlog schema register t-value ORDER.AVSC");
+
+        var (_, _, errors) = await _shell.RunAsync("fastlog produce t --value-schema latest --file lines");
+        Assert.Contains("line 4: the value does not fit schema 1: it is not JSON: unexpected } at column 9", errors);
+        Assert.Equal("{\"id\":7}\n", await _shell.SucceedAsync("fastlog consume t --decode"));
+    }
+
+    [Fact]
     public async Task A_registry_with_TLS_is_trusted_by_the_client_properties()
     {
         await _shell.SucceedAsync("fastlog tls dev keys");
