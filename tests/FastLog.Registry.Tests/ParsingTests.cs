@@ -1,3 +1,4 @@
+using FastLog.Registry.State;
 using FastLog.Registry.Store;
 using FastLog.Schemas;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -27,7 +28,7 @@ public sealed class ParsingTests
     [Fact]
     public async Task An_invalid_schema_gives_its_turn_back()
     {
-        for (var i = 0; i <= SchemaStore.ParsesMax; i++)
+        for (var i = 0; i <= MemoryBudget.OfProcess.ParsesMax; i++)
         {
             var refused = ParseAsync(() => ParsedSchema.Parse(new(SchemaType.Avro, "{")));
             Assert.True(refused.IsCompleted);

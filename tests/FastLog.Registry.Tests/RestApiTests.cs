@@ -180,6 +180,26 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Metadata_alone_makes_a_version_of_the_latest_schema()
+    {
+        var change = new { metadata = new { properties = new { owner = "sales" } } };
+        await Rest.RefusedAsync(42201, "POST subjects/a/versions", change);
+        await Rest.RegisterAsync("a", First);
+
+        var next = await Rest.AskAsync("POST subjects/a/versions", change);
+        Assert.Equal((2, First), ((int)next["version"]!, (string?)next["schema"]));
+    }
+
+    [Fact]
+    public async Task Large_requests_take_turns_and_a_refused_one_gives_its_turn_back()
+    {
+        var padding = new string(' ', 100_000);
+        await Task.WhenAll(Enumerable.Range(0, 10)
+            .Select(_ => Rest.RefusedAsync(422, "POST subjects/a/versions", padding + "{")));
+        Assert.Equal(1, await Rest.RegisterAsync("a", padding + First));
+    }
+
+    [Fact]
     public async Task Bad_requests_get_their_error_code_and_store_nothing()
     {
         const string Register = "POST subjects/a/versions";

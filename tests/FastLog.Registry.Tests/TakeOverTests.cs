@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Registry.Rules;
 using FastLog.Registry.State;
 using FastLog.Schemas;
+using FastLog.Schemas.Rest;
 
 namespace FastLog.Registry.Tests;
 
@@ -51,6 +52,29 @@ public sealed class TakeOverTests
         Assert.Equal("[2]", await rest.TextAsync("GET subjects/b/versions"));
         Assert.Equal(41, await rest.RegisterAsync("a", "\"int\""));
         Assert.Equal(51, await rest.RegisterAsync("d", "\"double\""));
+    }
+
+    [Fact]
+    public async Task The_subject_tells_the_context_of_an_id_and_of_its_references()
+    {
+        await using var node = await RegistryNode.StartAsync();
+        var rest = node.Rest;
+        await rest.TextAsync("PUT mode", new { mode = "IMPORT" });
+        foreach (var (context, subject, field) in new[] { ("", "users", "age"), (":.east:", "pay", "cents") })
+        {
+            var references = new[] { new { name = "R", subject = "r", version = 1 } };
+            await rest.TextAsync(
+                $"POST subjects/{context}r/versions", new { id = 1, schema = Rest.Record("R", field) });
+            await rest.TextAsync(
+                $"POST subjects/{context}{subject}/versions", new { id = 2, schema = "[\"R\"]", references });
+        }
+
+        using var client = new SchemaRegistryClient(new() { Urls = [rest.Url] });
+        byte[] body = [0, 84];
+        Assert.Equal("""{"age":42}""", (await client.GetParsedInAsync("users", 2)).ToJson(body));
+        Assert.Equal("""{"cents":42}""", (await client.GetParsedInAsync("pay", 2)).ToJson(body));
+        var latest = await client.GetVersionAsync("pay");
+        Assert.Equal(":.east:pay", (await client.LookUpAsync("pay", latest.Source)).Subject);
     }
 
     [Fact]

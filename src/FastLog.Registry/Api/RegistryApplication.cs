@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Authentication;
 using System.Text;
@@ -18,14 +19,19 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Registry.Api;
 
 /// <summary>What every request goes through: who sends it and what, and the answer or the error after it.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore holds nothing unless its wait handle is asked for.")]
 internal sealed class RegistryApplication(
     SchemaStore store, RegistryAccess broker, BrokerConfig config, ILogger logger)
     : IHttpApplication<IFeatureCollection>
 {
-    public const int BodyBytesMax = 8 << 20;
+    private const int SmallBodyBytes = 32 << 10;
 
     private static readonly string[] MediaTypes =
         ["application/vnd.schemaregistry.v1+json", "application/vnd.schemaregistry+json", "application/json"];
+
+    private readonly SemaphoreSlim _largeBodies = new(2 * MemoryBudget.OfProcess.ParsesMax);
+
+    public static long BodyBytesMax => MemoryBudget.OfProcess.BodyBytesMax;
 
     /// <summary>Hears the status of each answer.</summary>
     public Action<int>? OnAnswered { get; init; }
@@ -57,10 +63,23 @@ internal sealed class RegistryApplication(
         }
 
         OnAnswered?.Invoke(response.StatusCode);
+        response.ContentType = AcceptedType(http.Request) ?? MediaTypes[0];
+        response.Headers.XContentTypeOptions = "nosniff";
+        if (answer is JsonArray and [JsonObject, ..])
+        {
+            // A list may hold all schemas, so it is sent as it is written.
+            foreach (var (index, item) in answer.AsArray().Index())
+            {
+                await response.WriteAsync((index == 0 ? "[" : ",") + item!.ToJsonString(Json.Options));
+            }
+
+            await response.WriteAsync("]");
+            return;
+        }
+
         var body = Encoding.UTF8.GetBytes(
             answer.GetValueKind() == JsonValueKind.String ? answer.ToString() : answer.ToJsonString(Json.Options));
-        (response.ContentType, response.ContentLength) = (AcceptedType(http.Request) ?? MediaTypes[0], body.Length);
-        response.Headers.XContentTypeOptions = "nosniff";
+        response.ContentLength = body.Length;
         await response.Body.WriteAsync(body);
     }
 
@@ -82,7 +101,14 @@ internal sealed class RegistryApplication(
         return [.. segments.Skip(target.StartsWith('/') ? 0 : 2).Select(Uri.UnescapeDataString)];
     }
 
-    private static async Task<JsonObject> ReadBodyAsync(HttpRequest request)
+    /// <summary>Only a few large requests are in memory at a time. The others wait unread.</summary>
+    private async Task AdmitLargeAsync(HttpContext http)
+    {
+        await _largeBodies.WaitAsync(http.RequestAborted);
+        http.Response.OnCompleted(() => Task.FromResult(_largeBodies.Release()));
+    }
+
+    private async Task<JsonObject> ReadBodyAsync(HttpRequest request)
     {
         // Clients send a content type with a GET too.
         if (request.Method is not ("POST" or "PUT"))
@@ -98,7 +124,16 @@ internal sealed class RegistryApplication(
         }
 
         using var bytes = new MemoryStream();
-        await request.Body.CopyToAsync(bytes, request.HttpContext.RequestAborted);
+        var aborted = request.HttpContext.RequestAborted;
+        var start = new byte[Math.Min(request.ContentLength ?? SmallBodyBytes, SmallBodyBytes)];
+        var count = await request.Body.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, aborted);
+        await bytes.WriteAsync(start.AsMemory(0, count), aborted);
+        if (count == SmallBodyBytes)
+        {
+            await AdmitLargeAsync(request.HttpContext);
+            await request.Body.CopyToAsync(bytes, aborted);
+        }
+
         bytes.Position = 0;
         using var reader = new StreamReader(bytes, type?.Encoding ?? Encoding.UTF8);
         return bytes.Length == 0 ? [] : Json.ParseObject(Encoding.UTF8.GetBytes(await reader.ReadToEndAsync()));

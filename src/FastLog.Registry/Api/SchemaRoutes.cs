@@ -18,8 +18,8 @@ internal static class SchemaRoutes
 
     public static Task<JsonNode> ByIdAsync(Call call, int id, string? view)
     {
-        var context = Subjects.ContextOf(call.Subject(call.Text("subject") ?? ""));
-        return AnswerAsync(call, state => state.WithId(id, context), view);
+        var subject = call.Subject(call.Text("subject") ?? "");
+        return AnswerAsync(call, state => state.WithId(id, subject), view);
     }
 
     public static Task<JsonNode> ByGuidAsync(Call call, Guid guid, string? view) =>
@@ -43,6 +43,8 @@ internal static class SchemaRoutes
             call.Rights.RequireRead(state, readable[0].Subject);
         }
 
+        // The subject tells a client in which context the references are.
+        var isInContext = Subjects.ContextOf(readable[0].Subject) != Subjects.DefaultContext;
         var listed = readable.Where(schema => call.WithDeleted || !schema.IsDeleted);
         return await call.FormatAsync(() => view switch
         {
@@ -54,6 +56,7 @@ internal static class SchemaRoutes
                 readable.Select(schema => (Context: Subjects.ContextOf(schema.Subject), schema.Id)).Distinct(),
                 use => new JsonObject { ["context"] = use.Context, ["id"] = use.Id }),
             _ => readable[0].Content.AddTo([]).With("schema", call.TextOf(state, readable[0]))
+                .With("subject", isInContext ? readable[0].Subject : null)
                 .With("maxId", call.Flag("fetchMaxId") ? state.HighestId : null),
         });
     }

@@ -11,7 +11,7 @@ internal static class SettingRoutes
     public static async Task<JsonNode> GetConfigAsync(Call call, string? subject)
     {
         var state = await OpenAsync(call, subject);
-        return subject is null || call.Flag("defaultToGlobal") ? state.ConfigOf(subject)
+        return subject is null or Subjects.Global || call.Flag("defaultToGlobal") ? state.ConfigOf(subject)
             : state.OwnConfig(subject) ?? throw new RegistryException(
                 RegistryError.SubjectConfigNotFound,
                 $"Subject '{subject}' does not have subject-level compatibility configured");
@@ -32,7 +32,7 @@ internal static class SettingRoutes
     public static async Task<JsonNode> GetModeAsync(Call call, string? subject)
     {
         var state = await OpenAsync(call, subject);
-        return Show(subject is null || call.Flag("defaultToGlobal") ? state.ModeOf(subject)
+        return Show(subject is null or Subjects.Global || call.Flag("defaultToGlobal") ? state.ModeOf(subject)
             : state.OwnMode(subject) ?? throw new RegistryException(
                 RegistryError.SubjectModeNotFound, $"Subject '{subject}' does not have subject-level mode configured"));
     }

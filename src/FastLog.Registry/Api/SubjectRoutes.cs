@@ -37,8 +37,9 @@ internal static class SubjectRoutes
     public static async Task<JsonNode> GetAsync(Call call, string name, string version, bool isBare)
     {
         var number = Call.VersionOf(version);
-        var (state, subject) = await OpenAsync(call, name);
-        var schema = state.Get(subject, number, call.WithDeleted);
+        var (state, subjects) = await OpenNamesakesAsync(call, name);
+        var schema = subjects.Select(subject => state.Find(subject, number, call.WithDeleted))
+            .FirstOrDefault(found => found is not null) ?? state.Get(subjects[0], number, call.WithDeleted);
         return await call.FormatAsync(() => isBare ? call.TextOf(state, schema) : call.Show(state, schema));
     }
 
@@ -64,11 +65,12 @@ internal static class SubjectRoutes
     public static async Task<JsonNode> LookUpAsync(Call call, string name)
     {
         var content = SchemaContent.Read(call.Body);
-        var (state, subject) = await OpenAsync(call, name);
-        state.Get(subject, RegistryState.Latest, call.WithDeleted);
+        var (state, subjects) = await OpenNamesakesAsync(call, name);
+        state.Get(subjects[0], RegistryState.Latest, call.WithDeleted);
         return await call.ParseAsync(() =>
         {
-            var found = CandidateOf(call, state, subject, content).FindVersion(call.WithDeleted);
+            var found = subjects.Select(subject => CandidateOf(call, state, subject, content).LookUp(call.WithDeleted))
+                .FirstOrDefault(version => version is not null);
             return call.Show(state, found ?? throw RegistryException.NoSchema());
         });
     }
@@ -91,8 +93,16 @@ internal static class SubjectRoutes
 
     public static async Task<JsonNode> RegisterAsync(Call call, string name)
     {
+        // Clients send 0 for no version, and -1 for no id.
+        var id = call.Body.Number("id") is > 0 and var given ? given : (int?)null;
+        var version = call.Body.Number("version") is (> 0 or RegistryState.Latest) and var number ? number : (int?)null;
+        if ((call.Body["metadata"] ?? call.Body["ruleSet"] ?? version) is not null)
+        {
+            // Without a schema, the request changes the contract of the latest one.
+            call.Body["schema"] ??= "";
+        }
+
         var content = SchemaContent.Read(call.Body);
-        var (id, version) = (Positive(call.Body.Number("id")), Positive(call.Body.Number("version")));
         return await call.WriteAsync(state =>
         {
             var subject = state.Resolve(call.Subject(name));
@@ -101,9 +111,6 @@ internal static class SubjectRoutes
             var change = new Registration(subject, content, call.Flag("normalize"), id, version).Decide(state);
             return new Change<JsonNode>(call.Show(state, change.Answer), change.Records);
         });
-
-        // Clients send 0 or -1 for none.
-        static int? Positive(int? number) => number > 0 ? number : null;
     }
 
     public static async Task<JsonNode> DeleteAsync(Call call, string name)
@@ -137,6 +144,19 @@ internal static class SubjectRoutes
         var subject = state.Resolve(call.Subject(name));
         call.Rights.RequireRead(state, subject);
         return (state, subject);
+    }
+
+    /// <summary>Serializers name subjects without a context, also those that a schema in a context refers to.</summary>
+    private static async Task<(RegistryState State, List<string> Subjects)> OpenNamesakesAsync(Call call, string name)
+    {
+        var state = await call.ReadAsync();
+        var subject = state.Resolve(call.Subject(name));
+        var subjects = state.Namesakes(subject)
+            .Where(one => state.Find(one, RegistryState.Latest, call.WithDeleted) is not null)
+            .Where(one => call.Rights.MayRead(state, one))
+            .DefaultIfEmpty(subject).ToList();
+        call.Rights.RequireRead(state, subjects[0]);
+        return (state, subjects);
     }
 
     private static Candidate CandidateOf(Call call, RegistryState state, string subject, SchemaContent content)

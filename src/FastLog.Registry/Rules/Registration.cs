@@ -7,10 +7,12 @@ namespace FastLog.Registry.Rules;
 /// <param name="Content">The schema as it was sent.</param>
 /// <param name="IsNormalized">Whether it is to be normalized.</param>
 /// <param name="Id">The id that it is to have, for an import.</param>
-/// <param name="Version">The version that it is to have.</param>
+/// <param name="Version">The version that it is to have, or <see cref="RegistryState.Latest"/>.</param>
 internal sealed record Registration(
     string Subject, SchemaContent Content, bool IsNormalized = false, int? Id = null, int? Version = null)
 {
+    private int? Number => Version > 0 ? Version : null;
+
     public Change<StoredSchema> Decide(RegistryState state)
     {
         if (Subjects.NameOf(Subject).Length == 0)
@@ -18,17 +20,25 @@ internal sealed record Registration(
             throw new RegistryException(RegistryError.InvalidSubject, "The subject has no name.");
         }
 
+        if (Subject.StartsWith(Subjects.Global, StringComparison.Ordinal) && !state.BySubject.ContainsKey(Subject))
+        {
+            throw new RegistryException(RegistryError.InvalidSubject, "The context .__GLOBAL holds no schemas.");
+        }
+
         var candidate = new Candidate(state, Subject, Content, IsNormalized);
         var isImport = state.ModeOf(Subject) == Settings.Import;
-        if (candidate.FindVersion(withDeleted: false) is { } known
-            && (Id ?? known.Id) == known.Id && (Version ?? known.Version) == known.Version)
+        var versions = state.VersionsOf(Subject, withDeleted: false)
+            .TakeLast(Version == RegistryState.Latest && !isImport ? 1 : int.MaxValue)
+            .Where(one => (Id ?? one.Id) == one.Id && (Number ?? one.Version) == one.Version);
+        if (candidate.FindRegistered([.. versions]) is { } known)
         {
             return new(known);
         }
 
         state.CheckWritable(Subject);
+        state.Budget.CheckStored(state.SizeBytes + candidate.Content.SizeBytes);
         var nextVersion = Next(state.Find(Subject, RegistryState.Latest, withDeleted: true)?.Version ?? 0, "versions");
-        var schema = isImport ? Import(state, candidate, Version ?? nextVersion) : Add(state, candidate, nextVersion);
+        var schema = isImport ? Import(state, candidate, Number ?? nextVersion) : Add(state, candidate, nextVersion);
         return new(schema, SchemaRecord.Of(schema));
     }
 
@@ -44,7 +54,7 @@ internal sealed record Registration(
             throw NotPermitted($"Subject '{Subject}' is not in the mode IMPORT, so a request cannot choose the id.");
         }
 
-        if ((Version ?? version) != version)
+        if ((Number ?? version) != version)
         {
             throw new RegistryException(
                 RegistryError.InvalidSchema, $"The next version of subject '{Subject}' is {version}, not {Version}.");
@@ -59,9 +69,16 @@ internal sealed record Registration(
                 + $"({state.ConfigOf(Subject)[Settings.Level]}): {string.Join(" ", faults)}");
         }
 
+        if (Version is not null || content.Property(Contract.VersionProperty) is not null)
+        {
+            content = content with { Metadata = Contract.Numbered(content.Metadata, version) };
+        }
+
         var guid = content.Digest();
         var same = state.ByGuid.GetValueOrDefault(guid, []).Find(
-            schema => schema.Content == content && Subjects.ContextOf(schema.Subject) == Subjects.ContextOf(Subject));
+            schema => schema.Content.Source == content.Source && Contract.AreSame(schema.Content, content)
+                && Subjects.ContextOf(schema.Subject) == Subjects.ContextOf(Subject));
+        content = same?.Content ?? content;
         return new StoredSchema(Subject, version, same?.Id ?? Next(state.HighestId, "ids"), content, guid);
     }
 
@@ -73,7 +90,7 @@ internal sealed record Registration(
         }
 
         var context = Subjects.ContextOf(Subject);
-        var same = state.WithId(id, context).Find(schema => Subjects.ContextOf(schema.Subject) == context);
+        var same = state.ById.GetValueOrDefault(id, []).Find(schema => Subjects.ContextOf(schema.Subject) == context);
         if (same is not null && same.Content != candidate.Content && !candidate.IsSameAs(same))
         {
             throw NotPermitted($"Id {id} belongs to another schema, and is not given twice.");

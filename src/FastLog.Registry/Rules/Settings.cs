@@ -10,6 +10,7 @@ internal static class Settings
 {
     public const string Level = "compatibilityLevel";
     public const string Validates = "validateNewSchemas";
+    public const string ValidatesFields = "validateFields";
     public const string Import = "IMPORT";
 
     private const string ReadWrite = "READWRITE";
@@ -46,12 +47,15 @@ internal static class Settings
         return config;
     }
 
+    public static bool AddsToContracts(JsonObject config) => Objects.Any(config.ContainsKey);
+
     public static string? OwnMode(this RegistryState state, string? subject) =>
         state.Own(RecordKey.Mode, subject)?["mode"]?.ToString();
 
-    public static string ModeOf(this RegistryState state, string? subject) => state.OwnMode(null) == ReadOnlyOverride
-        ? ReadOnlyOverride
-        : PlacesOf(subject).Select(state.OwnMode).FirstOrDefault(mode => mode is not null) ?? ReadWrite;
+    public static string ModeOf(this RegistryState state, string? subject) =>
+        PlacesOf(null).Any(place => state.OwnMode(place) == ReadOnlyOverride)
+            ? ReadOnlyOverride
+            : PlacesOf(subject).Select(state.OwnMode).FirstOrDefault(mode => mode is not null) ?? ReadWrite;
 
     /// <summary>The subject that a name stands for.</summary>
     public static string Resolve(this RegistryState state, string subject) =>
@@ -75,7 +79,8 @@ internal static class Settings
     {
         var level = request.Text("compatibility");
         var given = new JsonObject().With("normalize", request.Flag("normalize"))
-            .With(Validates, request.Flag(Validates));
+            .With(Validates, request.Flag(Validates))
+            .With(ValidatesFields, request.Flag(ValidatesFields));
         Array.ForEach(Texts, name => given.With(name, name == Level ? level : request.Text(name)));
         Array.ForEach(
             Objects, name => given.With(name, request.Nested(name) is { } json ? JsonNode.Parse(json) : null));
@@ -148,6 +153,6 @@ internal static class Settings
     // The nearest first.
     private static IEnumerable<string?> PlacesOf(string? subject) =>
         subject is null || Subjects.ContextOf(subject) == Subjects.DefaultContext
-            ? [subject, null]
-            : [subject, Subjects.Qualify("", Subjects.ContextOf(subject)), null];
+            ? [subject, null, Subjects.Global]
+            : [subject, Subjects.Qualify("", Subjects.ContextOf(subject)), Subjects.Global, null];
 }

@@ -39,9 +39,11 @@ internal static class Json
     public static string? Nested(this JsonObject json, string name) => json[name] switch
     {
         null => null,
-        JsonObject nested => Sorted(nested)!.ToJsonString(Options),
+        JsonObject nested => SortedText(nested),
         _ => throw new JsonException($"The field {name} must be an object."),
     };
+
+    public static string SortedText(JsonNode json) => Sorted(json)!.ToJsonString(Options);
 
     /// <summary>Sets a field unless the value is null.</summary>
     public static JsonObject With(this JsonObject json, string name, JsonNode? value)
@@ -56,19 +58,22 @@ internal static class Json
 
     public static JsonArray ArrayOf<T>(IEnumerable<T> items, Func<T, JsonNode?> show) => new([.. items.Select(show)]);
 
-    /// <summary>Lays one object over another, field by field. Lists are joined, and rules replaced by name.</summary>
+    /// <summary>
+    /// Lays one object over another, field by field. Its own lists are joined, and rules replaced by name. A deeper
+    /// list, such as the tags of one path, is replaced.
+    /// </summary>
     public static string? Merge(string? below, string? above) => below is null || above is null
         ? below ?? above
-        : Sorted(Merge(JsonNode.Parse(below), JsonNode.Parse(above)))!.ToJsonString(Options);
+        : SortedText(Merge(JsonNode.Parse(below), JsonNode.Parse(above), 0)!);
 
-    private static JsonNode? Merge(JsonNode? below, JsonNode? above)
+    private static JsonNode? Merge(JsonNode? below, JsonNode? above, int depth)
     {
         return (below, above) switch
         {
             (JsonObject lower, JsonObject upper) => new JsonObject(
                 lower.Concat(upper).Select(field => field.Key).Distinct()
-                    .Select(name => KeyValuePair.Create(name, Merge(lower[name], upper[name])))),
-            (JsonArray lower, JsonArray upper) =>
+                    .Select(name => KeyValuePair.Create(name, Merge(lower[name], upper[name], depth + 1)))),
+            (JsonArray lower, JsonArray upper) when depth == 1 =>
                 ArrayOf(lower.ExceptBy(upper.Select(NameOf), NameOf).Concat(upper), Copy),
             _ => Copy(above ?? below),
         };

@@ -53,12 +53,26 @@ internal sealed partial record RegistryState
             : index.SetItem(keyOf(after), index.GetValueOrDefault(keyOf(after), []).Add(after));
     }
 
-    private static StoredSchema ReadSchema(string subject, int version, JsonObject value)
+    private static StoredSchema? IfRenamed(StoredSchema? schema) => schema?.FormerGuid == schema?.Guid ? null : schema;
+
+    private static Guid? ReadGuid(JsonObject value)
+    {
+        var md5 = new byte[16];
+        return Guid.TryParse(value.Text("guid"), out var guid) ? guid
+            : Convert.TryFromBase64String(value.Text("md5") ?? "", md5, out var length) && length == md5.Length
+                ? new Guid(md5, bigEndian: true)
+                : null;
+    }
+
+    private StoredSchema ReadSchema(string subject, int version, JsonObject value)
     {
         var content = SchemaContent.Read(value);
         var id = value.Number("id") ?? throw new JsonException("The schema has no id.");
-        var guid = Guid.TryParse(value.Text("guid"), out var stored) ? stored : content.Digest();
-        var schema = new StoredSchema(subject, version, id, content, guid);
+        var guid = ReadGuid(value) ?? content.Digest();
+
+        // Thousands of subjects may have one schema, which is then in memory once.
+        var known = ByGuid.GetValueOrDefault(guid)?[0].Content;
+        var schema = new StoredSchema(subject, version, id, known == content ? known : content, guid);
         return value.Flag("deleted") == true ? schema.AsDeleted() : schema;
     }
 
@@ -85,12 +99,19 @@ internal sealed partial record RegistryState
         var before = index < versions.Count && versions[index].Version == version ? versions[index] : null;
         versions = before is null ? versions : versions.RemoveAt(index);
         versions = schema is null ? versions : versions.Insert(index, schema);
+        var byGuid = Replace(ByGuid, one => one.Guid, before, null);
+        var grownBytes = BytesOf(schema) - BytesOf(before);
+        byGuid = Replace(byGuid, one => one.Guid, null, schema);
         return this with
         {
             BySubject = versions.IsEmpty ? BySubject.Remove(subject) : BySubject.SetItem(subject, versions),
             ById = Replace(ById, one => one.Id, before, schema),
-            ByGuid = Replace(ByGuid, one => one.Guid, before, schema),
+            ByGuid = Replace(byGuid, one => one.FormerGuid, IfRenamed(before), IfRenamed(schema)),
+            SizeBytes = SizeBytes + grownBytes,
         };
+
+        long BytesOf(StoredSchema? one) =>
+            one is null ? 0 : VersionBytes + (byGuid.ContainsKey(one.Guid) ? 0 : one.Content.SizeBytes);
     }
 
     private RegistryState NoteSpelling(RecordKey key, SchemaRecord record)

@@ -10,7 +10,15 @@ internal sealed partial record RegistryState
     /// <summary>Stands for the newest version.</summary>
     public const int Latest = -1;
 
+    /// <summary>About what a version takes in the indexes.</summary>
+    private const int VersionBytes = 700;
+
     public static RegistryState Empty { get; } = new();
+
+    public MemoryBudget Budget { get; init; } = MemoryBudget.OfProcess;
+
+    /// <summary>About how much memory its schemas take.</summary>
+    public long SizeBytes { get; private init; }
 
     public Guid TopicId { get; init; }
 
@@ -51,14 +59,23 @@ internal sealed partial record RegistryState
             ? RegistryException.NoSubject(subject)
             : RegistryException.NoVersion(version));
 
-    /// <summary>The versions that have an id. Other registries count ids in each context apart.</summary>
-    public List<StoredSchema> WithId(int id, string context)
+    /// <summary>
+    /// The versions that have an id. Other registries count ids in each context apart, so the subject decides: by its
+    /// context, or if it names none, by the first context in which it has the id.
+    /// </summary>
+    public List<StoredSchema> WithId(int id, string subject)
     {
-        var byContext = ById.GetValueOrDefault(id, []).ToLookup(schema => Subjects.ContextOf(schema.Subject));
-        return byContext.Contains(context) || context != Subjects.DefaultContext
-            ? [.. byContext[context]]
-            : [.. byContext.MinBy(group => group.Key, StringComparer.Ordinal) ?? Enumerable.Empty<StoredSchema>()];
+        var context = Subjects.ContextOf(subject);
+        var found = ById.GetValueOrDefault(id, []).GroupBy(schema => Subjects.ContextOf(schema.Subject))
+            .Where(uses => uses.Key == context || context == Subjects.DefaultContext)
+            .OrderByDescending(uses => uses.Any(schema => Subjects.NameOf(schema.Subject) == subject))
+            .ThenBy(uses => uses.Key, StringComparer.Ordinal);
+        return found.FirstOrDefault()?.ToList() ?? [];
     }
+
+    /// <summary>A subject, or if the default context lacks it, those of its name in other contexts.</summary>
+    public IEnumerable<string> Namesakes(string subject) =>
+        BySubject.ContainsKey(subject) ? [subject] : BySubject.Keys.Where(other => Subjects.NameOf(other) == subject);
 
     public IEnumerable<StoredSchema> Referring(StoredSchema target) => All.Where(schema =>
         schema.References.Any(reference => (reference.Subject, reference.Version) == (target.Subject, target.Version)));
@@ -68,11 +85,18 @@ internal sealed partial record RegistryState
     public ParsedSchema Parse(SchemaSource source, string subject, bool isStrict = false)
     {
         var context = Subjects.ContextOf(subject);
-        return ParsedSchema.Parse(source, Resolve, isStrict);
+        var bytes = 0L;
+        return ParsedSchema.Parse(Charged(source), Resolve, isStrict);
+
+        SchemaSource Charged(SchemaSource part)
+        {
+            Budget.CheckParsed(bytes += MemoryBudget.ParsedBytesOf(part));
+            return part;
+        }
 
         SchemaSource? Resolve(SchemaReference reference) =>
             Find(Subjects.Qualify(reference.Subject, context), reference.Version, withDeleted: true) is { } found
-                ? found.Content.Source with { References = [.. found.References.Select(Absolute)] }
+                ? Charged(found.Content.Source) with { References = [.. found.References.Select(Absolute)] }
                 : null;
 
         // A name of the default context has no prefix, and would be looked for in this schema's context.

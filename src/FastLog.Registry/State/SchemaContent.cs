@@ -14,6 +14,8 @@ namespace FastLog.Registry.State;
 /// <param name="RuleSet">Its rules, which clients run, as JSON.</param>
 internal sealed record SchemaContent(SchemaSource Source, string? Metadata = null, string? RuleSet = null)
 {
+    public long SizeBytes => sizeof(char) * (Source.Text.Length + (Metadata?.Length ?? 0L) + (RuleSet?.Length ?? 0));
+
     /// <exception cref="JsonException">A field is missing or of the wrong type.</exception>
     public static SchemaContent Read(JsonObject json)
     {
@@ -43,8 +45,13 @@ internal sealed record SchemaContent(SchemaSource Source, string? Metadata = nul
         (Json.ParseObject(Metadata)["properties"] as JsonObject)?[name]?.ToString();
 
     /// <summary>The GUID that a record's header may name in place of an id.</summary>
+    public Guid Digest() => Digest(Contract.HashedText(this));
+
+    /// <summary>The GUID that earlier releases gave it. It is another one only with metadata or rules.</summary>
+    public Guid FormerDigest() => Digest(Metadata + RuleSet);
+
     [SuppressMessage("Security", "CA5351", Justification = "Confluent's format. Equality is decided by content.")]
-    public Guid Digest()
+    private Guid Digest(string contract)
     {
         using var md5 = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
         md5.AppendData(Encoding.UTF8.GetBytes(Source.Text));
@@ -56,7 +63,7 @@ internal sealed record SchemaContent(SchemaSource Source, string? Metadata = nul
             md5.AppendData(version);
         }
 
-        md5.AppendData(Encoding.UTF8.GetBytes(Metadata + RuleSet));
+        md5.AppendData(Encoding.UTF8.GetBytes(contract));
         return new Guid(md5.GetHashAndReset(), bigEndian: true);
     }
 

@@ -40,8 +40,11 @@ internal sealed record SchemaRecord(string Key, string? Value)
 
     public static SchemaRecord Of(StoredSchema schema)
     {
+        // Confluent's registry reads md5, and earlier releases read guid.
+        var md5 = Convert.ToBase64String(schema.Guid.ToByteArray(bigEndian: true));
         var value = new JsonObject { ["subject"] = schema.Subject, ["version"] = schema.Version, ["id"] = schema.Id }
-            .With("guid", schema.Guid == schema.Content.Digest() ? null : schema.Guid.ToString());
+            .With("md5", schema.Guid == schema.Content.Digest() ? null : md5)
+            .With("guid", schema.Guid == schema.FormerGuid ? null : schema.Guid.ToString());
         return Of(RecordKey.Of(schema), schema.Content.AddTo(value).With("deleted", schema.IsDeleted));
     }
 

@@ -6,6 +6,7 @@ namespace FastLog.Registry.State;
 internal sealed class StoredSchema(string subject, int version, int id, SchemaContent content, Guid guid)
 {
     private Prints? _prints;
+    private SchemaFingerprint? _fingerprint;
 
     public string Subject => subject;
 
@@ -13,9 +14,12 @@ internal sealed class StoredSchema(string subject, int version, int id, SchemaCo
 
     public int Id => id;
 
-    public SchemaContent Content => content;
+    public SchemaContent Content { get; } = content;
 
     public Guid Guid => guid;
+
+    /// <summary>Records may name it by this GUID too.</summary>
+    public Guid FormerGuid { get; } = content.FormerDigest();
 
     public bool IsDeleted { get; private init; }
 
@@ -23,10 +27,10 @@ internal sealed class StoredSchema(string subject, int version, int id, SchemaCo
     public bool IsParsed => _prints is not null;
 
     /// <summary>The versions that it refers to, under the names that they are stored by.</summary>
-    public IEnumerable<SchemaReference> References => content.Source.References.Select(
+    public IEnumerable<SchemaReference> References => Content.Source.References.Select(
         reference => reference with { Subject = Subjects.Qualify(reference.Subject, Subjects.ContextOf(subject)) });
 
-    public StoredSchema AsDeleted() => new(subject, version, id, content, guid) { IsDeleted = true };
+    public StoredSchema AsDeleted() => new(subject, version, id, Content, guid) { IsDeleted = true };
 
     /// <summary>
     /// How this registry prints it. Another registry has printed it in its own way, and a lookup must find it all the
@@ -36,23 +40,34 @@ internal sealed class StoredSchema(string subject, int version, int id, SchemaCo
     {
         if (_prints is null)
         {
-            var text = content.Source.Text;
+            var text = Content.Source.Text;
             try
             {
-                var parsed = state.Parse(content.Source, subject);
-                _prints = new(Shared(parsed.Canonical, text), Shared(parsed.Normalized, text), parsed.Name);
+                var parsed = state.Parse(Content.Source, subject);
+                _prints = new(parsed.Canonical == text ? text : parsed.Canonical, parsed.Name);
             }
             catch (SchemaException)
             {
                 // What it refers to may still come, so that is not remembered.
-                return new(text, text, null);
+                return new(text, null);
             }
         }
 
         return _prints;
-
-        static string Shared(string printed, string text) => printed == text ? text : printed;
     }
 
-    public sealed record Prints(string Canonical, string Normalized, string? Name);
+    /// <summary>Null if it cannot be parsed here.</summary>
+    public SchemaFingerprint? FingerprintIn(RegistryState state)
+    {
+        try
+        {
+            return _fingerprint ??= state.Parse(Content.Source, subject).Fingerprint;
+        }
+        catch (SchemaException)
+        {
+            return null;
+        }
+    }
+
+    public sealed record Prints(string Canonical, string? Name);
 }

@@ -5,6 +5,9 @@ internal static class Subjects
 {
     public const string DefaultContext = ".";
 
+    /// <summary>The context whose config and mode hold for all others. It has no schemas.</summary>
+    public const string Global = ":.__GLOBAL:";
+
     private const string AnyContext = ":*:";
     private const int LengthMax = 2048;
 

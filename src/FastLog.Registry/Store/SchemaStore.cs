@@ -15,9 +15,6 @@ namespace FastLog.Registry.Store;
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore holds nothing unless its wait handle is asked for.")]
 internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger logger)
 {
-    /// <summary>How many requests parse schemas at a time. Each takes a core, and memory, from the broker.</summary>
-    public const int ParsesMax = 2;
-
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RacePause = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan OutagePause = TimeSpan.FromMilliseconds(50);
@@ -27,7 +24,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
 
     private readonly SemaphoreSlim _reading = new(1, 1);
     private readonly SemaphoreSlim _writing = new(1, 1);
-    private readonly SemaphoreSlim _parsing = new(ParsesMax, ParsesMax);
+    private readonly SemaphoreSlim _parsing = new(MemoryBudget.OfProcess.ParsesMax);
     private volatile RegistryState _state = RegistryState.Empty;
     private long _asksCount;
     private long _answeredCount;

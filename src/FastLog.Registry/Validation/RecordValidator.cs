@@ -151,7 +151,8 @@ internal sealed class RecordValidator(SchemaStore store) : ISchemaValidator
             var own = strategy == SubjectStrategy.TopicName ? state.VersionsOf(part.Subject) : uses;
             foreach (var schema in own.Count < uses.Count ? own : uses)
             {
-                if (!schema.IsDeleted && (schema.Id == id || schema.Guid == guid) && IsOfSubject(schema))
+                if (!schema.IsDeleted && (schema.Id == id || schema.Guid == guid || schema.FormerGuid == guid)
+                    && IsOfSubject(schema))
                 {
                     _last = schema;
                     return true;
