@@ -17,6 +17,9 @@ public static class InternalTopics
         ["_schemas"] = "the schema of every schema id",
     };
 
+    /// <summary>Whether a topic is one of them. Brokers do not tell clients that of the registry's.</summary>
+    public static bool Contains(string topic) => Contents.ContainsKey(topic);
+
     /// <summary>Refuses to delete an internal topic or to add partitions to it. With another number of partitions the
     /// coordinators look for their state in the wrong ones, which is as bad as deleting it.</summary>
     /// <param name="topic">The topic that is to be changed.</param>

@@ -11,7 +11,8 @@ namespace FastLog.WebConsole.Api;
 /// <summary>A subject with its latest version. The type is AVRO, PROTOBUF or JSON.</summary>
 internal sealed record SubjectRow(string Subject, string Type, int Version, int Id);
 
-/// <summary>One version of a subject, the subject's other versions and its compatibility level.</summary>
+/// <summary>One version of a subject, with the subject's other versions, its compatibility level and its mode.
+/// Metadata and rules are JSON.</summary>
 internal sealed record SchemaState(
     string Subject,
     int Version,
@@ -20,7 +21,14 @@ internal sealed record SchemaState(
     string Text,
     IReadOnlyList<SchemaReference> References,
     IReadOnlyList<int> Versions,
-    string Compatibility);
+    string Compatibility,
+    string Mode,
+    IReadOnlyList<int> DeletedVersions,
+    string? Metadata,
+    string? RuleSet);
+
+/// <summary>A mode, such as READONLY.</summary>
+internal sealed record ModeRequest(string Mode);
 
 /// <summary>A schema to register.</summary>
 internal sealed record SchemaRequest(string Type, string Text, List<SchemaReference>? References = null);
@@ -39,41 +47,52 @@ internal static class SchemaApi
         api.MapPost("/subject", RegisterAsync);
         api.MapDelete("/subject", DeleteAsync);
         api.MapPut("/subject/compatibility", SetCompatibilityAsync);
+        api.MapPut("/subject/mode", SetModeAsync);
+        api.MapPost("/subject/check", CheckAsync);
+        api.MapGet("/subject/referrers", ListReferrersAsync);
+        api.MapGet("/schema-contexts", ListContextsAsync);
     }
 
     /// <summary>Lists subjects with their latest versions; with 'schemaId' the versions that have that schema.
-    /// </summary>
+    /// 'context' keeps to one context, and 'deleted' lists the deleted subjects instead.</summary>
     public static async Task<Paged<SubjectRow>> ListAsync(
         Session session,
         [AsParameters] PageQuery query,
         int? schemaId = null,
+        string? context = null,
+        bool deleted = false,
         CancellationToken cancellationToken = default)
     {
         var registry = RegistryOf(session);
+        var prefix = string.IsNullOrEmpty(context) ? null : $":{context}:";
         var versions = schemaId is { } id
-            ? await registry.ListUsesAsync(id, cancellationToken)
-            : (await registry.ListSubjectsAsync(cancellationToken: cancellationToken))
+            ? await registry.ListUsesInAsync(prefix, id, cancellationToken)
+            : (await SubjectsAsync(registry, prefix, deleted, cancellationToken))
                 .Select(subject => new SubjectVersion(subject, SchemaRegistryClient.Latest));
         var page = query.Cut(versions.OrderBy(one => one.Subject, StringComparer.Ordinal), one => one.Subject);
         List<SubjectRow> rows = [];
         foreach (var (subject, version) in page.Items)
         {
-            var found = await registry.GetVersionAsync(subject, version, cancellationToken: cancellationToken);
+            var found = await registry.GetVersionAsync(subject, version, deleted, cancellationToken);
             rows.Add(new(subject, found.Source.Type.Name(), found.Version, found.Id));
         }
 
         return page.With(rows);
     }
 
-    /// <summary>Describes a version of a subject; unless 'version' says otherwise, the latest.</summary>
+    /// <summary>Describes a version of a subject; unless 'version' says otherwise, the latest. With 'deleted', it
+    /// may be a deleted one.</summary>
     public static async Task<SchemaState> DescribeAsync(
         Session session,
         string name,
         int version = SchemaRegistryClient.Latest,
+        bool deleted = false,
         CancellationToken cancellationToken = default)
     {
         var registry = RegistryOf(session);
-        var found = await registry.GetVersionAsync(name, version, cancellationToken: cancellationToken);
+        var found = await registry.GetVersionAsync(name, version, deleted, cancellationToken);
+        var all = await registry.ListVersionsAsync(found.Subject, deleted: true, cancellationToken);
+        var live = await OrNoneAsync(registry.ListVersionsAsync(found.Subject, deleted: false, cancellationToken));
         return new(
             name,
             found.Version,
@@ -81,17 +100,52 @@ internal static class SchemaApi
             found.Source.Type.Name(),
             found.Source.Text,
             found.Source.References,
-            await registry.ListVersionsAsync(name, cancellationToken: cancellationToken),
-            (await registry.GetCompatibilityAsync(name, cancellationToken)).Name());
+            live,
+            (await registry.GetCompatibilityAsync(found.Subject, cancellationToken)).Name(),
+            await registry.GetModeAsync(found.Subject, cancellationToken),
+            [.. all.Except(live)],
+            found.Metadata,
+            found.RuleSet);
+    }
+
+    /// <summary>Lists the versions that refer to a version, for a page of their schemas.</summary>
+    public static async Task<Paged<SubjectVersion>> ListReferrersAsync(
+        Session session, string name, int version, [AsParameters] PageQuery query, CancellationToken cancellationToken)
+    {
+        var registry = RegistryOf(session);
+        var page = query.Cut(await registry.ListReferencedByAsync(name, version, cancellationToken), id => $"{id}");
+        List<SubjectVersion> rows = [];
+        foreach (var id in page.Items)
+        {
+            rows.AddRange(await OrNoneAsync(registry.ListUsesInAsync(name, id, cancellationToken)));
+        }
+
+        return page.With(rows);
+    }
+
+    /// <summary>Lists the registry's contexts. The default one is a dot.</summary>
+    public static Task<IReadOnlyList<string>> ListContextsAsync(Session session, CancellationToken cancellationToken) =>
+        RegistryOf(session).ListContextsAsync(cancellationToken);
+
+    /// <summary>Says whether a schema could be a subject's next version, and if not, why. Nothing is stored.</summary>
+    public static Task<CompatibilityResult> CheckAsync(Session session, string name, SchemaRequest schema)
+    {
+        var source = SourceOf(schema);
+        return RegistryOf(session).CheckAsync(name, source, cancellationToken: session.Ended);
     }
 
     /// <summary>Registers a schema as a subject's next version, if it is compatible, and gives its id.</summary>
     public static Task<int> RegisterAsync(Session session, string name, SchemaRequest schema)
     {
-        ApiException.Require(SchemaTypes.TryParse(schema.Type, out var type), "'type' must be AVRO, PROTOBUF or JSON.");
-        ApiException.Require(schema.References?.Contains(null!) != true, "A reference cannot be null.");
-        return RegistryOf(session).RegisterAsync(
-            name, new(type, schema.Text, schema.References ?? []), cancellationToken: session.Ended);
+        var source = SourceOf(schema);
+        return RegistryOf(session).RegisterAsync(name, source, cancellationToken: session.Ended);
+    }
+
+    /// <summary>Sets a subject's mode.</summary>
+    public static async Task<NoContent> SetModeAsync(Session session, string name, ModeRequest change)
+    {
+        await RegistryOf(session).SetModeAsync(name, change.Mode, session.Ended);
+        return TypedResults.NoContent();
     }
 
     /// <summary>Deletes a subject, or one 'version' of it, softly: records can still be decoded.</summary>
@@ -119,7 +173,36 @@ internal static class SchemaApi
     {
         var registry = RegistryOf(session);
         var latest = await registry.GetVersionAsync(subject, cancellationToken: session.Ended);
-        return await registry.EncodeAsync(latest.Id, json, cancellationToken: session.Ended);
+        var schema = await registry.GetParsedInAsync(latest.Subject, latest.Id, session.Ended);
+        return WireFormat.Frame(latest.Id, schema.FromJson(json));
+    }
+
+    private static SchemaSource SourceOf(SchemaRequest schema)
+    {
+        ApiException.Require(SchemaTypes.TryParse(schema.Type, out var type), "'type' must be AVRO, PROTOBUF or JSON.");
+        ApiException.Require(schema.References?.Contains(null!) != true, "A reference cannot be null.");
+        return new(type, schema.Text, schema.References ?? []);
+    }
+
+    private static async Task<IEnumerable<string>> SubjectsAsync(
+        SchemaRegistryClient registry, string? prefix, bool deleted, CancellationToken cancellationToken)
+    {
+        var live = await registry.ListSubjectsAsync(prefix, deleted: false, cancellationToken);
+        return deleted ? (await registry.ListSubjectsAsync(prefix, deleted, cancellationToken)).Except(live) : live;
+    }
+
+    /// <summary>Leaves out what is deleted, and what the user may not read.</summary>
+    private static async Task<IReadOnlyList<T>> OrNoneAsync<T>(Task<IReadOnlyList<T>> listing)
+    {
+        try
+        {
+            return await listing;
+        }
+        catch (SchemaRegistryException e)
+            when (e.Status is StatusCodes.Status403Forbidden or StatusCodes.Status404NotFound)
+        {
+            return [];
+        }
     }
 
     private static SchemaRegistryClient RegistryOf(Session session) => session.Registry ?? throw new ApiException(

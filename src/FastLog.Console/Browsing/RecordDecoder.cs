@@ -33,8 +33,9 @@ internal sealed class RecordDecoder(SchemaRegistryClient registry)
         {
             try
             {
+                var subject = WireFormat.Subject(fetched.Topic, name.IsKey);
                 _schemas[name] = _outage is null
-                    ? ((await registry.OpenAsync(data, header, cancellationToken))?.Schema, null)
+                    ? ((await registry.OpenInAsync(subject, data, header, cancellationToken))?.Schema, null)
                     : (null, _outage);
             }
             catch (Exception e) when (e is SchemaRegistryException or SchemaException)
@@ -86,8 +87,8 @@ internal sealed class RecordDecoder(SchemaRegistryClient registry)
         }
 
         return (isKey ? record.KeyIsNull : record.ValueIsNull) ? null
-            : WireFormat.TryReadGuid(header, out var guid) ? new(null, guid)
-            : WireFormat.TryReadId(data, out var id) && id > 0 ? new(id, default)
+            : WireFormat.TryReadGuid(header, out var guid) ? new(null, guid, isKey)
+            : WireFormat.TryReadId(data, out var id) && id > 0 ? new(id, default, isKey)
             : null;
     }
 
@@ -110,5 +111,5 @@ internal sealed class RecordDecoder(SchemaRegistryClient registry)
         return found;
     }
 
-    private readonly record struct SchemaName(int? Id, Guid Guid);
+    private readonly record struct SchemaName(int? Id, Guid Guid, bool IsKey);
 }

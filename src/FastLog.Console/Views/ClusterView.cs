@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Moves;
 
 namespace FastLog.WebConsole.Views;
@@ -95,7 +96,7 @@ internal sealed record ClusterView(
 
     public static TopicRow RowOf(TopicMetadata topic, ReplicaSizes sizes) => new(
         topic.Name,
-        topic.IsInternal,
+        topic.IsInternal || InternalTopics.Contains(topic.Name),
         topic.Partitions.Count,
         topic.Partitions.Min(partition => partition.Replicas.Count),
         topic.Partitions.Count(partition => partition.Isr.Count < partition.Replicas.Count),

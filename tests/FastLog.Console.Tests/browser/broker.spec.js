@@ -173,6 +173,8 @@ test("schemas are registered and compared, and decode records", async ({ page, u
   await page.goto(`${broker.url}#/schemas`);
   await user.act("Register schema", { Subject: "payments-value", Schema: avro({ name: "note", type: "string" }) });
   await user.click("New version");
+  await user.click("Check");
+  await user.sees("valid and compatible");
   await user.submit({ Schema: avro({ name: "cents", type: "long" }) });
   await expect(user.dialog.getByRole("alert")).toContainText("cents");
   await user.submit({ Schema: avro({ name: "cents", type: "long", default: 0 }) });
@@ -206,6 +208,17 @@ test("schemas are registered and compared, and decode records", async ({ page, u
   await user.click("payments-value");
   await user.act("Delete", { confirm: "payments-value" });
   await user.sees("1 version");
+  await user.act("Delete", { confirm: "payments-value" });
+  await user.fill({ State: "Deleted" });
+  await user.click("payments-value");
+  await user.sees("Version 2 (deleted) · id 2");
+
+  const references = [{ name: "payer.proto", subject: "payments-key", version: 1 }];
+  await broker.api("POST", "subject?name=refunds", { type: "PROTOBUF", text: 'import "payer.proto";', references });
+  await page.goto(`${broker.url}#/schemas?id=payments-key`);
+  await expect(user.rows("Referenced by")).toHaveText(["refunds1"]);
+  await user.act("Mode", { Mode: "READONLY" });
+  await user.sees("mode READONLY");
 });
 
 test("a group shows members and lag, is reset and deleted", async ({ page, user }) => {

@@ -28,6 +28,15 @@ public sealed partial class DemoTests : IDisposable
             Assert.Equal(3, created.ReplicationFactor);
         }
 
+        using var browser = new HttpClient();
+        var console = (await LineAsync(demo, "Console: "))["Console: ".Length..];
+        var deadline = Stopwatch.StartNew();
+        while (await browser.GetStringAsync(new Uri($"{console}/api/v1/brokers/3/traffic")) == "[]")
+        {
+            Assert.True(deadline.Elapsed < StepTimeMax, "broker 3 has no charts");
+            await Task.Delay(100);
+        }
+
         using (var node = Process.GetProcessById(processes[1]))
         {
             node.Kill();
@@ -77,17 +86,20 @@ public sealed partial class DemoTests : IDisposable
             await Task.Delay(100);
         }
 
+        var registry = (await LineAsync(demo, "Schema registry: "))["Schema registry: ".Length..];
+        await LineAsync(demo, $"  export FASTLOG_SCHEMA_REGISTRY={registry}");
         foreach (var start in (string[])["  fastlog consume ", "  fastlog group ", "  fastlog share "])
         {
             var words = (await LineAsync(demo, start)).Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            Assert.NotEmpty((await FastLogAsync([.. words[1..], "-b", servers])).Text);
+            string[] decoding = words.Contains("--decode") ? ["--schema-registry", registry] : [];
+            var printed = (await FastLogAsync([.. words[1..], .. decoding, "-b", servers])).Text;
+            Assert.Matches(decoding is [] ? "." : "\"customer\":", printed);
         }
 
         using var browser = new HttpClient();
         var metrics = await browser.GetStringAsync(new Uri($"{console}/metrics"));
         Assert.Contains("fastlog_", metrics, StringComparison.Ordinal);
-        var registry = (await LineAsync(demo, "Schema registry: "))["Schema registry: ".Length..];
-        Assert.Equal("[]", await browser.GetStringAsync(new Uri($"{registry}/subjects")));
+        Assert.Equal("[\"orders-value\"]", await browser.GetStringAsync(new Uri($"{registry}/subjects")));
         Assert.Equal(0, await demo.TerminateAsync());
         Assert.Empty(DataOfDemos());
     }

@@ -40,6 +40,9 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>Whether a client that is told no address finds this cluster.</summary>
     public bool HasUsualPort => BootstrapServers.Split(',')[0] == $"127.0.0.1:{UsualBrokerPort}";
 
+    /// <summary>Whether a command that is told no registry finds this one.</summary>
+    public bool HasUsualRegistryPort => _registry[0] == UsualRegistryPort;
+
     /// <summary>Where the first node serves the console.</summary>
     public string ConsoleAddress => $"http://127.0.0.1:{_console[0]}";
 
@@ -83,7 +86,9 @@ internal sealed class DemoCluster : IAsyncDisposable
             [
                 .. layout.PropertiesOf(id),
                 $"log.dirs={Path.Combine(home, "data")}",
-                $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "")}",
+
+                // Only a broker that serves a console keeps its charts and the past lag of its groups.
+                $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "http://127.0.0.1:0")}",
                 $"schema.registry.listeners={(id == 1 ? cluster.RegistryAddress : "")}",
                 $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",

@@ -73,7 +73,7 @@ internal static class DemoCommand
         await cluster.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
         var took = Stopwatch.GetElapsedTime(started).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         await using var sample = hasSample
-            ? await SampleTraffic.StartAsync(cluster.BootstrapServers, cancellationToken).ConfigureAwait(false)
+            ? await SampleTraffic.StartAsync(cluster, cancellationToken).ConfigureAwait(false)
             : null;
         Console.WriteLine(
             $"{(count == 1 ? "1 broker" : $"{count} brokers")} ready in {took} s: "

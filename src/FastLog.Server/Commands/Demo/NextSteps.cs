@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Server.Commands.Schemas;
 
 namespace FastLog.Server.Commands.Demo;
 
@@ -14,7 +15,7 @@ internal static class NextSteps
 
     private static readonly (string Command, string Why)[] WithSample =
     [
-        ($"fastlog consume {SampleTraffic.Orders}", "add --follow to see them arrive"),
+        ($"fastlog consume {SampleTraffic.Orders} --decode", "add --follow to see them arrive"),
         ($"fastlog group describe {SampleTraffic.LaggingGroup}", "a group that lags"),
         ($"fastlog share describe {SampleTraffic.Workers}", "the workers of a queue"),
     ];
@@ -41,6 +42,9 @@ internal static class NextSteps
         string[] address = cluster.HasUsualPort
             ? []
             : [$"  export {ClientOptions.BootstrapServersVariable}={cluster.BootstrapServers}"];
+        string[] registry = cluster.HasUsualRegistryPort || !hasSample
+            ? []
+            : [$"  export {RegistryOption.Variable}={cluster.RegistryAddress}"];
         return string.Join(
             Environment.NewLine,
             [
@@ -48,6 +52,7 @@ internal static class NextSteps
                 $"Schema registry: {cluster.RegistryAddress}",
                 "Try in another terminal:",
                 .. address,
+                .. registry,
                 .. steps.Select(step => step.Why.Length == 0
                     ? $"  {step.Command}"
                     : $"  {step.Command.PadRight(width)}  # {step.Why}"),

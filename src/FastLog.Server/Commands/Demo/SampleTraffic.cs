@@ -3,6 +3,8 @@ using System.Text.Json.Nodes;
 using FastLog.Client;
 using FastLog.Client.Share;
 using FastLog.Protocol;
+using FastLog.Schemas;
+using FastLog.Schemas.Rest;
 
 namespace FastLog.Server.Commands.Demo;
 
@@ -24,14 +26,22 @@ internal sealed class SampleTraffic : IAsyncDisposable
     private static readonly string[] Customers = ["ada", "bjarne", "grace", "ken", "leslie", "niklaus", "radia"];
     private static readonly (string Name, int Cents)[] Items = [("tea", 450), ("kettle", 3900), ("mug", 1200)];
 
+    private static readonly SchemaSource OrderSchema = new(SchemaType.Avro, """
+        {"type": "record", "name": "Order", "namespace": "shop", "fields": [
+          {"name": "id", "type": "long"}, {"name": "customer", "type": "string"},
+          {"name": "item", "type": "string"}, {"name": "cents", "type": "int"}]}
+        """);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly string _servers;
+    private readonly int _schemaId;
     private readonly Task _running;
     private long _lastOrder;
 
-    private SampleTraffic(string servers)
+    private SampleTraffic(string servers, int schemaId)
     {
         _servers = servers;
+        _schemaId = schemaId;
         _running = Task.WhenAll(
             RepeatAsync(OrderAsync),
             RepeatAsync(() => ConsumeAsync("billing", lags: false)),
@@ -39,9 +49,10 @@ internal sealed class SampleTraffic : IAsyncDisposable
             RepeatAsync(MailAsync));
     }
 
-    /// <summary>Creates the topics unless an earlier demo has, and begins.</summary>
-    public static async Task<SampleTraffic> StartAsync(string servers, CancellationToken cancellationToken)
+    /// <summary>Creates the topics and the schema unless an earlier demo has, and begins.</summary>
+    public static async Task<SampleTraffic> StartAsync(DemoCluster cluster, CancellationToken cancellationToken)
     {
+        var servers = cluster.BootstrapServers;
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = servers });
         var configs = new Dictionary<string, string> { ["retention.ms"] = "86400000", ["segment.ms"] = "3600000" };
         foreach (var topic in (NewTopic[])[new(Orders, 3), new(Mails, 1)])
@@ -57,7 +68,11 @@ internal sealed class SampleTraffic : IAsyncDisposable
             }
         }
 
-        return new SampleTraffic(servers);
+        using var registry = new SchemaRegistryClient(new() { Urls = [new(cluster.RegistryAddress)] });
+        var schemaId = await registry
+            .RegisterAsync(WireFormat.Subject(Orders, isKey: false), OrderSchema, cancellationToken: cancellationToken)
+            .ConfigureAwait(false);
+        return new SampleTraffic(servers, schemaId);
     }
 
     /// <inheritdoc/>
@@ -68,8 +83,8 @@ internal sealed class SampleTraffic : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static ProducerRecord RecordOf(string key, JsonObject value) =>
-        new() { Key = Encoding.UTF8.GetBytes(key), Value = Encoding.UTF8.GetBytes(value.ToJsonString()) };
+    private static ProducerRecord RecordOf(string key, byte[] value) =>
+        new() { Key = Encoding.UTF8.GetBytes(key), Value = value };
 
     // The user may kill any node and delete any topic: that is what a demo is for.
     private async Task RepeatAsync(Func<Task> workAsync)
@@ -89,6 +104,7 @@ internal sealed class SampleTraffic : IAsyncDisposable
 
     private async Task OrderAsync()
     {
+        var schema = ParsedSchema.Parse(OrderSchema);
         var producer = new Producer(new ProducerOptions { BootstrapServers = _servers, ClientId = "shop" });
         try
         {
@@ -99,9 +115,11 @@ internal sealed class SampleTraffic : IAsyncDisposable
                 var (item, cents) = Items[Random.Shared.Next(Items.Length)];
                 var order = new JsonObject { ["id"] = id, ["customer"] = customer, ["item"] = item, ["cents"] = cents };
                 var mail = new JsonObject { ["to"] = $"{customer}@example.com", ["order"] = id };
-                await producer.ProduceAsync(Orders, RecordOf(customer, order), _stop.Token)
+                var avro = WireFormat.Frame(_schemaId, schema.FromJson(order.ToJsonString()));
+                var json = Encoding.UTF8.GetBytes(mail.ToJsonString());
+                await producer.ProduceAsync(Orders, RecordOf(customer, avro), _stop.Token)
                     .WaitAsync(_stop.Token).ConfigureAwait(false);
-                await producer.ProduceAsync(Mails, RecordOf(customer, mail), _stop.Token)
+                await producer.ProduceAsync(Mails, RecordOf(customer, json), _stop.Token)
                     .WaitAsync(_stop.Token).ConfigureAwait(false);
                 await Task.Delay(OrderPause, _stop.Token).ConfigureAwait(false);
             }
