@@ -117,9 +117,10 @@ internal sealed class JsonKeywordComparison(JsonComparison comparison, Subschema
         foreach (var (_, keywords) in Unchangeable.Where(group => (group.Types & types) != JsonTypes.None))
         {
             if (keywords.Any(reader.Singles.ContainsKey)
-                && !(keywords is ["unevaluatedItems" or "unevaluatedProperties"] && BothStandAlone) && !keywords.All(keyword =>
-                reader.Singles.ContainsKey(keyword) == writer.Singles.ContainsKey(keyword)
-                && comparison.AreSame(reader.Single(keyword), writer.Single(keyword))))
+                && !(keywords is ["unevaluatedItems" or "unevaluatedProperties"] && BothStandAlone)
+                && !keywords.All(keyword =>
+                    reader.Singles.ContainsKey(keyword) == writer.Singles.ContainsKey(keyword)
+                    && comparison.AreSame(reader.Single(keyword), writer.Single(keyword))))
             {
                 Add(RuleOf(keywords[0]) + "_CHANGED", $"the reader's \"{keywords[0]}\" is not the writer's");
             }
