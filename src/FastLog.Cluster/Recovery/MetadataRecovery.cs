@@ -33,7 +33,7 @@ public sealed record MetadataRecovery(
             .OpenAsync(config, files, time, NullLogger<LogDirectory>.Instance).ConfigureAwait(false);
         try
         {
-            var remains = new LogRemains(directories.Metadata, files);
+            var remains = new DamagedLog(directories.Metadata, files);
             var voters = FindVoters(config, remains, directories.Metadata.DirectoryId);
             var (image, notes) = Rebuild(config.NodeId, remains, directories, files);
             var values = MetadataCodec.Encode(ImageRecords.Of(image));
@@ -46,7 +46,7 @@ public sealed record MetadataRecovery(
         }
     }
 
-    private static VoterSet? FindVoters(BrokerConfig config, LogRemains remains, Guid directoryId)
+    private static VoterSet? FindVoters(BrokerConfig config, DamagedLog remains, Guid directoryId)
     {
         var ids = remains.VoterIds.Concat(config.Quorum.Voters.Select(voter => voter.NodeId));
         if (!config.IsController || ids.Any(id => id != config.NodeId))
@@ -62,7 +62,7 @@ public sealed record MetadataRecovery(
     }
 
     private static (MetadataImage Image, List<string> Notes) Rebuild(
-        int nodeId, LogRemains remains, LogDirectories directories, IFileSystem files)
+        int nodeId, DamagedLog remains, LogDirectories directories, IFileSystem files)
     {
         var recovered = new RecoveredImage(directories.ClusterId, nodeId);
         recovered.Replay(

@@ -7,7 +7,7 @@ namespace FastLog.Raft.Log;
 
 /// <summary>What can still be read of a damaged metadata log that is not open: every sound batch, also behind the
 /// damage. Only <see cref="Replace"/> changes anything.</summary>
-public sealed class LogRemains
+public sealed class DamagedLog
 {
     // Offsets and epochs may have been used that no file tells of any more.
     private const int Margin = 1000;
@@ -25,7 +25,7 @@ public sealed class LogRemains
     private int _epoch;
 
     /// <summary>Reads the log of a directory.</summary>
-    public LogRemains(LogDirectory directory, IFileSystem files)
+    public DamagedLog(LogDirectory directory, IFileSystem files)
     {
         ArgumentNullException.ThrowIfNull(directory);
         ArgumentNullException.ThrowIfNull(files);
