@@ -124,7 +124,8 @@ public sealed partial class LogDirectory
         Guid id = ClaimTopicId(path, knownId, topicId);
         bool isClean = WasCleanShutdown && _unopened.ContainsKey(partition);
         // A clean stop noted the very end. A log that is not synced with each write may lose committed records in a crash.
-        long highWatermark = isClean || config.FlushMessages > 1 ? 0 : _highWatermarks[partition];
+        var usesHighWatermark = isClean ? _recoveryPoints[partition] == 0 : config.FlushMessages <= 1;
+        long highWatermark = usesHighWatermark ? _highWatermarks[partition] : 0;
         highWatermark = Math.Max(highWatermark, _journaledEnds[partition]);
         // Kafka and earlier releases do not note the start of every log each time it moves.
         long? notedStart = _storedLogs.Contains(partition, id) ? _logStarts.FindLowest(partition) : null;

@@ -217,7 +217,7 @@ internal sealed class JournalReplay(
     private void Apply(JournalReader journal, TopicPartition partition, List<FoundEntry> entries)
     {
         var folder = Path.Combine(directory, partition.ToString());
-        var newest = SegmentNames.BaseOffsetsIn(files.ListFiles(folder)).LastOrDefault(-1);
+        var newest = SegmentInventory.BasesOf(files.ListFiles(folder)).LastOrDefault(-1);
         var wanted = entries.FindAll(entry => entry.Head.SegmentBaseOffset == newest);
         if (wanted.Count == 0)
         {
@@ -225,12 +225,11 @@ internal sealed class JournalReplay(
         }
 
         using var file = files.Open(SegmentNames.PathOf(folder, newest, SegmentNames.Log), FileOpenMode.ReadWrite);
-        var sound = (Position: 0L, Offset: newest);
         foreach (var entry in wanted)
         {
             journal.Read(entry, out var data);
             var start = entry.Head.Position;
-            // The guard keeps other brokers out, so with it a short segment is a damaged one.
+            // The guard keeps other brokers out, so with it a short segment is a damaged one. Recovery finds the hole.
             var isShort = start > file.Length && (_hasLoss || _isGuarded);
             if (!isShort && JournaledRange.FindOthersBatch(file, start, data) is { } position)
             {
@@ -238,13 +237,7 @@ internal sealed class JournalReplay(
                 break;
             }
 
-            if (start > sound.Position && (isShort || _hasLoss))
-            {
-                JournaledRange.CoverLost(file, sound, recoveryPoints[partition], start, data);
-            }
-
             file.Write(start, data);
-            sound = (entry.SegmentEnd, entry.Line.EndOffset);
             _writtenBytes += data.Length;
             _entriesCount++;
         }

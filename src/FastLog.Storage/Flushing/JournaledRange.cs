@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -35,50 +34,6 @@ internal static class JournaledRange
         var batchStart = BatchStartBefore(data, strange);
         RecordBatchHeader.TryRead(data[batchStart..], out var journaled);
         return IsOthers(file, start + batchStart, length, journaled) ? start + batchStart : null;
-    }
-
-    /// <summary>
-    /// Covers the records that are lost before an entry with the header of a batch whose CRC is wrong. Recovery then
-    /// finds a damaged range of offsets, and the records behind it.
-    /// </summary>
-    /// <param name="file">The segment.</param>
-    /// <param name="sound">Up to where the segment is known to be sound.</param>
-    /// <param name="recoveryPoint">Damage below it is older than the journal, and is left as it is.</param>
-    /// <param name="start">Where the entry's data belongs.</param>
-    /// <param name="data">The entry's batches.</param>
-    public static void CoverLost(
-        IFile file, (long Position, long Offset) sound, long recoveryPoint, long start, ReadOnlySpan<byte> data)
-    {
-        RecordBatchHeader.TryRead(data, out var next);
-        var end = Math.Min(start, file.Length);
-        var scanner = new BatchScanner(file, stackalloc byte[BatchScanner.WindowBytes], sound.Position, end);
-        while (scanner.MoveNext() && (sound.Offset < recoveryPoint || scanner.HasValidCrc()))
-        {
-            sound = (scanner.NextPosition, scanner.Header.NextOffset);
-        }
-
-        if (start - sound.Position < RecordBatchHeader.SizeInBytes
-            || sound.Offset >= next.BaseOffset
-            || (sound.Offset < recoveryPoint && end == start))
-        {
-            return;
-        }
-
-        Span<byte> header = stackalloc byte[RecordBatchHeader.SizeInBytes];
-        new RecordBatchHeader
-        {
-            BaseOffset = sound.Offset,
-            PartitionLeaderEpoch = next.PartitionLeaderEpoch,
-            LastOffsetDelta = (int)(next.BaseOffset - sound.Offset - 1),
-            MaxTimestamp = RecordBatchHeader.NoTimestamp,
-            ProducerId = RecordBatchHeader.NoProducerId,
-            ProducerEpoch = RecordBatchHeader.NoProducerEpoch,
-            BaseSequence = RecordBatchHeader.NoSequence,
-        }.WriteEmptyBatchTo(header);
-        var batchLength = (int)(start - sound.Position - RecordBatchHeader.LogOverheadBytes);
-        BinaryPrimitives.WriteInt32BigEndian(header[sizeof(long)..], batchLength);
-        header[RecordBatchHeader.AttributesOffset - 1] ^= byte.MaxValue;
-        file.Write(sound.Position, header);
     }
 
     private static int FindStrangeByte(ReadOnlySpan<byte> present, ReadOnlySpan<byte> data)

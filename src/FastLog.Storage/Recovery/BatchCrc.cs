@@ -7,6 +7,7 @@ namespace FastLog.Storage;
 internal readonly ref struct BatchCrc : IDisposable
 {
     private const int BufferBytes = 128 * 1024;
+    private const int SectorBytes = 512;
 
     private readonly IReadableFile _file;
     private readonly byte[] _buffer;
@@ -32,6 +33,31 @@ internal readonly ref struct BatchCrc : IDisposable
             left -= read;
         }
         return crc == header.Crc;
+    }
+
+    /// <summary>
+    /// Whether a wrong CRC is due to one flipped bit that leaves the offsets right. A torn write leaves zeros instead.
+    /// </summary>
+    public bool HasFlippedBit(in RecordBatchHeader header, long position)
+    {
+        if (header.TotalSizeInBytes > FlippedBit.CoveredBytesMax)
+        {
+            return false;
+        }
+
+        var found = new byte[header.TotalSizeInBytes];
+        _file.Read(position, found);
+        var (repaired, crc) = (found.ToArray(), header.Crc);
+        if (!FlippedBit.TryRepair(repaired.AsSpan(RecordBatchHeader.AttributesOffset), ref crc)
+            || new RecordBatchView(repaired).Header.LastOffsetDelta != header.LastOffsetDelta)
+        {
+            return false;
+        }
+
+        // The zeros may differ from the records in one bit, or make the CRC of a large batch point at one by chance.
+        RecordBatchHeader.WriteCrc(repaired, crc);
+        var flipped = found.AsSpan().CommonPrefixLength(repaired);
+        return found.AsSpan(flipped).ContainsAnyExcept((byte)0) && found.AsSpan().IndexOf(new byte[SectorBytes]) < 0;
     }
 
     public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);

@@ -22,7 +22,7 @@ internal static class CachedPages
     {
         UnlessUnavailable(() =>
         {
-            var bases = SegmentNames.BaseOffsetsIn(files.ListFiles(folder));
+            var bases = SegmentInventory.BasesOf(files.ListFiles(folder));
             foreach (var baseOffset in bases.Skip(bases.FindLastIndex(offset => offset < recoveryPoint)))
             {
                 var syncedBytes = 0;

@@ -98,7 +98,9 @@ internal static class SegmentScan
             problem = FindProblem(header, segment.BaseOffset, nextOffset);
             if (problem is null && (Placeholder.Matches(header) || (isFresh && !crc.IsValid(header, scanner.Position))))
             {
-                if (Placeholder.Matches(header) || header.NextOffset <= promisedEnd)
+                if (Placeholder.Matches(header)
+                    || header.NextOffset <= promisedEnd
+                    || crc.HasFlippedBit(header, scanner.Position))
                 {
                     segment.IsNewDamage((int)scanner.Position);
                 }

@@ -11,6 +11,9 @@ internal static class BatchSearch
 {
     private const int HeaderBytes = RecordBatchHeader.SizeInBytes;
 
+    // A torn write may lack only the start of its header. Zeros over offset and length are enough to tell it.
+    private const int TornBytesMin = RecordBatchHeader.LogOverheadBytes;
+
     /// <summary>Searches between two positions; the second is the answer when nothing is found.</summary>
     /// <param name="file">The segment's file.</param>
     /// <param name="position">Where the damage begins.</param>
@@ -66,7 +69,7 @@ internal static class BatchSearch
         {
         }
 
-        Span<byte> rest = stackalloc byte[(int)Math.Min(HeaderBytes, end - scanner.NextPosition)];
+        Span<byte> rest = stackalloc byte[(int)Math.Min(TornBytesMin, end - scanner.NextPosition)];
         rest = rest[..file.Read(scanner.NextPosition, rest)];
 
         // A record without headers ends in one zero.

@@ -26,10 +26,6 @@ internal static class SegmentNames
 
     public static string PathOf(string directory, long offset, string suffix) => Path.Combine(directory, Of(offset, suffix));
 
-    /// <summary>The base offsets of the segments among a folder's files, in rising order.</summary>
-    public static List<long> BaseOffsetsIn(IEnumerable<string> names) =>
-        [.. names.Select(name => TryParse(name, Log, out var found) ? found : -1).Where(found => found >= 0).Order()];
-
     /// <summary>Reads the offset of a name that is 20 digits and the suffix, nothing else.</summary>
     public static bool TryParse(string name, string suffix, out long offset)
     {

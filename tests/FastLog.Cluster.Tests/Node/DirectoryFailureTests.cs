@@ -24,6 +24,8 @@ public sealed class DirectoryFailureTests : IDisposable
         var failing = test.Node.Replicas.Find("t", InB(test))!;
         Assert.True(await test.Produce("t", InB(test)));
         var offline = InB(test);
+        // The first write makes the journal of the other directory, which takes syncs of its own.
+        Assert.True(await test.Produce("t", 1 - offline));
         Fail("/b", call, errno);
 
         Assert.False(await test.Produce("t", offline));

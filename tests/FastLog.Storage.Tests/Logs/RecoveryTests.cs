@@ -72,7 +72,8 @@ public sealed class RecoveryTests
         for (int position = lastStart; position < whole.Length; position++)
         {
             byte[] bent = whole.ToArray();
-            bent[position] ^= 0x80;
+            // One bit alone is damage and no torn write.
+            bent[position] ^= 0xC0;
             stand.Simulation!.Kill();
             stand.Simulation.WriteAll(stand.LogPath(0, SegmentNames.Log), bent);
             stand.Start();

@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Operations.Moves;
 using FastLog.Server.Commands;
 using FastLog.Server.Commands.Health;
+using FastLog.Storage;
 using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Health;
@@ -52,6 +53,29 @@ public sealed class OutageOfBrokersTests
             $"{Command} elects broker 1 with what is left of its log, and loses the rest.");
         await ElectAsPlannedAsync(cluster, 1);
         await UntilSaidAsync(cluster, "0 of 1 partitions have no leader");
+    });
+
+    [Fact]
+    public Task A_missing_journal_is_named_until_an_operator_accepts_it() => WithClusterAsync(1, async cluster =>
+    {
+        await CreateAsync(cluster, [1]);
+        await WriteAsync(cluster, 3);
+        string directory;
+        await using (var admin = new AdminClient(OptionsOf(cluster)))
+        {
+            directory = Assert.Single(await admin.DescribeLogDirsAsync(1)).Path;
+        }
+
+        await cluster.StopAsync(1);
+        Directory.CreateDirectory(Path.Combine(directory, LogDirectory.JournalGuardName));
+        File.Delete(Path.Combine(directory, LogDirectory.CleanShutdownFileName));
+        File.Delete(Path.Combine(directory, "commit-journal"));
+        await cluster.StartAsync(1);
+
+        await UntilSaidAsync(cluster, "damaged or gone: t-0 on broker 1", Command);
+        await ElectAsPlannedAsync(cluster, 1);
+        await UntilSaidAsync(cluster, "0 of 1 partitions have no leader");
+        await WriteAsync(cluster, 1);
     });
 
     private static async Task WithClusterAsync(int count, Func<BrokerCluster, Task> test)
