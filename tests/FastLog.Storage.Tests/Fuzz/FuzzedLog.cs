@@ -64,8 +64,8 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
         long next = Model.EndOffset;
         for (int i = random.Next(4); i >= 0; i--)
         {
-            // Compaction on the leader leaves gaps.
-            next += random.Next(4) == 0 ? random.Next(20) : 0;
+            // Compaction on the leader leaves gaps. In any other log a gap is damage.
+            next += stand.Config.IsCompacted && random.Next(4) == 0 ? random.Next(20) : 0;
             byte[] batch = TestBatches.Make(1 + random.Next(3), NextText(), stand.Clock.NowMs, baseOffset: next, leaderEpoch: _leaderEpoch);
             records.AddRange(batch);
             batches.Add(new LogModel.Batch(next, next + CountOf(batch) - 1, batch));
@@ -151,9 +151,10 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
 
     public void VerifyAll()
     {
-        // The others are replicated with gaps here, which a log takes for damage. And a crash while a log begins anew
-        // may leave two starts noted.
-        Assert.True(!stand.Config.IsCompacted || Log.Damage.Offset is null || Log.Damage.HasLostStart, $"log {number}: taken for damaged at {Log.Damage.Offset}, in doubt at {Log.Damage.DoubtedOffset}");
+        // A crash while a log begins anew may leave two starts noted.
+        Assert.True(
+            Log.Damage.Offset is null || Log.Damage.HasLostStart,
+            $"log {number}: taken for damaged at {Log.Damage.Offset}, in doubt at {Log.Damage.DoubtedOffset}");
         List<string> found = Describe(LogStand.ReadAll(Log));
         List<string> expected = Describe(Model.Batches.Select(batch => batch.Bytes));
         if (found.SequenceEqual(expected))
