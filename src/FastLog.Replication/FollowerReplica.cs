@@ -395,6 +395,13 @@ internal sealed class FollowerReplica : ILogListener
         var highWatermark = Partition.HighWatermark;
         if (Math.Max(leaderLacksFrom, Log.LogStartOffset) < highWatermark)
         {
+            if (Log.LogEndOffset < Replica.Remote?.EndOffset)
+            {
+                // What is in the store is final, and this log is about to go on behind it.
+                _state.BackOff(_context.NowMs);
+                return;
+            }
+
             var image = Replica.Image;
             if (Log.EpochOf(highWatermark - 1) >= image.UncleanEpoch && !Replica.Settings.IsUncleanElectionEnabled)
             {

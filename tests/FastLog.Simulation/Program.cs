@@ -25,6 +25,7 @@ internal static class Program
         ["healing"] = static (seed, tell) => HealingHistory.FindFailure(seed, tell),
         ["rot"] = static (seed, tell) => RotHistory.FindFailure(seed, tell),
         ["tiered"] = static (seed, tell) => TieredHistory.FindFailure(seed, BrokerMistake.None, tell),
+        ["disasters"] = static (seed, tell) => DisasterHistory.FindFailure(seed, tell),
         ["transactions"] = static (seed, tell) =>
             TransactionHistories.FindFailure(seed, PlantedMistake.None, tell),
     };

@@ -34,6 +34,17 @@ public sealed class TieredTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
+    public void What_was_uploaded_outlives_older_copies_and_an_old_cluster_that_returns() =>
+        Assert.Empty(HistoryRuns.Run(1, HistoriesCount, seed => DisasterHistory.FindFailure(seed)));
+
+    [Fact]
+    public void An_old_cluster_that_changes_the_store_is_noticed() => Assert.Contains(
+        "was replaced changes",
+        DisasterHistory.FindFailure(1, recovery: Recovery.RestoreWithoutMark),
+        StringComparison.Ordinal);
+
+    [Fact]
     public void A_segment_that_goes_before_it_is_uploaded_is_noticed() =>
         AssertNoticed(new RetentionBeforeUpload(), "has deleted its records");
 

@@ -45,7 +45,8 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
             response.VerificationId = node.Scrubber!.Verify(
                 request.VerifiedTopics.SelectMany(
                     topic => topic.Partitions.Select(index => new TopicPartition(topic.Name, index))),
-                request.VerifyBytesPerSecond);
+                request.VerifyBytesPerSecond,
+                request.VerifyReadsStore);
         }
 
         foreach (var range in request.SkippedRanges)

@@ -18,9 +18,19 @@ public sealed partial class AdminClient
         int brokerId,
         IEnumerable<TopicAndPartition> partitions,
         long bytesPerSecond = 0,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        VerifyReplicasAsync(brokerId, partitions, bytesPerSecond, readsStore: false, cancellationToken);
+
+    /// <summary>The same; a leader may also download and check what its partitions have in the object store.</summary>
+    internal Task<long> VerifyReplicasAsync(
+        int brokerId,
+        IEnumerable<TopicAndPartition> partitions,
+        long bytesPerSecond,
+        bool readsStore,
+        CancellationToken cancellationToken)
     {
-        var request = new AlterReplicaLogDirsRequest { VerifyBytesPerSecond = bytesPerSecond };
+        var request =
+            new AlterReplicaLogDirsRequest { VerifyBytesPerSecond = bytesPerSecond, VerifyReadsStore = readsStore };
         foreach (var ofTopic in partitions.GroupBy(partition => partition.Topic, StringComparer.Ordinal))
         {
             var topic = request.VerifiedTopics.Add();
@@ -43,7 +53,7 @@ public sealed partial class AdminClient
         RetryAsync(
             async () =>
             {
-                var request = new DescribeLogDirsRequest { Topics = [], IncludeTroubles = true };
+                var request = new DescribeLogDirsRequest { Topics = [], IncludeTroubles = true, IncludeTiers = true };
                 var response = await AskBrokerAsync(brokerId, request, cancellationToken).ConfigureAwait(false);
                 ThrowOnError(response.ErrorCode, $"broker {brokerId}", null);
                 var ranges = response.DamagedRanges.Select(told => new DamagedRecords(
@@ -63,6 +73,7 @@ public sealed partial class AdminClient
                     FoundCount = response.Verification.FoundCount,
                     RepairedCount = response.Verification.RepairedCount,
                     UnreadCount = response.Verification.UnreadCount,
+                    StoreProblem = response.RemoteProblem.Length > 0 ? response.RemoteProblem : null,
                 };
             },
             cancellationToken);

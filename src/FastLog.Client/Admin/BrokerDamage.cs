@@ -44,4 +44,7 @@ public sealed record BrokerDamage(IReadOnlyList<DamagedRecords> Ranges)
 
     /// <summary>Replicas that it could not read, since they are offline.</summary>
     public int UnreadCount { get; init; }
+
+    /// <summary>What is wrong with its object store; null when nothing is.</summary>
+    internal string? StoreProblem { get; init; }
 }

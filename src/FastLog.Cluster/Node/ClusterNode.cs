@@ -84,6 +84,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <returns>None, or why they are not given up.</returns>
     public ErrorCode SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>
         _parts.Replication!.Replicator.TryAcceptLoss(partition, new LostOffsets(firstOffset, endOffset))
+        || Tiering?.TrySkip(partition, firstOffset, endOffset) == true
             ? ErrorCode.None
             : Repairs!.Skip(partition, firstOffset, endOffset);
 

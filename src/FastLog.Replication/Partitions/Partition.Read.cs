@@ -54,9 +54,12 @@ public sealed partial class Partition
     public ErrorCode FindOffset(long timestampMs, ReadIsolation isolation, out TimestampedOffset found)
     {
         var (remote, end) = (Replica.Remote, EndOffsetFor(isolation));
-        var mayChange = timestampMs == OffsetQueries.Latest
-            ? Replica.AwaitsStore
-            : remote is not null && Replica.MayAdopt(timestampMs < 0 ? remote.StartOffset : remote.EndOffset);
+        var mayChange = remote is not null && timestampMs switch
+        {
+            OffsetQueries.Latest => Replica.AwaitsStore,
+            OffsetQueries.MaxTimestamp or >= 0 => Replica.AwaitsStore || Replica.MayAdopt(remote.EndOffset),
+            _ => Replica.MayAdopt(remote.StartOffset),
+        };
         if (mayChange && IsLeading)
         {
             found = TimestampedOffset.None;

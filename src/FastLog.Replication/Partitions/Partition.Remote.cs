@@ -97,7 +97,9 @@ public sealed partial class Partition
 
     private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {
-        if (IsLeading && Replica.MayAdopt(offset))
+        // A copy of a replica may end with records that a later leader has replaced in the store.
+        var mayBeReplaced = Replica.AwaitsStore && ReplicasCount > 1 && offset >= Log.LogStartOffset;
+        if ((IsLeading && Replica.MayAdopt(offset)) || (mayBeReplaced && isolation != ReadIsolation.Follower))
         {
             return new LogRead(ErrorCode.NotLeaderOrFollower, EndOffsetFor(isolation));
         }

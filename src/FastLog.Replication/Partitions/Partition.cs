@@ -276,7 +276,11 @@ public sealed partial class Partition : ILogListener
     /// </summary>
     private void BeginEpoch(int epoch)
     {
-        Log.BeginEpoch(epoch);
+        if (!Replica.IsEpochOutdated)
+        {
+            Log.BeginEpoch(epoch);
+        }
+
         Log.CachedTailBytes = int.MaxValue;
         Volatile.Write(ref _leaderEpoch, epoch);
     }

@@ -2,6 +2,7 @@ using FastLog.Metadata.Images;
 using FastLog.Replication.Tiering;
 using FastLog.Storage;
 using FastLog.Tiering;
+using FastLog.Tiering.Restore;
 
 namespace FastLog.Replication.Partitions;
 
@@ -28,8 +29,11 @@ public sealed partial class Replica
     /// <summary>Null once it is known that the store has nothing that the metadata lacks.</summary>
     internal StoreProbe? Probe => Volatile.Read(ref _probe);
 
-    /// <summary>Whether the store may have the log's next offset already.</summary>
-    internal bool AwaitsStore => Probe is { } probe && probe.MayHold(Log.LogEndOffset);
+    /// <summary>Whether the store may have the log's next offset already, or the leader epoch is outdated.</summary>
+    internal bool AwaitsStore => Probe is { } probe && (probe.MayHold(Log.LogEndOffset) || IsEpochOutdated);
+
+    /// <summary>Whether records have a later leader epoch than the metadata. The leader has it raised.</summary>
+    internal bool IsEpochOutdated => Probe?.EpochMax > Image.LeaderEpoch;
 
     /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
     public long MeasureLocalOnlyBytes()
@@ -72,13 +76,14 @@ public sealed partial class Replica
 
     /// <summary>Gives out no offset until the store has said which ones it has.</summary>
     internal void BeginProbe() =>
-        Volatile.Write(ref _probe, _remote is null || Tiering is null ? null : new StoreProbe(Log.LogEndOffset));
+        Volatile.Write(ref _probe, _remote is null || Tiering is null ? null : new StoreProbe(Log));
 
     /// <summary>Gives out no offset below the store's end until the leader has settled what lies there.</summary>
-    internal void NoteStoreEnd(long endOffset)
+    internal void AnswerProbe(StoredPartition stored, long recordedEnd)
     {
-        Interlocked.CompareExchange(ref _probe, new StoreProbe(Log.LogEndOffset) { StoreEndOffset = endOffset }, null)
-            ?.StoreEndOffset = endOffset;
+        var probe = Probe ?? new StoreProbe(Log);
+        probe.Answer(stored, recordedEnd);
+        Interlocked.CompareExchange(ref _probe, probe, null);
     }
 
     /// <summary>Ends a probe, unless another one has begun since.</summary>

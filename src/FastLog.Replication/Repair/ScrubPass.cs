@@ -1,4 +1,5 @@
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Tiering;
 using FastLog.Storage;
 
 namespace FastLog.Replication.Repair;
@@ -13,14 +14,19 @@ internal sealed class ScrubPass
 
     /// <param name="replicas">What to read.</param>
     /// <param name="from">Where an earlier run of the broker has stopped; null for the beginning.</param>
-    public ScrubPass(IEnumerable<Replica> replicas, (TopicPartition Partition, long Offset)? from = null)
+    /// <param name="readsStore">See <see cref="ReadsStore"/>.</param>
+    public ScrubPass(
+        IEnumerable<Replica> replicas, (TopicPartition Partition, long Offset)? from = null, bool readsStore = false)
     {
-        var logs = replicas.Select(replica => replica.Log).ToList();
+        var hosted = replicas.ToList();
+        var logs = hosted.Select(replica => replica.Log).ToList();
         var order = Comparer<TopicPartition>.Create(static (left, right) =>
             string.CompareOrdinal(left.Topic, right.Topic) is not 0 and var byName
                 ? byName
                 : left.Partition.CompareTo(right.Partition));
-        TotalBytes = logs.Sum(log => log.SizeInBytes);
+        ReadsStore = readsStore;
+        TotalBytes = logs.Sum(log => log.SizeInBytes)
+            + hosted.Where(one => readsStore && one.Leading is not null).Sum(one => one.Remote?.SizeInBytes ?? 0);
         logs.RemoveAll(log => from is not null && order.Compare(log.Partition, from.Value.Partition) < 0);
         _plannedBytes = logs.Sum(log => log.SizeInBytes);
         _left = new(logs.Select(log => log.Partition).Order(order));
@@ -52,15 +58,24 @@ internal sealed class ScrubPass
     /// <summary>Brokers that know no digests, and are not asked again.</summary>
     public HashSet<int> Uncompared { get; } = [];
 
+    /// <summary>Whether what lies in the object store is downloaded, and not only looked for.</summary>
+    public bool ReadsStore { get; }
+
+    /// <summary>The pass over the partition's objects, which follows that over its log where this broker leads.
+    /// </summary>
+    public StoreScrub? Store { get; set; }
+
+    public void CountRead(int sizeInBytes) => Interlocked.Add(ref _readBytes, sizeInBytes);
+
     public void Advance(in ScrubStep step)
     {
         Offset = step.NextOffset;
-        Interlocked.Add(ref _readBytes, step.SizeInBytes);
+        CountRead(step.SizeInBytes);
     }
 
     public void NextPartition()
     {
         _left.Dequeue();
-        (Offset, EndOffset) = (0, null);
+        (Offset, EndOffset, Store) = (0, null, null);
     }
 }

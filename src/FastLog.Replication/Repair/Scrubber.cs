@@ -6,11 +6,13 @@ namespace FastLog.Replication.Repair;
 
 /// <summary>
 /// Reads every segment of this broker once in <c>log.scrub.period.ms</c>, and compares it with another replica. What
-/// it finds is left to <see cref="ReplicaRepairs"/>. An operator's pass over some partitions goes first.
+/// it finds is left to <see cref="ReplicaRepairs"/>. An operator's pass over some partitions goes first. A leader
+/// also checks what its partition has in the object store.
 /// </summary>
 public sealed class Scrubber : IAsyncDisposable
 {
     private const int IdleMs = 500;
+    private const int StoreWaitMs = 10;
     private const int CheckpointMs = 60_000;
     private const int BytesPerSecondMin = 65_536;
 
@@ -53,7 +55,12 @@ public sealed class Scrubber : IAsyncDisposable
 
     /// <summary>All offsets that are wrong on this broker: damaged ones, and those in which replicas differ.</summary>
     public IReadOnlyList<DamageReport> Reports =>
-        [.. _repairs.Reports, .. _comparison.Reports, .. DamageReport.OfLostEnds(_replicas.Replicas)];
+    [
+        .. _repairs.Reports,
+        .. _comparison.Reports,
+        .. DamageReport.OfLostEnds(_replicas.Replicas),
+        .. _replicas.Tiering?.Reports ?? [],
+    ];
 
     /// <summary>How far the last pass is that an operator has asked for; null when there was none.</summary>
     public VerificationProgress? Progress => _verification is { } asked
@@ -72,8 +79,9 @@ public sealed class Scrubber : IAsyncDisposable
     /// <summary>Begins a pass now. One that is still running begins again as a part of it.</summary>
     /// <param name="partitions">What to read; those that this broker does not host are left out.</param>
     /// <param name="bytesPerSecond">How fast; 0 or less for <c>log.scrub.io.max.bytes.per.second</c>.</param>
+    /// <param name="readsStore">Whether objects of the store are downloaded, and not only looked for.</param>
     /// <returns>The id of the pass. A later pass has a higher one.</returns>
-    public long Verify(IEnumerable<TopicPartition> partitions, long bytesPerSecond)
+    public long Verify(IEnumerable<TopicPartition> partitions, long bytesPerSecond, bool readsStore)
     {
         lock (_lock)
         {
@@ -83,7 +91,7 @@ public sealed class Scrubber : IAsyncDisposable
                 .Select(_replicas.FindReplica).ToList();
             _verification = new Verification(
                 Math.Max(WallMs, (before?.Id ?? 0) + 1),
-                new ScrubPass(hosted.OfType<Replica>()),
+                new ScrubPass(hosted.OfType<Replica>(), readsStore: readsStore || running?.Pass.ReadsStore == true),
                 bytesPerSecond > 0
                     ? Math.Max(bytesPerSecond, BytesPerSecondMin)
                     : _context.Options.ScrubBytesPerSecondMax,
@@ -189,24 +197,22 @@ public sealed class Scrubber : IAsyncDisposable
             }
 
             var (offset, endOffset) = (pass.Offset, Math.Min(pass.EndOffset ?? 0, replica?.Log.LogEndOffset ?? 0));
-            if (replica is null || offset >= endOffset)
+            if (replica is not null && offset < endOffset)
+            {
+                sizeInBytes = await ScrubLogAsync(pass, replica, endOffset, bytesPerSecond, cancellation)
+                    .ConfigureAwait(false);
+            }
+            else if ((pass.Store ??= replica?.Tiering?.LeaderOf(replica)?.BeginScrub(pass.ReadsStore))
+                is { HasEnded: false } store)
+            {
+                sizeInBytes = await store.StepAsync(cancellation).ConfigureAwait(false);
+                pass.CountRead(sizeInBytes);
+            }
+            else
             {
                 pass.NextPartition();
                 return 0;
             }
-
-            replica.Log.RestoreIfDeleted(offset, cancellation);
-            var committedEnd = Math.Min(endOffset, replica.HighWatermark);
-            var step = replica.Log.Scrub(
-                offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));
-            sizeInBytes = step.SizeInBytes;
-            if (step.NextOffset <= committedEnd)
-            {
-                await _comparison.CompareAsync(replica, offset, step, pass.Uncompared, cancellation)
-                    .ConfigureAwait(false);
-            }
-
-            pass.Advance(step);
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)
         {
@@ -222,7 +228,24 @@ public sealed class Scrubber : IAsyncDisposable
 
         // Time that went by unused is not made up for in a rush.
         pass.LastStep = (Math.Max(dueMs, nowMs - 1), sizeInBytes, _context.NowMs - nowMs);
-        return 0;
+        return pass.Store is { IsWaiting: true } ? StoreWaitMs : 0;
+    }
+
+    private async Task<int> ScrubLogAsync(
+        ScrubPass pass, Replica replica, long endOffset, long bytesPerSecond, CancellationToken cancellation)
+    {
+        var offset = pass.Offset;
+        replica.Log.RestoreIfDeleted(offset, cancellation);
+        var committedEnd = Math.Min(endOffset, replica.HighWatermark);
+        var step = replica.Log.Scrub(
+            offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));
+        if (step.NextOffset <= committedEnd)
+        {
+            await _comparison.CompareAsync(replica, offset, step, pass.Uncompared, cancellation).ConfigureAwait(false);
+        }
+
+        pass.Advance(step);
+        return step.SizeInBytes;
     }
 
     // Damage is stored too, so that a restart does not make a broker look well.

@@ -8,7 +8,7 @@ namespace FastLog.Replication.Tiering;
 
 /// <summary>
 /// A new leader's attempt to record what the store has beyond the remote log: the last upload of the leader before, or
-/// all that metadata from an older copy has forgotten. It never gives up a record of the leader's own log for that.
+/// all that metadata from an older copy has forgotten. It gives up no record that was written since.
 /// </summary>
 /// <param name="led">The folder.</param>
 /// <param name="remote">What is recorded.</param>
@@ -17,6 +17,9 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
 {
     /// <summary>So many segments go into one metadata record.</summary>
     public const int SegmentsAtOnce = 10_000;
+
+    // Clients and followers remember epochs that have left no record. A restore's margin is larger, to tell it apart.
+    private const int EpochMargin = 100;
 
     private readonly long _localStart = led.Log.LogStartOffset;
     private readonly long _localEnd = led.Log.LogEndOffset;
@@ -85,7 +88,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
                     + $"the records before offset {Math.Min(segment.EndOffset, _localEnd)}");
             }
 
-            if (IsOnDisk(segment) && !await AgreesWithLogAsync(segment).ConfigureAwait(false))
+            if (IsOnDisk(segment) && !await FitsLogAsync(segment, found).ConfigureAwait(false))
             {
                 return (chosen, true);
             }
@@ -105,12 +108,14 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
 
     // No batch is left to compare, and the marked start must not delete what was written after it was marked.
     private bool HasNewRecordsBelowStart(RemoteLog found) =>
-        Math.Max(_localStart, remote.EndOffset) < Math.Min(_start, _localEnd)
-        && (led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
-            || led.Log.MaxTimestampMs > found.Segments.Max(segment => (long?)segment.MaxTimestampMs));
+        Math.Max(_localStart, remote.EndOffset) < Math.Min(_start, _localEnd) && MayHaveNewRecords(found);
+
+    // A restart forgets that writes went on without the store, so their times count too.
+    private bool MayHaveNewRecords(RemoteLog found) => led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
+        || led.Log.MaxTimestampMs > found.Segments.Max(segment => (long?)segment.MaxTimestampMs);
 
     // Epochs repeat when the metadata goes back, so the last batch that both have is compared.
-    private async Task<bool> AgreesWithLogAsync(RemoteSegment segment)
+    private async Task<bool> FitsLogAsync(RemoteSegment segment, RemoteLog found)
     {
         var end = Math.Min(segment.EndOffset, _localEnd);
         RecordBatchHeader? uploaded = null, own = null;
@@ -129,7 +134,10 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
             using var batches = led.Log.ReadBatches(end - 1, _localEnd, readBytesMax: 0);
             own = batches.MoveNext() && batches.Header.BaseOffset < end ? batches.Header : null;
         }).ConfigureAwait(false);
-        return uploaded == own;
+
+        // A copy of a disk may end with records that were never committed, and that a later leader has replaced.
+        return uploaded == own || (own?.PartitionLeaderEpoch < uploaded?.PartitionLeaderEpoch
+            && _localEnd < found.EndOffset && IsMetadataOld && !MayHaveNewRecords(found));
     }
 
     /// <returns>The start that takes none of the log's own records.</returns>
@@ -150,14 +158,13 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
     // Uploads of later epochs count before others, and only a leader that begins again goes on behind the store.
     private int FindEpochFloor(RemoteLog found, long end)
     {
-        var floor = found.Epochs.Select(entry => entry.Epoch).Append(stored.LeaderEpochMax).Max();
-        if (_localEnd >= end)
+        if (_localEnd < end && led.Log.LogEndOffset != _localEnd)
         {
-            return floor >= led.LeaderEpoch ? floor : -1;
+            throw new IOException("the log has grown meanwhile");
         }
 
-        return led.Log.LogEndOffset == _localEnd
-            ? Math.Max(floor, led.LeaderEpoch)
-            : throw new IOException("the log has grown meanwhile");
+        var own = led.Partition.Replica is { IsEpochOutdated: true, Probe: { } probe } ? probe.EpochMax : -1;
+        var used = found.Epochs.Select(entry => entry.Epoch).Append(stored.LeaderEpochMax).Append(own).Max();
+        return used >= led.LeaderEpoch ? used + EpochMargin : _localEnd < end ? led.LeaderEpoch : -1;
     }
 }

@@ -66,6 +66,8 @@ internal sealed class FolderSweeper
             // First, so that a restore neither brings deleted records back nor uses their offsets again.
             if (remote.StartOffset > _sweptStartOffset)
             {
+                // Whoever finds the mark deletes records, so it counts as a deletion.
+                await _tiering.Ownership.ConfirmAsync(StoreRequest.Delete, _led.End).ConfigureAwait(false);
                 await _led.Store.PutAsync(_led.Names.OfStart(remote.StartOffset), default, _led.End)
                     .ConfigureAwait(false);
             }

@@ -136,12 +136,12 @@ internal sealed class StoreComparison
     private async Task<bool> AdoptAsync(RemoteLog remote, StoredPartition stored)
     {
         var replica = _led.Partition.Replica;
-        if (stored.EndOffset > remote.EndOffset || stored.MarkedStart > remote.StartOffset
+        if (stored.EndOffset > remote.EndOffset || stored.MarkedStart > remote.StartOffset || replica.IsEpochOutdated
             || stored.LeaderEpochMax >= _led.LeaderEpoch || _led.Log.LogEndOffset < remote.EndOffset)
         {
             // What a successor has uploaded is not this cluster's history.
             await _led.Tiering.Ownership.ConfirmAsync(StoreRequest.Delete, _led.End).ConfigureAwait(false);
-            replica.NoteStoreEnd(Math.Max(stored.EndOffset, remote.EndOffset));
+            replica.AnswerProbe(stored, remote.EndOffset);
             if (!await new Adoption(_led, remote, stored).RunAsync().ConfigureAwait(false))
             {
                 return false;

@@ -1,14 +1,19 @@
+using FastLog.Storage;
+using FastLog.Tiering.Restore;
+
 namespace FastLog.Replication.Tiering;
 
 /// <summary>
 /// The open question whether the store has offsets that a replica and its metadata do not know. A node that was put
 /// back from an older copy cannot tell that from a restart, so every replica asks at its broker's start.
 /// </summary>
-/// <param name="logEndOffset">Where the replica's log ends.</param>
-internal sealed class StoreProbe(long logEndOffset)
+/// <param name="log">The replica's log.</param>
+internal sealed class StoreProbe(PartitionLog log)
 {
     private const long Unknown = -1;
 
+    private readonly long _logEndOffset = log.LogEndOffset;
+    private volatile int _epochMax = log.EpochOf((log.Damage.DoubtedOffset ?? log.LogEndOffset) - 1);
     private long _storeEndOffset = Unknown;
     private long? _beganMs;
     private volatile bool _isOverdue;
@@ -16,17 +21,24 @@ internal sealed class StoreProbe(long logEndOffset)
     public bool IsAnswered => StoreEndOffset != Unknown;
 
     /// <summary>Where the store's history ends.</summary>
-    public long StoreEndOffset
+    public long StoreEndOffset => Volatile.Read(ref _storeEndOffset);
+
+    /// <summary>The latest leader epoch of the log and the store. Only metadata from an older copy is behind it.
+    /// </summary>
+    public int EpochMax => _epochMax;
+
+    /// <summary>Takes in what the store has from the remote log's end on.</summary>
+    public void Answer(StoredPartition stored, long recordedEnd)
     {
-        get => Volatile.Read(ref _storeEndOffset);
-        set => Volatile.Write(ref _storeEndOffset, value);
+        _epochMax = Math.Max(_epochMax, stored.LeaderEpochMax);
+        Volatile.Write(ref _storeEndOffset, Math.Max(stored.EndOffset, recordedEnd));
     }
 
     /// <summary>Whether the store has an offset, or has not had its time to answer yet.</summary>
     public bool MayHold(long offset) => IsAnswered ? offset < StoreEndOffset : !_isOverdue;
 
     /// <summary>Whether a log that ends there has taken records while nobody knew what the store has.</summary>
-    public bool WasPassedBy(long endOffset) => _isOverdue && endOffset > logEndOffset;
+    public bool WasPassedBy(long endOffset) => _isOverdue && endOffset > _logEndOffset;
 
     /// <summary>Stops waiting for a store that has answered no probe for a while. One caller at a time.</summary>
     public void NoteTime(long nowMs, long lastAnswerMs, int waitMsMax)

@@ -96,7 +96,7 @@ internal sealed class TieredReplica : IDisposable
     {
         var probe = _replica.Probe;
         probe?.NoteTime(_tiering.Context.NowMs, _tiering.ProbeAnsweredMs, _tiering.Options.ProbeMsMax);
-        if (!_ownership.MayChange || (probe is { IsAnswered: true }
+        if (!_ownership.MayChange || (probe is { IsAnswered: true } && !_replica.IsEpochOutdated
             && probe.StoreEndOffset <= Math.Min(remote.EndOffset, _replica.Log.LogEndOffset)))
         {
             _replica.EndProbe(probe);
@@ -110,8 +110,7 @@ internal sealed class TieredReplica : IDisposable
     {
         if (Remote is { } remote && _replica.Probe is { } probe)
         {
-            var stored = await ListAsync(remote.EndOffset, long.MaxValue).ConfigureAwait(false);
-            probe.StoreEndOffset = Math.Max(probe.StoreEndOffset, stored.EndOffset);
+            probe.Answer(await ListAsync(remote.EndOffset, long.MaxValue).ConfigureAwait(false), remote.EndOffset);
             _tiering.ProbeAnsweredMs = _tiering.Context.NowMs;
         }
 

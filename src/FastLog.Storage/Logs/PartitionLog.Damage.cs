@@ -28,9 +28,11 @@ public sealed partial class PartitionLog
     /// <param name="leaderEpoch">The partition's present epoch.</param>
     public void CheckEpochs(int leaderEpoch)
     {
-        if (LatestEpoch > leaderEpoch)
+        if (LatestEpoch > leaderEpoch
+            && EpochEntries().First(entry => entry.Epoch > leaderEpoch).StartOffset is var offset
+            && !(Config.IsTiered && IsAheadOfMetadata(offset, leaderEpoch)))
         {
-            Damage.Doubt(EpochEntries().First(entry => entry.Epoch > leaderEpoch).StartOffset);
+            Damage.Doubt(offset);
         }
     }
 

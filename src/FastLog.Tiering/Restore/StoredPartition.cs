@@ -44,8 +44,8 @@ public sealed class StoredPartition
     /// <summary>The highest epoch of a leader that has left anything; -1 for none.</summary>
     public int LeaderEpochMax => Segments.Select(one => one.Name.LeaderEpoch).Append(-1).Max();
 
-    /// <summary>No offset from it on was ever uploaded or deleted.</summary>
-    public long EndOffset => Segments
+    /// <summary>Where the history ends that was uploaded or deleted.</summary>
+    public long EndOffset => Current()
         .Where(one => one.IsFinished || one.IsWhole).Select(one => one.Name.EndOffset).Append(MarkedStart).Max();
 
     /// <summary>Lists the objects that begin from one offset to another, both included, and maybe later ones.</summary>

@@ -1,3 +1,4 @@
+using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
@@ -159,6 +160,56 @@ public sealed class TieringTests
         Assert.Equal(Log.Epochs.AsEnumerable(), log.Epochs);
         Assert.Equal(_cluster.Image.ClusterFolder, image.ClusterFolder);
         Assert.Equal(Assert.Single(_cluster.Image.RetiredFolders), Assert.Single(image.RetiredFolders));
+    }
+
+    [Theory]
+    [InlineData(null, "1", true)]
+    [InlineData("1", "2", true)]
+    [InlineData("2", "1", false)]
+    [InlineData("1", null, false)]
+    [InlineData(null, "mine", false)]
+    [InlineData(null, "read-only", false)]
+    [InlineData("read-only", "read-only", true)]
+    [InlineData("read-only", "1", false)]
+    [InlineData("read-only", null, false)]
+    public void A_cluster_that_uses_the_store_takes_only_a_newer_claim(string? before, string? after, bool isTaken)
+    {
+        Assert.Equal(ErrorCode.None, Claim(before));
+        Create();
+
+        Assert.Equal(isTaken ? ErrorCode.None : ErrorCode.InvalidConfig, Claim(after));
+
+        ErrorCode Claim(string? text)
+        {
+            var value = long.TryParse(text, out var epoch) ? $"{new StoreClaim(epoch, default, default)}" : text;
+            var kind = text is null ? ConfigOperationKind.Delete : ConfigOperationKind.Set;
+            return _cluster
+                .Alter(new ConfigAlteration(ConfigResource.AllBrokers, [new(TieringConfig.ClaimKey, kind, value)]))
+                .Error;
+        }
+    }
+
+    [Fact]
+    public void Only_a_whole_segment_becomes_a_gap_and_only_a_gap_is_filled()
+    {
+        Create();
+        Upload(0, 10);
+        Upload(10, 20);
+        StartAt(2);
+
+        Assert.Equal("0-10 10-20", Fill(RemoteSegment.Gap(0, 5), RemoteSegment.Gap(20, 30), Sound(0, 5)));
+        Assert.Equal("0-10? 10-20", Fill(RemoteSegment.Gap(0, 10), Sound(8, 12)));
+        Assert.Equal("1-4 4-6? 6-8 8-10? 10-20", Fill(Sound(1, 4), Sound(6, 8)));
+        Assert.Equal((2, 20, 15), (Log.StartOffset, Log.EndOffset, Log.SizeInBytes));
+
+        static RemoteSegment Sound(int first, int end) => new(Guid.NewGuid(), first, end, end - first, 0, 0);
+
+        string Fill(params RemoteSegment[] segments)
+        {
+            Assert.Equal(ErrorCode.None, Change(RemoteRecords.OfFillings(Topic.Id, Log.Folder, 0, segments, [])));
+            return string.Join(
+                ' ', Log.Segments.Select(one => $"{one.FirstOffset}-{one.EndOffset}{(one.IsGap ? "?" : "")}"));
+        }
     }
 
     private static NewTopic NewTiered(string name, params string[] settings) => new()

@@ -1,16 +1,17 @@
 using FastLog.Simulation.Machines;
+using FastLog.Tiering.Objects;
 
 namespace FastLog.Simulation.Tiering;
 
-/// <summary>A bucket. It loses nothing; what goes wrong does so on the <see cref="StoreWire"/>.</summary>
+/// <summary>A bucket. It loses nothing by itself; faults are on the <see cref="StoreWire"/>.</summary>
 internal sealed class SimulatedStore(SimulatedWorld world)
 {
     private const int PageCountMax = 20;
 
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
 
-    /// <summary>An object is gone.</summary>
-    public event Action<string>? Deleted;
+    /// <summary>These objects are about to be deleted.</summary>
+    public event Action<IReadOnlyList<string>>? Deleting;
 
     public StoreWeather Weather { get; set; } = StoreWeather.Calm;
 
@@ -21,7 +22,11 @@ internal sealed class SimulatedStore(SimulatedWorld world)
     public void Put(int brokerId, string name, byte[] bytes)
     {
         world.History.Note($"broker {brokerId} has stored {name}");
-        if (!_objects.TryAdd(name, bytes) && !_objects[name].AsSpan().SequenceEqual(bytes))
+
+        // A rebuilt manifest may not know where its first epoch began.
+        if (!_objects.TryAdd(name, bytes) && !_objects[name].AsSpan().SequenceEqual(bytes)
+            && !(name.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)
+                && SegmentManifest.Decode(bytes).Segment == SegmentManifest.Decode(_objects[name]).Segment))
         {
             world.Fail($"broker {brokerId} gives other bytes to {name}");
         }
@@ -34,12 +39,13 @@ internal sealed class SimulatedStore(SimulatedWorld world)
             .Take(PageCountMax),
     ];
 
-    public void Delete(int brokerId, string name)
+    public void Delete(int brokerId, IEnumerable<string> names)
     {
-        if (_objects.Remove(name))
-        {
-            world.History.Note($"broker {brokerId} has deleted {name}");
-            Deleted?.Invoke(name);
-        }
+        var found = names.Where(_objects.ContainsKey).ToList();
+        found.ForEach(name => world.History.Note($"broker {brokerId} has deleted {name}"));
+        Deleting?.Invoke(found);
+        found.ForEach(Lose);
     }
+
+    public void Lose(string name) => _objects.Remove(name);
 }

@@ -6,8 +6,9 @@ namespace FastLog.Simulation.Tiering;
 
 /// <summary>One boot's way to the store. What it has sent arrives also when its machine has died since.</summary>
 internal sealed class StoreWire(
-    SimulatedWorld world, SimulatedStore store, SimulatedMachine machine, BrokerMistake mistake) : IObjectStore
+    SimulatedWorld world, TierWatch watch, SimulatedMachine machine, BrokerMistake mistake) : IObjectStore
 {
+    private readonly SimulatedStore _store = watch.Store;
     private readonly int _boot = machine.BootsCount;
     private readonly int _threadId = Environment.CurrentManagedThreadId;
 
@@ -18,6 +19,7 @@ internal sealed class StoreWire(
         Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
         CancellationToken cancellation)
     {
+        watch.OnChange(machine, name);
         var bytes = new byte[sizeInBytes];
         for (var position = 0; position < bytes.Length;)
         {
@@ -29,17 +31,17 @@ internal sealed class StoreWire(
 
             part.CopyTo(bytes.AsMemory(position));
             position += part.Length;
-            await machine.PauseAsync(world.Random.Next(store.Weather.DelayMsMax));
+            await machine.PauseAsync(world.Random.Next(_store.Weather.DelayMsMax));
             cancellation.ThrowIfCancellationRequested();
         }
 
-        await AskAsync(() => store.Put(machine.Id, name, mistake.Upload(name, bytes)), cancellation);
+        await AskAsync(() => _store.Put(machine.Id, name, mistake.Upload(name, bytes)), cancellation);
     }
 
     public async Task<byte[]> GetAsync(string name, CancellationToken cancellation)
     {
         byte[]? found = null;
-        await AskAsync(() => found = store.Find(name), cancellation);
+        await AskAsync(() => found = _store.Find(name), cancellation);
         var bytes = found?.ToArray() ?? throw new FileNotFoundException($"the store has no {name}");
         MayFlip(bytes);
         return bytes;
@@ -48,7 +50,7 @@ internal sealed class StoreWire(
     public async Task ReadAsync(string name, long position, Memory<byte> destination, CancellationToken cancellation)
     {
         byte[]? found = null;
-        await AskAsync(() => found = store.Find(name), cancellation);
+        await AskAsync(() => found = _store.Find(name), cancellation);
         (found ?? throw new FileNotFoundException($"the store has no {name}"))
             .AsMemory((int)position, destination.Length)
             .CopyTo(destination);
@@ -58,14 +60,15 @@ internal sealed class StoreWire(
     public async Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation)
     {
         List<string> names = [];
-        await AskAsync(() => names = store.List(prefix, after), cancellation);
+        await AskAsync(() => names = _store.List(prefix, after), cancellation);
         return names;
     }
 
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
+        watch.OnChange(machine, names[0]);
         var asked = names.Where(mistake.Deletes).ToList();
-        return AskAsync(() => asked.ForEach(name => store.Delete(machine.Id, name)), cancellation);
+        return AskAsync(() => _store.Delete(machine.Id, asked), cancellation);
     }
 
     public void Dispose()
@@ -74,7 +77,7 @@ internal sealed class StoreWire(
 
     private void MayFlip(Span<byte> bytes)
     {
-        if (!bytes.IsEmpty && world.Happens(store.Weather.FlipChance))
+        if (!bytes.IsEmpty && world.Happens(_store.Weather.FlipChance))
         {
             bytes[world.Random.Next(bytes.Length)] ^= (byte)(1 << world.Random.Next(8));
         }
@@ -87,7 +90,7 @@ internal sealed class StoreWire(
             throw world.Fail("the store is asked by a thread of the pool, so no seed tells this story again");
         }
 
-        var (weather, answered) = (store.Weather, new TaskCompletionSource<Exception?>());
+        var (weather, answered) = (_store.Weather, new TaskCompletionSource<Exception?>());
         using var givingUp = cancellation.Register(() => Answer(0, new OperationCanceledException(cancellation)));
         var arrivalMs = world.Random.Next(
             world.Happens(weather.LateChance) ? TieringPlan.LateMsMax : weather.DelayMsMax + 1);

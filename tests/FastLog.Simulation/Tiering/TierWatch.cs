@@ -21,13 +21,14 @@ internal sealed class TierWatch
     private readonly BrokerCluster _cluster;
     private readonly Watched[] _partitions;
     private long _clockErrorMsMax;
+    private bool _isReplaced;
 
-    public TierWatch(SimulatedWorld world, BrokerCluster cluster)
+    public TierWatch(SimulatedWorld world, BrokerCluster cluster, SimulatedStore? store = null)
     {
-        (_world, _cluster, Store) = (world, cluster, new SimulatedStore(world));
+        (_world, _cluster, Store) = (world, cluster, store ?? new SimulatedStore(world));
         _partitions = [.. Enumerable.Range(0, cluster.Plan.PartitionsCount)
             .Select(index => new Watched(index, new PartitionLedger(world, $"{BrokerCluster.Topic}-{index}")))];
-        Store.Deleted += OnDeleted;
+        Store.Deleting += OnDeleting;
     }
 
     public SimulatedStore Store { get; }
@@ -39,6 +40,39 @@ internal sealed class TierWatch
     private TopicImage? Topic => _cluster.Journal.Image.FindTopic(BrokerCluster.Topic);
 
     public PartitionLedger LedgerOf(int partition) => _partitions[partition].Ledger;
+
+    /// <summary>Gives what tells whether the store has grown past all that any log has had by now.</summary>
+    public Func<bool> WhenStorePassesLogs()
+    {
+        var ends = Array.ConvertAll(_partitions, partition => partition.EndOffsetMax);
+        return () => _partitions.All(partition => partition.Remote!.EndOffset > ends[partition.Index]);
+    }
+
+    /// <summary>This cluster comes after one that is down, and must have all that the other one had uploaded.</summary>
+    public void Succeed(TierWatch old)
+    {
+        (old._isReplaced, _clockErrorMsMax) = (true, old._clockErrorMsMax);
+        Store.Deleting -= old.OnDeleting;
+        foreach (var (partition, before) in _partitions.Zip(old._partitions))
+        {
+            partition.Remote = Topic?.Remote?.LogOf(partition.Index);
+            (partition.EndOffsetMax, partition.InheritedEnd) = (before.EndOffsetMax, before.Remote!.EndOffset);
+            partition.Ledger.AllowStart(before.Ledger.StartMax);
+            foreach (var record in before.Remote.Segments.SelectMany(segment => RecordsOf(before, segment)))
+            {
+                partition.Ledger.OnCommitted(record, "in the old cluster's store", leaderEpoch: -1);
+            }
+        }
+    }
+
+    /// <summary>A machine of this cluster begins to write or delete an object.</summary>
+    public void OnChange(SimulatedMachine machine, string name)
+    {
+        if (_isReplaced)
+        {
+            throw _world.Fail($"broker {machine.Id} of a cluster that was replaced changes {name}");
+        }
+    }
 
     /// <summary>Something was committed to the metadata log.</summary>
     public void OnMetadata()
@@ -84,7 +118,7 @@ internal sealed class TierWatch
 
             partition.EndOffsetMax = Math.Max(partition.EndOffsetMax, log.LogEndOffset);
             if (Math.Max(partition.Ledger.StartMax, partition.Remote?.EndOffset ?? 0) is var end
-                && log.LogStartOffset > end)
+                && log.LogStartOffset > Math.Max(end, partition.InheritedEnd ?? 0))
             {
                 _world.Fail($"{partition.Ledger.Name}: broker {broker.Id} has deleted its records below "
                     + $"{log.LogStartOffset}, and the store ends at {end}");
@@ -125,7 +159,8 @@ internal sealed class TierWatch
     {
         var image = _cluster.Journal.Image;
         var unwanted = Store.Names
-            .Where(name => !name.StartsWith(image.ClusterFolder!.Prefix, StringComparison.Ordinal))
+            .Where(name => !name.StartsWith(InternalTopics.ClusterMetadata, StringComparison.Ordinal))
+            .Where(name => !name.StartsWith(StoreOwners.Prefix, StringComparison.Ordinal))
             .ToHashSet();
         foreach (var partition in _partitions.Where(partition => partition.Remote is not null))
         {
@@ -136,12 +171,18 @@ internal sealed class TierWatch
                 return $"{partition.Ledger.Name} is uploaded to {remote.EndOffset} of {end}";
             }
 
-            if (remote.StartOffset > 0 && !unwanted.Remove(names.OfStart(remote.StartOffset)))
+            var wanted = remote.Segments.SelectMany(one => Suffixes.Select(suffix => names.Of(one, suffix)))
+                .Concat(remote.StartOffset > 0 ? [names.OfStart(remote.StartOffset)] : []);
+            if (wanted.FirstOrDefault(name => !unwanted.Remove(name)) is { } lacking)
             {
-                return $"the store lacks {names.OfStart(remote.StartOffset)}";
+                return $"the store lacks {lacking}";
             }
 
-            unwanted.ExceptWith(remote.Segments.SelectMany(one => Suffixes.Select(suffix => names.Of(one, suffix))));
+            // Records that the partition has lost stay in the store until retention passes them.
+            var unrecorded = unwanted.ToList();
+            unwanted.RemoveWhere(name => name.StartsWith(names.Prefix, StringComparison.Ordinal)
+                && LastCopiesIn(partition, name, unrecorded).Any(partition.MayHaveLost));
+
             // What an unclean election has left beyond the log's end waits until the log has grown past it.
             unwanted.RemoveWhere(name => partition.Ledger.HadUncleanElection
                 && name.StartsWith(names.Prefix, StringComparison.Ordinal)
@@ -162,12 +203,16 @@ internal sealed class TierWatch
         _world.History.Note($"{ledger.Name} has {remote.StartOffset} to {remote.EndOffset} in the store");
         foreach (var segment in remote.Segments.Skip(remote.IndexOf(endBefore)))
         {
-            var manifest = SegmentManifest.Decode(Read(partition, segment, ObjectNames.Manifest));
+            // A leader that adopts a segment rebuilds its manifest afterwards.
+            var isAdopted = segment.LeaderEpoch != Topic!.Partitions[partition.Index].LeaderEpoch;
+            var described = isAdopted && Store.Find(partition.Names.Of(segment, ObjectNames.Manifest)) is null
+                ? segment
+                : SegmentManifest.Decode(Read(partition, segment, ObjectNames.Manifest)).Segment;
             var indexes = SegmentIndexes.Decode(Read(partition, segment, ObjectNames.Indexes));
             var records = RecordsOf(partition, segment);
             var first = ledger.MaySkipTo(records[0].Offset) ? records[0].Offset : segment.FirstOffset;
             ledger.HasGap |= first > segment.FirstOffset;
-            if (manifest.Segment != segment
+            if (described != segment
                 || indexes.Chunks.Sum(chunk => chunk.SizeInBytes) != segment.SizeInBytes
                 || records.Count != segment.EndOffset - first
                 || records.Exists(record => record.TimestampMs > segment.MaxTimestampMs
@@ -201,16 +246,42 @@ internal sealed class TierWatch
         Store.Find(partition.Names.Of(segment, suffix))
         ?? throw _world.Fail($"{partition.Names.Of(segment, suffix)} is recorded, and the store lacks it");
 
-    private void OnDeleted(string name)
+    // Only retention, DeleteRecords or giving up a folder removes the last copy of a record.
+    private void OnDeleting(IReadOnlyList<string> names)
     {
-        foreach (var partition in _partitions)
+        foreach (var partition in _partitions.Where(partition => partition.Remote is not null))
         {
-            if (partition.Remote is { } remote && name.StartsWith(partition.Names.Prefix, StringComparison.Ordinal)
-                && RemoteRules.IsRecorded(remote, ObjectNames.Parse(name)!.Value))
+            foreach (var name in names.Where(name => name.StartsWith(partition.Names.Prefix, StringComparison.Ordinal)))
             {
-                _world.Fail($"{name} is recorded, and was deleted");
+                if (RemoteRules.IsRecorded(partition.Remote!, ObjectNames.Parse(name)!.Value))
+                {
+                    _world.Fail($"{name} is recorded, and was deleted");
+                }
+
+                // Batches without indexes were never uploaded, so an unclean election or a disaster may cost them.
+                var isUploaded = Store.Find(Path.ChangeExtension(name, ObjectNames.Indexes)) is not null;
+                foreach (var record in LastCopiesIn(partition, name, names).Where(
+                    one => one.Offset >= partition.Ledger.StartMax && (isUploaded || !partition.MayHaveLost(one))))
+                {
+                    _world.Fail($"{name} was deleted with the last copy of {record.Value} at {record.Offset}");
+                }
             }
         }
+    }
+
+    /// <summary>The records of an object's upload that no other one has, if some objects do not count.</summary>
+    private IEnumerable<ReadRecord> LastCopiesIn(Watched partition, string name, IEnumerable<string> ignored)
+    {
+        var own = RecordsBeside(name).FindAll(record => record.Offset >= partition.Remote!.StartOffset);
+        return own.Count == 0 ? own : own.Except(Store.Names.Except(ignored)
+            .Where(other => other.StartsWith(partition.Names.Prefix, StringComparison.Ordinal)
+                && other.EndsWith(ObjectNames.Indexes, StringComparison.Ordinal)
+                && ObjectNames.Parse(other) is { } range
+                && range.FirstOffset <= own[^1].Offset && range.EndOffset > own[0].Offset)
+            .SelectMany(RecordsBeside));
+
+        List<ReadRecord> RecordsBeside(string one) =>
+            RecordText.Read(new ReadOnlySequence<byte>(Store.Find(Path.ChangeExtension(one, ObjectNames.Log)) ?? []));
     }
 
     private sealed record Watched(int Index, PartitionLedger Ledger)
@@ -222,6 +293,12 @@ internal sealed class TierWatch
 
         public long EndOffsetMax { get; set; }
 
+        /// <summary>How far the cluster before this one had uploaded.</summary>
+        public long? InheritedEnd { get; set; }
+
         public ObjectNames Names => new(Remote!.Folder, Index);
+
+        public bool MayHaveLost(ReadRecord record) => !Ledger.IsFirm(record.Offset, record.Epoch)
+            || Ledger.MaySkipTo(record.Offset) || record.Offset >= InheritedEnd;
     }
 }

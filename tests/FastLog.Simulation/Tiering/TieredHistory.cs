@@ -36,7 +36,7 @@ internal sealed class TieredHistory
     public static string? FindFailure(int seed, BrokerMistake mistake, Action<string>? tell = null) =>
         HistoryRuns.FindFailure(new TieredHistory(seed, mistake, tell).Run);
 
-    private static BrokerPlan DrawPlan(SimulatedWorld world)
+    public static BrokerPlan DrawPlan(SimulatedWorld world)
     {
         var plan = BrokerPlan.Draw(world);
         return plan with

@@ -25,7 +25,7 @@ internal static class TieringParts
             broker.Replicas!,
             metadata,
             new ControllerWire(world, cluster, broker),
-            new StoreWire(world, cluster.Tiers!.Store, broker, cluster.Mistake),
+            new StoreWire(world, cluster.Tiers!, broker, cluster.Mistake),
             () => plan.Config,
             loggers.For<TieredStorage>(),
             new TieringOptions

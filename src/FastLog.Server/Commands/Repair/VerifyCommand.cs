@@ -21,10 +21,14 @@ internal static class VerifyCommand
         var throttle = MoveOptions.Throttle();
         throttle.Description =
             "Read this many bytes per second on each broker. The default is log.scrub.io.max.bytes.per.second.";
+        var readStore = new Option<bool>("--read-store")
+        {
+            Description = "Also download and check the objects of tiered topics. Without it they are only looked for.",
+        };
         var json = ClientCommand.Json();
         var command = new Command("verify", "Read and compare all replicas now, and repair what is damaged.")
         {
-            topics, throttle, ClientCommand.BootstrapServer(), json,
+            topics, throttle, readStore, ClientCommand.BootstrapServer(), json,
         };
         command.SetRun(async (parsed, cancellationToken) =>
         {
@@ -36,7 +40,8 @@ internal static class VerifyCommand
                 .ToLookup(replica => replica.BrokerId, replica => replica.Partition);
             try
             {
-                var report = await VerifyAsync(admin, replicas, parsed.GetValue(throttle) ?? 0, cancellationToken)
+                var report = await VerifyAsync(
+                    admin, replicas, parsed.GetValue(throttle) ?? 0, cancellationToken, parsed.GetValue(readStore))
                     .ConfigureAwait(false);
                 return report.Write(parsed.GetValue(json));
             }
@@ -55,7 +60,8 @@ internal static class VerifyCommand
         AdminClient admin,
         ILookup<int, TopicAndPartition> replicas,
         long bytesPerSecond,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        bool readsStore = false)
     {
         if (replicas.Count == 0)
         {
@@ -86,7 +92,8 @@ internal static class VerifyCommand
 
             try
             {
-                var id = await admin.VerifyReplicasAsync(brokerId, partitions, bytesPerSecond, cancellationToken)
+                var id = await admin
+                    .VerifyReplicasAsync(brokerId, partitions, bytesPerSecond, readsStore, cancellationToken)
                     .ConfigureAwait(false);
                 while (id > 0 && (states[index].VerificationId == 0 || states[index].IsVerifying))
                 {
@@ -116,6 +123,10 @@ internal static class VerifyCommand
                 name,
                 "not verified: it is Kafka or an older FastLog, or this user may not alter the cluster",
                 "'fastlog log verify' checks its directories on its machine."),
+            { StoreProblem: { } problem } => HealthCheck.Warning(
+                name,
+                $"{read}; damaged: {state.FoundCount}; tiered storage: {problem}",
+                "Verify again when the store is in order."),
             { UnreadCount: > 0 } => HealthCheck.Warning(
                 name, $"{read}; {state.UnreadCount} more are offline", "'fastlog cluster health' says why."),
             { FoundCount: > 0 } => HealthCheck.Warning(

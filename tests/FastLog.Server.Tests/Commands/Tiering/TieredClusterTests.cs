@@ -7,6 +7,7 @@ using FastLog.Network;
 using FastLog.Operations.Moves;
 using FastLog.Server.Commands;
 using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Repair;
 using FastLog.Testing.Brokers;
 
 namespace FastLog.Server.Tests.Commands.Tiering;
@@ -141,6 +142,44 @@ public sealed class TieredClusterTests : IAsyncLifetime
         await UntilMetricAsync("fastlog_remote_upload_lag_bytes{topic=\"t\"}", bytes => bytes == 0);
         await Wait.UntilAsync(async () => (await _admin.ListClusterEventsAsync(1)).Select(told => told.Kind).ToHashSet()
             .IsSupersetOf(["remote-storage-failing", "remote-storage-recovered"]));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Verify_finds_a_lost_object_whose_records_alone_are_skipped_until_it_is_back(bool isRotten)
+    {
+        var led = Enumerable.Range(1, 1).ToLookup(id => id, _ => new TopicAndPartition("t", 0));
+        var path = Directory.GetFiles(Store, $"{1:D20}-*.log", SearchOption.AllDirectories).Single();
+        var bytes = await File.ReadAllBytesAsync(path);
+        File.Delete(path);
+        if (isRotten)
+        {
+            await File.WriteAllBytesAsync(path, [.. bytes[..^1], (byte)~bytes[^1]]);
+            Assert.Empty(await VerifyAsync(readsStore: false));
+        }
+
+        var found = await VerifyAsync(readsStore: isRotten);
+        Assert.Contains(Path.GetFileName(path), found["broker-1"]);
+        Assert.Contains("t-0 offsets 1 to 1", found["lost-records"]);
+        await UntilHealthAsync(HealthStatus.Warning, "tiered storage fails on broker 1: the store lacks 1 segment");
+
+        Assert.Null(Assert.Single((await SkipDamageCommand.SkipAsync(_admin, led, true, Wait.Timeout())).Ranges).Error);
+        Assert.Empty(await VerifyAsync(readsStore: true));
+        Assert.Equal("02345", await ConsumeAsync());
+
+        await File.WriteAllBytesAsync(path, bytes);
+        Assert.Empty(await VerifyAsync(readsStore: true));
+        Assert.Equal("012345", await ConsumeAsync());
+        await UntilHealthAsync(HealthStatus.Ok, "uploads keep up");
+
+        async Task<Dictionary<string, string>> VerifyAsync(bool readsStore) =>
+            (await VerifyCommand.VerifyAsync(_admin, led, 0, Wait.Timeout(), readsStore)).Checks
+                .Where(check => check.Status != HealthStatus.Ok)
+                .ToDictionary(check => check.Name, check => check.Reason);
+
+        async Task<string> ConsumeAsync() => string.Concat((await new Executable(_scratch.Path)
+            .SucceedAsync($"fastlog consume t -b {Options.BootstrapServers}")).Where(char.IsDigit));
     }
 
     private async Task WriteAsync(int count)
