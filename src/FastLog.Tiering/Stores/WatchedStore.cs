@@ -30,7 +30,7 @@ public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvide
     private long _uploadedBytes;
     private long _downloadedBytes;
 
-    /// <summary>Awaited before each write and each deletion. It refuses them by throwing.</summary>
+    /// <summary>Awaited before each write and each deletion. What it throws is their failure.</summary>
     public Func<StoreRequest, CancellationToken, Task>? BeforeChangeAsync { get; init; }
 
     /// <summary>Bytes of the objects that were stored.</summary>
@@ -115,16 +115,17 @@ public sealed class WatchedStore(IObjectStore store, int stallMsMax, TimeProvide
         StoreRequest kind, Func<CancellationTokenSource, Task> askAsync, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        if (kind is StoreRequest.Put or StoreRequest.Delete && BeforeChangeAsync is { } permitAsync)
-        {
-            await permitAsync(kind, cancellation).ConfigureAwait(false);
-        }
-
         Interlocked.Increment(ref _requestsCounts[(int)kind]);
-        using var end = new CancellationTokenSource(TimeSpan.FromMilliseconds(stallMsMax), time);
+        using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         using var stop = cancellation.Register(end.Cancel);
         try
         {
+            if (kind is StoreRequest.Put or StoreRequest.Delete && BeforeChangeAsync is { } permitAsync)
+            {
+                await permitAsync(kind, cancellation).ConfigureAwait(false);
+            }
+
+            end.CancelAfter(stallMsMax);
             await askAsync(end).ConfigureAwait(false);
         }
         catch (Exception failure) when (

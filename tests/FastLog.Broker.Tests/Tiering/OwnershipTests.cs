@@ -79,6 +79,7 @@ public sealed class OwnershipTests : TieredTests
 
     private async Task TryEveryChangeAsync()
     {
+        var before = Store.Objects.Keys.ToHashSet();
         Start(1);
         Controller.Elect("t", 1, isr: [1]);
         Write(2);
@@ -93,6 +94,6 @@ public sealed class OwnershipTests : TieredTests
 
         var store = Broker(1).Tiering!.Store;
         await Assert.ThrowsAsync<IOException>(() => store.PutAsync("probe", default, default));
-        Assert.Equal(0, store.RequestsCountOf(StoreRequest.Put) + store.RequestsCountOf(StoreRequest.Delete));
+        Assert.Equal(before, Store.Objects.Keys.ToHashSet());
     }
 }

@@ -27,6 +27,7 @@ public sealed class TieredRetentionTests : TieredTests
         await StopAsync(2);
         Start(2);
         Controller.Elect("t", 2, isr: [2]);
+        AwaitWritable();
 
         Assert.Equal((6, 0), Client.Find(OffsetQueries.Earliest));
         Assert.Equal((6, 0), Client.Find(timestampMs: 0));
