@@ -15,6 +15,7 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
 
     private readonly Dictionary<string, Guid> _topicIds = [];
     private readonly HashSet<Guid> _removedIds = [];
+    private readonly Dictionary<(Guid FolderId, int Partition), long> _remoteEnds = [];
     private readonly List<ConfigRecord> _configsWithoutTopic = [];
     private readonly List<string> _notes = [];
 
@@ -173,7 +174,8 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
         return unfitCount;
     }
 
-    // Gives the record, and before it the deletion that a second topic of one name implies.
+    // Gives the record, and before it what it implies: the deletion of an earlier topic of its name, or a gap among
+    // the remote segments, which the leader fills from the store.
     private IEnumerable<IMetadataRecord> Track(IMetadataRecord record)
     {
         switch (record)
@@ -186,6 +188,18 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
 
                 _topicIds[topic.Name] = topic.TopicId;
                 break;
+            case RemoteLogRecord log when RemoteRecords.SegmentsOf(log) is [var first, ..] segments:
+                if (_remoteEnds.TryGetValue(KeyOf(log), out var end) && end < first.FirstOffset)
+                {
+                    var gap = RemoteSegment.Gap(end, first.FirstOffset, first.LeaderEpoch);
+                    yield return RemoteRecords.Of(log.TopicId, new(log.FolderId, ""), log.PartitionIndex, 0, [gap], []);
+                }
+
+                _remoteEnds[KeyOf(log)] = segments[^1].EndOffset;
+                break;
+            case RemoteLogRecord log when log.StartOffset >= _remoteEnds.GetValueOrDefault(KeyOf(log)):
+                _remoteEnds.Remove(KeyOf(log));
+                break;
             case RemoveTopicRecord removed:
                 _removedIds.Add(removed.TopicId);
                 break;
@@ -196,5 +210,7 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
         }
 
         yield return record;
+
+        static (Guid, int) KeyOf(RemoteLogRecord log) => (log.FolderId, log.PartitionIndex);
     }
 }
