@@ -49,7 +49,7 @@ public static class DamageChecks
                 "differing-replicas",
                 differing,
                 "Compare them with 'fastlog log dump'. Stop the broker that is wrong, move the partition's folder "
-                + "away, and start it.");
+                + "away, and start it. When it is in sync, 'fastlog cluster verify' clears this warning.");
         }
 
         string? Name(DamageState state, Func<DamageFact, string> describe) =>

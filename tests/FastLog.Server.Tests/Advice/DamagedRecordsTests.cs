@@ -1,0 +1,162 @@
+using System.Net.Http.Json;
+using FastLog.Client;
+using FastLog.Records;
+using FastLog.Testing.Disk;
+using static FastLog.Server.Tests.Advice.OperatedCluster;
+
+namespace FastLog.Server.Tests.Advice;
+
+/// <summary>Records are damaged, and the operator does what health says.</summary>
+[Trait("Speed", "Slow")]
+public sealed class DamagedRecordsTests
+{
+    private const string Folder = "/data/t-0";
+    private const string Registry = "schema.registry.listeners=http://127.0.0.1:0";
+
+    private static readonly TopicAndPartition Partition = new("t", 0);
+
+    [Theory]
+    [InlineData("Restore the segment from a backup", RecordsCount)]
+    [InlineData("'fastlog cluster skip-damage", RecordsCount - 1)]
+    public async Task No_whole_copy_is_left(string advice, int recordsCount)
+    {
+        await using var cluster = new OperatedCluster(1);
+        await cluster.StartAsync(1);
+        await cluster.WriteAsync(1);
+        var backup = cluster.DiskOf(1).ReadAll($"{Folder}/{FirstSegment}");
+        cluster.Damage(1, Folder);
+        await cluster.RunAsync("cluster verify", exitCode: 1);
+
+        await cluster.UntilAdvisedAsync("lost-records", advice);
+        await cluster.UntilLoggedAsync(advice);
+        await (recordsCount == RecordsCount
+            ? cluster.RestartAsync(1, disk => disk.WriteAll($"{Folder}/{FirstSegment}", backup))
+            : cluster.RunAsync("cluster skip-damage --execute"));
+
+        await cluster.UntilHealthyAsync(recordsCount);
+    }
+
+    [Theory]
+    [InlineData("__consumer_offsets")]
+    [InlineData("__transaction_state")]
+    [InlineData("__share_group_state")]
+    [InlineData("_schemas")]
+    public async Task A_coordinator_cannot_load_until_the_damage_is_skipped(string topic)
+    {
+        await using var cluster = new OperatedCluster(1, Registry);
+        await cluster.StartAsync(1);
+        await cluster.WriteAsync(1);
+        await UseAsync(cluster, topic, 1);
+        await UseAsync(cluster, topic, 2);
+        var folder = cluster.FolderOf(topic);
+        await cluster.RestartAsync(1, _ => cluster.Damage(1, folder));
+
+        await cluster.UntilAdvisedAsync(1, "coordinators", "lost-records");
+        await cluster.UntilAdvisedAsync("coordinators", "lost-records");
+        await cluster.UntilAdvisedAsync("lost-records", "'fastlog cluster skip-damage --execute'");
+        await cluster.RunAsync("cluster skip-damage --execute");
+
+        await cluster.UntilHealthyAsync();
+        await UseAsync(cluster, topic, 3);
+    }
+
+    [Fact]
+    public async Task A_coordinator_waits_for_the_copy_of_a_broker_that_is_down()
+    {
+        await using var cluster = new OperatedCluster(1, "offsets.topic.replication.factor=2");
+        await cluster.StartAsync(1, 2);
+        await cluster.WriteAsync(1);
+        await UseAsync(cluster, "__consumer_offsets", 1);
+        await UseAsync(cluster, "__consumer_offsets", 2);
+        await cluster.StopAsync(2);
+        var folder = cluster.FolderOf("__consumer_offsets");
+        await cluster.RestartAsync(1, _ => cluster.Damage(1, folder));
+
+        await cluster.UntilAdvisedAsync("coordinators", "damaged-records");
+        await cluster.UntilAdvisedAsync("damaged-records", "Bring back the brokers");
+        await cluster.StartAsync(2);
+
+        await cluster.UntilHealthyAsync();
+        await UseAsync(cluster, "__consumer_offsets", 3);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Two_replicas_differ(int wrong)
+    {
+        await using var cluster = new OperatedCluster(1);
+        await cluster.StartAsync(1, 2);
+        await cluster.WriteAsync(1, 2);
+        var path = $"{Folder}/{FirstSegment}";
+        var sound = cluster.DiskOf(wrong).ReadAll(path);
+        byte[] bytes = [.. sound];
+        bytes[100]++;
+        RecordBatchHeader.RecomputeCrc(bytes.AsSpan(0, bytes.Length / RecordsCount));
+        cluster.DiskOf(wrong).WriteAll(path, bytes);
+        await Wait.UntilAsync(() => cluster.NodeOf(2).Replicas.FindReadable("t", 0)?.HighWatermark == RecordsCount);
+        await cluster.RunAsync("cluster verify", exitCode: 3);
+
+        await cluster.UntilAdvisedAsync("differing-replicas", "move the partition's folder away, and start it");
+        await cluster.RestartAsync(wrong, disk => disk.Lose(Folder));
+        await Wait.UntilAsync(() => cluster.NodeOf(wrong).Replicas.FindReadable("t", 0)?.HighWatermark == RecordsCount);
+        await cluster.RunAsync("cluster verify");
+
+        await cluster.UntilHealthyAsync();
+        Assert.Equal(sound, cluster.DiskOf(wrong).ReadAll(path));
+    }
+
+    [Fact]
+    public async Task The_topic_of_schemas_is_not_compacted()
+    {
+        await using var cluster = new OperatedCluster(1, Registry);
+        await cluster.StartAsync(1);
+        await cluster.RunAsync("topic create _schemas --config cleanup.policy=delete");
+
+        Assert.Contains("set its cleanup.policy to compact", await RegisterAsync(cluster, 1));
+        await cluster.RunAsync("topic alter _schemas --config cleanup.policy=compact");
+
+        await UseAsync(cluster, "_schemas", 1);
+        await cluster.UntilHealthyAsync(recordsCount: 0);
+    }
+
+    private static async Task<string> RegisterAsync(OperatedCluster cluster, int number)
+    {
+        using var http = new HttpClient { BaseAddress = cluster[1].SchemaRegistryUrl };
+        var schema = $$"""{"type":"fixed","name":"F","size":{{number}}}""";
+        using var answer = await http.PostAsJsonAsync($"subjects/s{number}/versions", new { schema });
+        return await answer.Content.ReadAsStringAsync();
+    }
+
+    // Has a coordinator write for the n-th time, and sees that it goes on from the time before.
+    private static async Task UseAsync(OperatedCluster cluster, string topic, int number)
+    {
+        await using var admin = new AdminClient(cluster.Options);
+        switch (topic)
+        {
+            case "__consumer_offsets":
+                var committed = (await admin.ListGroupOffsetsAsync(["g"]))["g"];
+                Assert.Equal(number - 1, committed.Values.Sum(one => one.Offset));
+                await admin.AlterGroupOffsetsAsync(
+                    "g", new Dictionary<TopicAndPartition, OffsetAndMetadata> { [Partition] = new(number) });
+                break;
+            case "__transaction_state":
+                var options = new ProducerOptions { BootstrapServers = cluster.Servers, TransactionalId = "x" };
+                await using (var producer = new Producer(options))
+                {
+                    await producer.InitTransactionsAsync();
+                }
+
+                Assert.Equal(number - 1, (await admin.DescribeTransactionAsync("x")).ProducerEpoch);
+                break;
+            case "__share_group_state":
+                await admin.AlterShareGroupOffsetsAsync(
+                    "s", new Dictionary<TopicAndPartition, long> { [Partition] = number });
+                Assert.Equal(number, (await admin.ListShareGroupOffsetsAsync("s"))[Partition].StartOffset);
+                break;
+            default:
+                Assert.Contains($"\"id\":{number}", await RegisterAsync(cluster, number));
+                break;
+        }
+    }
+}
