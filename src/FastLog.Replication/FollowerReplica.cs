@@ -359,9 +359,9 @@ internal sealed class FollowerReplica : ILogListener
             return;
         }
 
-        if (RecordBatchHeader.TryRead(records, out var first) && first.BaseOffset > Log.LogEndOffset
-            && !Replica.Settings.IsCompacted)
+        if (RecordBatchHeader.TryRead(records, out var first) && first.BaseOffset > Log.LogEndOffset)
         {
+            // Also for a compacted topic: the gap must not look like a lost segment when its policy changes.
             Guarded(Log.NoteLeaderCompacted);
         }
 

@@ -72,6 +72,7 @@ internal sealed class Replicator : IAsyncDisposable
     /// refused or ready to hand over, and which losses are accepted.</summary>
     public void AddReports(BrokerHeartbeatRequest heartbeat)
     {
+        _replicas.ReportRemains(heartbeat);
         foreach (var replica in _replicas.Replicas)
         {
             if (replica.Following is { Partition.Failure: ErrorCode.None } follower

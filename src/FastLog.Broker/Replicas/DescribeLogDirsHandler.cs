@@ -129,6 +129,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         try
         {
             (entry.TotalBytes, entry.UsableBytes) = directory.MeasureSpace();
+            entry.StrayBytes = directory.Strays.MeasureBytes();
         }
         catch (DiskException)
         {

@@ -112,5 +112,8 @@ public sealed partial class AdminClient
             {
                 Tiers = TiersOf(partition),
             })),
-        ]);
+        ])
+    {
+        StrayBytes = result.StrayBytes,
+    };
 }

@@ -75,7 +75,11 @@ public sealed record LogDirectoryDescription(
     ErrorCode ErrorCode,
     long TotalBytes,
     long UsableBytes,
-    IReadOnlyList<StoredReplica> Replicas);
+    IReadOnlyList<StoredReplica> Replicas)
+{
+    /// <summary>Bytes of the segments that were set aside in its <c>-stray</c> folders; only FastLog tells.</summary>
+    public long StrayBytes { get; init; }
+}
 
 /// <summary>A partition in a log directory.</summary>
 /// <param name="Partition">Topic and number.</param>

@@ -13,6 +13,9 @@ public sealed record DirectoryHealth(string Path, bool Online, long TotalBytes =
     private const long FreeBytesMin = 8 * MiB;
     private const int FreePercentMin = 10;
 
+    /// <summary>Bytes of the segments that were set aside in its <c>-stray</c> folders.</summary>
+    public long StrayBytes { get; init; }
+
     /// <summary>Judges the free space; null when it is not known.</summary>
     public HealthCheck? CheckSpace()
     {
@@ -23,8 +26,15 @@ public sealed record DirectoryHealth(string Path, bool Online, long TotalBytes =
 
         var percent = (int)(100.0 * FreeBytes / TotalBytes);
         var reason = $"{Path} has {FreeBytes / MiB:N0} of {TotalBytes / MiB:N0} MiB free ({percent}%)";
-        return FreeBytes < FreeBytesMin ? HealthCheck.Failed(Name, reason, MakeRoom)
-            : percent < FreePercentMin ? HealthCheck.Warning(Name, reason, MakeRoom)
+        var advice = MakeRoom;
+        if (StrayBytes > 0)
+        {
+            reason += $"; its -stray folders hold {StrayBytes:N0} bytes";
+            advice += " You can also move the -stray folders to another disk; they may hold the only copy of records.";
+        }
+
+        return FreeBytes < FreeBytesMin ? HealthCheck.Failed(Name, reason, advice)
+            : percent < FreePercentMin ? HealthCheck.Warning(Name, reason, advice)
             : HealthCheck.Ok(Name, reason);
     }
 }

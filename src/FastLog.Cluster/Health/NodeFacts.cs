@@ -114,7 +114,10 @@ public sealed record NodeFacts(
         try
         {
             var (totalBytes, freeBytes) = directory.MeasureSpace();
-            return new DirectoryHealth(directory.DirectoryPath, Online: true, totalBytes, freeBytes);
+            return new DirectoryHealth(directory.DirectoryPath, Online: true, totalBytes, freeBytes)
+            {
+                StrayBytes = directory.Strays.MeasureBytes(),
+            };
         }
         catch (DiskException)
         {

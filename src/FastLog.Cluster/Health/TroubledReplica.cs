@@ -59,7 +59,13 @@ public sealed record TroubledReplica(TopicPartition Partition, LogEnd Floor)
     {
         if (replicas.DirectoryOf(partition) == DirectoryIds.Lost)
         {
-            return new(partition, image.Succession.Floor) { IsDamaged = true };
+            var remains = replicas.RemainsOf(partition);
+            return new(partition, image.Succession.Floor)
+            {
+                IsDamaged = true,
+                End = remains is { } left ? new(left.LastEpoch, left.EndOffset) : LogEnd.None,
+                HighWatermark = remains?.PromisedEnd ?? -1,
+            };
         }
 
         if (replicas.FindReplica(partition) is not { Following: { Partition.Failure: ErrorCode.None } follower } replica

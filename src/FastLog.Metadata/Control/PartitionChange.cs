@@ -248,23 +248,28 @@ internal sealed class PartitionChange
         }
 
         var found = Logs.FindLongest(_ => true) ?? FirstAvailable(Replicas);
-        return found is null && Election == PartitionElection.Salvage ? FindDamagedLeader() : found;
+        return Election == PartitionElection.Salvage ? FindDamagedLeader(found) ?? found : found;
     }
 
-    // Its broker finds a place for it, as for a new replica.
-    private int? FindDamagedLeader()
+    // The damaged replica with the most left, if that is more than the best undamaged one has.
+    private int? FindDamagedLeader(int? undamaged)
     {
         var directoryOf = DirectoryOf;
-        foreach (var id in Replicas)
+        var damaged = Array.FindAll(
+            Replicas, id => Reports(id) && BrokerOf(id)!.IsActive && directoryOf(id) == DirectoryIds.Lost);
+        var fullest = new LogComparison(damaged, RemainsOf).FindLongest(_ => true)
+            ?? damaged.Cast<int?>().FirstOrDefault();
+        if (fullest is not { } leader
+            || (undamaged is { } rival && ReportOf(rival)?.End.IsBefore(RemainsOf(leader)?.End ?? LogEnd.None) != true))
         {
-            if (Reports(id) && BrokerOf(id)!.IsActive && directoryOf(id) == DirectoryIds.Lost)
-            {
-                DirectoryOf = other => other == id ? DirectoryIds.Unassigned : directoryOf(other);
-                return id;
-            }
+            return null;
         }
 
-        return null;
+        // Its broker finds a place for it, as for a new replica.
+        DirectoryOf = id => id == leader ? DirectoryIds.Unassigned : directoryOf(id);
+        return leader;
+
+        ReplicaReport? RemainsOf(int id) => Sessions?.FindReport(BrokerOf(id)!, _topicId, _index, _before.LeaderEpoch);
     }
 
     // A leader that knows nothing of the succession commits without waiting for it.

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -29,8 +30,27 @@ public sealed partial class ReplicaRegistry
     // Where the controller cannot be told, a replica that was given up would stay the leader.
     private bool CanTellLoss => FeatureLevels.HasDirectories(_image!);
 
-    /// <summary>The lost replicas, with what is left of each where that is known.</summary>
-    internal IReadOnlyDictionary<TopicPartition, LogRemains?> Lost => _lost;
+    /// <summary>What is left of a lost replica; null when that is not known.</summary>
+    internal LogRemains? RemainsOf(TopicPartition partition) => _lost.GetValueOrDefault(partition);
+
+    /// <summary>Tells the controller what is left of lost replicas, so that an unclean election takes the fullest.
+    /// Only once it knows them to be lost: it would elect them as whole ones before.</summary>
+    internal void ReportRemains(BrokerHeartbeatRequest heartbeat)
+    {
+        foreach (var (partition, left) in _lost)
+        {
+            if (left is { } remains
+                && Volatile.Read(ref _image)?.FindTopic(partition.Topic) is { } topic
+                && topic.FindPartition(partition.Partition) is { Leader: PartitionImage.NoLeader } image
+                && image.DirectoryOf(_nodeId) == DirectoryIds.Lost)
+            {
+                var report = heartbeat.Replicas.Add();
+                (report.TopicId, report.PartitionIndex) = (topic.Id, partition.Partition);
+                (report.LastEpoch, report.EndOffset, report.HighWatermark) = remains;
+                report.LeaderEpoch = image.LeaderEpoch;
+            }
+        }
+    }
 
     /// <summary>Looks at some more of what the start found, and gives up the replicas whose logs are in doubt. To
     /// be called every second.</summary>
@@ -135,6 +155,11 @@ public sealed partial class ReplicaRegistry
         var hasOthers = image.Leader >= 0 && image.Leader != _nodeId && !image.Isr.Contains(_nodeId);
         if (!isSalvaged && !(isKnownLost && hasOthers))
         {
+            if (image.Leader == PartitionImage.NoLeader && directory == DirectoryIds.Lost)
+            {
+                _replication?.Context.ReportSoon();
+            }
+
             return null;
         }
 

@@ -16,6 +16,9 @@ internal sealed class CopyClient(ReplicationContext context, ILeaderConnector co
 
     private readonly Dictionary<int, ILeaderConnection> _connections = [];
 
+    /// <summary>The broker that asks.</summary>
+    public int NodeId => context.NodeId;
+
     /// <summary>The other replicas of a partition: its leader, those in sync, the rest.</summary>
     public IEnumerable<int> OthersOf(Replica replica)
     {

@@ -1,4 +1,5 @@
 using FastLog.Protocol;
+using FastLog.Records;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 
@@ -11,9 +12,14 @@ namespace FastLog.Replication.Repair;
 /// <param name="replica">The damaged replica.</param>
 /// <param name="segmentOffset">The base offset of the segment.</param>
 /// <param name="copies">Asks the others.</param>
+/// <param name="directories">This broker's, whose stray folders may have what all replicas lack.</param>
 /// <param name="skipped">Lost records that an operator has given up.</param>
 internal sealed class RangeSearch(
-    Replica replica, long segmentOffset, CopyClient copies, IReadOnlyList<DamageReport> skipped)
+    Replica replica,
+    long segmentOffset,
+    CopyClient copies,
+    IEnumerable<LogDirectory> directories,
+    IReadOnlyList<DamageReport> skipped)
 {
     /// <summary>What was found.</summary>
     public SegmentPatch Patch { get; } = new(replica.Log, segmentOffset);
@@ -77,6 +83,14 @@ internal sealed class RangeSearch(
                 return next;
             }
 
+            if (answer.Kind == CopyKind.Records && firstOffset == segmentOffset
+                && RecordBatchHeader.TryRead(answer.Batches, out var first)
+                && replica.Log.TryWidenFirstHole(first.BaseOffset))
+            {
+                NoteMissing(firstOffset, endOffset, [brokerId]);
+                return endOffset;
+            }
+
             var isInSync = replica.Image.Isr.Contains(brokerId);
             isRefused |= isInSync && answer.Kind is (CopyKind.Records or CopyKind.Nothing);
             var isLacking = answer.Kind switch
@@ -95,10 +109,23 @@ internal sealed class RangeSearch(
             }
         }
 
+        if (awaited.Count == 0 && TakeFromStrays(firstOffset, missingEnd) is var foundEnd && foundEnd > firstOffset)
+        {
+            NoteFound(firstOffset, foundEnd, copies.NodeId);
+            return foundEnd;
+        }
+
         RefetchOffset ??= isRefused ? firstOffset : null;
         NoteMissing(firstOffset, missingEnd, awaited);
         return missingEnd;
     }
+
+    // Not for a compacted log: an old copy would bring back keys whose tombstones are gone.
+    private long TakeFromStrays(long firstOffset, long endOffset) => directories
+        .Where(directory => !directory.IsOffline && !replica.Log.MayHaveGaps && replica.Log.EpochOf(firstOffset) >= 0)
+        .SelectMany(directory => directory.Strays.Read(replica.Log, firstOffset, CopyService.BytesMax))
+        .Select(batches => Patch.Add(firstOffset, endOffset, batches, []))
+        .FirstOrDefault(next => next > firstOffset);
 
     private void NoteFound(long firstOffset, long endOffset, int brokerId)
     {

@@ -165,7 +165,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
             TellFound(replica, known, ranges);
             foreach (var ofSegment in ranges.GroupBy(range => range.SegmentOffset))
             {
-                var search = new RangeSearch(replica, ofSegment.Key, _copies, known.Skipped);
+                var search = new RangeSearch(replica, ofSegment.Key, _copies, _replicas.Directories, known.Skipped);
                 foreach (var range in ofSegment)
                 {
                     await search.SearchAsync(range, cancellation).ConfigureAwait(false);

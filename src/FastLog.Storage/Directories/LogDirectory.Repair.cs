@@ -49,7 +49,7 @@ public sealed partial class LogDirectory
                 // Of two starts the lower one loses nothing, and the leader tells the right one.
                 Mend(partition, log.Damage.HasLostStart
                     ? () => _logStarts.Set(partition, offset)
-                    : () => SetAsideFrom(partition, offset));
+                    : () => SetAsideFrom(partition, topicId, offset));
             }
         }
         catch (DiskException refusal)
@@ -96,10 +96,11 @@ public sealed partial class LogDirectory
     }
 
     // Newest first, so that a crash leaves no hole.
-    private void SetAsideFrom(TopicPartition partition, long offset)
+    private void SetAsideFrom(TopicPartition partition, Guid topicId, long offset)
     {
         var store = new SegmentStore(this, PathOf(partition));
         var stray = new StrayFolder(_files, store.Directory, partition);
+        UseReserve(() => new PartitionMetadataFile(_files, stray.FolderPath).Write(topicId));
         _logger.LogWarning(
             "{Partition}: the data removed from its damaged log is kept in {Stray}", partition, stray.FolderPath);
         foreach (var baseOffset in SegmentInventory.BasesOf(_files.ListFiles(store.Directory)).OrderDescending())

@@ -28,8 +28,7 @@ public sealed class StrayFolders
         (var earlier, _comparisons) = (_comparisons, []);
         foreach (var (folder, path, sizeInBytes) in ListSegments())
         {
-            if (!TopicPartition.TryParse(Path.GetFileNameWithoutExtension(folder), out var partition)
-                || findCommitted(partition) is not var (log, endOffset))
+            if (PartitionOf(folder) is not { } partition || findCommitted(partition) is not var (log, endOffset))
             {
                 continue;
             }
@@ -53,10 +52,42 @@ public sealed class StrayFolders
         }
     }
 
+    /// <summary>What each segment that was taken from a log has from an offset on, unchecked.</summary>
+    /// <param name="log">The log. Folders that do not name its topic's id are left out.</param>
+    /// <param name="offset">Where a batch begins.</param>
+    /// <param name="bytesMax">The most bytes of each, but for a larger first batch.</param>
+    public IEnumerable<byte[]> Read(PartitionLog log, long offset, int bytesMax) => ListSegments()
+        .Where(segment => PartitionOf(segment.Folder) == log.Partition
+            && Try(new PartitionMetadataFile(_files, segment.Folder).Read) == log.TopicId)
+        .Select(segment => Try(() => Read(segment.Path, offset, bytesMax)))
+        .OfType<byte[]>();
+
+    private static TopicPartition? PartitionOf(string folder) =>
+        TopicPartition.TryParse(Path.GetFileNameWithoutExtension(folder), out var partition) ? partition : null;
+
+    private byte[]? Read(string path, long offset, int bytesMax)
+    {
+        using var file = _files.Open(path, FileOpenMode.Read);
+        var scanner = new BatchScanner(file, stackalloc byte[BatchScanner.WindowBytes], 0, file.Length);
+        while (scanner.Peek()?.BaseOffset < offset)
+        {
+            scanner.MoveNext();
+        }
+
+        if (scanner.Peek() is not { } first || first.BaseOffset != offset)
+        {
+            return null;
+        }
+
+        var bytes = new byte[Math.Min(file.Length - scanner.NextPosition, Math.Max(first.TotalSizeInBytes, bytesMax))];
+        file.Read(scanner.NextPosition, bytes);
+        return bytes;
+    }
+
     private void Delete(string folder, string path)
     {
         _files.DeleteFile(path);
-        if (_files.ListFiles(folder).Count + _files.ListDirectories(folder).Count == 0)
+        if (_files.ListFiles(folder) is [] or [PartitionMetadataFile.Name] && _files.ListDirectories(folder) is [])
         {
             _files.DeleteDirectory(folder);
         }
@@ -81,7 +112,7 @@ public sealed class StrayFolders
         {
             return look();
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or CheckpointFormatException)
         {
             return default;
         }

@@ -54,6 +54,31 @@ public sealed partial class PartitionLog
         AnnounceAppend(Listener, LogEndOffset, becameDurable: !Config.SyncsBeforeAck, Config);
     }
 
+    /// <summary>Lets the placeholder of a lost first segment begin earlier, since the log starts within a batch.
+    /// </summary>
+    /// <param name="offset">Where that batch begins.</param>
+    /// <returns>False when the log does not begin with such a placeholder.</returns>
+    /// <exception cref="LogUnavailableException">The log is closed or its directory is offline.</exception>
+    /// <exception cref="DiskException">The disk is full, or failed and the directory is offline.</exception>
+    public bool TryWidenFirstHole(long offset)
+    {
+        var isWidened = false;
+        RunLocked(() =>
+        {
+            if (_segments is [{ Holes: [{ Position: 0, HasRemains: false } only] } first, _, ..]
+                && only.EndPosition == first.SizeInBytes && offset >= 0 && offset < first.BaseOffset)
+            {
+                var hole = CreateHole(offset, index: 0);
+                Damage.NoteFoundAtStart(hole);
+                Volatile.Write(ref _segments, [hole, .. _segments[1..]]);
+                _store.Remove(first, delayMs: 0);
+                _store.SyncDirectory();
+                isWidened = true;
+            }
+        });
+        return isWidened;
+    }
+
     private void SurveyNoted(CancellationToken cancellation)
     {
         foreach (var (offset, known) in Damage.Segments)
@@ -125,10 +150,7 @@ public sealed partial class PartitionLog
             return;
         }
 
-        var end = Placeholder.WriteSegment(_store, offset, _segments[index + 1].BaseOffset, _epochs);
-        var hole = _store.Find(offset);
-        hole.Appender.Publish(end, _store.SizeOf(offset));
-        hole.IsSealedAndSynced = segment.IsSealedAndSynced;
+        var hole = CreateHole(offset, index);
         using (segment.Log.Acquire())
         {
             segment.Transactions.TruncateTo(offset);
@@ -138,6 +160,16 @@ public sealed partial class PartitionLog
         Volatile.Write(
             ref _segments, [.. _segments[..index], segment.EndingAt(offset), hole, .. _segments[(index + 1)..]]);
     });
+
+    // Placeholders from an offset to the end of a sealed segment.
+    private LogSegment CreateHole(long offset, int index)
+    {
+        var end = Placeholder.WriteSegment(_store, offset, _segments[index + 1].BaseOffset, _epochs);
+        var hole = _store.Find(offset);
+        hole.Appender.Publish(end, _store.SizeOf(offset));
+        hole.IsSealedAndSynced = _segments[index].IsSealedAndSynced;
+        return hole;
+    }
 
     // The shape lock keeps the segments, and holds up no append.
     private (long FirstOffset, long EndOffset) UndecidedAt(DamagedRange range)

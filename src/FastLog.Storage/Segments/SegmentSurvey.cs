@@ -50,6 +50,11 @@ internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
                     resumedAt = FindBatch(segment, resumedAt, Math.Min(indexed, view.SizeInBytes), soundOffset);
                     batches.JumpTo(resumedAt);
                 }
+                else if (batches.Header.BaseOffset > soundOffset)
+                {
+                    // Its wrong offset must not tell against the next batch.
+                    batches.JumpTo(batches.NextPosition);
+                }
             }
         }
         finally

@@ -208,6 +208,28 @@ public abstract partial class SuccessionTests : BrokerRunTests
         Assert.Equal((1, T.LeaderEpoch, DirectoryIds.Unassigned), (T.Leader, T.UncleanEpoch, T.DirectoryOf(1)));
     }
 
+    [Theory]
+    [InlineData(3, 9, 5, 2)]
+    [InlineData(9, 3, 5, 1)]
+    [InlineData(3, 5, 5, 3)]
+    public void The_fullest_leads_whether_it_is_damaged_or_not(long first, long second, long undamaged, int leader)
+    {
+        LeaveOneAlone();
+        foreach (var (id, end) in new[] { (1, first), (2, second) })
+        {
+            Boot(id);
+            Assign(id, DirectoryIds.Lost);
+            Report(id, end);
+        }
+
+        Return(3, undamaged);
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+
+        ElectUncleanly();
+
+        Assert.Equal(leader, T.Leader);
+    }
+
     [Fact]
     public void A_leader_that_a_follower_refuses_is_replaced_and_holds_the_partition_no_more()
     {

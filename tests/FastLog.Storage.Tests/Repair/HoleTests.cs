@@ -95,6 +95,18 @@ public sealed class HoleTests
     }
 
     [Fact]
+    public async Task A_wrong_base_offset_does_not_take_the_last_batch_with_it()
+    {
+        await WriteAndStopAsync(isClean: false);
+        Disk.FlipBit(Segment(8), (2 * BatchBytes) + 2, 3);
+
+        _stand.Start();
+
+        Assert.Equal(12, Log.LogEndOffset);
+        Assert.Equal([10], Unreadable());
+    }
+
+    [Fact]
     public async Task A_batch_inside_a_record_is_not_taken_for_one_of_the_log()
     {
         await WriteAndStopAsync();
@@ -183,6 +195,30 @@ public sealed class HoleTests
 
         Assert.Equal([new(0, 0, 4)], follower.Log.FindDamage());
         Assert.Single(follower.ReadAll(4));
+    }
+
+    [Fact]
+    public async Task A_lost_first_segment_is_repaired_although_the_log_starts_within_a_batch()
+    {
+        _stand.MustAppend(TestBatches.Make(5));
+        Log.Roll();
+        _stand.MustAppend(TestBatches.Make());
+        var batches = _stand.ReadAll();
+        Log.AdvanceLogStart(3);
+        await _stand.Directory.DisposeAsync();
+        LoseSegment(0);
+        _stand.Start();
+        Assert.Equal([new(3, 3, 5)], Log.FindDamage());
+
+        Assert.True(Log.TryWidenFirstHole(0));
+
+        Assert.Equal([new(0, 0, 5)], Log.FindDamage());
+        var patch = new SegmentPatch(Log, 0);
+        Assert.Equal(5, patch.Add(0, 5, batches[0], []));
+        Assert.True(Log.TryApply(patch));
+        _stand.CutPower(survival: 0);
+        Assert.Equal((3, null), (Log.LogStartOffset, Log.Damage.Offset));
+        Assert.Equal(batches, _stand.ReadAll());
     }
 
     [Fact]

@@ -32,14 +32,15 @@ internal static class ElectCommand
                 .ConfigureAwait(false);
             var election = LeaderElection.Plan(
                 parsed.GetValue(unclean) ? LeaderElectionType.Unclean : LeaderElectionType.Preferred, partitions);
-            if (parsed.GetValue(execute))
-            {
-                election = await election.ExecuteAsync(admin, cancellationToken).ConfigureAwait(false);
-            }
-            else if (parsed.GetValue(unclean))
+            if (parsed.GetValue(unclean))
             {
                 election = election.With(
                     await Outages.ReadAsync(admin, partitions, cancellationToken).ConfigureAwait(false));
+            }
+
+            if (parsed.GetValue(execute))
+            {
+                election = await election.ExecuteAsync(admin, cancellationToken).ConfigureAwait(false);
             }
 
             Write(election, parsed.GetValue(json));
@@ -72,7 +73,8 @@ internal static class ElectCommand
                     item.Leader < 0 ? "none" : item.Leader,
                     string.Join(',', item.Replicas),
                     string.Join(',', item.Isr),
-                    item.Error ?? item.Outage);
+                    item.Error ?? item.Outage
+                        ?? (item.LostRecordsMin > 0 ? $"gave up at least {item.LostRecordsMin} record(s)" : null));
             }
 
             table.WriteTo(to);

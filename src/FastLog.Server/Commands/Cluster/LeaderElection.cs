@@ -20,6 +20,9 @@ internal sealed record PartitionElection(
 
     /// <summary>In that plan: why nobody leads, and what the election loses.</summary>
     public string? Outage { get; init; }
+
+    /// <summary>How many records the unclean election gives up at least; null when that is not known.</summary>
+    public long? LostRecordsMin { get; init; }
 }
 
 /// <summary>Which partitions are to get another leader.</summary>
@@ -55,7 +58,12 @@ internal sealed record LeaderElection(
         Partitions =
         [
             .. Partitions.Select(item => outages.TryGetValue(new(item.Topic, item.Partition), out var outage)
-                ? item with { NewLeader = outage.UncleanLeader, Outage = outage.Note }
+                ? item with
+                {
+                    NewLeader = outage.UncleanLeader,
+                    Outage = outage.Note,
+                    LostRecordsMin = outage.LostRecordsMin,
+                }
                 : item),
         ],
     };
@@ -80,6 +88,13 @@ internal sealed record LeaderElection(
         {
             Leader = leaders[partition].LeaderId,
             Isr = leaders[partition].Isr,
+            NewLeader = null,
+            Outage = null,
+
+            // The broker that was asked may not know the new leader yet.
+            LostRecordsMin = leaders[partition].LeaderId is var leader && (leader < 0 || leader == before.NewLeader)
+                ? before.LostRecordsMin
+                : null,
             Error = outcomes.GetValueOrDefault(partition) is { } outcome
                 ? ErrorText.Of(outcome) : "the broker returned no result",
         };

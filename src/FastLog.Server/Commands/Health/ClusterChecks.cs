@@ -124,7 +124,10 @@ internal static class ClusterChecks
     {
         var where = $"{directory.Path} of broker {directory.BrokerId}";
         return directory.ErrorCode == ErrorCode.None
-            ? new DirectoryHealth(where, Online: true, directory.TotalBytes, directory.UsableBytes).CheckSpace()
+            ? new DirectoryHealth(where, Online: true, directory.TotalBytes, directory.UsableBytes)
+            {
+                StrayBytes = directory.StrayBytes,
+            }.CheckSpace()
             : HealthCheck.Failed(
                 "log-directories", $"{where} is offline", "Repair or replace the disk, then restart the broker.");
     }

@@ -35,9 +35,14 @@ internal sealed record Outage(
         : LogOf(id) switch
         {
             null => $"elects broker {id} and loses what it lacks",
-            { IsDamaged: true } => $"elects broker {id} with what is left of its log, and loses the rest",
+            { EndOffset: < 0 } => $"elects broker {id} with what is left of its log, and loses the rest",
             var log => $"elects broker {id}, whose log ends at offset {log.EndOffset}, and loses {LostWith(log)}",
         };
+
+    /// <summary>How many records an unclean election gives up at least; null when that cannot be told.</summary>
+    public long? LostRecordsMin => UncleanLeader is { } id && LogOf(id) is { EndOffset: >= 0 } log
+        ? Math.Max(0, Committed - log.EndOffset)
+        : null;
 
     /// <summary>Cause and loss in one line.</summary>
     public string Note => Loss is { } loss ? $"{Cause}; an unclean election {loss}" : Cause;
@@ -54,6 +59,8 @@ internal sealed record Outage(
 
     private IEnumerable<int> Online => Partition.Replicas.Intersect(Running).Except(Partition.OfflineReplicas);
 
+    private long Committed => Logs.Max(log => Math.Max(log.HighWatermark, log.FloorOffset));
+
     private bool IsChoiceUnknown => Online.Count() > 1 && Online.Any(Silent.Contains);
 
     // As the controller chooses: the longest log, else the first replica that is online, else the first damaged one.
@@ -62,7 +69,8 @@ internal sealed record Outage(
         get
         {
             var (longest, end) = ((int?)null, LogEnd.None);
-            foreach (var id in Online)
+            var isComparable = !Online.Any() || Online.Any(id => LogOf(id) is not null);
+            foreach (var id in Online.Concat(Partition.Replicas.Where(id => isComparable && IsDamaged(id))))
             {
                 if (LogOf(id) is { } log && end.IsBefore(EndOf(log)))
                 {
@@ -112,14 +120,14 @@ internal sealed record Outage(
 
     private string LostWith(ReplicaTrouble leader)
     {
-        var committed = Logs.Max(log => Math.Max(log.HighWatermark, log.FloorOffset));
+        var committed = Committed;
         // A log that is long enough but of an older epoch ends in records that were never committed.
         var from = IsBelowFloor(leader) && leader.EndOffset >= committed ? leader.HighWatermark : leader.EndOffset;
         return (committed - leader.EndOffset) switch
         {
             <= 0 => $"whatever was acknowledged from offset {from} on",
-            1 => $"at least offset {from}",
-            _ => $"at least offsets {from} to {committed - 1}",
+            1 => $"at least offset {from} (1 record)",
+            var count => $"at least offsets {from} to {committed - 1} ({count} records)",
         };
     }
 }

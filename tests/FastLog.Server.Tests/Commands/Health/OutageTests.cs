@@ -17,12 +17,12 @@ public sealed class OutageTests
         ["waits for broker 2 or 3, which are down; broker 1 is back from a crash, and its log must be compared with a "
             + $"second replica's; {Election}1, whose log ends at offset 10, and loses whatever was acknowledged from "
             + "offset 10 on"] = Of([3], [1, 2], Log(1, 10)),
-        [$"{Third}{Election}2, whose log ends at offset 10, and loses at least offsets 10 to 14"] =
+        [$"{Third}{Election}2, whose log ends at offset 10, and loses at least offsets 10 to 14 (5 records)"] =
             Of([3], [], Log(1, 8, floor: 15), Log(2, 10, floor: 15)),
         [$"{Third}{Election}1, whose log ends at offset 20, and loses whatever was acknowledged from offset 7 "
             + "on"] = Of([3], [], Log(1, 20, floor: 15) with { LastEpoch = 0, HighWatermark = 7 }),
         [$"{NoneWhole}broker 3 is back, but its log ends at offset 14 although it once reached 15; {Election}3, whose "
-            + "log ends at offset 14, and loses at least offset 14"] = Of([], [3], Log(3, 14, floor: 15)),
+            + "log ends at offset 14, and loses at least offset 14 (1 record)"] = Of([], [3], Log(3, 14, floor: 15)),
         [$"{NoneWhole}broker 3 is back, but its log is damaged or gone; {Election}3 with what is left of its log, and "
             + "loses the rest"] = Of([], [3], Damaged(3)),
         ["waits for the disk of broker 3; broker 3 runs, but its replica is offline"] =
@@ -45,6 +45,14 @@ public sealed class OutageTests
         Assert.Equal(1, Of([3], [], Log(2, 10), Log(1, 10)).UncleanLeader);
         Assert.Equal(2, Of([3], [], Damaged(1), Log(2, 0)).UncleanLeader);
         Assert.Null(Of([3], []).UncleanLeader);
+    }
+
+    [Fact]
+    public void A_damaged_replica_with_more_left_than_the_others_leads()
+    {
+        var outage = Of([], [3], Log(1, 8), Log(3, 247) with { IsDamaged = true, HighWatermark = 250 });
+
+        Assert.Equal((3, 3), (outage.UncleanLeader, outage.LostRecordsMin));
     }
 
     private static Outage Of(int[] eligible, int[] crashed, params ReplicaTrouble[] logs)

@@ -1,6 +1,7 @@
 using System.Text;
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Server.Commands;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Repair;
 using FastLog.Testing.Brokers;
@@ -80,14 +81,99 @@ public sealed class DamageOfBrokersTests : IAsyncLifetime
         await UntilHealthAsync(said => said.Contains("no replica has a whole copy of t-0 offsets 4 to 4"));
     }
 
+    [Fact]
+    public async Task Replicas_that_lack_different_segments_fetch_only_those()
+    {
+        await WriteAsync([1, 2]);
+
+        await RestartAsync(2, folder => File.Delete(SegmentIn(folder, 0)));
+        await RestartAsync(1, folder => File.Delete(SegmentIn(folder, 3)));
+
+        await UntilWholeAsync();
+        Assert.Equal([0, 1, 2, 3, 4, 5], await ReadAsync());
+        Assert.Equal(0, _cluster.Measure(1, "fastlog.replicas.damaged"));
+        Assert.Equal(0, _cluster.Measure(2, "fastlog.replicas.damaged"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_short_or_doubted_follower_keeps_the_only_whole_copy_and_its_strays_go(bool isDoubted)
+    {
+        await WriteAsync([1, 2], segmentBytes: 100_000);
+        await FlipAsync(1, 0);
+
+        await RestartAsync(2, isDoubted
+            ? folder => File.WriteAllText(Path.Combine(folder, "leader-epoch-checkpoint"), "0\n1\n9 0\n")
+            : folder => Shorten(SegmentIn(folder, 0)));
+
+        await UntilWholeAsync();
+        Assert.Equal([0, 1, 2, 3, 4, 5], await ReadAsync());
+        await UntilHealthAsync(said => !said.Contains("-stray"));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task The_only_replica_names_a_missing_segment_until_it_is_skipped(int offset)
+    {
+        await WriteAsync([1]);
+
+        await RestartAsync(1, folder => File.Delete(SegmentIn(folder, offset)));
+
+        await UntilHealthAsync(said => said.Contains($"whole copy of t-0 offsets {offset} to {offset}"));
+        await SkipAsync(executes: true);
+        Assert.Equal(((long[])[0, 1, 2, 3, 4, 5]).Except([offset]), await ReadAsync());
+        await UntilWholeAsync();
+    }
+
+    [Fact]
+    public async Task An_empty_follower_copies_what_lies_behind_lost_records()
+    {
+        await WriteAsync([1, 2]);
+        await FlipAsync(1, 2);
+        await FlipAsync(2, 2);
+        await VerifyAsync(1);
+
+        await RestartAsync(2, folder => Directory.Delete(folder, recursive: true));
+
+        var last = SegmentIn(await FolderAsync(2), 5);
+        await Wait.UntilAsync(async () => File.Exists(last) && (await FindAsync())[0].Metadata.Isr.Count == 2);
+        await Wait.UntilAsync(async () => (await SkipAsync(executes: true)).Ranges is [{ Error: null }]);
+        await UntilWholeAsync();
+        await UntilHealthAsync(said => said.Contains("-stray folders hold"));
+    }
+
+    [Fact]
+    public async Task An_unclean_election_says_how_many_records_it_gives_up()
+    {
+        await WriteAsync([1], segmentBytes: 100_000);
+        await RestartAsync(1, folder => Shorten(SegmentIn(folder, 0)));
+        await UntilHealthAsync(said => said.Contains("at least offset 5 (1 record)"));
+        var found = await FindAsync();
+
+        var done = await LeaderElection.Plan(LeaderElectionType.Unclean, found)
+            .With(await Outages.ReadAsync(_admin, found, Wait.Timeout()))
+            .ExecuteAsync(_admin, Wait.Timeout());
+
+        using var text = new StringWriter();
+        ElectCommand.Write(done, isJson: false, text);
+        Assert.Contains("gave up at least 1 record(s)", text.ToString());
+        await UntilWholeAsync();
+    }
+
+    private static string SegmentIn(string folder, long offset) => Path.Combine(folder, $"{offset:D20}.log");
+
+    private static void Shorten(string path) => File.WriteAllBytes(path, File.ReadAllBytes(path)[..^10]);
+
     private static byte[] ValueOf(long offset) => Encoding.ASCII.GetBytes($"amount={offset}".PadRight(600));
 
-    private async Task WriteAsync(int[] replicas)
+    private async Task WriteAsync(int[] replicas, int segmentBytes = 1000)
     {
         await _admin.CreateTopicAsync(new NewTopic("t")
         {
             Replicas = [replicas],
-            Configs = new Dictionary<string, string> { ["segment.bytes"] = "1000" },
+            Configs = new Dictionary<string, string> { ["segment.bytes"] = $"{segmentBytes}" },
         });
         await _cluster.AgreeAsync();
         await using var producer = new Producer(new() { BootstrapServers = _cluster.BootstrapServers });
@@ -97,10 +183,28 @@ public sealed class DamageOfBrokersTests : IAsyncLifetime
         }
     }
 
+    private async Task<string> FolderAsync(int brokerId) =>
+        Path.Combine(Assert.Single(await _admin.DescribeLogDirsAsync(brokerId)).Path, "t-0");
+
+    private async Task RestartAsync(int brokerId, Action<string> damage)
+    {
+        var folder = await FolderAsync(brokerId);
+        await _cluster.StopAsync(brokerId);
+        damage(folder);
+        await _cluster.StartAsync(brokerId);
+    }
+
+    private async Task<List<(TopicAndPartition Partition, PartitionMetadata Metadata)>> FindAsync() =>
+        [.. await TopicPartitions.FindAsync(_admin, ["t"], Wait.Timeout())];
+
+    private Task UntilWholeAsync() => Wait.UntilAsync(async () =>
+        (await FindAsync())[0].Metadata is { LeaderId: >= 0 } found
+        && found.Isr.Count == found.Replicas.Count
+        && (await VerifyAsync([.. found.Replicas])).Status == HealthStatus.Ok);
+
     private async Task FlipAsync(int brokerId, long offset)
     {
-        var directory = Assert.Single(await _admin.DescribeLogDirsAsync(brokerId)).Path;
-        var path = Path.Combine(directory, "t-0", $"{offset:D20}.log");
+        var path = SegmentIn(await FolderAsync(brokerId), offset);
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         RandomAccess.Write(file, "?"u8, 100);
     }
