@@ -16,6 +16,9 @@ public interface IMetadataQuorum
     /// <summary>The leader as it was last told to the <see cref="Log.ILogFollower"/>.</summary>
     LeaderAndEpoch Leader { get; }
 
+    /// <summary>For how long no leader has answered a fetch of this node; 0 on the leader.</summary>
+    long LeaderSilenceMs => 0;
+
     /// <summary>Offset that the next record gets.</summary>
     long EndOffset { get; }
 

@@ -1,3 +1,4 @@
+using FastLog.Protocol;
 using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
 using FastLog.Storage;
@@ -20,6 +21,10 @@ public sealed partial class MetadataQuorum
     private VoterSet _voters = VoterSet.Empty;
     private short _kraftVersion;
     private int _isDisposed;
+    private long _leaderHeardMs;
+
+    /// <inheritdoc/>
+    public long LeaderSilenceMs => Math.Max(0, NowMs - Volatile.Read(ref _leaderHeardMs));
 
     void ILogListener.OnAppended(PartitionLog log, long logEndOffset)
     {
@@ -120,6 +125,8 @@ public sealed partial class MetadataQuorum
         }
 
         Volatile.Write(ref _kraftVersion, node.KRaftVersion);
+        Volatile.Write(
+            ref _leaderHeardMs, node.Role == RaftRole.Leader ? long.MaxValue : Math.Min(_leaderHeardMs, NowMs));
         _appends.GiveUp(node.Role == RaftRole.Leader ? node.Epoch : -1, node.HighWatermark);
         if (node.NextTimeMs != _alarmMs)
         {
@@ -141,6 +148,11 @@ public sealed partial class MetadataQuorum
 
     private void OnAnswered(long requestId, RaftResponse? response) => Post(replica =>
     {
+        if (response is (RaftResponse.Fetch or RaftResponse.FetchSnapshot) and { Error: ErrorCode.None })
+        {
+            Volatile.Write(ref _leaderHeardMs, NowMs);
+        }
+
         if (response is null)
         {
             replica.OnFailure(requestId, NowMs);

@@ -16,6 +16,10 @@ public sealed record HealthReport(
     FileDescriptors FileDescriptors)
 {
     private const double DescriptorsUsedMax = 0.9;
+    private const long ControllerSilenceMsMax = 5_000;
+
+    private const string ReachControllers =
+        "Check that a majority of the controllers runs and that this node reaches them.";
 
     /// <summary>Judges a node.</summary>
     public static HealthReport Of(NodeFacts facts)
@@ -27,6 +31,7 @@ public sealed record HealthReport(
         HealthCheck[] checks =
         [
             .. readiness,
+            .. Quorum(facts),
             .. facts.IsBroker ? Troubles(facts) : [],
             .. CoordinatorHealth.Check(facts.CoordinatorProblems),
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
@@ -47,10 +52,14 @@ public sealed record HealthReport(
 
     private static HealthCheck Controller(NodeFacts facts) => facts.ControllerId >= 0
         ? HealthCheck.Ok("controller", $"node {facts.ControllerId} is the active controller")
-        : HealthCheck.Failed(
-            "controller",
-            "no active controller is known",
-            "Check that a majority of the controllers runs and that this node reaches them.");
+        : HealthCheck.Failed("controller", "no active controller is known", ReachControllers);
+
+    // Without a majority no new epoch begins, so a node goes on knowing a controller that is gone. It stays ready,
+    // since it still serves its partitions.
+    private static HealthCheck[] Quorum(NodeFacts facts) =>
+        facts is { ControllerId: >= 0, ControllerSilenceMs: > ControllerSilenceMsMax }
+            ? [HealthCheck.Failed("quorum", $"controller {facts.ControllerId} does not answer", ReachControllers)]
+            : [];
 
     private static HealthCheck Registration(NodeFacts facts)
     {

@@ -20,6 +20,9 @@ public readonly record struct FileDescriptors(int Open, int Max);
 public sealed record NodeFacts(
     int NodeId, int ControllerId, IReadOnlyList<DirectoryHealth> Directories, FileDescriptors Descriptors)
 {
+    /// <summary>For how long the active controller has not answered.</summary>
+    public long ControllerSilenceMs { get; init; }
+
     /// <summary>Whether the node has the broker role.</summary>
     public bool IsBroker { get; init; }
 
@@ -54,6 +57,7 @@ public sealed record NodeFacts(
         {
             IsBroker = node.Config.IsBroker,
             Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
+            ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
             CoordinatorProblems = node.Coordinators.FindProblems(),
             Uploads = UploadFacts.Read(node),
         };

@@ -36,7 +36,8 @@ internal static class ClusterChecks
             : HealthCheck.Warning(
                 "brokers",
                 $"{brokers.Count - fenced.Count} of {brokers.Count} are active; fenced: {HealthCheck.Some(fenced)}",
-                "Start them, or remove those that are gone for good with 'fastlog cluster unregister'.");
+                "Start them. If one is gone for good, move its replicas with 'fastlog cluster drain ID --execute', and "
+                + "then remove it with 'fastlog cluster unregister ID'.");
     }
 
     /// <summary>Says that a cluster which could keep three copies of new topics keeps one. That is no warning: it may
