@@ -37,7 +37,7 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
     /// The replica with the most that is left, where no log proves anything. Null while a holder is away; and when
     /// records are known to be missing, while any replica is, since it may have them.
     /// </summary>
-    /// <param name="holders">The replicas that were given every committed record, and still have a log.</param>
+    /// <param name="holders">The replicas that were given every committed record.</param>
     /// <param name="floor">What a holder has at least, if it is whole.</param>
     public int? FindBestLeft(int[] holders, LogEnd floor)
     {

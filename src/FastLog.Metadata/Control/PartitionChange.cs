@@ -225,10 +225,8 @@ internal sealed class PartitionChange
             _former.Contains(id) ? !_doubted.Contains(id) : Isr.Length == 0 && _eligible.Contains(id);
     }
 
-    // A directory that is merely offline may come back with a whole log.
-    private int? FindBestLeft() => _unsynced.Length > 0
-        ? Logs.FindBestLeft(Array.FindAll(Holders, id => DirectoryOf(id) != DirectoryIds.Lost), _floor)
-        : null;
+    // A damaged holder may have had more than all others, so only an operator goes on without it.
+    private int? FindBestLeft() => _unsynced.Length > 0 ? Logs.FindBestLeft(Holders, _floor) : null;
 
     // A log that is long enough but of an older epoch ends in records that were never committed.
     private LostOffsets LostWith(ReplicaReport log) =>

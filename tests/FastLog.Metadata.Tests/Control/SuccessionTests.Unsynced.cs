@@ -106,7 +106,7 @@ public abstract partial class SuccessionTests
     }
 
     [Fact]
-    public void A_lost_replica_does_not_vouch_for_an_unsynced_one_and_is_not_waited_for()
+    public void Only_an_operator_lets_unsynced_replicas_go_on_without_a_damaged_holder()
     {
         SetFlushMessages(1000);
         AllGone();
@@ -117,6 +117,9 @@ public abstract partial class SuccessionTests
         Assert.Equal(PartitionImage.NoLeader, T.Leader);
 
         Return(2, end: 10);
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+
+        ElectUncleanly();
 
         Assert.Equal(2, T.Leader);
     }

@@ -53,7 +53,7 @@ internal sealed record Outage(
     private bool IsUnsynced => Logs.Any(log => log.IsUnsynced);
 
     // When all holders are back and lack records that they had not synced, any other replica may have them.
-    private IEnumerable<int> Compared => IsUnsynced && !Holders.Any(IsAway) ? Partition.Replicas : Holders;
+    private IEnumerable<int> Compared => IsUnsynced && !Holders.Except(Online).Any() ? Partition.Replicas : Holders;
 
     private IEnumerable<int> Trusted => Holders.Except(Candidates.LastKnown);
 
