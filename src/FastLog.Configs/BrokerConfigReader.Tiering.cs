@@ -9,6 +9,7 @@ internal sealed partial class BrokerConfigReader
     {
         Url = CheckedStoreUrl(),
         S3 = S3(),
+        StoresUsers = Flag(TieringConfig.UsersKey),
         CacheBytes = Long(TieringConfig.CacheKey),
         TaskIntervalMs = Long("remote.log.manager.task.interval.ms"),
         CopiersCount = Int("remote.log.manager.copier.thread.pool.size"),

@@ -12,6 +12,12 @@ public sealed record TieringConfig
     /// <summary>The key in which a restore leaves its <see cref="StoreClaim"/>, for all brokers.</summary>
     public const string ClaimKey = "fastlog.remote.storage.claim";
 
+    /// <summary>The key that says whether the users' SCRAM verifiers are kept in the store.</summary>
+    public const string UsersKey = "fastlog.remote.storage.users.enable";
+
+    /// <summary><see cref="UsersKey"/>.</summary>
+    public bool StoresUsers { get; init; }
+
     /// <summary><see cref="UrlKey"/>; null when tiered storage is off.</summary>
     public string? Url { get; init; }
 

@@ -3,11 +3,17 @@ namespace FastLog.Configs;
 /// <summary>What a tiered topic may be configured with (KIP-405, KIP-950).</summary>
 public static class TieringRules
 {
+    /// <summary>The topic key that has a compacted topic copied to the store as snapshots.</summary>
+    public const string SnapshotKey = "fastlog.remote.snapshot.enable";
+
     /// <summary>The value of a local retention that stands for the total one.</summary>
     internal const long SameAsTotal = -2;
 
     /// <summary>Whether a topic's own values ask for tiered storage.</summary>
     public static bool IsAskedBy(IReadOnlyDictionary<string, string> values) => IsOn(values, "remote.storage.enable");
+
+    /// <summary>Whether a topic's own values ask for snapshots.</summary>
+    public static bool AsksForSnapshots(IReadOnlyDictionary<string, string> values) => IsOn(values, SnapshotKey);
 
     /// <summary>Null when a tiered topic may stop being one with these values.</summary>
     public static string? WhyNotDisabled(IReadOnlyDictionary<string, string> values) =>
@@ -19,7 +25,8 @@ public static class TieringRules
 
     /// <summary>Null when a tiered topic may have these settings.</summary>
     internal static string? WhyRefused(TopicSettings settings) => settings.IsCompacted
-        ? "A compacted topic cannot be tiered: remote.storage.enable=true needs cleanup.policy=delete."
+        ? "A compacted topic cannot be tiered: remote.storage.enable=true needs cleanup.policy=delete. "
+            + $"To keep a copy of it in the store, set {SnapshotKey}=true."
         : WhyRefused("ms", settings.LocalRetentionMs, settings.RetentionMs, settings.IsRemoteCopyDisabled)
             ?? WhyRefused(
                 "bytes", settings.LocalRetentionBytes, settings.RetentionBytes, settings.IsRemoteCopyDisabled);

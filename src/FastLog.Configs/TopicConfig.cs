@@ -71,6 +71,8 @@ public sealed class TopicConfig
                 CultureInfo.InvariantCulture,
                 $"min.compaction.lag.ms ({settings.CompactionLagMsMin}) is greater than " +
                 $"max.compaction.lag.ms ({settings.CompactionLagMsMax})")
+            : TieringRules.AsksForSnapshots(values) && !settings.IsCompacted
+                ? $"{TieringRules.SnapshotKey}=true needs compact in cleanup.policy. Other topics can be tiered."
             : TieringRules.IsAskedBy(values) ? TieringRules.WhyRefused(settings)
             : null;
     }

@@ -38,6 +38,7 @@ public sealed class ConfigDefinitionTests
             "fastlog.remote.storage.s3.secret.access.key",
             "fastlog.remote.storage.s3.sse.kms.key.id",
             "fastlog.remote.storage.url",
+            "fastlog.remote.storage.users.enable",
             "http.console",
             "http.console.hosts",
             "http.listeners",
@@ -62,7 +63,8 @@ public sealed class ConfigDefinitionTests
         Assert.Equal(336, BrokerConfigDefinitions.All.Count - own.Length);
         var ofConfluent = TopicConfigDefinitions.All.Where(key => key.Name.StartsWith("confluent.")).ToList();
         Assert.Equal(4, ofConfluent.Count);
-        Assert.Equal(33, TopicConfigDefinitions.All.Count - ofConfluent.Count);
+        Assert.Equal(
+            33, TopicConfigDefinitions.All.Count(key => key.Name != TieringRules.SnapshotKey) - ofConfluent.Count);
         Assert.All(
             BrokerConfigDefinitions.All.Concat(TopicConfigDefinitions.All),
             definition => Assert.EndsWith(".", definition.Documentation, StringComparison.Ordinal));

@@ -16,6 +16,7 @@ internal sealed class AlterUserScramCredentialsHandler(Controller controller)
         foreach (var upsertion in request.Upsertions)
         {
             (upsertion.Salt, upsertion.SaltedPassword) = (upsertion.Salt.ToArray(), upsertion.SaltedPassword.ToArray());
+            (upsertion.StoredKey, upsertion.ServerKey) = (upsertion.StoredKey.ToArray(), upsertion.ServerKey.ToArray());
         }
 
         var response = new AlterUserScramCredentialsResponse();

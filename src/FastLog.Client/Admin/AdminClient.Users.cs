@@ -84,7 +84,7 @@ public sealed partial class AdminClient
         DescribeUserScramCredentialsResponse.CredentialInfo info) =>
         new(ScramMechanism.Of(info.Mechanism)?.Name ?? $"mechanism {info.Mechanism}", info.Iterations);
 
-    private Task<AlterUserScramCredentialsResponse> AlterUserAsync(
+    internal Task<AlterUserScramCredentialsResponse> AlterUserAsync(
         string name, AlterUserScramCredentialsRequest request, CancellationToken cancellationToken) => ChangeAsync(
         request,
         static answer => answer.Results.Count > 0

@@ -16,6 +16,8 @@ internal static class TieringKeys
             "Memory for records that were downloaded from the object store.").Used(),
         TextKey(TieringConfig.ClaimKey, null, Any, Low, ClusterWide,
             "Whether the cluster has taken the object store over or only reads it. Only a restore sets it.").Used(),
+        BooleanKey(TieringConfig.UsersKey, "true", Medium, ClusterWide,
+            "Keep the users' SCRAM verifiers in the object store, for a restore.").Used(),
         TextKey(S3Config.EndpointKey, null, Any, Medium, ReadOnly,
             "URL of an S3 server other than Amazon's.").Used(),
         TextKey(S3Config.RegionKey, null, Any, Medium, ReadOnly,

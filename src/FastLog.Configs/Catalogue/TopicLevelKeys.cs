@@ -69,6 +69,8 @@ internal static class TopicLevelKeys
             "In-sync replicas that a write with acks=all needs.").DefaultsTo("min.insync.replicas").Used(),
         BooleanKey("preallocate", "false", Medium, ClusterWide,
             "Preallocate a segment's full size when it is created.").DefaultsTo("log.preallocate").Used(),
+        BooleanKey(TieringRules.SnapshotKey, "false", Internal, ClusterWide,
+            "Keep a snapshot of this compacted topic in the object store, for a restore.").Used(),
         BooleanKey("remote.log.copy.disable", "false", Medium, ClusterWide,
             "Stop copying the segments of a tiered topic to remote storage."),
         BooleanKey("remote.log.delete.on.disable", "false", Medium, ClusterWide,

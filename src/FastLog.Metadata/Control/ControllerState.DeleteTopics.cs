@@ -34,6 +34,7 @@ public sealed partial class ControllerState
             }
             Invariant.Check(found is not null, "a topic that passed the checks exists");
             RetireFolder(records, image, found.Id);
+            RetireSnapshots(records, image, found.Id);
             records.Add(RecordVersions.Versioned(new RemoveTopicRecord { TopicId = found.Id }));
             results.Add(new DeleteTopicResult(found.Name, found.Id, ErrorCode.None, null));
         }

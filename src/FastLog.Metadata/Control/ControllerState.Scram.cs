@@ -82,7 +82,9 @@ public sealed partial class ControllerState
                 $"There must be {ScramMechanism.IterationsMin} to {ScramMechanism.IterationsMax} iterations.");
         }
 
-        return upsertion.Salt.IsEmpty || upsertion.SaltedPassword.IsEmpty
+        var keyBytes = ScramMechanism.Of(upsertion.Mechanism)!.HashBytes;
+        var hasVerifier = upsertion.StoredKey.Length == keyBytes && upsertion.ServerKey.Length == keyBytes;
+        return upsertion.Salt.IsEmpty || (upsertion.SaltedPassword.IsEmpty && !hasVerifier)
             ? new Refusal(ErrorCode.UnacceptableCredential, "The salt and the salted password must not be empty.")
             : null;
     }
@@ -107,11 +109,13 @@ public sealed partial class ControllerState
         AlterUserScramCredentialsRequest.ScramCredentialUpsertion upsertion) => ScramRecords.Of(
         upsertion.Name,
         ScramMechanism.Of(upsertion.Mechanism) ?? ScramMechanism.Sha256,
-        ScramCredential.FromSaltedPassword(
-            ScramMechanism.Of(upsertion.Mechanism) ?? ScramMechanism.Sha256,
-            upsertion.SaltedPassword.Span,
-            upsertion.Salt.Span,
-            upsertion.Iterations));
+        upsertion.SaltedPassword.IsEmpty
+            ? new ScramCredential(upsertion.Salt, upsertion.StoredKey, upsertion.ServerKey, upsertion.Iterations)
+            : ScramCredential.FromSaltedPassword(
+                ScramMechanism.Of(upsertion.Mechanism) ?? ScramMechanism.Sha256,
+                upsertion.SaltedPassword.Span,
+                upsertion.Salt.Span,
+                upsertion.Iterations));
 }
 
 /// <summary>What became of a user in AlterUserScramCredentials.</summary>

@@ -32,14 +32,16 @@ public sealed partial class ControllerState
     /// <summary>Null when a topic may go on with these values, as far as tiered storage is concerned.</summary>
     internal static string? WhyNoTiering(MetadataImage image, string topic, IReadOnlyDictionary<string, string> values)
     {
-        var isTiered = image.FindTopic(topic)?.Remote is not null;
-        if (!TieringRules.IsAskedBy(values))
+        var before = image.FindTopic(topic);
+        var isTiered = before?.Remote is not null;
+        if (isTiered && !TieringRules.IsAskedBy(values))
         {
-            return isTiered ? TieringRules.WhyNotDisabled(values) : null;
+            return TieringRules.WhyNotDisabled(values);
         }
 
         var (brokers, feature) = (image.Brokers.ToArray(), FeatureLevels.TieredStorageVersion);
-        return isTiered || WasAsked(image.FindTopic(topic)) ? null
+        var beginsTiering = TieringRules.IsAskedBy(values) && !isTiered && !WasAsked(before);
+        return !beginsTiering && !BeginsSnapshots(before, values) ? null
             : InternalTopics.IsInternal(topic) ? "Internal topics cannot be tiered."
             : Array.Find(brokers, broker => !broker.HasRemoteStore) is { } lacking
                 ? $"Tiered storage is off on broker {lacking.Id}. Every broker needs this release of FastLog and "
@@ -63,6 +65,9 @@ public sealed partial class ControllerState
         return record;
     }
 
+    private static bool BeginsSnapshots(TopicImage? before, IReadOnlyDictionary<string, string> values) =>
+        TieringRules.AsksForSnapshots(values) && (before is null || !TieringRules.AsksForSnapshots(before.Overrides));
+
     private static ErrorCode CheckRemoteLog(
         MetadataImage image, AssignReplicasToDirsRequest request, RemoteLogRecord change)
     {
@@ -85,6 +90,14 @@ public sealed partial class ControllerState
         }
     }
 
+    private static void RetireSnapshots(List<MetadataRecord> records, MetadataImage image, Guid topicId)
+    {
+        if (SnapshotTopics.FolderOf(image, topicId) is { } folder && !image.RetiredFolders.Contains(folder))
+        {
+            records.Add(RecordVersions.Versioned(RemoteRecords.Of(folder, Guid.Empty, RemoteFolderState.Retired)));
+        }
+    }
+
     /// <summary>Gives a topic a folder, or takes it away, as its values ask for.</summary>
     private void FollowTiering(
         List<MetadataRecord> records,
@@ -101,10 +114,25 @@ public sealed partial class ControllerState
         {
             BeginFolder(records, image, new RemoteFolder(_newId(), topic), topicId);
         }
+
+        if (!SnapshotTopics.Includes(topic, values))
+        {
+            RetireSnapshots(records, image, topicId);
+        }
+        else if (BeginsSnapshots(image.FindTopic(topicId), values))
+        {
+            BeginClusterFolder(records, image);
+        }
+    }
+
+    private void BeginFolder(List<MetadataRecord> records, MetadataImage image, RemoteFolder folder, Guid topicId)
+    {
+        BeginClusterFolder(records, image);
+        records.Add(RecordVersions.Versioned(RemoteRecords.Of(folder, topicId, RemoteFolderState.InUse)));
     }
 
     // The level comes first: a node that does not know it stops there, and never meets a record that it cannot read.
-    private void BeginFolder(List<MetadataRecord> records, MetadataImage image, RemoteFolder folder, Guid topicId)
+    private void BeginClusterFolder(List<MetadataRecord> records, MetadataImage image)
     {
         if (image.ClusterFolder is null && !records.Exists(one => one.Record is RemoteFolderRecord))
         {
@@ -113,7 +141,5 @@ public sealed partial class ControllerState
                 new FeatureLevelRecord { Name = FeatureLevels.TieredStorageVersion, FeatureLevel = 1 }));
             records.Add(RecordVersions.Versioned(RemoteRecords.Of(own, Guid.Empty, RemoteFolderState.InUse)));
         }
-
-        records.Add(RecordVersions.Versioned(RemoteRecords.Of(folder, topicId, RemoteFolderState.InUse)));
     }
 }

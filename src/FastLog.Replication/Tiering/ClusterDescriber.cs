@@ -8,8 +8,11 @@ namespace FastLog.Replication.Tiering;
 /// <summary>Keeps the <see cref="ClusterManifest"/> in the store up to date while this broker is in charge.</summary>
 internal sealed class ClusterDescriber
 {
-    // Another broker may have written meanwhile, and the time tells an operator until when the cluster ran.
-    private const long RefreshMs = 60 * 60 * 1000;
+    // Another broker may have written meanwhile, or the object may be lost.
+    private const long CheckMs = 60 * 60 * 1000;
+
+    // Manifests that only tell of more uploads are deleted together, so that each costs about one request.
+    private const int OutdatedMax = 32;
 
     // Every upload makes a new image, and comparing one costs time for each topic.
     private const long PauseMsPerTopic = 10;
@@ -19,6 +22,8 @@ internal sealed class ClusterDescriber
     private readonly CancellationToken _end;
     private readonly Chore _chore;
     private volatile Described? _described;
+    private long _nextNumber;
+    private int _outdatedCount;
 
     public ClusterDescriber(TieredStorage tiering, ReplicaRegistry replicas, CancellationToken end)
     {
@@ -42,8 +47,11 @@ internal sealed class ClusterDescriber
     }
 
     private bool IsDue(MetadataImage image) => _described is not { } last
-        || NowMs - last.WrittenMs >= RefreshMs
+        || NowMs - last.CheckedMs >= CheckMs
+        || (last.IsBehindUploads && MayTellOfUploads(last))
         || (image.LastOffset != last.Offset && NowMs - last.ComparedMs >= PauseMsOf(image));
+
+    private bool MayTellOfUploads(Described last) => NowMs - last.WrittenMs >= _tiering.Config.TaskIntervalMs;
 
     private long PauseMsOf(MetadataImage image) =>
         Math.Min(_tiering.Config.TaskIntervalMs, image.TopicsCount * PauseMsPerTopic);
@@ -51,34 +59,66 @@ internal sealed class ClusterDescriber
     private async Task<bool> DescribeAsync()
     {
         var (image, last) = (_tiering.Image, _described);
-        var manifest = ClusterManifest.Of(image, topic => _replicas.SettingsOf(image, topic));
-        var now = new Described(manifest.Encode(), image.LastOffset, NowMs, NowMs);
-        if (last is not null && NowMs - last.WrittenMs < RefreshMs && last.Content.AsSpan().SequenceEqual(now.Content))
+        var manifest = ClusterManifest.Of(
+            image, topic => _replicas.SettingsOf(image, topic), _tiering.Config.StoresUsers);
+        var (definition, content) = (manifest.WithoutLogs().Encode(), manifest.Encode());
+        var isRedefined = last is null || !definition.AsSpan().SequenceEqual(last.Definition)
+            || (last.IsOvertaken && image.LastOffset != last.Offset);
+        var now = last is null ? null : last with { IsBehindUploads = !content.AsSpan().SequenceEqual(last.Content) };
+        if (now is null || isRedefined || (now.IsBehindUploads && MayTellOfUploads(now)))
         {
-            _described = now with { WrittenMs = last.WrittenMs };
-            return false;
+            // A write that fails may arrive all the same.
+            _described = null;
+            var name = await WriteAsync(manifest, image).ConfigureAwait(false);
+            now = new Described(name, definition, content, NowMs) { CheckedMs = last?.CheckedMs ?? NowMs };
         }
 
-        // A write that fails may arrive all the same.
-        _described = null;
-        manifest = manifest with { TimeMs = _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() };
-        await _tiering.Store.PutAsync(manifest.NameIn(image.ClusterFolder!, now.Offset), manifest.Encode(), _end)
-            .ConfigureAwait(false);
-        await DeleteOlderAsync(image.ClusterFolder!).ConfigureAwait(false);
-        _described = now;
+        if (isRedefined || _outdatedCount >= OutdatedMax || NowMs - now.CheckedMs >= CheckMs)
+        {
+            var newest = await KeepNewestAsync(image.ClusterFolder!).ConfigureAwait(false);
+            var order = string.CompareOrdinal(newest, now.Name);
+            now = order < 0 ? null : now with { CheckedMs = NowMs, IsOvertaken = order > 0 };
+        }
+
+        _described = now is null ? null : now with { Offset = image.LastOffset, ComparedMs = NowMs };
         return false;
     }
 
-    private async Task DeleteOlderAsync(RemoteFolder folder)
+    private async Task<string> WriteAsync(ClusterManifest manifest, MetadataImage image)
     {
-        await foreach (var page in _tiering.Store.ListPagesAsync(folder.Prefix, _end).ConfigureAwait(false))
-        {
-            // The newest is another broker's when this one's metadata lags.
-            var newest = page.LastOrDefault(name => name.EndsWith(ClusterManifest.Suffix, StringComparison.Ordinal));
-            await _tiering.Store.DeleteAsync([.. page.Where(name => string.CompareOrdinal(name, newest) < 0)], _end)
-                .ConfigureAwait(false);
-        }
+        manifest = manifest with { TimeMs = _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() };
+        var number = Math.Max(image.LastOffset, _nextNumber);
+        var name = manifest.NameIn(image.ClusterFolder!, number);
+        await _tiering.Store.PutAsync(name, manifest.Encode(), _end).ConfigureAwait(false);
+        (_nextNumber, _outdatedCount) = (number + 1, _outdatedCount + 1);
+        return name;
     }
 
-    private sealed record Described(byte[] Content, long Offset, long ComparedMs, long WrittenMs);
+    private async Task<string?> KeepNewestAsync(RemoteFolder folder)
+    {
+        var names = await _tiering.Store.ListAllAsync(ClusterManifest.PrefixIn(folder), _end).ConfigureAwait(false);
+        var newest = names.LastOrDefault(name => ClusterManifest.NumberOf(folder, name) is not null);
+        if (newest is not null)
+        {
+            await _tiering.Store.DeleteAllAsync(names.TakeWhile(name => name != newest), _end).ConfigureAwait(false);
+            (_nextNumber, _outdatedCount) = (ClusterManifest.NumberOf(folder, newest)!.Value + 1, 0);
+        }
+
+        return newest;
+    }
+
+    private sealed record Described(string Name, byte[] Definition, byte[] Content, long WrittenMs)
+    {
+        public long Offset { get; init; }
+
+        public long ComparedMs { get; init; }
+
+        public long CheckedMs { get; init; }
+
+        public bool IsBehindUploads { get; init; }
+
+        /// <summary>Another manifest has a higher number: this broker is cut off, or the controllers came back from a
+        /// backup. Only in the second case its metadata moves on, and then it writes behind that manifest.</summary>
+        public bool IsOvertaken { get; init; }
+    }
 }

@@ -36,6 +36,7 @@ public sealed class TieredStorage : IAsyncDisposable
     private readonly IControllerChannel _controller;
     private readonly Func<TieringConfig> _config;
     private readonly ClusterDescriber _describer;
+    private readonly SnapshotWriters _snapshots;
     private ITimer? _timer;
     private Tuple<string, long>? _readProblem;
     private long _remindAtMs = long.MinValue;
@@ -65,6 +66,7 @@ public sealed class TieredStorage : IAsyncDisposable
         Trimmers = NewPool(() => Config.ExpirersCount);
         Followers = NewPool(() => Config.ReadersCount);
         _describer = new ClusterDescriber(this, replicas, _stopping.Token);
+        _snapshots = new SnapshotWriters(this, replicas, _stopping.Token);
         replicas.Tiering = this;
 
         ChorePool NewPool(Func<int> workersMax) => new(context, workersMax, Options.BackoffMsMax, OnFailed);
@@ -80,6 +82,7 @@ public sealed class TieredStorage : IAsyncDisposable
     public string? Problem => Ownership.Refusal
         ?? _tiered.Select(pair => pair.Value.Problem).Concat(_retired.Select(pair => pair.Value.Problem))
             .Append(_describer.Problem)
+            .Append(_snapshots.Problem)
             .OfType<string>()
             .Min(StringComparer.Ordinal)
         ?? Ownership.Problem
@@ -276,6 +279,7 @@ public sealed class TieredStorage : IAsyncDisposable
         var isInCharge = Context.NodeId
             == Array.Find(image.Brokers.ToArray(), broker => broker is { IsActive: true, HasRemoteStore: true })?.Id;
         _describer.Look(image, isInCharge && Ownership.MayChange);
+        _snapshots.Look(image, Ownership.MayChange);
         var folders = isInCharge && Ownership.Refusal is null ? image.RetiredFolders : [];
         foreach (var gone in _retired.Keys.Except(folders))
         {

@@ -3,12 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Tiering.Restore;
 
 namespace FastLog.Tiering.Objects;
 
 /// <summary>
-/// What a new cluster needs to take over the store, as JSON in <see cref="MetadataImage.ClusterFolder"/>. It names no
-/// segments, so uploads do not change it.
+/// What a new cluster needs to take over the store, as JSON in <see cref="MetadataImage.ClusterFolder"/>. What may be
+/// null is missing in the manifests of earlier releases.
 /// </summary>
 /// <param name="Version">The format's version, 1.</param>
 /// <param name="ClusterId">The cluster that wrote it.</param>
@@ -16,13 +17,19 @@ namespace FastLog.Tiering.Objects;
 /// <param name="NextProducerId">The first producer id that nobody had been given.</param>
 /// <param name="BrokerConfigs">The dynamic configs of all brokers, without secrets.</param>
 /// <param name="Topics">Every topic that is not internal, by name.</param>
+/// <param name="StateTopics">The topics of schemas, group offsets and queue positions, where they exist.</param>
+/// <param name="Settings">Other configs, quotas, ACLs and users.</param>
 public sealed record ClusterManifest(
     int Version,
     string ClusterId,
     long TimeMs,
     long NextProducerId,
     IReadOnlyDictionary<string, string> BrokerConfigs,
-    IReadOnlyList<TopicManifest> Topics)
+    IReadOnlyList<TopicManifest> Topics,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    IReadOnlyList<TopicManifest>? StateTopics = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    ClusterSettings? Settings = null)
 {
     /// <summary>The version that this release writes and reads.</summary>
     public const int CurrentVersion = 1;
@@ -36,19 +43,31 @@ public sealed record ClusterManifest(
     /// <summary>What an image says, without a time. Images that say the same give the same bytes.</summary>
     /// <param name="image">The cluster.</param>
     /// <param name="settingsOf">A topic's settings with what it inherits; null when they are invalid.</param>
-    public static ClusterManifest Of(MetadataImage image, Func<TopicImage, TopicSettings?> settingsOf)
+    /// <param name="withUsers">Whether it holds the users' verifiers.</param>
+    public static ClusterManifest Of(MetadataImage image, Func<TopicImage, TopicSettings?> settingsOf, bool withUsers)
     {
-        var brokerConfigs = image.FindConfigs(ConfigResource.AllBrokers)
-            .Where(pair => BrokerConfigDefinitions.TryGet(pair.Key, out var definition) && !definition.IsSensitive);
+        var stateTopics = image.Topics.Where(topic => SnapshotTopics.IsState(topic.Name));
         var topics = image.Topics.Where(topic => !topic.IsInternal && topic.Name != InternalTopics.Schemas);
         return new ClusterManifest(
             CurrentVersion,
             image.ClusterId,
             TimeMs: 0,
             image.NextProducerId,
-            Sorted(brokerConfigs),
-            [.. topics.Select(topic => Of(topic, settingsOf(topic)))]);
+            Sorted(ClusterSettings.BrokerConfigsOf(image)),
+            [.. topics.Select(topic => Of(topic, settingsOf(topic)))],
+            [.. stateTopics.Select(topic => Of(topic, settingsOf(topic)))],
+            ClusterSettings.Of(image, withUsers));
     }
+
+    /// <summary>What the names of a cluster's manifests begin with, unlike all else in its folder.</summary>
+    public static string PrefixIn(RemoteFolder folder) => $"{folder.Prefix}0";
+
+    /// <summary>The number in the name of a manifest; null for any other name.</summary>
+    public static long? NumberOf(RemoteFolder folder, string name) =>
+        name.EndsWith(Suffix, StringComparison.Ordinal)
+        && long.TryParse(name[folder.Prefix.Length..].Split('-')[0], CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
 
     /// <summary>Reads one.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or of a newer release.</exception>
@@ -58,7 +77,8 @@ public sealed record ClusterManifest(
         {
             return JsonSerializer.Deserialize(bytes, ClusterManifestJson.Default.ClusterManifest)
                 is { Version: CurrentVersion, TimeMs: >= 0 and < TimeMsMax } manifest
-                && manifest.Topics.All(topic => topic?.PartitionsCount > 0)
+                && manifest.Topics.Concat(manifest.StateTopics ?? []).All(topic => topic?.PartitionsCount > 0)
+                && manifest.Settings?.HasNulls != true
                 ? manifest
                 : throw new InvalidDataException($"it is no cluster manifest of version {CurrentVersion}");
         }
@@ -68,9 +88,12 @@ public sealed record ClusterManifest(
         }
     }
 
-    /// <summary>Its name, which sorts behind those that were made of older metadata.</summary>
-    public string NameIn(RemoteFolder folder, long metadataOffset) =>
-        string.Create(CultureInfo.InvariantCulture, $"{folder.Prefix}{metadataOffset:D20}-{TimeMs}{Suffix}");
+    /// <summary>Its name, which sorts behind those with lower numbers.</summary>
+    public string NameIn(RemoteFolder folder, long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{folder.Prefix}{number:D20}-{TimeMs}{Suffix}");
+
+    /// <summary>The same without what uploads and retention change.</summary>
+    public ClusterManifest WithoutLogs() => this with { Topics = [.. Topics.Select(one => one with { Logs = null })] };
 
     /// <summary>Its bytes.</summary>
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ClusterManifestJson.Default.ClusterManifest);
@@ -83,7 +106,11 @@ public sealed record ClusterManifest(
         Sorted(topic.Overrides.Where(pair => !pair.Key.EndsWith(".throttled.replicas", StringComparison.Ordinal))),
         topic.Remote?.Folder.Id,
         settings is { IsDeleted: true } ? settings.RetentionMs : -1,
-        settings is { IsDeleted: true } ? settings.RetentionBytes : -1);
+        settings is { IsDeleted: true } ? settings.RetentionBytes : -1,
+        topic.Id,
+        topic.Remote is { } remote
+            ? [.. Enumerable.Range(0, topic.PartitionsCount).Select(remote.LogOf).Select(ExpectedLog.Of)]
+            : null);
 
     private static SortedDictionary<string, string> Sorted(IEnumerable<KeyValuePair<string, string>> pairs) =>
         new(pairs.ToDictionary(), StringComparer.Ordinal);
@@ -97,6 +124,8 @@ public sealed record ClusterManifest(
 /// <param name="FolderId">Its folder; null unless it is tiered.</param>
 /// <param name="RetentionMs">The <c>retention.ms</c> in force, which may be the brokers' default.</param>
 /// <param name="RetentionBytes">The same of <c>retention.bytes</c>.</param>
+/// <param name="Id">Its id, by which snapshots and groups know it.</param>
+/// <param name="Logs">What each partition had uploaded; null unless it is tiered.</param>
 public sealed record TopicManifest(
     string Name,
     int PartitionsCount,
@@ -104,7 +133,11 @@ public sealed record TopicManifest(
     IReadOnlyDictionary<string, string> Configs,
     Guid? FolderId,
     long RetentionMs,
-    long RetentionBytes)
+    long RetentionBytes,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    Guid? Id = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    IReadOnlyList<ExpectedLog>? Logs = null)
 {
     /// <summary>Where its objects lie; null unless it is tiered.</summary>
     [JsonIgnore]
@@ -112,6 +145,10 @@ public sealed record TopicManifest(
 }
 
 [JsonSourceGenerationOptions(
-    JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    JsonSerializerDefaults.Web,
+    IgnoreReadOnlyProperties = true,
+    NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(ClusterManifest))]
 internal sealed partial class ClusterManifestJson : JsonSerializerContext;

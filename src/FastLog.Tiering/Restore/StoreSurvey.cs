@@ -57,7 +57,7 @@ public sealed class StoreSurvey(IObjectStore store, TimeSpan firstPause)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var names = await Store.ListAllAsync(folder.Prefix, cancellation).ConfigureAwait(false);
+            var names = await Store.ListAllAsync(ClusterManifest.PrefixIn(folder), cancellation).ConfigureAwait(false);
             var newest = names.FindLast(name => name.EndsWith(ClusterManifest.Suffix, StringComparison.Ordinal));
             if (newest is null)
             {

@@ -6,6 +6,18 @@ namespace FastLog.Tiering.Stores;
 /// <summary>What can be done with any store.</summary>
 public static class ObjectStoreExtensions
 {
+    private const int DeletedAtOnceMax = 1000;
+
+    /// <summary>Deletes any number of objects.</summary>
+    public static async Task DeleteAllAsync(
+        this IObjectStore store, IEnumerable<string> names, CancellationToken cancellation)
+    {
+        foreach (var some in names.Chunk(DeletedAtOnceMax))
+        {
+            await store.DeleteAsync(some, cancellation).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Stores a small object.</summary>
     public static Task PutAsync(
         this IObjectStore store, string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellation) =>

@@ -5,36 +5,55 @@ using FastLog.Tiering.Objects;
 
 namespace FastLog.Server.Commands.Restore;
 
-/// <summary>The configs of the brokers that topics are restored to.</summary>
-internal sealed class NewBrokers(List<Dictionary<string, string?>> brokers)
+/// <summary>The brokers that a cluster is restored to: their configs by their ids, and their topics.</summary>
+internal sealed class NewBrokers(
+    Dictionary<string, Dictionary<string, string?>> brokers, IReadOnlyDictionary<string, TopicMetadata> topics)
 {
+    /// <summary>How many there are.</summary>
+    public int Count => brokers.Count;
+
+    /// <summary>Whether one of them serves the schema registry.</summary>
+    public bool HasRegistry =>
+        brokers.Values.Any(broker => !string.IsNullOrEmpty(broker.GetValueOrDefault("schema.registry.listeners")));
+
+    /// <summary>The topics that they had before this run.</summary>
+    public IReadOnlyDictionary<string, TopicMetadata> Topics => topics;
+
     /// <summary>Asks each.</summary>
     /// <exception cref="ConfigException">One uses another store than the one that is restored from.</exception>
     public static async Task<NewBrokers> DescribeAsync(
         AdminClient admin, TieringConfig store, CancellationToken cancellationToken)
     {
-        List<Dictionary<string, string?>> brokers = [];
+        Dictionary<string, Dictionary<string, string?>> brokers = [];
         foreach (var broker in (await admin.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
         {
             var id = broker.NodeId.ToString(CultureInfo.InvariantCulture);
             var configs = await admin.DescribeConfigsAsync(ConfigResourceType.Broker, id, cancellationToken)
                 .ConfigureAwait(false);
-            brokers.Add(configs.ToDictionary(config => config.Name, config => config.Value));
+            brokers.Add(id, configs.ToDictionary(config => config.Name, config => config.Value));
 
             // A drill reads a copy of the store. Brokers that use the original would take it away from its cluster.
             CheckSame(id, configs, TieringConfig.UrlKey, store.Url, "no object store");
             CheckSame(id, configs, S3Config.EndpointKey, store.S3.Endpoint?.OriginalString, "Amazon's endpoint");
+            if (!brokers[id].ContainsKey(TieringConfig.ClaimKey))
+            {
+                throw new ConfigException($"broker {id} runs an earlier release, which ignores who owns a store");
+            }
         }
 
-        return new NewBrokers(brokers);
+        var present = await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+        return new NewBrokers(brokers, present.ToDictionary(topic => topic.Name));
     }
+
+    /// <summary>Whether one of them has this id.</summary>
+    public bool Has(string id) => brokers.ContainsKey(id);
 
     /// <summary>Counts on configs that have been set for all of them, or would be.</summary>
     public void Take(IEnumerable<RestoredConfig> configs)
     {
         foreach (var config in configs)
         {
-            brokers.ForEach(broker => broker[config.Name] = config.Value);
+            brokers.Values.ToList().ForEach(broker => broker[config.Name] = config.Value);
         }
     }
 
@@ -42,12 +61,12 @@ internal sealed class NewBrokers(List<Dictionary<string, string?>> brokers)
     /// with them, and a lower limit would delete the history as soon as it is back.</summary>
     public IEnumerable<KeyValuePair<string, string>> RetentionToKeep(TopicManifest old)
     {
-        if (brokers.Exists(broker => KeepsLess(RetentionMsOf(broker), old.RetentionMs)))
+        if (brokers.Values.Any(broker => KeepsLess(RetentionMsOf(broker), old.RetentionMs)))
         {
             yield return new("retention.ms", old.RetentionMs.ToString(CultureInfo.InvariantCulture));
         }
 
-        if (brokers.Exists(broker => KeepsLess(Number(broker, "log.retention.bytes"), old.RetentionBytes)))
+        if (brokers.Values.Any(broker => KeepsLess(Number(broker, "log.retention.bytes"), old.RetentionBytes)))
         {
             yield return new("retention.bytes", old.RetentionBytes.ToString(CultureInfo.InvariantCulture));
         }

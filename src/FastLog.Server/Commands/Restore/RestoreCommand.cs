@@ -11,7 +11,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Server.Commands.Restore;
 
-/// <summary><c>fastlog cluster restore</c>: brings a lost cluster's topics back from its object store.</summary>
+/// <summary><c>fastlog cluster restore</c>: brings a lost cluster back from its object store.</summary>
 internal sealed class RestoreCommand
 {
     private const int PlainProgressMs = 10_000;
@@ -44,7 +44,8 @@ internal sealed class RestoreCommand
 
     private readonly Option<string[]> _topics = new("--topic")
     {
-        Description = "Only the topics that match this regular expression, and no broker configs; may be repeated.",
+        Description = "Only the topics that match this regular expression, with their groups' positions; "
+            + "may be repeated.",
         HelpName = "REGEX",
     };
 
@@ -62,13 +63,19 @@ internal sealed class RestoreCommand
 
     private readonly Option<bool> _skipDamage = new("--skip-damage")
     {
-        Description = "Restore a topic even if segments are missing or damaged. The offsets that the preview names "
-            + "are lost, and their objects get deleted.",
+        Description = "Restore what is there even if objects are missing or damaged. Readers skip the offsets that "
+            + "the preview names.",
     };
 
     private readonly Option<bool> _isGone = new("--old-cluster-is-gone")
     {
-        Description = "Confirm that the old cluster never uses this store again. --execute needs it.",
+        Description = "Take the store over: the old cluster can never change it again. --execute needs this or "
+            + "--read-only.",
+    };
+
+    private readonly Option<bool> _readOnly = new("--read-only")
+    {
+        Description = "Rehearse beside the live cluster: the new one reads the store and never changes it.",
     };
 
     private readonly Option<bool?> _fromEnvironment = GivenConfig.FromEnvironment();
@@ -80,10 +87,10 @@ internal sealed class RestoreCommand
 
     private Command Build()
     {
-        var command = new Command("restore", "Bring the topics of a lost cluster back from its object store.")
+        var command = new Command("restore", "Bring a lost cluster back from its object store.")
         {
             _file, _overrides, _fromEnvironment, _list, _from, _topics, _replicationFactor, _topicConfigs, _skipDamage,
-            _isGone, _execute, ClientCommand.BootstrapServer(), _json,
+            _isGone, _readOnly, _execute, ClientCommand.BootstrapServer(), _json,
         };
         command.Validators.Add(result =>
         {
@@ -91,11 +98,15 @@ internal sealed class RestoreCommand
             {
                 result.AddError("--list restores nothing: leave out --list or --execute");
             }
-            else if (result.GetValue(_execute) && !result.GetValue(_isGone))
+            else if (result.GetValue(_isGone) && result.GetValue(_readOnly))
+            {
+                result.AddError("--read-only leaves the store to the old cluster: leave out --old-cluster-is-gone");
+            }
+            else if (result.GetValue(_execute) && !result.GetValue(_isGone) && !result.GetValue(_readOnly))
             {
                 result.AddError(
-                    "this cluster takes the objects over, and two clusters would delete each other's records: add "
-                    + "--old-cluster-is-gone, and use a copy of the store for a drill");
+                    "this cluster takes the store away from the old one: add --old-cluster-is-gone, or --read-only "
+                    + "for a drill");
             }
             else if (result.GetValue(_replicationFactor) < 1)
             {
@@ -124,7 +135,7 @@ internal sealed class RestoreCommand
         var source = contents.Choose(parsed.GetValue(_from), url);
         await using var admin = ClientCommand.Connect(parsed);
         var brokers = await NewBrokers.DescribeAsync(admin, config, cancellationToken).ConfigureAwait(false);
-        var run = new RestoreRun(admin, survey, contents, source, options);
+        var run = new RestoreRun(new(admin, ClientCommand.Options(parsed), survey, contents, source, options));
         RestoreReport report;
         using (ProgressLine.Start(_ => run.Progress, () => survey.ManifestsCount, plainPeriodMs: PlainProgressMs))
         {
@@ -145,6 +156,7 @@ internal sealed class RestoreCommand
     private RestoreOptions ReadOptions(ParseResult parsed) => new()
     {
         Executes = parsed.GetValue(_execute),
+        IsReadOnly = parsed.GetValue(_readOnly),
         Topics = parsed.GetValue(_topics) is [_, ..] patterns ? new TopicPattern(patterns) : null,
         ReplicationFactorMax = parsed.GetValue(_replicationFactor) ?? short.MaxValue,
         TopicConfigs =

@@ -31,11 +31,18 @@ internal static class RestoreOutput
         writer.WriteLine($"cluster {report.From.ClusterId} as of {TimeOf(report.From)} (--from {report.From.Id})");
         writer.WriteLine();
         WriteTable(report, writer);
+        WriteParts(report, writer);
         Section(
             "Configs of all brokers",
             report.BrokerConfigs.Select(one => $"{one.Name}={one.Value}{(one.Error is null ? "" : ": ")}{one.Error}"));
-        Section("Notes", report.Topics.SelectMany(topic => topic.Notes.Select(note => $"{topic.Name}: {note}")));
-        Section("Failed", report.Topics.Where(topic => topic.Error != null).Select(one => $"{one.Name}: {one.Error}"));
+        Section(
+            "Notes",
+            report.Topics.SelectMany(topic => topic.Notes.Select(note => $"{topic.Name}: {note}"))
+                .Concat(report.Parts.SelectMany(part => part.Notes.Select(note => $"{part.Name}: {note}"))));
+        Section(
+            "Failed",
+            report.Topics.Where(topic => topic.Error != null).Select(one => $"{one.Name}: {one.Error}")
+                .Concat(report.Parts.SelectMany(part => part.Errors.Select(error => $"{part.Name}: {error}"))));
         Section(
             "Left alone, because no manifest names them (topics that were made or deleted last)",
             report.UnnamedFolders);
@@ -43,8 +50,12 @@ internal static class RestoreOutput
         writer.WriteLine();
         var made = report.Topics.Count(topic => topic.State is RestoreState.Restored or RestoreState.Empty);
         writer.WriteLine(report.Executed
-            ? $"made {made} of {report.Topics.Count} topic(s)"
-            : "nothing was changed: add --execute and --old-cluster-is-gone to do it");
+            ? $"made {made} of {report.Topics.Count} topic(s){(report.ReadOnly ? "; the store is only read" : "")}"
+            : $"nothing was changed: add --execute{(report.ReadOnly ? "" : " and --old-cluster-is-gone")} to do it");
+        if (report.Executed && report.HasFailures())
+        {
+            writer.WriteLine($"keep clients away, mend what failed, and run this again with --from {report.From.Id}");
+        }
 
         void Section(string title, IEnumerable<string> lines)
         {
@@ -81,6 +92,18 @@ internal static class RestoreOutput
         }
 
         table.WriteTo(writer);
+    }
+
+    private static void WriteParts(RestoreReport report, TextWriter writer)
+    {
+        if (report.Parts.Where(part => part.SavedCount > 0).ToList() is [_, ..] parts)
+        {
+            var table = new TextTable().Text("PART").Number("SAVED")
+                .Number(report.Executed ? "RESTORED" : "TO RESTORE");
+            parts.ForEach(part => table.Row(part.Name, part.SavedCount, part.RestoredCount));
+            writer.WriteLine();
+            table.WriteTo(writer);
+        }
     }
 
     private static string? TimeOf(ListedCluster cluster) => cluster.WrittenAtMs is { } ms

@@ -14,7 +14,7 @@ internal enum RestoreState
     /// <summary>It is there already, and stays as it is.</summary>
     Exists,
 
-    /// <summary>It is not made.</summary>
+    /// <summary>It is not made, or lacks records of its snapshots.</summary>
     Failed,
 }
 
@@ -24,20 +24,47 @@ internal sealed record RestoreReport(
     ListedCluster From,
     IReadOnlyList<RestoredConfig> BrokerConfigs,
     IReadOnlyList<TopicReport> Topics,
-    IReadOnlyList<string> UnnamedFolders)
+    IReadOnlyList<string> UnnamedFolders,
+    IReadOnlyList<string> NotRestored,
+    IReadOnlyList<PartReport> Parts,
+    bool ReadOnly)
 {
-    /// <summary>What no store holds.</summary>
-    public IReadOnlyList<string> NotRestored { get; } =
-    [
-        "records that were not uploaded yet; new records get their offsets",
-        "groups and their offsets, share groups, and transactions",
-        "ACLs, users, tokens, quotas, secrets and the configs of single brokers",
-        "schemas: import them with their old ids before anybody registers one",
-    ];
-
     /// <summary>Whether something could not be done.</summary>
-    public bool HasFailures() =>
-        Topics.Any(topic => topic.State == RestoreState.Failed) || BrokerConfigs.Any(config => config.Error != null);
+    public bool HasFailures() => Topics.Any(topic => topic.State == RestoreState.Failed)
+        || BrokerConfigs.Any(config => config.Error != null)
+        || Parts.Any(part => part.Errors.Count > 0);
+}
+
+/// <summary>What became of the schemas, the ACLs, or another part of a cluster that is no topic.</summary>
+internal sealed record PartReport(string Name)
+{
+    /// <summary>How many the store has.</summary>
+    public int SavedCount { get; set; }
+
+    /// <summary>How many of them this run adds, or would add.</summary>
+    public int RestoredCount { get; set; }
+
+    /// <summary>What is different from before.</summary>
+    public List<string> Notes { get; } = [];
+
+    /// <summary>Why some are not back.</summary>
+    public List<string> Errors { get; } = [];
+
+    /// <summary>Runs a step, and notes why it fails.</summary>
+    public async Task TryAsync(Func<Task> stepAsync)
+    {
+        if (await RestoreJob.TryAsync(stepAsync).ConfigureAwait(false) is { } error)
+        {
+            Errors.Add(error);
+        }
+    }
+
+    /// <summary>The same for a step that adds so many.</summary>
+    public Task AddAsync(int count, Func<Task> stepAsync) => count == 0 ? Task.CompletedTask : TryAsync(async () =>
+    {
+        await stepAsync().ConfigureAwait(false);
+        RestoredCount += count;
+    });
 }
 
 /// <summary>A config of all brokers that is set, and why not if it is not.</summary>

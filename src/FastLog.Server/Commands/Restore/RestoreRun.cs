@@ -1,11 +1,9 @@
 using FastLog.Client;
-using FastLog.Metadata.Images;
-using FastLog.Protocol;
+using FastLog.Configs;
 using FastLog.Server.Commands.Topics;
 using FastLog.Tiering.Objects;
-using FastLog.Tiering.Restore;
-using ConfigResourceType = FastLog.Client.ConfigResourceType;
-using RestoredTopic = FastLog.Metadata.Control.RestoredTopic;
+using ConfigChange = FastLog.Client.ConfigChange;
+using InternalTopics = FastLog.Metadata.Images.InternalTopics;
 
 namespace FastLog.Server.Commands.Restore;
 
@@ -15,7 +13,10 @@ internal sealed record RestoreOptions
     /// <summary>False only shows what would be done.</summary>
     public bool Executes { get; init; }
 
-    /// <summary>Null for all topics and the brokers' configs.</summary>
+    /// <summary>The new cluster leaves the store to the old one, and never changes it.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Null for the whole cluster.</summary>
     public TopicPattern? Topics { get; init; }
 
     /// <summary>No topic gets more replicas.</summary>
@@ -28,154 +29,102 @@ internal sealed record RestoreOptions
     public bool SkipsDamage { get; init; }
 }
 
-/// <summary>One restore. Each topic comes back whole or not at all, so a run can be repeated.</summary>
-internal sealed class RestoreRun(
-    AdminClient admin, StoreSurvey survey, StoreContents contents, FoundCluster source, RestoreOptions options)
+/// <summary>One restore. Each step adds only what the new cluster lacks, so a run can be repeated.</summary>
+internal sealed class RestoreRun(RestoreJob job)
 {
-    // The lost cluster went on giving out ids after its last manifest.
-    private const long ProducerIdMargin = 1_000_000_000;
-    private const int FaultsShownMax = 5;
-
-    private readonly ClusterManifest _manifest = source.Manifest!;
-    private string _step = "broker configs";
+    private volatile string _step = "configs, schemas and groups";
 
     /// <summary>Where it is.</summary>
-    public string Progress => $"{Volatile.Read(ref _step)}; {survey.ManifestsCount} segments read";
+    public string Progress => $"{_step}; {job.Survey.ManifestsCount} segments read";
 
     /// <summary>Restores, or finds out what that would do.</summary>
     /// <exception cref="IOException">The store fails.</exception>
-    /// <exception cref="KafkaException">The cluster cannot be reached.</exception>
+    /// <exception cref="KafkaException">The cluster cannot be reached, or refuses to take the store.</exception>
     public async Task<RestoreReport> RunAsync(NewBrokers brokers, CancellationToken cancellationToken)
     {
-        var wanted = _manifest.Topics.Where(topic => options.Topics?.Matches(topic.Name) != false).ToList();
-        if (wanted.Count == 0 && options.Topics is { } pattern)
+        var (manifest, pattern) = (job.Manifest, job.Options.Topics);
+        var wanted = manifest.Topics.Where(topic => pattern?.Matches(topic.Name) != false).ToList();
+        if (wanted.Count == 0 && pattern?.Matches(InternalTopics.Schemas) == false)
         {
-            throw new InvalidDataException($"no topic of cluster {_manifest.ClusterId} matches {pattern.Text}");
+            throw new InvalidDataException($"no topic of cluster {manifest.ClusterId} matches {pattern.Text}");
         }
 
-        // First, because topics inherit from them.
-        var configs = options.Topics is null ? await RestoreConfigsAsync(cancellationToken).ConfigureAwait(false) : [];
+        await ClaimAsync(cancellationToken).ConfigureAwait(false);
+
+        // Before the topics, which inherit from the configs and whose records need the schemas.
+        var (settings, groups) = (new SettingsRestore(job, brokers), new GroupRestore(job, brokers));
+        var configs =
+            pattern is null ? await settings.RestoreBrokerConfigsAsync(cancellationToken).ConfigureAwait(false) : [];
         brokers.Take(configs.Where(config => config.Error is null));
+        var schemas = await new SchemaRestore(job, brokers).RunAsync(cancellationToken).ConfigureAwait(false);
+        await groups.ReadAsync(wanted, cancellationToken).ConfigureAwait(false);
         List<TopicReport> topics = [];
         foreach (var topic in wanted)
         {
-            Volatile.Write(ref _step, $"topic {topics.Count + 1} of {wanted.Count}: {topic.Name}");
-            topics.Add(await RestoreAsync(topic, brokers, cancellationToken).ConfigureAwait(false));
+            _step = $"topic {topics.Count + 1} of {wanted.Count}: {topic.Name}";
+            var restore = new TopicRestore(job, brokers, groups, topic);
+            topics.Add(await restore.RunAsync(cancellationToken).ConfigureAwait(false));
         }
 
-        return new RestoreReport(
-            options.Executes,
-            ListedCluster.Of(source),
+        _step = "groups, users, quotas and ACLs";
+        var report = new RestoreReport(
+            job.Options.Executes,
+            ListedCluster.Of(job.Source),
             configs,
             topics,
-            [.. contents.Unnamed().Select(folder => folder.Prefix)]);
+            [.. job.Contents.Unnamed().Select(folder => folder.Prefix)],
+            [.. NotInStore(manifest.Settings)],
+            [schemas, .. await groups.WriteAsync(topics, cancellationToken).ConfigureAwait(false)],
+            job.Options.IsReadOnly);
+
+        // Last, because quotas would slow the restore down and ACLs might refuse it.
+        var rest = pattern is null && manifest.Settings is { } saved
+            ? await settings.RunAsync(saved, report.HasFailures(), cancellationToken).ConfigureAwait(false)
+            : [];
+        return report with { Parts = [.. report.Parts, .. rest] };
     }
 
-    // After a lost connection or a timeout nobody knows what was done; running the command again finds out.
-    private static bool IsRefusal(KafkaException e) =>
-        !e.ErrorCode.IsRetriable() && e.ErrorCode != ErrorCode.BrokerNotAvailable;
-
-    private static IEnumerable<string> DescribeDamage(FoundTopic found) => found.Partitions
-        .SelectMany((chain, index) => chain.LeftOut.Select(range =>
-            $"damage costs partition {index} the offsets {range.FirstOffset} to {range.EndOffset - 1}"))
-        .Concat(found.Faults.Take(FaultsShownMax));
-
-    private async Task<List<RestoredConfig>> RestoreConfigsAsync(CancellationToken cancellationToken)
+    private static IEnumerable<string> NotInStore(ClusterSettings? settings)
     {
-        var present = await admin.DescribeConfigsAsync(ConfigResourceType.Broker, "", cancellationToken)
+        yield return "records that were not uploaded yet; new records get their offsets";
+        yield return "open transactions and delegation tokens";
+        if (settings is null)
+        {
+            yield return "offsets, queue positions, ACLs, users, quotas and secrets: an earlier release saved none";
+            yield return "schemas: import them with their old ids";
+        }
+
+        if (settings is { Users: null })
+        {
+            yield return $"users, because {TieringConfig.UsersKey} was false";
+        }
+
+        if (settings?.LeftOutConfigs is [_, ..] names)
+        {
+            yield return $"broker configs that are secret or belong to a machine: {string.Join(", ", names)}";
+        }
+    }
+
+    // The cluster holds the claim before the store shows it, so a refusal takes nothing from the old cluster.
+    private async Task ClaimAsync(CancellationToken cancellationToken)
+    {
+        if (!job.Options.Executes)
+        {
+            return;
+        }
+
+        var store = job.Survey.Store;
+        var claim = job.Options.IsReadOnly
+            ? StoreClaim.ReadOnly
+            : await StoreOwners.NextClaimAsync(store, job.Source.Id, Guid.CreateVersion7(), cancellationToken)
+                .ConfigureAwait(false);
+        var change = new ConfigChange(TieringConfig.ClaimKey, ConfigChangeKind.Set, claim.ToString());
+        await job.Admin.IncrementalAlterConfigsAsync(ConfigResourceType.Broker, "", [change], false, cancellationToken)
             .ConfigureAwait(false);
-        var missing = _manifest.BrokerConfigs
-            .Where(pair => !present.Any(config => config.Name == pair.Key && config.Value == pair.Value))
-            .Select(pair => new ConfigChange(pair.Key, ConfigChangeKind.Set, pair.Value))
-            .ToList();
-
-        // Some are valid only together. When one is refused, the others still count.
-        var error = missing.Count == 0 ? null : await TrySetAsync(missing, cancellationToken).ConfigureAwait(false);
-        List<RestoredConfig> set = [];
-        foreach (var change in missing)
+        if (!job.Options.IsReadOnly)
         {
-            set.Add(new RestoredConfig(
-                change.Name,
-                change.Value!,
-                error is null ? null : await TrySetAsync([change], cancellationToken).ConfigureAwait(false)));
+            var relatives = job.Contents.RelativesOf(job.Source).Select(cluster => cluster.Id);
+            await StoreOwners.TakeAsync(store, claim, relatives, cancellationToken).ConfigureAwait(false);
         }
-
-        return set;
-    }
-
-    private async Task<string?> TrySetAsync(List<ConfigChange> changes, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await admin.IncrementalAlterConfigsAsync(
-                ConfigResourceType.Broker, "", changes, !options.Executes, cancellationToken).ConfigureAwait(false);
-            return null;
-        }
-        catch (KafkaException e) when (IsRefusal(e))
-        {
-            return e.Message;
-        }
-    }
-
-    private async Task<TopicReport> RestoreAsync(
-        TopicManifest old, NewBrokers brokers, CancellationToken cancellationToken)
-    {
-        var configs = new Dictionary<string, string>(old.Configs);
-        foreach (var (name, value) in options.TopicConfigs)
-        {
-            configs[name] = value;
-        }
-
-        var replicas = Math.Min(old.ReplicationFactor, options.ReplicationFactorMax);
-        var topic = new NewTopic(old.Name, old.PartitionsCount, replicas) { Configs = configs };
-        var report = new TopicReport(old.Name, RestoreState.Empty, old.PartitionsCount, replicas);
-        try
-        {
-            if (old.Folder is not { } folder)
-            {
-                await admin.CreateTopicAsync(topic, !options.Executes, cancellationToken).ConfigureAwait(false);
-                return report;
-            }
-
-            var kept = brokers.RetentionToKeep(old).Where(limit => configs.TryAdd(limit.Key, limit.Value)).ToList();
-
-            // Asked first, so that no folder is read whose topic is restored already or would be refused.
-            var empty = new RestoredTopic(folder.Id, 0, 0, [new RemoteLog(folder)]);
-            await admin.CreateTopicAsync(topic, empty.Encode(), validateOnly: true, cancellationToken)
-                .ConfigureAwait(false);
-            var notes = kept.Select(limit => $"gets {limit.Key}={limit.Value}, because the new brokers keep less");
-            var found = await survey.ReadTopicAsync(folder, old.PartitionsCount, cancellationToken)
-                .ConfigureAwait(false);
-            report = report with
-            {
-                PartitionsCount = found.Partitions.Count,
-                Partitions = [.. found.Partitions.Select(PartitionReport.Of)],
-                Notes = [.. notes, .. DescribeDamage(found)],
-            };
-            if (!options.SkipsDamage && found.Partitions.Any(chain => chain.LeftOut.Count > 0))
-            {
-                return Failed("segments are missing or damaged: put them back, or add --skip-damage");
-            }
-
-            var restored = new RestoredTopic(
-                folder.Id,
-                found.LeaderEpochMax + RestoredTopic.LeaderEpochMargin,
-                contents.NextProducerId + ProducerIdMargin,
-                [.. found.Partitions.Select(chain => chain.Log)]);
-            await admin.CreateTopicAsync(topic, restored.Encode(), !options.Executes, cancellationToken)
-                .ConfigureAwait(false);
-            return report with { State = RestoreState.Restored };
-        }
-        catch (KafkaException e) when (IsRefusal(e))
-        {
-            return e.ErrorCode switch
-            {
-                ErrorCode.TopicAlreadyExists => report with { State = RestoreState.Exists },
-                ErrorCode.InvalidReplicationFactor => Failed($"{e.Message} Add brokers, or --replication-factor."),
-                _ => Failed(e.Message),
-            };
-        }
-
-        TopicReport Failed(string error) => report with { State = RestoreState.Failed, Error = error };
     }
 }

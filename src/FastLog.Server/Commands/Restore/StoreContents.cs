@@ -50,6 +50,15 @@ internal sealed record StoreContents(IReadOnlyList<FoundCluster> Clusters, IRead
             + $"{Environment.NewLine}{table}".TrimEnd());
     }
 
+    /// <summary>The other clusters that have used one of a cluster's folders, before or after a restore.</summary>
+    public IEnumerable<FoundCluster> RelativesOf(FoundCluster cluster)
+    {
+        return Clusters.Where(other => other.Id != cluster.Id && FoldersOf(other).Intersect(FoldersOf(cluster)).Any());
+
+        static IEnumerable<Guid> FoldersOf(FoundCluster one) =>
+            (one.Manifest?.Topics ?? []).Select(topic => topic.FolderId).OfType<Guid>();
+    }
+
     /// <summary>Folders that no cluster's manifest names.</summary>
     public IEnumerable<RemoteFolder> Unnamed() => TopicFolders.ExceptBy(
         Clusters.SelectMany(cluster => cluster.Manifest?.Topics ?? []).Select(topic => topic.FolderId),

@@ -1,4 +1,5 @@
-using System.Text;
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Configs;
@@ -8,59 +9,31 @@ using FastLog.Protocol;
 using FastLog.Security.Authorization;
 using FastLog.Server.Commands.Restore;
 using FastLog.Server.Commands.Topics;
-using FastLog.Storage;
 using FastLog.Testing.Brokers;
 using FastLog.Tiering.Objects;
-using FastLog.Tiering.Restore;
-using FastLog.Tiering.Stores;
 using ConfigResourceType = FastLog.Client.ConfigResourceType;
 
 namespace FastLog.Server.Tests.Commands.Restore;
 
-/// <summary>Clusters follow each other on one directory store, all with the same cluster id. Each record has a segment
-/// of its own, so all but the newest are uploaded.</summary>
+/// <summary>Tiered topics come back.</summary>
 [Trait("Speed", "Slow")]
-public sealed class RestoreTests : IAsyncLifetime
+public sealed class RestoreTests : LostClusterTests
 {
-    private static readonly RestoreOptions Executing = new() { Executes = true };
-
-    private readonly ScratchDirectory _scratch = new(isInMemory: true);
-    private BrokerCluster? _cluster;
-    private AdminClient _admin = null!;
-
-    private string StorePath => Path.Combine(_scratch.Path, "store");
-
-    private string Url => $"file://{StorePath}";
-
-    private MetadataImage Image => _cluster![1].Image;
-
-    public Task InitializeAsync()
-    {
-        Directory.CreateDirectory(StorePath);
-        return Task.CompletedTask;
-    }
-
-    public async Task DisposeAsync()
-    {
-        await LoseAsync();
-        _scratch.Dispose();
-    }
-
     [Fact]
-    public async Task A_cluster_comes_back_and_does_so_again_when_it_is_lost_again()
+    public async Task ACluster_comes_back_and_does_so_again_when_it_is_lost_again()
     {
         await ReplaceAsync(1, "log.retention.ms=-1");
-        await _admin.CreateTopicAsync(new NewTopic("plain", 3) { Configs = Configs("cleanup.policy=compact") });
-        await _admin.IncrementalAlterConfigsAsync(
+        await Admin.CreateTopicAsync(new NewTopic("plain", 3) { Configs = Configs("cleanup.policy=compact") });
+        await Admin.IncrementalAlterConfigsAsync(
             ConfigResourceType.Broker, "", [new("message.max.bytes", ConfigChangeKind.Set, "77777")]);
         await CreateAsync("t");
         await WriteAsync("t", 0, 6);
-        await _admin.DeleteRecordsAsync(new("t", 0), 2);
+        await Admin.DeleteRecordsAsync(new("t", 0), 2);
         await Wait.UntilAsync(() => Objects("t", ".start").Any(path => ObjectNames.Parse(path)?.FirstOffset == 2));
         var (first, producerId) = (Image.ClusterFolder!.Id, Image.NextProducerId);
         await ReplaceAsync(1);
-        var fastlog = new Executable(_scratch.Path);
-        var line = $"fastlog cluster restore -b {_cluster!.BootstrapServers} --override {TieringConfig.UrlKey}={Url}";
+        var fastlog = new Executable(Scratch.Path);
+        var line = $"fastlog cluster restore -b {Cluster!.BootstrapServers} --override {TieringConfig.UrlKey}={Url}";
 
         var preview = await fastlog.SucceedAsync(line);
         Assert.Matches(@"\nt +1 +1 +3 +3 .* to restore\n", preview);
@@ -102,15 +75,15 @@ public sealed class RestoreTests : IAsyncLifetime
         await WriteAsync("wide", 0, 3);
         var old = Image.ClusterFolder!.Id;
         await ReplaceAsync(1);
-        var damaged = Objects("damaged", ".manifest")[1];
-        await File.WriteAllTextAsync(damaged, "{");
+        var damaged = Objects("damaged", ".log")[1];
+        File.Delete(damaged);
 
         var refused = await RestoreAsync(Executing);
 
         Assert.True(refused.HasFailures());
         Assert.Equal(0, Image.TopicsCount);
         Assert.Contains("--skip-damage", refused.Topics[0].Error, StringComparison.Ordinal);
-        Assert.Equal("damage costs partition 0 the offsets 0 to 1", refused.Topics[0].Notes[0]);
+        Assert.Equal("damage costs partition 0 the offsets 1 to 1", refused.Topics[0].Notes[0]);
         Assert.Contains(Path.GetFileName(damaged), refused.Topics[0].Notes[1], StringComparison.Ordinal);
         Assert.Contains("--replication-factor", refused.Topics[1].Error, StringComparison.Ordinal);
 
@@ -120,12 +93,12 @@ public sealed class RestoreTests : IAsyncLifetime
         var rest = await RestoreAsync(allowed, old);
 
         Assert.Equal([RestoreState.Restored, RestoreState.Exists], rest.Topics.Select(topic => topic.State));
-        Assert.Equal([2, 3], await ReadAsync("damaged", 3));
+        Assert.Equal([0, 2, 3], await ReadAsync("damaged", 3));
         Assert.Equal([0, 1], await ReadAsync("wide", 1));
     }
 
     [Fact]
-    public async Task A_new_cluster_with_the_old_id_and_topic_names_leaves_the_old_objects_alone()
+    public async Task A_newCluster_with_the_old_id_and_topic_names_leaves_the_old_objects_alone()
     {
         await ReplaceAsync(1);
         await CreateAsync("t");
@@ -137,7 +110,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await WriteAsync("t", 0, 6);
 
         var clash = Assert.Single((await RestoreAsync(Executing, old)).Topics);
-        await _admin.DeleteTopicAsync("t");
+        await Admin.DeleteTopicAsync("t");
         await Wait.UntilAsync(() => Objects("t", ".log").Length == before.Length);
         await RestoreAsync(Executing, old);
 
@@ -146,7 +119,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_takes_a_confirmation_the_same_store_and_the_right_to_alter_the_cluster()
+    public async Task It_takes_a_confirmation_the_same_store_and_the_right_to_alter_theCluster()
     {
         await ReplaceAsync(1);
         await CreateAsync("t");
@@ -158,15 +131,15 @@ public sealed class RestoreTests : IAsyncLifetime
         var all = new AclBinding(
             AclResourceType.Cluster, AclBinding.ClusterName, AclPatternType.Literal, "User:ANONYMOUS", "*",
             AclOperation.All, AclPermissionType.Allow);
-        await _admin.CreateAclsAsync(
+        await Admin.CreateAclsAsync(
             [all, all with { Operation = AclOperation.Alter, Permission = AclPermissionType.Deny }]);
 
-        var (exitCode, _, errors) = await new Executable(_scratch.Path).RunAsync("fastlog cluster restore --execute");
+        var (exitCode, _, errors) = await new Executable(Scratch.Path).RunAsync("fastlog cluster restore --execute");
         var store = LiveBrokerConfig.Defaults.Given.Tiering with { Url = Url };
         var otherStore = await Assert.ThrowsAsync<ConfigException>(
-            () => NewBrokers.DescribeAsync(_admin, store with { Url = $"{Url}-copy" }, Wait.Timeout()));
+            () => NewBrokers.DescribeAsync(Admin, store with { Url = $"{Url}-copy" }, Wait.Timeout()));
         await Assert.ThrowsAsync<ConfigException>(() => NewBrokers.DescribeAsync(
-            _admin, store with { S3 = new() { Endpoint = new Uri("http://127.0.0.1:1") } }, Wait.Timeout()));
+            Admin, store with { S3 = new() { Endpoint = new Uri("http://127.0.0.1:1") } }, Wait.Timeout()));
         var denied = Assert.Single((await RestoreAsync(Executing)).Topics);
 
         Assert.Equal(2, exitCode);
@@ -176,102 +149,99 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal(0, Image.TopicsCount);
     }
 
-    private static byte[] ValueOf(long offset) => Encoding.ASCII.GetBytes($"amount={offset}".PadRight(600));
-
-    private static Dictionary<string, string> Configs(params string[] pairs) =>
-        pairs.Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
-
-    private string[] Objects(string folder, string suffix) =>
-    [
-        .. Directory.GetDirectories(StorePath, $"{folder}-*")
-            .SelectMany(path => Directory.GetFiles(path, $"*{suffix}", SearchOption.AllDirectories)).Order(),
-    ];
-
-    private async Task LoseAsync()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_copy_that_lacks_its_end_is_refused_until_the_rest_has_arrived(int arrivedCount)
     {
-        if (_cluster is not null)
-        {
-            await _admin.DisposeAsync();
-            await _cluster.DisposeAsync();
-            _cluster = null;
-        }
+        await ReplaceAsync(1);
+        await CreateAsync("t");
+        await WriteAsync("t", 0, 5);
+        await ReplaceAsync(1);
+        var late = Objects("t", "").Where(path => ObjectNames.Parse(path)?.FirstOffset >= arrivedCount)
+            .ToDictionary(path => path, File.ReadAllBytes).ToList();
+        late.ForEach(one => File.Delete(one.Key));
+
+        var refused = Assert.Single((await RestoreAsync(Executing)).Topics);
+        Assert.Equal((RestoreState.Failed, 0), (refused.State, Image.TopicsCount));
+        Assert.Equal([$"damage costs partition 0 the offsets {arrivedCount} to 3"], refused.Notes);
+
+        late.ForEach(one => File.WriteAllBytes(one.Key, one.Value));
+        Assert.False((await RestoreAsync(Executing)).HasFailures());
+        Assert.Equal([0, 1, 2, 3], await ReadAsync("t", 3));
     }
 
-    private async Task ReplaceAsync(int brokersCount, params string[] properties)
+    [Fact]
+    public async Task Skipped_segments_keep_their_offsets_and_come_back_with_the_next_run()
     {
-        if (_cluster is not null)
-        {
-            await Wait.UntilAsync(IsDescribed);
-        }
+        await ReplaceAsync(1);
+        await CreateAsync("t");
+        await WriteAsync("t", 0, 4);
+        var old = Image.ClusterFolder!.Id;
+        await ReplaceAsync(1);
+        var late = Objects("t", "").ToDictionary(path => path, File.ReadAllBytes).ToList();
+        late.ForEach(one => File.Delete(one.Key));
 
-        await LoseAsync();
-        _cluster = new BrokerCluster(
-            brokersCount,
-            _ => [$"fastlog.remote.storage.url={Url}", "remote.log.manager.task.interval.ms=20", .. properties]);
-        _admin = new AdminClient(new ClientOptions { BootstrapServers = _cluster.BootstrapServers });
-        await _cluster.InitializeAsync();
-        await Wait.UntilAsync(() => Image.Brokers.ToArray().Count(broker => broker.IsActive) == brokersCount);
+        await RestoreAsync(Executing with { SkipsDamage = true });
+        await WriteAsync("t", 3, 5);
+        Assert.Equal([3, 4], await ReadAsync("t", 4));
+
+        late.ForEach(one => File.WriteAllBytes(one.Key, one.Value));
+        await RestoreAsync(Executing, old);
+        await Wait.UntilAsync(() => !Image.FindTopic("t")!.Remote!.LogOf(0).Segments.Any(one => one.IsGap));
+        Assert.Equal([0, 1, 2, 3, 4], await ReadAsync("t", 4));
     }
 
-    private bool IsDescribed()
+    [Fact]
+    public async Task A_rehearsal_changes_nothing_in_the_store_and_the_live_cluster_goes_on()
     {
+        await ReplaceAsync(1, "offsets.topic.num.partitions=1");
+        await CreateAsync("t");
+        await WriteAsync("t", 0, 4);
+        await Admin.AlterGroupOffsetsAsync(
+            "g", new Dictionary<TopicAndPartition, OffsetAndMetadata> { [new("t", 0)] = new(1) });
+        await SavedAsync();
+        await Wait.UntilAsync(() => Objects(InternalTopics.ClusterMetadata, ".json").Length == 1);
+        var (before, fastlog) = (Objects("*", ""), new Executable(Scratch.Path));
+        var drill = new BrokerCluster(
+            1, _ => [$"{TieringConfig.UrlKey}={Url}", "remote.log.manager.task.interval.ms=20"]);
         try
         {
-            return Directory.GetFiles(Path.Combine(StorePath, Image.ClusterFolder!.Prefix), "*.json") is [var only]
-                && ClusterManifest.Decode(File.ReadAllBytes(only)) is var manifest
-                && (manifest.Topics.Count, manifest.NextProducerId) == (Image.TopicsCount, Image.NextProducerId);
-        }
-        catch (IOException)
-        {
-            return false;
-        }
-    }
+            await drill.InitializeAsync();
+            var line = $"fastlog cluster restore -b {drill.BootstrapServers} --override {TieringConfig.UrlKey}={Url}";
+            var said = await fastlog.SucceedAsync($"{line} --execute --read-only");
+            Assert.Matches(@"\nt +1 +1 +3 +3 .* restored\n[\s\S]*\ngroup offsets +1 +1\n", said);
+            await using var admin = new AdminClient(new ClientOptions { BootstrapServers = drill.BootstrapServers });
+            await admin.DeleteTopicAsync("t");
 
-    private async Task CreateAsync(string topic, short replicationFactor = 1)
-    {
-        await _admin.CreateTopicAsync(new NewTopic(topic, 1, replicationFactor)
+            var (exitCode, _, errors) = await fastlog.RunAsync($"{line} --execute --old-cluster-is-gone");
+            Assert.Equal(1, exitCode);
+            Assert.Contains("read-only", errors, StringComparison.Ordinal);
+        }
+        finally
         {
-            Configs = Configs("remote.storage.enable=true", "segment.bytes=1000"),
-        });
-        await _cluster!.AgreeAsync();
-    }
-
-    private async Task WriteAsync(string topic, long firstOffset, long endOffset)
-    {
-        await using var producer = new Producer(new() { BootstrapServers = _cluster!.BootstrapServers });
-        for (var offset = firstOffset; offset < endOffset; offset++)
-        {
-            await producer.ProduceAsync(topic, new ProducerRecord { Value = ValueOf(offset) });
+            await drill.DisposeAsync();
         }
 
-        await Wait.UntilAsync(() => Image.FindTopic(topic)!.Remote!.LogOf(0).EndOffset == endOffset - 1);
+        Assert.Equal(before, Objects("*", ""));
+        Assert.False(Directory.Exists(Path.Combine(StorePath, StoreOwners.Prefix)));
+        await WriteAsync("t", 4, 6);
     }
 
-    private async Task<List<long>> ReadAsync(string topic, long lastOffset)
+    // The last release without snapshots wrote it: six records in "t", the first two deleted, and an untiered topic.
+    [Fact]
+    public async Task The_store_of_an_earlier_release_is_restored()
     {
-        await using var consumer = new Consumer(new ConsumerOptions { BootstrapServers = _cluster!.BootstrapServers });
-        await consumer.AssignTopicAsync(topic, StartPosition.Earliest, Wait.Timeout());
-        List<long> offsets = [];
-        while (!offsets.Contains(lastOffset))
-        {
-            using var records = await consumer.ReadAsync(Wait.Timeout());
-            foreach (var record in records.ToList())
-            {
-                Assert.Equal(ValueOf(record.Offset), record.Value!.Value.ToArray());
-                offsets.Add(record.Offset);
-            }
-        }
+        await using var packed = new GZipStream(
+            typeof(RestoreTests).Assembly.GetManifestResourceStream("store-0176be7.tgz")!, CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(packed, StorePath, overwriteFiles: true);
+        await ReplaceAsync(1);
 
-        return offsets;
-    }
+        var report = await RestoreAsync(Executing);
 
-    private async Task<RestoreReport> RestoreAsync(RestoreOptions options, Guid? from = null)
-    {
-        var config = LiveBrokerConfig.Defaults.Given.Tiering with { Url = Url };
-        using var store = ObjectStores.Open(config, new PosixFileSystem())!;
-        var survey = new StoreSurvey(store, TimeSpan.Zero);
-        var contents = await StoreContents.ReadAsync(survey, Wait.Timeout());
-        var run = new RestoreRun(_admin, survey, contents, contents.Choose(from?.ToString("N"), Url), options);
-        return await run.RunAsync(await NewBrokers.DescribeAsync(_admin, config, Wait.Timeout()), Wait.Timeout());
+        Assert.Equal([RestoreState.Empty, RestoreState.Restored], report.Topics.Select(topic => topic.State));
+        Assert.Contains(report.NotRestored, line => line.StartsWith("schemas", StringComparison.Ordinal));
+        await WriteAsync("t", 5, 7);
+        Assert.Equal([2, 3, 4, 5, 6], await ReadAsync("t", 6));
     }
 }
