@@ -212,6 +212,26 @@ public sealed class TieringTests
         }
     }
 
+    [Fact]
+    public void Snapshots_need_compaction_and_a_store_and_are_retired_when_they_are_switched_off()
+    {
+        const string snapshots = "fastlog.remote.snapshot.enable";
+        _cluster.StartBroker(2);
+        _cluster.Create(new NewTopic { Name = "t" });
+        Assert.Contains("needs compact", Set(snapshots, "true").Message);
+        Set("cleanup.policy", "compact");
+        Assert.StartsWith("Tiered storage is off on broker 2", Set(snapshots, "true").Message);
+
+        GiveStore(2);
+        Set(snapshots, "true");
+        var folder = SnapshotTopics.FolderOf(_cluster.Image, Topic.Id)!;
+        Assert.StartsWith(_cluster.Image.ClusterFolder!.Prefix, folder.Prefix);
+        Assert.Empty(_cluster.Image.RetiredFolders);
+
+        Set(snapshots, "false");
+        Assert.Equal(folder, Assert.Single(_cluster.Image.RetiredFolders));
+    }
+
     private static NewTopic NewTiered(string name, params string[] settings) => new()
     {
         Name = name,
