@@ -12,6 +12,7 @@ public sealed class DiskMistakeTests(ITestOutputHelper output)
 {
     private const int HistoriesMax = 1_000;
     private const string Loss = "a healthy disk lost";
+    private const string Silence = "health is ok, and the committed record";
 
     [Fact]
     public void A_follower_that_cuts_committed_records_is_noticed() => AssertNoticed<CommittedRecordsCut>(Loss);
@@ -31,6 +32,13 @@ public sealed class DiskMistakeTests(ITestOutputHelper output)
 
     [Fact]
     public void A_leader_that_goes_on_without_telling_is_noticed() => AssertNoticed<GoesOnUntold>(Loss);
+
+    [Fact]
+    public void A_short_log_that_health_does_not_name_is_noticed() => AssertNoticed<CheckpointsIgnored>(Silence);
+
+    [Fact]
+    public void A_loss_that_leaves_health_without_an_operator_is_noticed() =>
+        AssertNoticed<LossSkippedUnasked>(Silence);
 
     private void AssertNoticed<TMistake>(string wanted)
         where TMistake : BrokerMistake, new()

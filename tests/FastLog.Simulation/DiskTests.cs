@@ -1,3 +1,4 @@
+using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Disks;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
@@ -23,7 +24,7 @@ public sealed class DiskTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void One_bad_disk_never_costs_an_acknowledged_record()
+    public void One_bad_disk_costs_no_record_that_has_a_copy_and_health_names_the_others()
     {
         // Always the same seeds, so that a failure is due to a change. tools/simulate.sh tries others.
         var failures = HistoryRuns.Run(
@@ -38,6 +39,15 @@ public sealed class DiskTests(ITestOutputHelper output)
         var failures = HistoryRuns.Run(1, RotHistoriesCount, static seed => RotHistory.FindFailure(seed));
         Assert.True(failures.Count == 0, string.Join('\n', failures.Take(10).Select(failure =>
             $"./tools/simulate.sh rot 1 {failure.Key} tells how it came to this: {failure.Value}")));
+    }
+
+    [Fact]
+    public void Brokers_die_with_gathered_records_in_many_histories()
+    {
+        var telling = Enumerable.Range(1, 20).Where(seed =>
+            Tell(seed).Exists(line => line.EndsWith(BrokerMachine.GatheredNote, StringComparison.Ordinal)));
+
+        Assert.Equal(4, telling.Take(4).Count());
     }
 
     // What brokers log may name folders that they have named by chance.

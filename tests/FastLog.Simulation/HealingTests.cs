@@ -14,7 +14,7 @@ public sealed class HealingTests(ITestOutputHelper output)
     {
         var firstSeed = TestSeed.Take(output);
 
-        for (var seed = firstSeed; seed < firstSeed + 4; seed++)
+        for (var seed = firstSeed; seed < firstSeed + 5; seed++)
         {
             Assert.Equal(Tell(seed), Tell(seed));
         }

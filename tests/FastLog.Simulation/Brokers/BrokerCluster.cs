@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -38,10 +39,7 @@ internal sealed class BrokerCluster
     /// <param name="mistake">What is planted; <see cref="BrokerMistake.None"/> for nothing.</param>
     /// <param name="tell">Gets the events as lines; null when nobody reads them.</param>
     public BrokerCluster(int seed, BrokerMistake mistake, Action<string>? tell = null)
-        : this(seed, new SimulatedWorld(seed, tell), world => BrokerPlan.Draw(world) with
-        {
-            AppendBufferBytes = seed % 3 * 32 * 1024,
-        }, mistake)
+        : this(seed, new SimulatedWorld(seed, tell), world => BrokerPlan.Draw(world).Vary(world), mistake)
     {
     }
 
@@ -134,6 +132,13 @@ internal sealed class BrokerCluster
         return check;
     }
 
+    public IEnumerable<PartitionImage> PartitionsOn(int brokerId) =>
+        Journal.Image.Topics.SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
+
+    /// <summary>Whether each partition of a broker has another replica that serves and is in sync.</summary>
+    public bool CanDoWithout(int brokerId) =>
+        PartitionsOn(brokerId).All(partition => partition.Isr.Any(id => id != brokerId && Brokers[id - 1].IsServing));
+
     public long NewProducerId() => ++_producersCount;
 
     /// <summary>Whom a broker takes for the active controller: most often it is.</summary>
@@ -209,7 +214,7 @@ internal sealed class BrokerCluster
         var acknowledgedCounts = AcknowledgedCounts;
         RunUntilNothingLacks(() => FindLack(acknowledgedCounts));
         IsEnding = true;
-        RunUntilNothingLacks(FindDifference);
+        RunUntilNothingLacks(() => FindDifference() ?? FindComplaint());
         CheckLogs();
     }
 
@@ -302,6 +307,13 @@ internal sealed class BrokerCluster
         return null;
     }
 
+    /// <summary>What production's health checks find first on any broker; null when health is ok.</summary>
+    public string? FindComplaint() => Brokers.FirstOrDefault(one => !one.IsServing || one.IsPaused) is { } absent
+        ? $"broker {absent.Id} does not answer"
+        : Brokers.SelectMany(broker => HealthReport.Of(broker.ReadFacts()).Checks
+            .Where(check => check.Status != HealthStatus.Ok)
+            .Select(check => $"health of broker {broker.Id} says \"{check.Name}: {check.Reason}\"")).FirstOrDefault();
+
     private void NotePartitions()
     {
         foreach (var topic in Journal.Image.Topics)
@@ -335,6 +347,7 @@ internal sealed class BrokerCluster
             new("min.insync.replicas", Plan.InsyncReplicasMin.ToString(CultureInfo.InvariantCulture)),
             new("segment.bytes", Plan.SegmentBytes.ToString(CultureInfo.InvariantCulture)),
             .. Plan.HasDenseIndexes ? [new("index.interval.bytes", "200")] : (KeyValuePair<string, string?>[])[],
+            new("flush.messages", Plan.IsSynced ? "1" : $"{long.MaxValue}"),
             .. Plan.Tiering?.TopicConfigs() ?? [],
         ],
     };

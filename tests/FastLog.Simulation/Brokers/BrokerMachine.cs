@@ -1,3 +1,4 @@
+using FastLog.Cluster.Health;
 using FastLog.Cluster.Node;
 using FastLog.Cluster.Node.Lifecycle;
 using FastLog.Metadata.Images;
@@ -6,6 +7,7 @@ using FastLog.Protocol.Messages;
 using FastLog.Records;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Repair;
 using FastLog.Replication.Tiering;
 using FastLog.Simulation.Controllers;
 using FastLog.Simulation.Machines;
@@ -22,9 +24,10 @@ namespace FastLog.Simulation.Brokers;
 internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster, int id) : SimulatedMachine(world, id)
 {
     public const string Root = "/data";
+    public const string GatheredNote = "dies with committed records that are gathered and not in their segment";
 
     private const int MetadataWaitMsMax = 1_000;
-    private const int LookForDamageMs = 1_000;
+    private const int MaintenanceMs = 1_000;
     private const int RestartMsMax = 3_000;
 
     private LogDirectory? _directory;
@@ -33,6 +36,8 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     private ControllerWire? _controllers;
     private BrokerService? _service;
     private Replicator? _replicator;
+    private ReplicaRepairs? _repairs;
+    private Scrubber? _scrubber;
     private Guid _incarnationId;
     private Guid _directoryId;
     private bool _isSyncPlanned;
@@ -74,6 +79,22 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         }
     }
 
+    /// <summary>What production judges the health of a serving broker by.</summary>
+    public NodeFacts ReadFacts() =>
+        new NodeFacts(Id, cluster.Journal.Leader.LeaderId, [new(Root, !_directory!.IsOffline)], new(0, int.MaxValue))
+        {
+            IsBroker = true,
+        }.WithReplicas(Image, Replicas!, _scrubber);
+
+    /// <summary>What <c>cluster skip-damage</c> asks of a leader.</summary>
+    public void SkipDamage(TopicPartition partition, long firstOffset, long endOffset)
+    {
+        if (!_replicator!.TryAcceptLoss(partition, new LostOffsets(firstOffset, endOffset)))
+        {
+            _repairs!.Skip(partition, firstOffset, endOffset);
+        }
+    }
+
     /// <summary>The broker hands over what it leads, stops then, and is started again.</summary>
     public void Leave() => Begin(async () =>
     {
@@ -84,6 +105,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
 
         World.History.Note($"broker {Id} wants to stop");
         var boot = BootsCount;
+        await (_replicator?.HandOverAsync() ?? Task.CompletedTask);
         membership.Want((rules, nowMs) => rules.Leave(nowMs, timeoutMs: 5_000));
         await membership.WaitForAsync(rules => rules.HasEnded);
         World.After(0, () =>
@@ -104,6 +126,8 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         };
         var background = new MachineWork(World, this) { TellsEnd = cluster.Tiers is not null };
         _incarnationId = World.NewId();
+        cluster.Disks?.OnStarting(this);
+        cluster.Mistake.BeforeStart(this);
         try
         {
             _directory = OpenDirectory(loggers);
@@ -178,11 +202,35 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         directory.DisposeAsync().AsTask().GetAwaiter().GetResult();
     }
 
+    protected override void OnPowerLost()
+    {
+        if (cluster.Plan.IsSynced)
+        {
+            Disk.Crash();
+        }
+        else if (cluster.Disks is { } disks)
+        {
+            Disk.Crash();
+            disks.OnMemoryLost(this);
+        }
+        else
+        {
+            // Here no loss is excused, so the last holder of a partition is lucky: its kernel had written all.
+            Disk.Crash(survival: cluster.CanDoWithout(Id) ? null : 1);
+        }
+    }
+
     protected override void OnEnd()
     {
+        if (Replicas?.Replicas.Any(replica => replica.HighWatermark == replica.Log.LogEndOffset
+            && replica.Log.CurrentSegments is [.., { Log.WrittenEnd: < long.MaxValue }]) == true)
+        {
+            World.History.Note($"broker {Id} {GatheredNote}");
+        }
+
         LastEpoch = Math.Max(LastEpoch, _membership?.Epoch ?? -1);
         (_directory, _metadata, _membership, _controllers, _service, Replicas) = (null, null, null, null, null, null);
-        (_replicator, Tiering) = (null, null);
+        (_replicator, _repairs, _scrubber, Tiering) = (null, null, null, null);
         _isSyncPlanned = IsServing = false;
     }
 
@@ -260,12 +308,17 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         OnMetadata();
         membership.Want((rules, nowMs) => rules.BeReady(nowMs));
         await membership.WaitForAsync(rules => rules.IsServing);
+        if (replicas.Replicas.Any(replica => replica.LostEndOffset >= 0))
+        {
+            CheckpointHighWatermarks();
+        }
+
         IsServing = true;
         World.History.Note($"broker {Id} serves in epoch {membership.Epoch}");
-        RepairParts.Start(cluster, this, replicator.Context, loggers);
+        (_repairs, _scrubber) = RepairParts.Start(cluster, this, replicator.Context, loggers);
         TieringParts.Start(World, cluster, this, loggers);
         PlanCheckpoint();
-        PlanLookForDamage();
+        PlanMaintenance();
     }
 
     private async Task FollowMetadataAsync()
@@ -335,10 +388,11 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
     private void CheckpointHighWatermarks() => _directory!.CheckpointHighWatermarks(
         Replicas!.Replicas.Select(replica => KeyValuePair.Create(replica.Log.Partition, replica.HighWatermark)));
 
-    private void PlanLookForDamage() => After(LookForDamageMs, () =>
+    private void PlanMaintenance() => After(MaintenanceMs, () =>
     {
         Replicas!.GiveUpDamaged();
-        PlanLookForDamage();
+        _directory!.WriteBehind();
+        PlanMaintenance();
     });
 
     private BrokerHeartbeatRequest Look()
@@ -359,7 +413,7 @@ internal sealed class BrokerMachine(SimulatedWorld world, BrokerCluster cluster,
         request.LogDirs.Add(_directory!.DirectoryId);
         var listener = request.Listeners.Add();
         (listener.Name, listener.Host, listener.Port) = ("PLAINTEXT", $"broker-{Id}", 9092);
-        var features = FeatureLevels.Supported.Append(FeatureLevels.ReplicaReports);
+        var features = FeatureLevels.Supported.Concat([FeatureLevels.ReplicaReports, FeatureLevels.Handovers]);
         features = Tiering is null ? features : features.Append(FeatureLevels.RemoteStore);
         foreach (var supported in cluster.Plan.HasPulses ? features.Append(FeatureLevels.Pulses) : features)
         {

@@ -22,6 +22,9 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         ElectController, LoseDisk, LoseDisk,
     ];
 
+    /// <summary>What it does on purpose to a cluster that is well.</summary>
+    public IReadOnlyList<Action> PlannedDeeds => [StopBroker, Reassign, ElectPreferred];
+
     /// <summary>From here on controllers change only when one is missing.</summary>
     public void End() => _hasEnded = true;
 
@@ -138,7 +141,7 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         var broker = world.Pick(cluster.Brokers);
         if (!cluster.Plan.HasEligibleLeaders || _emptied.Contains(broker.Id)
             || _emptied.Count + 1 >= cluster.Plan.InsyncReplicasMin
-            || cluster.ActiveController is not { } machine || !CanDoWithout(broker.Id))
+            || cluster.ActiveController is not { } machine || !cluster.CanDoWithout(broker.Id))
         {
             return;
         }
@@ -148,7 +151,7 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         machine.Begin(async () =>
         {
             await machine.Controller!.BrokerGoneAsync(broker.Id, epoch);
-            if (!broker.IsUp && CanDoWithout(broker.Id) && !IsCountedOn(broker.Id))
+            if (!broker.IsUp && cluster.CanDoWithout(broker.Id) && !IsCountedOn(broker.Id))
             {
                 _emptied.Add(broker.Id);
                 broker.ReplaceDisk();
@@ -156,19 +159,13 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         });
     }
 
-    private IEnumerable<PartitionImage> PartitionsOn(int brokerId) =>
-        cluster.Journal.Image.Topics.SelectMany(topic => topic.Partitions.ToArray())
-            .Where(found => found.HasReplica(brokerId));
-
     // One that may lead later is counted on too: if all others stop uncleanly, only an operator finds a leader.
-    private bool IsCountedOn(int brokerId) => PartitionsOn(brokerId).Any(partition =>
+    private bool IsCountedOn(int brokerId) => cluster.PartitionsOn(brokerId).Any(partition =>
         partition.Isr.Contains(brokerId)
         || (!cluster.Mistake.LosesEligibleDisks && partition.Holders.Contains(brokerId)));
 
-    private bool IsWhole(int brokerId) => PartitionsOn(brokerId).All(partition => partition.Isr.Contains(brokerId));
-
-    private bool CanDoWithout(int brokerId) => PartitionsOn(brokerId).All(partition =>
-        partition.Isr.Any(id => id != brokerId && cluster.Brokers[id - 1].IsServing));
+    private bool IsWhole(int brokerId) =>
+        cluster.PartitionsOn(brokerId).All(partition => partition.Isr.Contains(brokerId));
 
     private (int Index, PartitionImage Partition)? FindPartition()
     {

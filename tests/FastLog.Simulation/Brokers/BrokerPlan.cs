@@ -43,6 +43,9 @@ internal sealed record BrokerPlan
     /// <summary>min.insync.replicas.</summary>
     public required int InsyncReplicasMin { get; init; }
 
+    /// <summary>Whether the topic syncs before it acknowledges, or has Kafka's flush.messages.</summary>
+    public bool IsSynced { get; init; } = true;
+
     public required int PartitionsCount { get; init; }
 
     /// <summary>Whether replicas may lead that left the in-sync ones when there were too few (KIP-966).</summary>
@@ -73,8 +76,8 @@ internal sealed record BrokerPlan
 
     public required int CommitJournalBytes { get; init; }
 
-    /// <summary>0 in histories whose checks watch the files, since they cannot see gathered bytes.</summary>
-    public int AppendBufferBytes { get; init; }
+    /// <summary>The memory in which busy logs gather their appends.</summary>
+    public int AppendBufferBytes { get; init; } = 64 * 1024;
 
     public required ReplicationConfig Replication { get; init; }
 
@@ -117,6 +120,19 @@ internal sealed record BrokerPlan
                 FetchBackoffMs = world.Pick([20, 200]),
                 SocketTimeoutMs = 2_000,
             },
+        };
+    }
+
+    /// <summary>The same with any configuration: often fewer than three replicas, any minimum, synced or not.</summary>
+    public BrokerPlan Vary(SimulatedWorld world)
+    {
+        var replicasCount = world.Pick([1, 2, 2, 3, ReplicasCount, ReplicasCount]);
+        return this with
+        {
+            ReplicasCount = replicasCount,
+            InsyncReplicasMin = Math.Min(replicasCount, world.Pick([1, 3, InsyncReplicasMin, InsyncReplicasMin])),
+            IsSynced = world.Happens(0.75),
+            AppendBufferBytes = world.Pick([0, 32, 64, 64]) * 1024,
         };
     }
 }

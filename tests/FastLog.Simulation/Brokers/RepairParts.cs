@@ -16,18 +16,20 @@ internal static class RepairParts
             : cluster.Tiers is { } tiers ? new LogLines(world, broker, () => tiers.HadUncleanElection)
             : null);
 
-    public static void Start(
+    public static (ReplicaRepairs Repairs, Scrubber Scrubber) Start(
         BrokerCluster cluster, BrokerMachine broker, ReplicationContext context, MachineLoggers loggers)
     {
-        // Where no disk is damaged they would only cost time.
-        if (!cluster.Plan.HasRot)
-        {
-            return;
-        }
-
         var others = new LeaderWire(cluster, broker);
         var repairs = new ReplicaRepairs(context, broker.Replicas!, others, loggers.For<ReplicaRepairs>());
-        new Scrubber(context, broker.Replicas!, repairs, others, loggers.For<Scrubber>()).Start();
-        repairs.Start();
+        var scrubber = new Scrubber(context, broker.Replicas!, repairs, others, loggers.For<Scrubber>());
+
+        // Where no disk is damaged their loops would only cost time. Health asks them all the same.
+        if (cluster.Plan.HasRot)
+        {
+            scrubber.Start();
+            repairs.Start();
+        }
+
+        return (repairs, scrubber);
     }
 }

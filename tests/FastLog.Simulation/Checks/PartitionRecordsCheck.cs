@@ -11,12 +11,17 @@ internal sealed class PartitionRecordsCheck(string partition)
     private readonly Dictionary<long, string> _seen = [];
     private readonly Dictionary<long, string> _acknowledged = [];
     private readonly HashSet<(long Offset, string Value)> _excused = [];
+    private readonly List<(long AtMs, string Value)> _loneAcks = [];
 
     /// <summary>Records that were acknowledged by all in-sync replicas.</summary>
     public int AcknowledgedCount => _acknowledged.Count;
 
     /// <summary>Whether clients may find that the log is not the one they knew, through no fault of a broker.</summary>
     public bool MayDiverge { get; set; }
+
+    /// <summary>For how long a leader may give acknowledgements with acks=1 that are then lost; null for no bound.
+    /// With 0, none is lost.</summary>
+    public int? LoneAcksMsMax { get; set; }
 
     /// <summary>Whether a producer was told that all in-sync replicas have a record.</summary>
     public bool IsAcknowledged(long offset, string value) => _acknowledged.GetValueOrDefault(offset) == value;
@@ -79,6 +84,9 @@ internal sealed class PartitionRecordsCheck(string partition)
         }
     }
 
+    /// <summary>A producer was told that the leader has a record.</summary>
+    public void OnAcknowledgedAlone(long nowMs, string value) => _loneAcks.Add((nowMs, value));
+
     /// <summary>At the end: all that a leader has.</summary>
     public void CheckAll(int brokerId, IReadOnlyList<(long Offset, string Value)> records)
     {
@@ -99,6 +107,13 @@ internal sealed class PartitionRecordsCheck(string partition)
             {
                 throw new SimulationFailure($"{partition}: {value} was acknowledged at offset {offset} and is gone");
             }
+        }
+
+        var lost = _loneAcks.FindAll(ack => !offsets.ContainsKey(ack.Value));
+        if (lost.Count > 0 && lost[^1].AtMs - lost[0].AtMs is var lostForMs && lostForMs >= LoneAcksMsMax)
+        {
+            throw new SimulationFailure($"{partition}: {lost[0].Value} to {lost[^1].Value} were acknowledged with "
+                + $"acks=1 within {lostForMs} ms and are gone; the bound is {LoneAcksMsMax} ms");
         }
     }
 

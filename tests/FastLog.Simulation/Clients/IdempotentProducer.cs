@@ -26,10 +26,6 @@ internal sealed class IdempotentProducer(
     /// <summary>How often it sends a batch again although it was acknowledged, as if the answer was lost.</summary>
     public double RepeatChance { get; init; }
 
-    // A start learns of producers from the headers of batches, and reads no checksum for that.
-    private bool HasRot => Cluster.Disks is { Damage: { } damage } disks
-        && disks.FindRot(damage.Broker, disks.Partitions[partition]) is not null;
-
     protected override async Task RunAsync()
     {
         while (!Cluster.IsEnding)
@@ -65,7 +61,7 @@ internal sealed class IdempotentProducer(
                     _sequence += count;
                     return;
                 case ErrorCode.OutOfOrderSequenceNumber
-                    when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge || HasRot:
+                    when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge:
                     // What only the leader had is gone with it. Another producer goes on, with other records: that
                     // leader may come back with these, and no broker knows them again under a new producer id.
                     (_producerId, _sequence) = (Cluster.NewProducerId(), 0);
@@ -92,9 +88,13 @@ internal sealed class IdempotentProducer(
         {
             tiers.LedgerOf(partition).OnAcknowledged(baseOffset, values, _place!.LeaderEpoch);
         }
-        else
+        else if (isAcksAll)
         {
             Cluster.CheckOf(topic, partition).OnAcknowledged(baseOffset, values);
+        }
+        else
+        {
+            Cluster.CheckOf(topic, partition).OnAcknowledgedAlone(World.NowMs, $"{text}/0");
         }
     }
 

@@ -17,6 +17,12 @@ internal sealed record Damage(BrokerMachine Broker, string Kind, string Detail)
     /// <summary>Whether it hit the commit journal, and so all that is not synced in its segment.</summary>
     public bool IsInJournal { get; init; }
 
+    /// <summary>Whether the directory has lost its id, by which the controller knows that all is gone.</summary>
+    public bool HasLostIdentity { get; init; }
+
+    /// <summary>Whether the whole directory went back in time, with all that vouches for its records.</summary>
+    public bool IsOlderDirectory { get; init; }
+
     /// <summary>The byte that was flipped, unless it is in the journal, which a start is done with.</summary>
     public FlippedByte? Flipped { get; init; }
 

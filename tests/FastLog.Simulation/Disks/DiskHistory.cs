@@ -40,7 +40,7 @@ internal sealed class DiskHistory
     private static BrokerPlan DrawPlan(SimulatedWorld world)
     {
         var (controllersCount, isCombined) = world.Pick([(1, true), (3, true), (3, false)]);
-        var replicasCount = world.Pick([2, 3, 3]);
+        var replicasCount = world.Pick([1, 2, 3, 3]);
         var plan = BrokerPlan.Draw(world);
         return plan with
         {
@@ -50,8 +50,10 @@ internal sealed class DiskHistory
             IsCombined = isCombined,
             BrokersCount = controllersCount == 3 && isCombined ? 3 : world.Pick([replicasCount, 3, 3, 4]),
             ReplicasCount = replicasCount,
-            InsyncReplicasMin = world.Pick([1, 2, 2]),
+            InsyncReplicasMin = Math.Min(replicasCount, world.Pick([1, 1, 2, 2, 2, 3])),
+            IsSynced = world.Happens(0.75),
             HasEligibleLeaders = world.Happens(0.5),
+            CommitJournalBytes = world.Pick([0, 64 * 1024, 64 * 1024]),
             HasGroup = false,
             HasDenseIndexes = world.Happens(0.7),
             NoiseMs = world.Pick([3_000, 6_000, 12_000]),
@@ -65,7 +67,8 @@ internal sealed class DiskHistory
     private static string Describe(BrokerPlan plan) =>
         $"{plan.BrokersCount} brokers, {plan.ControllersCount} controller(s) "
         + $"{(plan.IsCombined ? "combined" : "apart")}, {plan.ReplicasCount} replicas, "
-        + $"min ISR {plan.InsyncReplicasMin}, ELR {(plan.HasEligibleLeaders ? "on" : "off")}";
+        + $"min ISR {plan.InsyncReplicasMin}, ELR {(plan.HasEligibleLeaders ? "on" : "off")}, "
+        + $"{(plan.IsSynced ? "synced" : "unsynced")}, journal {(plan.CommitJournalBytes > 0 ? "on" : "off")}";
 
     private void Run()
     {

@@ -167,13 +167,8 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
         }
     }
 
-    private void Strike(BrokerMachine victim, string circumstances)
-    {
-        if (disks.Vandal.Strike(victim) is { } damage)
-        {
-            disks.OnDamaged(damage, circumstances);
-        }
-    }
+    private void Strike(BrokerMachine victim, string circumstances) =>
+        disks.Strike(victim, disks.Vandal.Strike, circumstances);
 
     private Task PauseAsync(int delayMs)
     {

@@ -6,9 +6,11 @@ namespace FastLog.Simulation.Disks;
 /// <summary>The kinds of damage, and the older copies that directories are put back from.</summary>
 internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCopies> partitions)
 {
+    public const string Identity = "meta.properties";
+
     private const string Root = BrokerMachine.Root;
-    private const string Identity = "meta.properties";
     private const string Journal = "commit-journal";
+    private const string JournalPath = $"{Root}/{Journal}";
     private const int EpochPosition = 12;
 
     private readonly List<(BrokerMachine Broker, SimulatedFileSystem Disk, string Taken)> _copies = [];
@@ -46,7 +48,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return null;
     }
 
-    public Damage Empty(BrokerMachine broker, bool keepsIdentity)
+    private Damage Empty(BrokerMachine broker, bool keepsIdentity)
     {
         var disk = broker.Disk;
         foreach (var name in disk.ListFiles(Root).Concat(disk.ListDirectories(Root)))
@@ -58,7 +60,12 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         }
 
         var kind = keepsIdentity ? $"directory emptied but for {Identity}" : "directory emptied";
-        return new Damage(broker, kind, Root) { Hit = partitions };
+        return new Damage(broker, kind, Root)
+        {
+            Hit = partitions,
+            HasLostIdentity = !keepsIdentity,
+            IsOlderDirectory = keepsIdentity,
+        };
     }
 
     private static string KindOf(string path) => char.IsAsciiDigit(Path.GetFileName(path)[0])
@@ -86,7 +93,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         // By kind first, or the many indexes would crowd out the few checkpoints.
         var kinds = files.Except(segments).GroupBy(KindOf).ToList();
         var other = kinds.Count == 0 ? null : world.Pick(world.Pick(kinds).ToList());
-        return world.Random.Next(20) switch
+        return world.Random.Next(23) switch
         {
             < 3 when segment is not null => FlipInSegment(broker, partition, segment),
             >= 3 and < 8 when other is not null => FlipInOther(broker, other),
@@ -97,6 +104,8 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
             15 or 16 => Empty(broker, keepsIdentity: world.Happens(0.5)),
             17 or 18 => PutBack(broker, "directory put back", Root, partitions),
             19 => PutBack(broker, "folder put back", folder.Path, [partition]),
+            20 or 21 when files.Contains(JournalPath) => FlipInOther(broker, JournalPath),
+            22 when files.Contains(JournalPath) => LoseJournal(broker),
             _ => null,
         };
     }
@@ -104,7 +113,9 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
     private Damage FlipInSegment(BrokerMachine broker, PartitionCopies partition, string path)
     {
         var bytes = broker.Disk.ReadAll(path);
-        var position = world.Random.Next(world.Happens(0.3) ? Math.Max(0, bytes.Length - 200) : 0, bytes.Length);
+        // A busy log's file may end in the zeros of a direct write.
+        var end = Math.Min(bytes.Length, bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 2);
+        var position = world.Random.Next(world.Happens(0.3) ? Math.Max(0, end - 200) : 0, end);
         var inBatch = position - BatchPositions(bytes).FindLast(start => start <= position);
         if (inBatch is >= EpochPosition and < EpochPosition + sizeof(int))
         {
@@ -162,6 +173,12 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return new Damage(broker, kind, detail);
     }
 
+    private Damage LoseJournal(BrokerMachine broker)
+    {
+        broker.Disk.Lose(JournalPath);
+        return new Damage(broker, "lost journal", JournalPath) { Hit = partitions, IsInJournal = true };
+    }
+
     private Damage LoseSegment(BrokerMachine broker, PartitionCopies partition, string path)
     {
         var segments = partition.Folder.Files(broker.Disk).Where(partition.Folder.IsSegment).ToList();
@@ -187,6 +204,10 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
 
         var (_, disk, taken) = world.Pick(copies);
         broker.Disk.PutBack(path, disk);
-        return new Damage(broker, kind, $"{path}, from a copy {taken}") { Hit = hit };
+        return new Damage(broker, kind, $"{path}, from a copy {taken}")
+        {
+            Hit = hit,
+            IsOlderDirectory = path == Root,
+        };
     }
 }

@@ -9,10 +9,12 @@ namespace FastLog.Simulation.Disks;
 internal sealed class DiskWatch
 {
     private const int RestartMsMax = 2_000;
+    private const int HealthLookMs = 50;
 
     private readonly SimulatedWorld _world;
     private readonly BrokerCluster _cluster;
     private readonly List<string> _story = [];
+    private SimulatedFileSystem? _undamaged;
 
     public DiskWatch(SimulatedWorld world, BrokerCluster cluster)
     {
@@ -22,10 +24,11 @@ internal sealed class DiskWatch
         Vandal = new DiskVandal(world, Partitions);
         foreach (var broker in cluster.Brokers)
         {
-            broker.Disk.OnWritten = (path, bytes) => OnWritten(broker, path, bytes);
             broker.Disk.Fault = (call, path) => OnStep(broker, call, path);
             broker.Ended += () => OnEnded(broker);
         }
+
+        WatchHealth();
     }
 
     public PartitionCopies[] Partitions { get; }
@@ -41,20 +44,17 @@ internal sealed class DiskWatch
     /// <summary>Whether segments were changed under a running broker, which sends unchecked what it has just
     /// written or checked.</summary>
     public bool IsGarbled(int brokerId, int partition) =>
-        Damage is { IsUnderProcess: true, IsInJournal: false } damage
+        Damage is { IsInJournal: false } && IsUnderDamage(brokerId, partition);
+
+    /// <summary>Whether segments or the journal were changed under a running broker.</summary>
+    public bool IsUnderDamage(int brokerId, int partition) =>
+        Damage is { IsUnderProcess: true } damage
         && damage.Broker.Id == brokerId
         && damage.Hit.Contains(Partitions[partition]);
 
-    /// <summary>The flipped byte that still lies in a broker's segments of a partition; null for none.</summary>
-    public FlippedByte? FindRot(BrokerMachine broker, PartitionCopies partition) =>
-        Damage is { Flipped: { } flipped } && Damage.Broker == broker
-        && partition.Folder.IsSegment(flipped.Path) && flipped.IsOn(broker.Disk)
-            ? flipped
-            : null;
-
     /// <summary>Who reads a machine's log. A controller calls it an error when it loses its epoch.</summary>
     public ILogger LogReaderOf(SimulatedMachine machine) =>
-        new LogLines(_world, machine, () => _story.Count > 0 || machine is not BrokerMachine);
+        new LogLines(_world, machine, () => _story.Count > 0 || !_cluster.Plan.IsSynced || machine is not BrokerMachine);
 
     /// <summary>A broker has done something.</summary>
     public void Look(BrokerMachine broker)
@@ -68,12 +68,26 @@ internal sealed class DiskWatch
     /// <summary>The metadata has changed, and no broker knows it yet.</summary>
     public void OnMetadata() => Array.ForEach(Partitions, partition => partition.OnMetadata());
 
-    /// <summary>A disk was damaged just now.</summary>
-    /// <param name="damage">What was done.</param>
-    /// <param name="circumstances">What else went on.</param>
-    public void OnDamaged(Damage damage, string circumstances)
+    /// <summary>A broker is about to open its directory.</summary>
+    public void OnStarting(BrokerMachine broker) =>
+        Array.ForEach(Partitions, partition => partition.OnStarting(broker));
+
+    /// <summary>The power has failed under a broker whose topic is not synced.</summary>
+    public void OnMemoryLost(BrokerMachine broker) =>
+        Array.ForEach(Partitions, partition => partition.OnMemoryLost(broker));
+
+    /// <summary>Damages a disk.</summary>
+    /// <param name="broker">Whose.</param>
+    /// <param name="strike">Does it, or returns null.</param>
+    /// <param name="circumstances">What else goes on.</param>
+    public void Strike(BrokerMachine broker, Func<BrokerMachine, Damage?> strike, string circumstances)
     {
-        var broker = damage.Broker;
+        _undamaged = broker.Disk.Copy(BrokerMachine.Root, isSyncedOnly: true);
+        if (strike(broker) is not { } damage)
+        {
+            return;
+        }
+
         var states = Partitions.Where(partition => partition.Image.HasReplica(broker.Id)).Select(partition =>
             $"{partition.Folder.Name} committed to {partition.CommittedEnd}, led by {partition.Image.Leader}, "
             + $"in sync {string.Join(' ', partition.Image.Isr)}");
@@ -81,23 +95,14 @@ internal sealed class DiskWatch
         _story.Insert(0, $"[{damage.Kind}] on broker {broker.Id} at {_world.Passed}, {circumstances} "
             + $"({damage.Detail}; {string.Join("; ", states)})");
         _world.History.Note($"DAMAGE {_story[0]}");
-        var disk = damage.IsInJournal ? broker.Disk.Copy(BrokerMachine.Root, isSyncedOnly: true) : broker.Disk;
-        foreach (var partition in Partitions)
+        foreach (var partition in damage.Hit)
         {
-            var replica = partition.Replicas[broker.Id - 1];
-            var harmedFrom = long.MaxValue;
-            if (damage.Hit.Contains(partition))
-            {
-                var spared = StoredBatch.CountCommon(replica.Batches, partition.Folder.ReadWhole(disk));
-                harmedFrom = spared == 0 ? 0 : replica.Batches[spared - 1].NextOffset;
-            }
-
-            partition.OnHarmed(replica, harmedFrom);
+            partition.OnDamaged(damage, _undamaged);
         }
     }
 
-    /// <summary>A broker's process ends over its directory. It is started again, and if it has refused a directory
-    /// that was damaged before its start, the operator empties that first.</summary>
+    /// <summary>A broker's process ends over its directory, and is started again. If it has refused to start, the
+    /// operator first writes the small file again that the refusal names.</summary>
     public void OnProcessFailed(BrokerMachine broker, Exception cause)
     {
         if (Damage is not { } damage || damage.Broker != broker)
@@ -110,7 +115,12 @@ internal sealed class DiskWatch
         broker.Kill();
         if (isRefused)
         {
-            OnDamaged(Vandal.Empty(broker, keepsIdentity: false), $"by the operator, who read \"{cause.Message}\"");
+            var path = _undamaged!.ListFiles(BrokerMachine.Root).Select(name => $"{BrokerMachine.Root}/{name}")
+                .FirstOrDefault(path => !damage.IsInJournal && cause.Message.Contains(path, StringComparison.Ordinal))
+                ?? (cause is LogDirectoryException ? $"{BrokerMachine.Root}/{DiskVandal.Identity}" : null)
+                ?? throw _world.Fail($"broker {broker.Id} does not start, and names no file to put right: {cause}");
+            _world.History.Note($"the operator writes {path} again");
+            broker.Disk.WriteAll(path, _undamaged.ReadAll(path));
         }
 
         _world.After(_world.Random.Next(RestartMsMax), broker.Start);
@@ -131,9 +141,7 @@ internal sealed class DiskWatch
         Damage = null;
         foreach (var partition in Partitions)
         {
-            partition.Replicas[broker.Id - 1].Read();
-            partition.Replicas[broker.Id - 1].HarmedFrom = null;
-            partition.Look(broker);
+            partition.Replicas[broker.Id - 1].TornFrom = long.MaxValue;
         }
     }
 
@@ -142,7 +150,17 @@ internal sealed class DiskWatch
         !partition.Image.HasReplica(broker.Id)
         || (partition.Image.Isr.Contains(broker.Id)
             && partition.Replicas[broker.Id - 1].FirstWrittenOffset < partition.CommittedEnd
-            && partition.FindLacking(broker.Disk) is null);
+            && partition.FindLacking(partition.Replicas[broker.Id - 1].Held) is null);
+
+    private void WatchHealth() => _world.After(HealthLookMs, () =>
+    {
+        if (Array.Exists(Partitions, partition => partition.HasLoss) && _cluster.FindComplaint() is null)
+        {
+            Array.ForEach(Partitions, partition => partition.OnHealthy());
+        }
+
+        WatchHealth();
+    });
 
     private void OnEnded(BrokerMachine broker)
     {
@@ -162,31 +180,5 @@ internal sealed class DiskWatch
         }
 
         return 0;
-    }
-
-    private void OnWritten(BrokerMachine broker, string path, byte[] bytes)
-    {
-        // A repaired segment keeps the name that it was opened by, and is appended to again after a cut.
-        if (path.EndsWith(SegmentNames.Cleaned, StringComparison.Ordinal) && !broker.Disk.FileExists(path))
-        {
-            path = path[..^SegmentNames.Cleaned.Length];
-        }
-
-        // Until a broker has its registry it replays the journal, and its files are read after that.
-        if (broker.Replicas is null || Array.Find(Partitions, one => one.Folder.IsSegment(path)) is not { } partition)
-        {
-            return;
-        }
-
-        foreach (var batch in StoredBatch.Split(bytes))
-        {
-            if (!batch.IsSound)
-            {
-                _world.Fail($"{partition.Folder.Name}: broker {broker.Id} accepts a damaged batch at {batch.Offset}");
-                return;
-            }
-
-            partition.Replicas[broker.Id - 1].OnWritten(batch);
-        }
     }
 }

@@ -1,4 +1,6 @@
+using System.Text;
 using FastLog.Simulation.Brokers;
+using FastLog.Storage;
 
 namespace FastLog.Simulation.Disks;
 
@@ -6,6 +8,8 @@ namespace FastLog.Simulation.Disks;
 internal sealed class PartitionFolder(int index)
 {
     private const int SegmentNameLength = 24;
+
+    public TopicPartition Partition { get; } = new(BrokerCluster.Topic, index);
 
     public string Name { get; } = $"{BrokerCluster.Topic}-{index}";
 
@@ -20,14 +24,27 @@ internal sealed class PartitionFolder(int index)
         ? disk.ListFiles(Path).Order(StringComparer.Ordinal).Select(name => $"{Path}/{name}")
         : [];
 
-    /// <summary>The first segment that has sound batches behind bytes that are none; null when there is none.</summary>
-    public string? FindHole(SimulatedFileSystem disk) => Files(disk).Where(IsSegment).FirstOrDefault(path =>
+    /// <summary>What one of the directory's checkpoints says of the partition; 0 for nothing.</summary>
+    public long ReadCheckpoint(SimulatedFileSystem disk, string name)
     {
-        ReadOnlyMemory<byte> bytes = disk.ReadAll(path);
-        var soundBytes = StoredBatch.Split(bytes).TakeWhile(batch => batch.IsSound).Sum(batch => batch.SizeBytes);
-        return Enumerable.Range(soundBytes, bytes.Length - soundBytes)
-            .Any(position => StoredBatch.Split(bytes[position..]).FirstOrDefault()?.IsSound == true);
-    });
+        var path = $"{BrokerMachine.Root}/{name}";
+        try
+        {
+            return !disk.FileExists(path) ? 0
+                : CheckpointLines.Parse(path, Encoding.UTF8.GetString(disk.ReadAll(path)), 3)
+                    .Where(fields => $"{fields[0]}-{fields[1]}" == Name)
+                    .Select(fields => CheckpointLines.ParseNumber(path, fields[2]))
+                    .FirstOrDefault();
+        }
+        catch (CheckpointFormatException)
+        {
+            return 0;
+        }
+    }
+
+    /// <summary>All sound batches, also those behind damage.</summary>
+    public List<StoredBatch> ReadSound(SimulatedFileSystem disk) =>
+        [.. Files(disk).Where(IsSegment).SelectMany(path => StoredBatch.FindSound(disk.ReadAll(path)))];
 
     /// <summary>The batches from offset 0 on, up to the first that is missing or damaged.</summary>
     public List<StoredBatch> ReadWhole(SimulatedFileSystem disk)

@@ -1,27 +1,24 @@
-using FastLog.Metadata.Control;
 using FastLog.Replication.Partitions;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Checks;
 using FastLog.Simulation.Clients;
 using FastLog.Simulation.Machines;
-using FastLog.Storage;
 
 namespace FastLog.Simulation.Disks;
 
 /// <summary>
-/// The end of a history, when nothing goes wrong any more: without an operator each partition that has a whole copy
-/// gets a leader and takes writes, and all its replicas are in sync with the same records.
+/// The end of a history, when nothing goes wrong any more: with no more help than health asks for, each partition
+/// gets a leader and takes writes, all its replicas are in sync with the same records, and health is ok.
 /// </summary>
 internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster, DiskWatch disks)
 {
     private const int QuietMsMax = 60_000;
-    private const int PatienceMs = 10_000;
     private const int LookMs = 1_100;
 
     /// <exception cref="SimulationFailure">Something did not hold.</exception>
     public void Run()
     {
-        world.After(PatienceMs, Operate);
+        new AdvisedOperator(world, cluster, disks).Begin();
         var commitsCounts = Array.ConvertAll(disks.Partitions, partition => partition.CommitsCount);
         Await(partition => FindLeaderless(partition)
             ?? (partition.CommitsCount > commitsCounts[partition.Index] + 1 ? null : "it takes no writes"));
@@ -31,84 +28,47 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
         Await(partition => FindLeaderless(partition) ?? FindBehind(partition));
 
         // Scrubbing finds what no reader has met. Reading all disks after each event would take too long.
+        // It looks twice, since a replica that was found in doubt just now is given up within a second.
         var untilMs = world.NowMs + QuietMsMax;
-        bool IsScrubbingOver() => world.NowMs >= untilMs || disks.Partitions.All(IsWholeAndEqual);
-        do
+        for (var wellCount = 0; wellCount < 2;)
         {
-            while (!IsScrubbingOver())
-            {
-                world.RunUntil(world.NowMs + LookMs, () => false);
-            }
-
-            // A replica that was found in doubt just now is given up within a second. A leader that was alone with its
-            // rot may get followers back meanwhile, and only then can it be mended.
-            world.RunUntil(world.NowMs + LookMs, () => false);
-            Await(partition => FindLeaderless(partition) ?? FindBehind(partition));
+            world.RunUntil(world.NowMs + LookMs, static () => false);
+            var lack = FindLack(partition =>
+                FindLeaderless(partition) ?? FindBehind(partition) ?? cluster.FindComplaint() ?? FindFlaw(partition));
+            wellCount = lack is null ? wellCount + 1 : world.NowMs < untilMs ? 0 : throw lack;
         }
-        while (!IsScrubbingOver());
 
-        foreach (var partition in disks.Partitions.Where(partition => !IsBlockedByRot(partition)))
-        {
-            CheckRecords(partition);
-        }
+        Array.ForEach(disks.Partitions, CheckRecords);
     }
 
     private static Partition? Find(BrokerMachine broker, PartitionCopies partition) =>
         broker.Replicas?.FindReadable(BrokerCluster.Topic, partition.Index);
 
-    // A partition may wait for a person only when records are lost, or when the bad disk was the only one in sync:
-    // nobody can know then that it had acknowledged nothing more.
-    private bool MayElectUncleanly(PartitionCopies partition) =>
-        partition.HasLostLastCopy
-        || (disks.Damage is { } damage && partition.Image.Holders.SequenceEqual([damage.Broker.Id]));
-
     private IEnumerable<BrokerMachine> BrokersOf(PartitionCopies partition) =>
         partition.Image.Replicas.Select(id => cluster.Brokers[id - 1]);
 
-    private void Operate()
-    {
-        foreach (var partition in disks.Partitions)
-        {
-            if (partition.Image.Leader < 0 && MayElectUncleanly(partition) && cluster.ActiveController is { } machine)
-            {
-                world.History.Note($"the operator asks for an unclean election in {partition.Folder.Name}");
-                partition.IsUncleanAsked = true;
-                machine.Begin(() => machine.Controller!.ElectLeadersAsync(
-                    ElectionType.Unclean, [new TopicPartition(BrokerCluster.Topic, partition.Index)]).AsTask());
-            }
-
-            // The bad disk has records that it takes for committed, and no leader knows them: as its log line says.
-            if (disks.Damage?.Broker is { } broker && Find(broker, partition)?.Replica.Following?.RefusesLeader == true)
-            {
-                broker.Stop();
-                disks.OnDamaged(DiskVandal.LoseFolder(broker, partition), "by the operator, as it refused all leaders");
-                broker.Start();
-            }
-        }
-
-        world.After(PatienceMs, Operate);
-    }
-
     private void Await(Func<PartitionCopies, string?> findLack)
     {
-        PartitionCopies? FindLacking() =>
-            Array.Find(disks.Partitions, partition => findLack(partition) is not null && !IsBlockedByRot(partition));
-
-        world.RunUntil(world.NowMs + QuietMsMax, () => FindLacking() is null);
-        if (FindLacking() is { } lacking)
+        world.RunUntil(world.NowMs + QuietMsMax, () => disks.Partitions.All(partition => findLack(partition) is null));
+        if (FindLack(findLack) is { } lack)
         {
-            throw new SimulationFailure(
-                $"{lacking.Folder.Name}: {findLack(lacking)} after {QuietMsMax} ms in which nothing went wrong; "
-                + Describe(lacking));
+            throw lack;
         }
     }
+
+    private SimulationFailure? FindLack(Func<PartitionCopies, string?> findLack) =>
+        Array.Find(disks.Partitions, partition => findLack(partition) is not null) is { } lacking
+            ? new SimulationFailure(
+                $"{lacking.Folder.Name}: {findLack(lacking)} after {QuietMsMax} ms in which nothing went wrong; "
+                + $"{cluster.FindComplaint() ?? "health is ok"}; {Describe(lacking)}")
+            : null;
 
     private string? FindLeaderless(PartitionCopies partition)
     {
         var image = partition.Image;
         if (image.Leader < 0)
         {
-            return MayElectUncleanly(partition) ? "no leader in spite of an unclean election" : "no leader";
+            return partition.IsUncleanAsked ? "no leader in spite of an unclean election" : "no leader";
         }
 
         return cluster.Brokers[image.Leader - 1].Replicas?.Find(BrokerCluster.Topic, partition.Index) is null
@@ -130,31 +90,32 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
             : null;
     }
 
-    // The only replica in sync has nobody to mend its old data from, and followers cannot get past it.
-    private bool IsBlockedByRot(PartitionCopies partition)
+    // Reads the files alone: by now all that was gathered has to be there.
+    private string? FindFlaw(PartitionCopies partition)
     {
-        if (disks.Damage?.Broker is not { IsServing: true } broker || partition.Image.Leader != broker.Id
-            || partition.Image.Isr.Length > 1 || Find(broker, partition) is not { } leader)
+        var led = partition.Folder.ReadSound(cluster.Brokers[partition.Image.Leader - 1].Disk);
+        foreach (var broker in BrokersOf(partition))
         {
-            return false;
+            var (found, log) = (partition.Folder.ReadSound(broker.Disk), Find(broker, partition)!.Log);
+            if (partition.FindLacking(found) is { } lacking)
+            {
+                return $"replica {broker.Id} lacks the committed record {lacking}";
+            }
+
+            var start = Math.Min(found.FirstOrDefault()?.Offset ?? long.MaxValue, log.LogStartOffset);
+            if (!found.Select(batch => batch.Offset).Append(log.LogEndOffset)
+                .SequenceEqual(found.Select(batch => batch.NextOffset).Prepend(start)))
+            {
+                return $"replica {broker.Id} has a hole";
+            }
+
+            if (!found.Where(batch => !batch.IsEmpty).SequenceEqual(led.Where(batch => !batch.IsEmpty)))
+            {
+                return $"replica {broker.Id} differs from its leader";
+            }
         }
 
-        // No follower gets past the damage, so each has all that can be read before it.
-        var readableEnd = partition.Folder.ReadWhole(broker.Disk).LastOrDefault()?.NextOffset ?? 0;
-        return (readableEnd < leader.Log.LogEndOffset || partition.HasWrongEpoch)
-            && BrokersOf(partition).Any(follower => follower != broker
-                && (partition.HasWrongEpoch || Find(follower, partition)?.Log.LogEndOffset >= readableEnd))
-            && (leader.Log.Damage.Offset is not null || disks.FindRot(broker, partition) is not null);
-    }
-
-    private bool IsWholeAndEqual(PartitionCopies partition)
-    {
-        var logs = BrokersOf(partition).Select(broker => partition.Folder.ReadWhole(broker.Disk)).ToList();
-        return IsBlockedByRot(partition)
-            || (BrokersOf(partition).All(broker => Find(broker, partition) is { Log.Damage.Offset: null } replica
-                    && partition.Folder.FindHole(broker.Disk) is null
-                    && (logs[0].LastOrDefault()?.NextOffset ?? 0) == replica.Log.LogEndOffset)
-                && logs.All(log => log.Count == logs[0].Count && StoredBatch.CountCommon(log, logs[0]) == log.Count));
+        return null;
     }
 
     private void CheckRecords(PartitionCopies partition)
@@ -162,17 +123,8 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
         var logs = new LogBytesCheck();
         foreach (var broker in BrokersOf(partition))
         {
-            if (partition.FindLacking(broker.Disk) is { } lacking)
-            {
-                throw new SimulationFailure(
-                    $"{partition.Folder.Name}: replica {broker.Id} is in sync, and its disk lacks the committed record "
-                    + $"{lacking.Records.First().Value} at {lacking.Offset}; {Describe(partition)}");
-            }
-
-            // Of two replicas that differ in an epoch, nobody can tell which is right.
             var replica = Find(broker, partition)!;
-            var compared = partition.HasWrongEpoch && partition.Image.Replicas.Length < 3 ? new LogBytesCheck() : logs;
-            compared.Add(broker.Id, replica.Log, replica.HighWatermark);
+            logs.Add(broker.Id, replica.Log, replica.HighWatermark);
             partition.Check.CheckAll(broker.Id, RecordText.Read(replica.Log));
         }
     }

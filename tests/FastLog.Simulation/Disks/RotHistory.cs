@@ -1,4 +1,3 @@
-using System.Text;
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Checks;
 using FastLog.Simulation.Clients;
@@ -61,15 +60,6 @@ internal sealed class RotHistory
         };
     }
 
-    private static long RecoveryPointOf(SimulatedFileSystem disk)
-    {
-        const string Path = $"{BrokerMachine.Root}/{OffsetCheckpointFile.RecoveryPoint}";
-        return disk.FileExists(Path)
-            && CheckpointLines.Parse(Path, Encoding.UTF8.GetString(disk.ReadAll(Path)), 3) is [var fields]
-                ? CheckpointLines.ParseNumber(Path, fields[2])
-                : 0;
-    }
-
     private static long BaseOffsetOf(string path) =>
         SegmentNames.TryParse(Path.GetFileName(path), SegmentNames.Log, out var offset) ? offset : -1;
 
@@ -109,7 +99,8 @@ internal sealed class RotHistory
     {
         if (!_hasEnded)
         {
-            var wholeEnd = _cluster.Brokers.Min(broker => broker.Disk.HasStopped ? 0 : RecoveryPointOf(broker.Disk));
+            var wholeEnd = _cluster.Brokers.Min(broker =>
+                broker.Disk.HasStopped ? 0 : _folder.ReadCheckpoint(broker.Disk, OffsetCheckpointFile.RecoveryPoint));
             foreach (var broker in _cluster.Brokers.Where(broker => wholeEnd > 0 && _world.Happens(0.7)))
             {
                 Flip(broker, wholeEnd);
@@ -181,6 +172,6 @@ internal sealed class RotHistory
             }
         }
 
-        return null;
+        return _cluster.FindComplaint();
     }
 }

@@ -6,24 +6,31 @@ using FastLog.Simulation.Mistakes;
 namespace FastLog.Simulation.Healing;
 
 /// <summary>
-/// Brokers that exchange pulses, in one of three stories: one fault, which must be got round in time; an overloaded
-/// cluster, in which nothing may change; or a storm of all faults. At the end all replicas are equal, without an
-/// operator.
+/// Brokers that exchange pulses, in one of four stories: one fault, which must be got round in time; an overloaded
+/// cluster, in which nothing may change; planned handovers; or a storm of all faults. At the end all replicas are
+/// equal, without an operator.
 /// </summary>
 internal sealed class HealingHistory
 {
     private const int WarmUpMs = 3_000;
     private const int StaysOutMs = 3_000;
     private const int ServedWithinMs = 5_000;
+    private const int LastFollowerGraceMs = 5_000;
+    private const int HandoversCount = 6;
+
+    // The manual's 0.8 s, and the time that the last record before the fault may take to reach a follower's disk.
+    private const int LoneAcksMsMax = 800 + 50;
+
+    private static readonly Story[] Stories = [Story.OneFault, Story.Overload, Story.Storm, Story.Storm, Story.Planned];
 
     private readonly SimulatedWorld _world;
     private readonly BrokerCluster _cluster;
-    private readonly int _story;
+    private readonly Story _story;
 
     private HealingHistory(int seed, Action<string>? tell)
     {
         _world = new SimulatedWorld(seed, tell);
-        _story = seed % 4;
+        _story = Stories[seed % Stories.Length];
         _cluster = new BrokerCluster(seed, _world, DrawPlan, BrokerMistake.None);
         foreach (var broker in _cluster.Brokers)
         {
@@ -40,14 +47,22 @@ internal sealed class HealingHistory
 
     private BrokerPlan DrawPlan(SimulatedWorld world)
     {
-        var plan = BrokerPlan.Draw(world) with { HasPulses = true };
+        var plan = BrokerPlan.Draw(world).Vary(world) with { HasPulses = true };
         plan = plan with { Replication = plan.Replication with { LagMsMax = 30_000 } };
-        return _story >= 2 ? plan : plan with { SyncMsMax = world.Pick([1, 5, 20]), ProduceMsMax = 100 };
+        if (_story == Story.OneFault)
+        {
+            // The others must be enough to go on.
+            var replicasCount = Math.Max(2, plan.ReplicasCount);
+            var insyncMin = Math.Min(plan.InsyncReplicasMin, replicasCount - 1);
+            plan = plan with { ReplicasCount = replicasCount, InsyncReplicasMin = insyncMin };
+        }
+
+        return _story == Story.Storm ? plan : plan with { SyncMsMax = world.Pick([1, 5, 20]), ProduceMsMax = 100 };
     }
 
     private void Run()
     {
-        if (_story >= 2)
+        if (_story == Story.Storm)
         {
             _cluster.Run([.. Faults().Select(fault => (Action)(() => Strike(fault, AnyBroker()))), Cure, Cure], Cure);
             return;
@@ -55,15 +70,18 @@ internal sealed class HealingHistory
 
         _cluster.SetUp();
         Wait(WarmUpMs);
-        if (_story == 0)
+        foreach (var index in Enumerable.Range(0, _cluster.Plan.PartitionsCount))
         {
-            GetRoundOneFault();
-        }
-        else
-        {
-            Overload();
+            _cluster.CheckOf(BrokerCluster.Topic, index).LoneAcksMsMax = _story == Story.OneFault ? LoneAcksMsMax : 0;
         }
 
+        Action story = _story switch
+        {
+            Story.OneFault => GetRoundOneFault,
+            Story.Overload => Overload,
+            _ => HandOver,
+        };
+        story();
         Cure();
         _cluster.Settle();
     }
@@ -71,16 +89,23 @@ internal sealed class HealingHistory
     private Fault[] Faults() =>
     [
         new("is silent", 1_600, broker => Others(broker).ForEach(other => CutBoth(broker, other))),
-        new("stands still", 1_600, broker => broker.Pause(8_000)),
+        new("stands still", 1_600, broker => broker.Pause(13_000)),
         new("is not heard", 1_600, broker => Others(broker).ForEach(other => Cut(broker, other))),
         new("hears nobody", 2_500, broker => Others(broker).ForEach(other => Cut(other, broker))),
         new("has its port cut", 2_500, broker => _cluster.Network.ClosePort(broker.Id)),
         new("is cut from broker 1", 2_500, broker => CutBoth(broker, _cluster.Brokers[0])),
-        new("has a full disk", 1_500, broker => broker.Disk.CapacityBytes = broker.Disk.UsedBytes()),
-        new("has a disk that hangs", 2_500, broker => broker.SlowSyncMs = 15_000),
-        new("takes seconds for a sync", 2_500, broker => broker.SlowSyncMs = _world.Random.Next(1_500, 4_000)),
-        new("is slower than the others", 7_000, broker => broker.SlowSyncMs = _world.Random.Next(250, 900)),
+        new("has a full disk", 1_500, broker => broker.Disk.CapacityBytes = broker.Disk.UsedBytes())
+        {
+            // Logs that gather have reserved their space ahead.
+            MayBeHarmless = _cluster.Plan is { IsSynced: true, AppendBufferBytes: > 0 },
+        },
+        SlowDisk("has a disk that hangs", 2_500, () => 15_000),
+        SlowDisk("takes seconds for a sync", 2_500, () => _world.Random.Next(1_500, 4_000)),
+        SlowDisk("is slower than the others", 7_000, () => _world.Random.Next(250, 900)),
     ];
+
+    private Fault SlowDisk(string what, int withinMs, Func<int> drawSyncMs) =>
+        new(what, withinMs, broker => broker.SlowSyncMs = drawSyncMs()) { MayBeHarmless = !_cluster.Plan.IsSynced };
 
     private void GetRoundOneFault()
     {
@@ -88,12 +113,12 @@ internal sealed class HealingHistory
         var isPartial = fault.What.EndsWith("broker 1", StringComparison.Ordinal);
         var victim = _cluster.Brokers[_world.Random.Next(isPartial ? 1 : 0, _cluster.Plan.ReplicasCount)];
         Strike(fault, victim);
-        Wait(fault.WithinMs);
-        CheckWithout(victim);
+        Wait(fault.WithinMs + (_cluster.Plan.ReplicasCount == 2 ? LastFollowerGraceMs : 0));
+        CheckWithout(victim, fault);
 
         var before = _cluster.AcknowledgedCounts;
         Wait(StaysOutMs);
-        CheckWithout(victim);
+        CheckWithout(victim, fault);
         _world.RunUntil(_world.NowMs + ServedWithinMs, AreAllServed);
         if (!AreAllServed())
         {
@@ -103,9 +128,9 @@ internal sealed class HealingHistory
         bool AreAllServed() => before.Zip(_cluster.AcknowledgedCounts).All(counts => counts.Second > counts.First);
     }
 
-    private void CheckWithout(BrokerMachine victim)
+    private void CheckWithout(BrokerMachine victim, Fault fault)
     {
-        foreach (var partition in Partitions)
+        foreach (var partition in Partitions.Where(one => !fault.MayBeHarmless || one.Isr.Length < one.Replicas.Length))
         {
             if (partition.Leader == victim.Id || !partition.Isr.Order().SequenceEqual(
                 partition.Replicas.Where(id => id != victim.Id).Order()))
@@ -145,6 +170,18 @@ internal sealed class HealingHistory
         }
     }
 
+    // Each step waits for health, as in a rolling restart.
+    private void HandOver()
+    {
+        var deeds = new BrokerOperator(_world, _cluster).PlannedDeeds;
+        for (var step = 0; step < HandoversCount; step++)
+        {
+            _world.Pick(deeds)();
+            Wait(_world.Random.Next(500, 1_500));
+            _cluster.RunUntilNothingLacks(_cluster.FindComplaint);
+        }
+    }
+
     private void Strike(Fault fault, BrokerMachine broker)
     {
         if (broker.IsServing)
@@ -179,6 +216,18 @@ internal sealed class HealingHistory
 
     private void Wait(int durationMs) => _world.RunUntil(_world.NowMs + durationMs, static () => false);
 
+    private enum Story
+    {
+        OneFault,
+        Overload,
+        Storm,
+        Planned,
+    }
+
     /// <summary>Something that happens to a broker, and how soon it has to step back.</summary>
-    private sealed record Fault(string What, int WithinMs, Action<BrokerMachine> Strike);
+    private sealed record Fault(string What, int WithinMs, Action<BrokerMachine> Strike)
+    {
+        /// <summary>Whether writes may not meet it. The broker may then stay, as long as they are served.</summary>
+        public bool MayBeHarmless { get; init; }
+    }
 }

@@ -138,7 +138,7 @@ internal abstract class SimulatedMachine
 
         World.History.Note($"machine {Id} loses power");
         End();
-        Disk.Crash();
+        OnPowerLost();
         Twin?.LosePower();
     }
 
@@ -190,6 +190,9 @@ internal abstract class SimulatedMachine
 
     /// <summary>The process is gone; nothing of it can be asked any more.</summary>
     protected abstract void OnEnd();
+
+    /// <summary>The process is gone, and the kernel's memory too.</summary>
+    protected virtual void OnPowerLost() => Disk.Crash();
 
     /// <summary>Something was done on the machine.</summary>
     protected virtual void OnDone()

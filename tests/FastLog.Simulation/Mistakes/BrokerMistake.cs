@@ -43,6 +43,11 @@ internal class BrokerMistake
     {
     }
 
+    /// <summary>A broker is about to open its directory.</summary>
+    public virtual void BeforeStart(BrokerMachine broker)
+    {
+    }
+
     /// <summary>A request on its way out.</summary>
     public virtual void Ask(SimulatedMachine caller, IRequest request)
     {
