@@ -26,6 +26,11 @@ public static class UuidText
     /// <summary>Reads the 22-character form; false for anything else.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out Guid uuid) => TryParse(text.AsSpan(), out uuid);
 
+    /// <summary>Whether the texts of two ids differ in exactly one character. Random ids never do, so one of the two
+    /// was read from a damaged file.</summary>
+    public static bool IsMisspelling(Guid found, Guid expected) =>
+        found != expected && Format(found).Zip(Format(expected)).Count(pair => pair.First != pair.Second) == 1;
+
     /// <summary>Reads the 22-character form; false for anything else. As in Java it may be padded, and the four bits
     /// that the last character has to spare may be anything.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out Guid uuid)

@@ -1,6 +1,7 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Records;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -192,7 +193,13 @@ public sealed partial class ReplicaRegistry
     private StoredReplicaFate FateOf(MetadataImage image, TopicPartition partition, Guid? topicId)
     {
         // A directory without an id was made and not finished: it holds no record yet, and takes the topic's id.
-        var topic = topicId is { } id ? image.FindTopic(id) : image.FindTopic(partition.Topic);
+        // So does one whose id is damaged.
+        var topic = image.FindTopic(partition.Topic);
+        if (topicId is { } id && (topic is null || !UuidText.IsMisspelling(id, topic.Id)))
+        {
+            topic = image.FindTopic(id);
+        }
+
         if (topic is not null)
         {
             // Only a record that moved it away lets it go: metadata put back from a backup may never have heard of it.

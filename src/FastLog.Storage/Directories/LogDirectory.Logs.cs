@@ -1,3 +1,4 @@
+using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -157,6 +158,12 @@ public sealed partial class LogDirectory
     {
         PartitionMetadataFile metadata = new(_files, path);
         Guid? found = knownId ?? ReadTopicId(metadata);
+        if (found is { } id && UuidText.IsMisspelling(id, topicId))
+        {
+            _logger.LogWarning("{Path}: one character of the topic id is wrong. It is rewritten", metadata.Path);
+            found = null;
+        }
+
         if (found is null)
             metadata.Write(topicId);
         else if (found != topicId && topicId != Guid.Empty)

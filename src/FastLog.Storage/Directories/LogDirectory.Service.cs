@@ -232,7 +232,9 @@ public sealed partial class LogDirectory
     // A start holds a log against its noted start only if it is among the stored ones, so that is written second.
     private void NoteStored(List<PartitionLog> logs)
     {
-        if (_logStarts.TryCatchUp(logs.Where(log => !log.IsBeingCut).Select(log => KeyValuePair.Create(log.Partition, log.LogStartOffset))))
+        // A start that is in doubt is not noted, or the next run would take it for right.
+        var settled = logs.Where(log => !log.IsBeingCut && !log.Damage.HasLostStart);
+        if (_logStarts.TryCatchUp(settled.Select(log => KeyValuePair.Create(log.Partition, log.LogStartOffset))))
             _storedLogs.TryAdd(logs);
     }
 

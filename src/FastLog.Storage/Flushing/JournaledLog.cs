@@ -1,3 +1,5 @@
+using FastLog.Records;
+
 namespace FastLog.Storage;
 
 /// <summary>What a journal says of one log.</summary>
@@ -21,7 +23,9 @@ internal sealed record JournaledLog(List<FoundEntry> Entries, long EndOffset)
     {
         var sound = found.ToList();
         var all = lost.Concat(sound.Select(one => (one.Sequence, one.Line))).OrderBy(one => one.Sequence).ToList();
-        var topicCrc = topicId is { } id ? ReceiptLine.CrcOf(id) : all.LastOrDefault().Line.TopicCrc;
+        var topicCrc = topicId is { } id && !sound.Exists(one => UuidText.IsMisspelling(id, one.Head.TopicId))
+            ? ReceiptLine.CrcOf(id)
+            : all.LastOrDefault().Line.TopicCrc;
         all.RemoveAll(one => one.Line.TopicCrc != topicCrc);
         var forgotten = all.FindLast(one => one.Line.EndOffset == ReceiptLine.Forgotten).Sequence;
         sound.RemoveAll(entry => entry.Line.TopicCrc != topicCrc || entry.Sequence <= forgotten);

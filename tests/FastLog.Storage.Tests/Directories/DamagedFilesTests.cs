@@ -121,6 +121,7 @@ public sealed class DamagedFilesTests
     [InlineData(LeaderEpochFile.Name, "0\n1\n0")]
     [InlineData(PartitionMetadataFile.Name, "")]
     [InlineData(PartitionMetadataFile.Name, "version: 0\ntopic_id: AAEC")]
+    [InlineData(PartitionMetadataFile.Name, "version: 0\ntopic_id: AAECAwQFBgcICQoLDA1ODw")]
     public async Task A_damaged_file_beside_the_segments_is_made_anew(string name, string text)
     {
         var stand = Write();
@@ -138,6 +139,7 @@ public sealed class DamagedFilesTests
     [Theory]
     [InlineData("")]
     [InlineData("version: 0\ntopic_id: AAEC")]
+    [InlineData("version: 0\ntopic_id: AAECAwQFBgcICQoLDA1ODw")]
     public void What_only_the_journal_holds_survives_the_loss_of_the_topics_id(string text)
     {
         var stand = Write();

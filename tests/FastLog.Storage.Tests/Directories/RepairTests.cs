@@ -122,6 +122,7 @@ public sealed class RepairTests
         Disk.WriteAll($"/data/{OffsetCheckpointFile.LogStart}", "0\n1\norders 0 4\n"u8.ToArray());
 
         _stand.Start();
+        _stand.Directory.CheckpointHighWatermarks([new(LogStand.Partition, 6)]);
         await _stand.RestartCleanly();
         Assert.True(_stand.Log.Damage.HasLostStart);
 
