@@ -6,6 +6,10 @@
 # history that the clients told. Ends with the first thing that is wrong, with exit code 1; the history and the nodes'
 # logs lie where the last lines say.
 #
+# A bad disk may hit the commit journal too. Each fault also meets three new topics with one, two and three replicas,
+# whose minimum, acks and syncing are drawn from the seed and printed. An operator follows `cluster health` until it is
+# ok, and then each topic must have all that its configuration promises. CONTRIBUTING.md says what that is.
+#
 # A process that is ended cannot leak, so in the second half node 1 suffers everything but that. The last lines tell
 # its memory and descriptors in each quarter of that time: "level", "filling" (it grows more and more slowly, like a
 # cache) or "rising" (as fast as before, like a leak). Rising over 20 minutes or more fails the run.

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using FastLog.Interop.Cluster;
 using FastLog.Interop.Harness;
 
@@ -5,23 +7,29 @@ namespace FastLog.Interop.Chaos;
 
 /// <summary>The disk of one node lies once. The fault is over when that node has everything again, so that no two disks
 /// are bad at a time.</summary>
-internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLoad load, Random random)
+internal sealed class BadDisk(
+    ServerCluster cluster, ClusterNode node, ClusterLoad load, DrawnTopics drawn, Random random)
 {
     private const string MetadataFolder = "__cluster_metadata-0";
+    private const string Journal = "commit-journal";
     private const string OffsetsTopic = "__consumer_offsets";
+    private const int EntryBytes = 200;
 
-    // Long enough for writes that an older copy lacks, or that go to a file which is damaged.
-    private static readonly TimeSpan WritingTime = TimeSpan.FromMilliseconds(700);
+    // Long enough for writes that an older copy lacks, or that go to a file which is damaged, and for a checkpoint.
+    private static readonly TimeSpan WritingTime = TimeSpan.FromMilliseconds(1_200);
 
     private static readonly (string Name, Func<BadDisk, Task<string>> StrikeAsync)[] Damages =
     [
         ("flipped byte in a log", disk => disk.FlipInLogAsync()),
         ("flipped byte in a checkpoint", disk => disk.FlipAsync(disk.AnyCheckpoint())),
         ("flipped byte in the metadata log", disk => disk.FlipAsync(disk.AnyFile(MetadataFolder, "*.log"))),
-        ("short log", disk => disk.ShortenAsync(disk.AnyFile(disk.AnyPartition(), "*.log"))),
+        ("flipped byte in the journal", disk => disk.FlipInJournalAsync()),
+        ("short journal", disk => disk.ShortenAsync(disk.HitJournal())),
+        ("lost journal", disk => disk.LoseJournalAsync()),
+        ("short log", disk => disk.ShortenAsync(disk.AnyFile(disk.HitPartition(), "*.log"))),
         ("short checkpoint", disk => disk.ShortenAsync(disk.AnyCheckpoint())),
         ("short metadata log", disk => disk.ShortenAsync(disk.AnyFile(MetadataFolder, "*.log"))),
-        ("lost folder of a partition", disk => disk.LoseAsync(disk.AnyPartition())),
+        ("lost folder of a partition", disk => disk.LoseAsync(disk.HitPartition())),
         ("lost folder of the metadata log", disk => disk.LoseAsync(MetadataFolder)),
         ("emptied directory", disk => disk.EmptyAsync()),
         ("directory put back from an older copy", disk => disk.PutBackAsync()),
@@ -37,6 +45,8 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
     ];
 
     private string? _rottenFolder;
+    private string? _hitFolder;
+    private bool _hasHitAll;
 
     /// <summary>What nodes need so that damage meets closed segments, and checkpoints that say something.</summary>
     public static IReadOnlyList<string> Properties { get; } =
@@ -49,7 +59,7 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
     private string OlderCopy => node.DataPath + "-older";
 
     /// <summary>Some damage at some moment, to a leader or to the active controller.</summary>
-    public static Fault Draw(ClusterLoad load, Random random, Action<string> tell)
+    public static Fault Draw(ClusterLoad load, DrawnTopics drawn, Random random, Action<string> tell)
     {
         var (name, strikeAsync) = Damages[random.Next(Damages.Length)];
         var moment = Moments[random.Next(Moments.Length)];
@@ -57,7 +67,7 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
         return new Fault(
             $"bad disk, {name}, {moment.Name}",
             (cluster, victims) =>
-                new BadDisk(cluster, isController ? victims.ActiveController : victims.Leader, load, random)
+                new BadDisk(cluster, isController ? victims.ActiveController : victims.Leader, load, drawn, random)
                     .RunAsync(strikeAsync, moment, tell),
             moment.Ends)
         {
@@ -65,12 +75,15 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
         };
     }
 
+    private static string TopicOf(string folder) => folder[..Math.Max(0, folder.LastIndexOf('-'))];
+
     private async Task RunAsync(Func<BadDisk, Task<string>> strikeAsync, Moment moment, Action<string> tell)
     {
         node.Pause();
         await ExternalProgram.SucceedAsync("cp", ["-a", node.DataPath, OlderCopy]);
         node.Continue();
         await UntilWholeAsync();
+        await Task.WhenAll(drawn.Current.Select(topic => cluster.UntilInSyncAsync(topic.Name)));
         await Task.Delay(WritingTime);
         if (moment.IsUnderProcess)
         {
@@ -87,12 +100,23 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
         }
 
         Directory.Delete(OlderCopy, recursive: true);
+        foreach (var topic in drawn.Current.Where(_ => _hasHitAll || _hitFolder is not null))
+        {
+            topic.OnDamaged(node, _hitFolder);
+        }
+
         await cluster.StartStoppedAsync();
-        if (_rottenFolder is not null && !await IsVerifiedAsync(_rottenFolder))
+        if (_hitFolder is not null && drawn.Current.Any(topic => topic.Name == TopicOf(_hitFolder)))
+        {
+            // Health cannot know of damage that nobody has read.
+            await drawn.UntilHealthyAsync();
+            await Rot.ScrubAsync(cluster, TopicOf(_hitFolder), mayBeLost: true);
+        }
+        else if (_rottenFolder is not null && !await IsVerifiedAsync(_rottenFolder))
         {
             // A broker meets rot in a log only when it reads there, or its scrubber comes by.
             tell($"  node {node.Id}: `log verify` finds the damage, and the brokers scrub");
-            await Rot.ScrubAsync(cluster, _rottenFolder[.._rottenFolder.LastIndexOf('-')]);
+            await Rot.ScrubAsync(cluster, TopicOf(_rottenFolder));
             await cluster.UntilAsync($"{_rottenFolder} is repaired", () => IsVerifiedAsync(_rottenFolder));
         }
 
@@ -122,13 +146,30 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
 
     private Task<string> FlipInLogAsync()
     {
-        _rottenFolder = AnyPartition();
+        _rottenFolder = HitPartition();
         return FlipAsync(AnyFile(_rottenFolder, "*.log"));
     }
 
-    private Task<string> FlipAsync(FileInfo file)
+    // Most of the journal is zeros or obsolete. What names a topic of this round is recent.
+    private Task<string> FlipInJournalAsync()
     {
-        var position = random.NextInt64(file.Length);
+        var journal = HitJournal();
+        var text = Encoding.Latin1.GetString(File.ReadAllBytes(journal.FullName));
+        var recent = Regex.Matches(text, string.Join('|', drawn.Current.Select(topic => topic.Name)));
+        var from = recent.Count > 0 ? recent[random.Next(recent.Count)].Index : 0;
+        return FlipAsync(journal, Math.Min(from + random.Next(EntryBytes), text.Length - 1));
+    }
+
+    private Task<string> LoseJournalAsync()
+    {
+        HitJournal().Delete();
+        return Task.FromResult($"{Journal} is gone");
+    }
+
+    private Task<string> FlipAsync(FileInfo file) => FlipAsync(file, random.NextInt64(file.Length));
+
+    private Task<string> FlipAsync(FileInfo file, long position)
+    {
         FileDamage.Flip(file.FullName, position);
         return Task.FromResult($"byte {position} of {Describe(file)} is flipped");
     }
@@ -148,6 +189,7 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
 
     private Task<string> EmptyAsync()
     {
+        _hasHitAll = true;
         Directory.Delete(node.DataPath, recursive: true);
         Directory.CreateDirectory(node.DataPath);
         return Task.FromResult("the directory is empty");
@@ -155,14 +197,23 @@ internal sealed class BadDisk(ServerCluster cluster, ClusterNode node, ClusterLo
 
     private async Task<string> PutBackAsync()
     {
+        _hasHitAll = true;
         Directory.Delete(node.DataPath, recursive: true);
         await ExternalProgram.SucceedAsync("cp", ["-a", OlderCopy, node.DataPath]);
         return "the directory is an older copy";
     }
 
+    private FileInfo HitJournal()
+    {
+        _hasHitAll = true;
+        return new FileInfo(PathOf(Journal));
+    }
+
+    private string HitPartition() => _hitFolder = AnyPartition();
+
     private string AnyPartition() => Any(new DirectoryInfo(node.DataPath).EnumerateDirectories()
-        .Where(folder => folder.Name[..Math.Max(0, folder.Name.LastIndexOf('-'))] is var topic
-            && (topic == load.Topic || topic == OffsetsTopic)
+        .Where(folder => TopicOf(folder.Name) is var topic
+            && (topic == load.Topic || topic == OffsetsTopic || drawn.Current.Any(one => one.Name == topic))
             && folder.EnumerateFiles("*.log").Any(file => file.Length > 0))).Name;
 
     private FileInfo AnyCheckpoint() => AnyFile(random.Next(4) == 0 ? AnyPartition() : "", "*-checkpoint");

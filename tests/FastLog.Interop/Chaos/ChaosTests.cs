@@ -8,7 +8,7 @@ namespace FastLog.Interop.Chaos;
 /// <summary>
 /// Everything that can happen to the nodes of a cluster, while our client, kafkajs and kcat write to it and a group
 /// reads. In a test run each fault comes once; <c>tools/chaos.sh</c> adds faults that last and disks that lie, goes on
-/// for as long as it is told to, and looks for leaks.
+/// for as long as it is told to, and looks for leaks. <see cref="DrawnTopics"/> bring in other configurations.
 /// </summary>
 public sealed class ChaosTests(ITestOutputHelper output)
 {
@@ -38,6 +38,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
         await using var cluster = await ServerCluster.StartLinkedAsync(
             3, ["min.insync.replicas=2", .. _options.Time is null ? ShortTimes : BadDisk.Properties]);
         var watch = new LeakWatch(cluster.Node(1), _options.SparedTime);
+        var drawn = new DrawnTopics(cluster, random, _options.Slowdown, _lines.Tell);
         for (var topic = 1; topic == 1 || TimeLeft > TimeSpan.Zero; topic++)
         {
             await using var load = await ClusterLoad.StartAsync(
@@ -45,7 +46,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
             await load.AddKafkaJsAsync("js");
             await load.AddKcatAsync();
             await load.AddGroupAsync(members: 2, GroupSessionTimeoutMs);
-            var verdict = await StrikeAndJudgeAsync(cluster, load, watch, random);
+            var verdict = await StrikeAndJudgeAsync(cluster, load, drawn, watch, random);
 
             // When all nodes are down for long, a client may give up: what it sent then may be there or not.
             _lines.Tell($"topic {topic}: {verdict}; {load.History.Failures.Count} given up by clients");
@@ -98,11 +99,18 @@ public sealed class ChaosTests(ITestOutputHelper output)
     }
 
     private async Task<Verdict> StrikeAndJudgeAsync(
-        ServerCluster cluster, ClusterLoad load, LeakWatch watch, Random random)
+        ServerCluster cluster, ClusterLoad load, DrawnTopics drawn, LeakWatch watch, Random random)
     {
         try
         {
-            foreach (var fault in Draw(load, random).TakeWhile(_ => TimeLeft is null || TimeLeft > TimeSpan.Zero))
+            var faults = Draw(load, drawn, random);
+            if (_options.Time is null)
+            {
+                // A test run has time for one round only.
+                await drawn.RunAsync(isPlanned: false, () => StrikeAsync(faults, spared: null));
+            }
+
+            foreach (var fault in faults.TakeWhile(_ => TimeLeft > TimeSpan.Zero))
             {
                 var spared = TimeLeft < _options.SparedTime ? watch.Node : null;
                 if (spared is not null && fault.Ends == Ends.All)
@@ -110,8 +118,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
                     continue;
                 }
 
-                _lines.Tell(await RunAsync(fault, cluster, load, random, spared));
-                await load.CheckWritersAsync();
+                await drawn.RunAsync(fault.IsPlanned, () => StrikeAsync([fault], spared));
                 await Task.Delay(_options.RestTime);
                 if (spared is not null)
                 {
@@ -126,17 +133,26 @@ public sealed class ChaosTests(ITestOutputHelper output)
             _lines.Tell($"The run with seed {TestSeed.Value} has failed; see {load.Keep()}");
             throw;
         }
+
+        async Task StrikeAsync(Fault[] faults, ClusterNode? spared)
+        {
+            foreach (var fault in faults)
+            {
+                _lines.Tell(await RunAsync(fault, cluster, load, random, spared));
+                await load.CheckWritersAsync();
+            }
+        }
     }
 
     // The faults of one topic.
-    private Fault[] Draw(ClusterLoad load, Random random)
+    private Fault[] Draw(ClusterLoad load, DrawnTopics drawn, Random random)
     {
         IEnumerable<Fault> all = _options.Time is null ? Fault.All :
         [
             .. Fault.All,
             .. Fault.Lasting,
             .. Rot.Faults(load.Topic, Partitions, random, _lines.Tell),
-            .. Enumerable.Range(0, BadDisksPerTopic).Select(_ => BadDisk.Draw(load, random, _lines.Tell)),
+            .. Enumerable.Range(0, BadDisksPerTopic).Select(_ => BadDisk.Draw(load, drawn, random, _lines.Tell)),
         ];
         var faults = all
             .Where(fault => _options.Wanted.Any(words => fault.Name.Contains(words, StringComparison.Ordinal)))

@@ -102,11 +102,25 @@ internal sealed class ClusterLoad : IAsyncDisposable
     public Task CheckWritersAsync() =>
         Task.WhenAll(_writers.Where(writer => writer.HasEnded).Select(writer => writer.StopAsync()));
 
+    /// <summary>Returns when all that was sent is acknowledged or given up.</summary>
+    public Task StopWritersAsync() => Task.WhenAll(_writers.Select(writer => writer.StopAsync()));
+
+    /// <summary>Puts into the history all that somebody has of a partition in the end.</summary>
+    public void TellStored(string who, int partition, IEnumerable<WireRecord> records)
+    {
+        foreach (var record in records)
+        {
+            History.Add(new HistoryEvent(HistoryKind.Stored, who, partition, record.Offset, record.Value!));
+        }
+
+        History.Add(new HistoryEvent(HistoryKind.Whole, who, partition));
+    }
+
     /// <summary>Stops the writers, lets the group read to the end, and holds what every replica has on its disk against
     /// what all of them told.</summary>
     public async Task<Verdict> JudgeAsync()
     {
-        await Task.WhenAll(_writers.Select(writer => writer.StopAsync()));
+        await StopWritersAsync();
         await _cluster.UntilInSyncAsync(_topic);
         var stored = 0;
         var ends = new long[_partitions];
@@ -172,16 +186,6 @@ internal sealed class ClusterLoad : IAsyncDisposable
     private Task UntilStoredOnAsync(ClusterNode node, int partition, long count) => _cluster.UntilAsync(
         $"node {node.Id} has {count} records of {_topic}-{partition}",
         () => Task.FromResult(ReplicaFiles.TryRead(node.DataPath, _topic, partition)?.Count >= count));
-
-    private void TellStored(string who, int partition, IEnumerable<WireRecord> records)
-    {
-        foreach (var record in records)
-        {
-            History.Add(new HistoryEvent(HistoryKind.Stored, who, partition, record.Offset, record.Value!));
-        }
-
-        History.Add(new HistoryEvent(HistoryKind.Whole, who, partition));
-    }
 
     private Task UntilToldAsync(HistoryKind kind, string who, int partition) => _cluster.UntilAsync(
         $"{kind} {who}", () => Task.FromResult(History.LastOffset(kind, who, partition) is not null));

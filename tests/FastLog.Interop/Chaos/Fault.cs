@@ -38,7 +38,7 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
         new("two nodes cut from each other", CutPairAsync),
         new("connections closed", CloseConnectionsAsync),
         new("leader cut off, another killed", CutAndKillAsync, Ends.Victims),
-        new("rolling restart", (cluster, _) => RestartAllAsync(cluster), Ends.All),
+        new("rolling restart", (cluster, _) => RestartAllAsync(cluster), Ends.All) { IsPlanned = true },
         new("slow disk", (_, victims) => SlowDisk.HoldAsync(victims.Leader, SlowSync, Outlasting)),
         new("full disk", (cluster, victims) => FullDisk.HoldAsync(cluster, victims.Leader, Outlasting), Ends.Victims),
     ];
@@ -60,6 +60,9 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
 
     /// <summary>Whether it lets writes pass before it strikes: only those behind its end prove something.</summary>
     public bool StrikesLate { get; init; }
+
+    /// <summary>Whether leaders only hand over, and none fails.</summary>
+    public bool IsPlanned { get; init; }
 
     private static async Task KillAsync(params ClusterNode[] nodes)
     {

@@ -37,7 +37,7 @@ internal sealed class History
     {
         lock (_lock)
         {
-            _events.Add(told);
+            _events.Add(told with { AtMs = Environment.TickCount64 });
             var key = (told.Kind, told.Who, told.Partition);
             _told[key] = (_told.GetValueOrDefault(key).Count + 1, told.Offset);
         }

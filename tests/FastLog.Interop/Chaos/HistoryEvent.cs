@@ -43,6 +43,12 @@ internal enum HistoryKind
 internal readonly record struct HistoryEvent(
     HistoryKind Kind, string Who, int Partition, long Offset = -1, string Value = "-")
 {
+    /// <summary>When it was told, by a clock that never goes back.</summary>
+    public long AtMs { get; init; }
+
+    /// <summary>The number that its writer gave the record.</summary>
+    public long Number => long.Parse(Value.AsSpan(Value.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
+
     /// <summary>Reads what <see cref="ToString"/> wrote, or a script.</summary>
     public static HistoryEvent Parse(string line)
     {

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace FastLog.Interop.Chaos;
 
 /// <summary>
@@ -202,9 +200,7 @@ internal static class HistoryJudge
                     return;
                 }
 
-                var colon = told.Value.LastIndexOf(':');
-                var writer = told.Value[..colon];
-                var number = long.Parse(told.Value.AsSpan(colon + 1), CultureInfo.InvariantCulture);
+                var (writer, number) = (told.Value[..told.Value.LastIndexOf(':')], told.Number);
                 if (_lastNumbers.TryGetValue(writer, out var last) && number < last)
                 {
                     find(Wrong.OutOfOrder, $"{told.Who} has {told.Value} at {told.Offset}, behind {writer}:{last}");

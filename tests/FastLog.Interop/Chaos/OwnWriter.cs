@@ -19,6 +19,7 @@ internal sealed class OwnWriter : IWriter
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(2);
 
     private readonly History _history;
+    private readonly string _name;
     private readonly string _topic;
     private readonly int _partitions;
     private readonly TimeSpan _period;
@@ -27,14 +28,15 @@ internal sealed class OwnWriter : IWriter
     private readonly Task[] _writing;
     private volatile Outage? _outage;
 
-    /// <summary>Begins to write, so many times slower than usual.</summary>
-    public OwnWriter(History history, string servers, string topic, int partitions, int slowdown)
+    /// <summary>Begins to write, so many times slower than usual. With acks=1 it is not idempotent.</summary>
+    public OwnWriter(History history, string servers, string topic, int partitions, int slowdown, Acks acks = Acks.All)
     {
+        _name = acks == Acks.All ? Name : $"plain-{Name}";
         _history = history;
         _topic = topic;
         _partitions = partitions;
         _period = Pace * slowdown;
-        _producer = new Producer(new ProducerOptions { BootstrapServers = servers });
+        _producer = new Producer(new ProducerOptions { BootstrapServers = servers, Acks = acks });
         _writing = [.. Enumerable.Range(0, partitions).Select(partition => Task.Run(() => WriteAsync(partition)))];
     }
 
@@ -82,9 +84,9 @@ internal sealed class OwnWriter : IWriter
 
     private async Task SendAsync(int partition, int number)
     {
-        var value = $"{Name}:{number}";
+        var value = $"{_name}:{number}";
         var sentAt = Stopwatch.GetTimestamp();
-        _history.Add(new HistoryEvent(HistoryKind.Sent, Name, partition, Value: value));
+        _history.Add(new HistoryEvent(HistoryKind.Sent, _name, partition, Value: value));
         try
         {
             var stored = await _producer.ProduceAsync(_topic, new ProducerRecord
@@ -93,12 +95,12 @@ internal sealed class OwnWriter : IWriter
                 Key = new byte[number % LargeEvery == 0 ? 2_000 + number % 13 * 3_000 : 50],
                 Value = Encoding.UTF8.GetBytes(value),
             });
-            _history.Add(new HistoryEvent(HistoryKind.Acknowledged, Name, partition, stored.Offset, value));
+            _history.Add(new HistoryEvent(HistoryKind.Acknowledged, _name, partition, stored.Offset, value));
             _outage?.OnAcknowledged(partition, sentAt);
         }
         catch (Exception e) when (e is KafkaException or ObjectDisposedException)
         {
-            _history.GiveUp(Name, partition, value, e.Message);
+            _history.GiveUp(_name, partition, value, e.Message);
         }
     }
 }

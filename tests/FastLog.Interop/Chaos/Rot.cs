@@ -43,14 +43,16 @@ internal static class Rot
     }
 
     /// <summary>Has the brokers do now what their scrubbers would do within a week.</summary>
-    public static async Task ScrubAsync(ServerCluster cluster, string topic)
+    public static async Task ScrubAsync(ServerCluster cluster, string topic, bool mayBeLost = false)
     {
         var verified = await ExternalProgram.RunAsync(
             TestRunPaths.Server,
             ["cluster", "verify", "--topic", topic, "--bootstrap-server", cluster.BootstrapServers]);
 
-        // 3 says that damage was found. Whether it is repaired, the caller sees in the files.
-        Assert.True(verified.ExitCode is 0 or 3, $"`cluster verify` failed: {verified.Text}{verified.Errors}");
+        // 3 says that damage was found, and 1 that records are lost. Whether it is repaired, the caller sees.
+        Assert.True(
+            verified.ExitCode is 0 or 3 || (mayBeLost && verified.ExitCode == 1),
+            $"`cluster verify` failed: {verified.Text}{verified.Errors}");
     }
 
     // Null while the first segment is shorter, or a repair is moving it.
