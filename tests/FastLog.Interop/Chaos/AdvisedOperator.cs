@@ -46,7 +46,7 @@ internal sealed partial class AdvisedOperator(
         {
             // Any other partition has to find its leader by itself.
             var partition = int.Parse(elect[3].Value, CultureInfo.InvariantCulture);
-            if (FindLoser(elect[2].Value, partition) is { } promise)
+            if (PromiseOf(elect[2].Value) is { } promise && promise.MayWait(partition))
             {
                 tell($"  health: {check.Reason}; the operator runs `{elect[1]}`");
                 await RunAsync<JsonElement>(elect[1].Value);
@@ -58,15 +58,16 @@ internal sealed partial class AdvisedOperator(
             tell($"  health: {check.Reason}; the operator runs `{skip[1]}`");
             foreach (var range in (await RunAsync<Skipped>(skip[1].Value)).Ranges.Where(one => one.Error is null))
             {
-                var promise = FindLoser(range.Topic, range.Partition);
-                Assert.True(promise is not null, $"Records were given up that had a second copy: {range}");
+                var promise = PromiseOf(range.Topic);
+                Assert.True(
+                    promise is not null && promise.MayLose(range.Partition),
+                    $"Records were given up that had a second copy: {range}");
                 promise.OnAccepted(range.Partition, range.FirstOffset, range.LastOffset);
             }
         }
     }
 
-    private Promise? FindLoser(string topic, int partition) =>
-        topics.FirstOrDefault(one => one.Name == topic && one.Promise.MayLose(partition))?.Promise;
+    private Promise? PromiseOf(string topic) => topics.FirstOrDefault(one => one.Name == topic)?.Promise;
 
     private async Task<T> RunAsync<T>(string command)
     {

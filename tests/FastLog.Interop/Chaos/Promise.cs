@@ -20,16 +20,14 @@ internal sealed class Promise(TopicPlan plan)
     /// <summary>A disk with a replica was damaged.</summary>
     /// <param name="partition">Of which partition.</param>
     /// <param name="vouchedEnd">Up to where the disk still says that there were records.</param>
-    public void OnDamaged(int partition, long vouchedEnd)
-    {
-        if (plan.ReplicasCount == 1)
-        {
-            _vouchedEnds[partition] = vouchedEnd;
-        }
-    }
+    public void OnDamaged(int partition, long vouchedEnd) => _vouchedEnds[partition] = vouchedEnd;
 
-    /// <summary>Whether a partition's only copy was damaged. No other may need an operator.</summary>
-    public bool MayLose(int partition) => _vouchedEnds.ContainsKey(partition);
+    /// <summary>Whether a partition's only copy was damaged.</summary>
+    public bool MayLose(int partition) => plan.ReplicasCount == 1 && _vouchedEnds.ContainsKey(partition);
+
+    /// <summary>Whether a partition may wait for an unclean election. Beside a damaged replica, those that crashed
+    /// without syncs cannot prove that they are whole.</summary>
+    public bool MayWait(int partition) => MayLose(partition) || (!plan.IsSynced && _vouchedEnds.ContainsKey(partition));
 
     /// <summary>The operator has accepted a loss that health named.</summary>
     public void OnAccepted(int partition, long firstOffset, long lastOffset) =>
@@ -62,7 +60,7 @@ internal sealed class Promise(TopicPlan plan)
     private bool IsLoneAck(long lostForMs) =>
         plan is { Acks: Acks.Leader, ReplicasCount: > 1 } && !IsPlanned && lostForMs <= LoneAcksMsMax;
 
-    private bool IsGoneWithDisk(HistoryEvent told) => _vouchedEnds.TryGetValue(told.Partition, out var vouchedEnd)
-        && (told.Offset >= vouchedEnd || _accepted.Exists(range =>
+    private bool IsGoneWithDisk(HistoryEvent told) => MayLose(told.Partition)
+        && (told.Offset >= _vouchedEnds[told.Partition] || _accepted.Exists(range =>
             range.Partition == told.Partition && range.FirstOffset <= told.Offset && told.Offset <= range.LastOffset));
 }

@@ -58,9 +58,11 @@ internal sealed class AdvisedOperator(SimulatedWorld world, BrokerCluster cluste
 
     private void ElectUncleanly(PartitionCopies partition)
     {
-        // A partition may wait for a person only when records are lost, or when the bad disk was the only holder:
-        // nobody can know then that it had acknowledged nothing more.
-        if (!partition.HasLoss && partition.Image.Holders.Any(id => id != disks.Damage?.Broker.Id))
+        // A partition may wait for a person only when records are lost, or when no holder but the bad disk could prove
+        // what was acknowledged. One that crashed without syncs proves nothing.
+        var image = partition.Image;
+        var witnesses = image.Holders.Where(id => cluster.Plan.IsSynced || !image.Succession.Doubted.Contains(id));
+        if (!partition.HasLoss && (disks.Damage is not { } damage || witnesses.Any(id => id != damage.Broker.Id)))
         {
             return;
         }

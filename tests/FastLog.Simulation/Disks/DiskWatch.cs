@@ -53,8 +53,8 @@ internal sealed class DiskWatch
         && damage.Hit.Contains(Partitions[partition]);
 
     /// <summary>Who reads a machine's log. A controller calls it an error when it loses its epoch.</summary>
-    public ILogger LogReaderOf(SimulatedMachine machine) =>
-        new LogLines(_world, machine, () => _story.Count > 0 || !_cluster.Plan.IsSynced || machine is not BrokerMachine);
+    public ILogger LogReaderOf(SimulatedMachine machine) => new LogLines(
+        _world, machine, () => _story.Count > 0 || !_cluster.Plan.IsSynced || machine is not BrokerMachine);
 
     /// <summary>A broker has done something.</summary>
     public void Look(BrokerMachine broker)
