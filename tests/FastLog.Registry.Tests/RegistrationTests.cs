@@ -107,6 +107,16 @@ public sealed class RegistrationTests
     }
 
     [Fact]
+    public void The_ids_that_lost_records_may_have_given_are_not_given_again()
+    {
+        Register(Int);
+        _state = _state.SkipTo(_state.EndOffset + 2);
+
+        Assert.Equal(4, Register(Of("'long'")).Id);
+        Assert.Equal(5, Register(Of("'double'")).Id);
+    }
+
+    [Fact]
     public void A_stored_md5_is_the_guid()
     {
         Store("'md5':'ABEiM0RVZneImaq7zN3u/w=='");

@@ -82,7 +82,7 @@ internal static class Deletion
 
     private static List<SchemaRecord> Erase(RegistryState state, List<StoredSchema> doomed) =>
     [
-        SchemaRecord.Of(RecordKey.HighestId, new JsonObject { ["id"] = state.HighestId }),
+        SchemaRecord.Of(RecordKey.HighestId, new JsonObject { ["id"] = state.HighestPossibleId }),
         .. doomed.Select(RecordKey.Of).SelectMany(state.Tombstones),
     ];
 

@@ -79,7 +79,7 @@ internal sealed record Registration(
             schema => schema.Content.Source == content.Source && Contract.AreSame(schema.Content, content)
                 && Subjects.ContextOf(schema.Subject) == Subjects.ContextOf(Subject));
         content = same?.Content ?? content;
-        return new StoredSchema(Subject, version, same?.Id ?? Next(state.HighestId, "ids"), content, guid);
+        return new StoredSchema(Subject, version, same?.Id ?? Next(state.HighestPossibleId, "ids"), content, guid);
     }
 
     private StoredSchema Import(RegistryState state, Candidate candidate, int version)

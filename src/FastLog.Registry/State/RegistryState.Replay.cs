@@ -20,10 +20,13 @@ internal sealed partial record RegistryState
             var version = type == RecordKey.Schema ? json.Number("version") ?? 0 : 0;
             var key = new RecordKey(type, json.Text("subject"), version);
             var value = record.ParseValue();
-            if (type == RecordKey.Schema || key == RecordKey.HighestId)
+            if ((type == RecordKey.Schema || key == RecordKey.HighestId)
+                && value?.Number("id") is { } id && id > HighestId)
             {
                 // Also of a schema that cannot be read here: records may carry its id.
-                state = this with { HighestId = Math.Max(HighestId, value?.Number("id") ?? 0) };
+                // A deletion repeats an old id, so it says nothing about the gaps before it.
+                var isDeletion = value["deleted"]?.GetValueKind() == JsonValueKind.True;
+                state = this with { HighestId = id, MissingCount = isDeletion ? MissingCount : 0 };
             }
 
             return state.Apply(key, value).NoteSpelling(key, record);
@@ -34,6 +37,10 @@ internal sealed partial record RegistryState
             return state;
         }
     }
+
+    /// <summary>Passes over the offsets before this one, which have no record.</summary>
+    public RegistryState SkipTo(long offset) =>
+        this with { EndOffset = offset, MissingCount = MissingCount + offset - EndOffset };
 
     private static ImmutableDictionary<TKey, ImmutableList<StoredSchema>> Replace<TKey>(
         ImmutableDictionary<TKey, ImmutableList<StoredSchema>> index,

@@ -28,6 +28,15 @@ internal sealed partial record RegistryState
     /// <summary>The highest id that was ever given, in any context.</summary>
     public int HighestId { get; private init; }
 
+    /// <summary>
+    /// The offsets without a record since that id was given. Compaction leaves such gaps, but so does damage that an
+    /// operator has skipped, and then each may have given an id.
+    /// </summary>
+    public long MissingCount { get; private init; }
+
+    /// <summary>No record carries a higher id.</summary>
+    public int HighestPossibleId => int.CreateSaturating(HighestId + MissingCount);
+
     /// <summary>The versions of each subject, the oldest first, soft-deleted ones among them.</summary>
     public ImmutableSortedDictionary<string, Versions> BySubject { get; private init; } =
         ImmutableSortedDictionary.Create<string, Versions>(StringComparer.Ordinal);

@@ -236,13 +236,13 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
         var (records, nextOffset) = SchemaBatches.Unpack(read.Batches.Span, state.EndOffset);
         foreach (var (offset, record) in records)
         {
-            state = state.Apply(record, out var problem);
+            state = state.SkipTo(offset).Apply(record, out var problem) with { EndOffset = offset + 1 };
             if (problem is not null)
             {
                 logger.LogWarning("The record at offset {Offset} of _schemas is skipped: {Problem}", offset, problem);
             }
         }
 
-        return state with { TopicId = read.TopicId, EndOffset = read.Batches.IsEmpty ? read.EndOffset : nextOffset };
+        return state.SkipTo(read.Batches.IsEmpty ? read.EndOffset : nextOffset) with { TopicId = read.TopicId };
     }
 }
