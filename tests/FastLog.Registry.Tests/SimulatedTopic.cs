@@ -13,6 +13,7 @@ namespace FastLog.Registry.Tests;
 internal sealed class SimulatedTopic(ManualClock clock, Random random)
 {
     private static readonly Guid Id = Guid.NewGuid();
+    private static readonly SchemaRecord Blank = new("""{"keytype":"NOOP","magic":0}""", null);
 
     private readonly List<(long Offset, SchemaRecord Record)> _committed = [];
     private readonly Queue<Batch> _uncommitted = [];
@@ -20,6 +21,9 @@ internal sealed class SimulatedTopic(ManualClock clock, Random random)
 
     /// <summary>False plants a mistake: the leader appends whatever comes.</summary>
     public bool IsFenced { get; init; } = true;
+
+    /// <summary>False plants a mistake: a removed record leaves a blank one, so that nobody misses it.</summary>
+    public bool ShowsGaps { get; init; } = true;
 
     public long HighWatermark { get; private set; }
 
@@ -56,6 +60,13 @@ internal sealed class SimulatedTopic(ManualClock clock, Random random)
         var last = _committed.GroupBy(one => one.Record.Key).ToDictionary(key => key.Key, key => key.Last().Offset);
         _committed.RemoveAll(one => one.Offset < last[one.Record.Key]
             || (one.Offset < tombstonesBelow && (one.Record.Value is null || loses(one.Record))));
+        for (var offset = 0; !ShowsGaps && offset < HighWatermark; offset++)
+        {
+            if (offset == _committed.Count || _committed[offset].Offset > offset)
+            {
+                _committed.Insert(offset, (offset, Blank));
+            }
+        }
     }
 
     private Task<SchemaTopicAnswer> SendAsync(Action<Action<SchemaTopicAnswer>> serve)

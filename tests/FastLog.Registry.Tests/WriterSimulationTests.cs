@@ -44,10 +44,15 @@ public sealed class WriterSimulationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false, true)]
     [InlineData(true, false)]
-    public Task Without_the_fence_or_the_record_of_the_highest_id_an_id_is_given_twice(
+    public Task Without_the_fence_or_any_trace_of_the_highest_id_an_id_is_given_twice(
         bool isFenced, bool keepsHighestId) => Task.Run(() => Assert.Contains(
         Enumerable.Range(0, 1000),
-        seed => new History(seed, isFenced, keepsHighestId).Play().Exists(fault => fault.Contains("given twice"))));
+        seed => new History(seed, isFenced, keepsHighestId, showsGaps: keepsHighestId).Play()
+            .Exists(fault => fault.Contains("given twice"))));
+
+    [Fact]
+    public Task The_gaps_that_lost_records_leave_keep_their_ids_taken() => Task.Run(() => Assert.All(
+        Enumerable.Range(0, 20), seed => Assert.Empty(new History(seed, keepsHighestId: false).Play())));
 
     private sealed class History
     {
@@ -60,10 +65,10 @@ public sealed class WriterSimulationTests(ITestOutputHelper output)
         private readonly List<Task> _nodes = [];
         private int _requestsCount;
 
-        public History(int seed, bool isFenced = true, bool keepsHighestId = true)
+        public History(int seed, bool isFenced = true, bool keepsHighestId = true, bool showsGaps = true)
         {
             (_random, _keepsHighestId) = (new Random(seed), keepsHighestId);
-            Topic = new SimulatedTopic(_clock, _random) { IsFenced = isFenced };
+            Topic = new SimulatedTopic(_clock, _random) { IsFenced = isFenced, ShowsGaps = showsGaps };
         }
 
         public SimulatedTopic Topic { get; }
