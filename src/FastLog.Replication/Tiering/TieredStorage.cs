@@ -323,7 +323,7 @@ public sealed class TieredStorage : IAsyncDisposable
             && _lostObjects.TryAdd(name, true))
         {
             Logger.LogWarning(
-                "The object {Name} is missing or unreadable, or was downloaded damaged: {Problem}", name, failure.Message);
+                "The object {Name} is missing, unreadable or damaged: {Problem}", name, failure.Message);
         }
     }
 

@@ -47,9 +47,9 @@ public sealed partial class LogDirectory
     /// <exception cref="LogUnavailableException">The directory is offline or closed.</exception>
     /// <exception cref="DiskException">The disk is full, or failed and the directory is offline.</exception>
     public PartitionLog CreateOrOpen(TopicPartition partition, Guid topicId, LogConfig config) =>
-        CreateOrOpen(partition, topicId, config, acceptsShortEnd: false);
+        FindOrLoad(partition, topicId, config, acceptsShortEnd: false);
 
-    private PartitionLog CreateOrOpen(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
+    private PartitionLog FindOrLoad(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
     {
         ArgumentNullException.ThrowIfNull(config);
         if (_logs.TryGetValue(partition, out PartitionLog? open))

@@ -40,7 +40,7 @@ public sealed partial class LogDirectory
         {
             while (true)
             {
-                var log = CreateOrOpen(partition, topicId, config, acceptsShortEnd: true);
+                var log = FindOrLoad(partition, topicId, config, acceptsShortEnd: true);
                 if (keepsDoubted || log.Damage.DoubtedOffset is not { } offset)
                 {
                     return log;
