@@ -60,5 +60,40 @@ internal readonly ref struct BatchCrc : IDisposable
         return found.AsSpan(flipped).ContainsAnyExcept((byte)0) && found.AsSpan().IndexOf(new byte[SectorBytes]) < 0;
     }
 
+    /// <summary>
+    /// The offset after a batch that is whole but for one bit of its base offset, length or magic; 0 for other bytes.
+    /// </summary>
+    public long FindEndOfFlippedHeader(long position, long end, long baseOffset)
+    {
+        Span<byte> bytes = stackalloc byte[RecordBatchHeader.SizeInBytes];
+        if (_file.Read(position, bytes) < bytes.Length)
+        {
+            return 0;
+        }
+
+        // Zeros at its start may be a sector that was never written.
+        for (var bit = 8 * bytes.IndexOfAnyExcept((byte)0); bit is >= 0 and < 8 * RecordBatchHeader.CrcOffset; bit++)
+        {
+            if (bit / 8 is >= RecordBatchHeader.PartitionLeaderEpochOffset and < RecordBatchHeader.MagicOffset)
+            {
+                continue;
+            }
+
+            bytes[bit / 8] ^= (byte)(1 << (bit % 8));
+            if (RecordBatchHeader.TryRead(bytes, out var header)
+                && header.BaseOffset == baseOffset
+                && BatchScanner.IsPlausible(header)
+                && header.TotalSizeInBytes <= Math.Min(end - position, FlippedBit.CoveredBytesMax)
+                && IsValid(header, position))
+            {
+                return header.NextOffset;
+            }
+
+            bytes[bit / 8] ^= (byte)(1 << (bit % 8));
+        }
+
+        return 0;
+    }
+
     public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
 }

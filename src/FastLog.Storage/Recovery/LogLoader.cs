@@ -199,6 +199,11 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         // A clean stop noted where the log ended. When its last header says otherwise, the CRCs decide.
         if (request.IsClean && isLast && found.Problem is null && found.NextOffset != request.RecoveryPoint)
             found = Walk(segment, size, crcFrom: 0, isTrusted);
+        if (found.Problem is not null && !isTrusted)
+        {
+            PromiseFlippedBatch(segment, size, found);
+        }
+
         if (found.Problem is not null
             && (isMarked || found.IsOutOfOrder || IsDurableAt(found.NextOffset))
             && TryFindHoles(segment, limit, size, isMarked))
@@ -255,6 +260,16 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs, request.PromisedEnd);
         _scannedBytes += found.ScannedBytes;
         return found;
+    }
+
+    // No crash flips a bit. The batch and those behind it may have been acknowledged since the last checkpoint.
+    private void PromiseFlippedBatch(LogSegment segment, long size, in SegmentScanResult found)
+    {
+        using var crc = new BatchCrc(segment.Log.File);
+        var end = found.MisplacedEnd > 0
+            ? found.MisplacedEnd
+            : crc.FindEndOfFlippedHeader(found.SizeInBytes, size, found.NextOffset);
+        request = request with { HighWatermark = Math.Max(request.HighWatermark, end) };
     }
 
     // Damage in promised records that has sound batches behind it. The next walk passes over it.

@@ -23,7 +23,11 @@ internal readonly record struct SegmentScanResult(
     int LastEpoch,
     bool IsOutOfOrder,
     bool EndsAfterGap,
-    EpochEntry? Witness);
+    EpochEntry? Witness)
+{
+    /// <summary>The real end of the last batch, if its neighbours show that its base offset is wrong; else 0.</summary>
+    public long MisplacedEnd { get; init; }
+}
 
 /// <summary>
 /// Walks the batches of one segment and fills what its indexes miss: the way to the end of an active segment, the repair
@@ -80,6 +84,7 @@ internal static class SegmentScan
         bool isOutOfOrder = false;
         bool endsAfterGap = false;
         long gapStart = 0;
+        long endWithoutGap = 0;
         EpochEntry? witness = null;
         var holes = Array.FindAll(segment.Holes, hole => hole.HasRemains && hole.EndPosition < end);
         for (var expected = start; scanner.MoveNext(holes); expected = scanner.NextPosition)
@@ -113,13 +118,18 @@ internal static class SegmentScan
             // An offset within the gap tells against the batch before. A lower one is wrong itself, as when a write is torn.
             isOutOfOrder |= endsAfterGap && header.BaseOffset >= gapStart && header.BaseOffset < nextOffset;
             if (problem is not null)
-                return EndAt(scanner.Position);
+            {
+                var isMisplaced = endsAfterGap && header.BaseOffset == endWithoutGap && endWithoutGap < nextOffset;
+                return EndAt(scanner.Position) with { MisplacedEnd = isMisplaced ? endWithoutGap : 0 };
+            }
+
             isOutOfOrder |= isFresh && header.PartitionLeaderEpoch < lastEpoch;
             if (epochs is not null && checkedFrom < 0 && lastEpoch >= 0 && header.PartitionLeaderEpoch == lastEpoch)
                 witness = new EpochEntry(lastEpoch, nextOffset - 1);
             lastEpoch = header.PartitionLeaderEpoch;
             endsAfterGap = header.BaseOffset > (scanner.Position > start || start == 0 ? nextOffset : lastIndexed);
             gapStart = nextOffset;
+            endWithoutGap = nextOffset + header.LastOffsetDelta + 1;
             if (isFresh && checkedFrom < 0)
                 checkedFrom = scanner.Position;
             if (isFresh)
