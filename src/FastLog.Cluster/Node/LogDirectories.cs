@@ -1,5 +1,6 @@
 using FastLog.Cluster.Node;
 using FastLog.Configs;
+using FastLog.Raft.Log;
 using FastLog.Records;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -137,6 +138,18 @@ internal sealed class LogDirectories
         return null;
     }
 
+    private static bool VotesByDirectoryId(BrokerConfig config) =>
+        config.IsController && config.Quorum.Voters.Count == 0;
+
+    // Formatting leaves meta.properties and the bootstrap file. A start adds checkpoints, and a hidden lock file that
+    // a shell's wildcard does not delete.
+    private static bool WasEmptied(string path, IFileSystem files)
+    {
+        var names = files.ListFiles(path).Concat(files.ListDirectories(path)).ToList();
+        var others = names.Where(name => !name.StartsWith('.') && name is not ("meta.properties" or "lost+found"));
+        return others.All(name => name == MetadataSnapshot.BootstrapFileName && names.Contains(".lock"));
+    }
+
     private void Open(
         string path,
         bool hasMetadata,
@@ -168,6 +181,12 @@ internal sealed class LogDirectories
             if (!files.DirectoryExists(path) || MetaProperties.Read(files, path) is null)
             {
                 DurableDirectory.Create(path, files);
+            }
+            else if (!(hasMetadata && VotesByDirectoryId(config)) && WasEmptied(path, files))
+            {
+                // Under its old id, its replicas would pass for new ones and start again at offset 0.
+                logger.LogWarning("Log directory {Path} was emptied, so it gets a new directory.id", path);
+                identity = identity with { ReplacesDirectoryId = true };
             }
 
             FormatFile.Check(files, path);

@@ -305,7 +305,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
                 DirectoryPath,
                 $"belongs to node {found.NodeId} of cluster {found.ClusterId}, not to node {_options.NodeId} of cluster {_options.ClusterId}");
         }
-        if (found is null || found.DirectoryId == Guid.Empty)
+        if (found is null || found.DirectoryId == Guid.Empty || _options.ReplacesDirectoryId)
         {
             found = new MetaProperties(_options.ClusterId, _options.NodeId, _options.NewDirectoryId ?? Guid.NewGuid());
             found.Write(_files, DirectoryPath);

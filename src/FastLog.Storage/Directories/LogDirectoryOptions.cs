@@ -12,6 +12,9 @@ public sealed record LogDirectoryOptions
     /// <summary>directory.id for a directory that has none yet; null makes a random one.</summary>
     public Guid? NewDirectoryId { get; init; }
 
+    /// <summary>Whether the directory gets a new directory.id although it has one.</summary>
+    public bool ReplacesDirectoryId { get; init; }
+
     /// <summary>ms between the deletion of a log that was not open and of its files; an open one's config says it.</summary>
     public long FileDeleteDelayMs { get; init; } = 60000;
 

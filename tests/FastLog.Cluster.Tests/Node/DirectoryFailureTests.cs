@@ -165,6 +165,50 @@ public sealed class DirectoryFailureTests : IDisposable
         await test.Stop();
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(".lock .kafka_cleanshutdown bootstrap.checkpoint")]
+    public async Task A_directory_that_was_emptied_but_for_its_identity_counts_as_a_swapped_disk(string otherFiles)
+    {
+        var test = await StartWithTopic();
+        var offline = InB(test);
+        Assert.True(await test.Produce("t", offline));
+        await test.Stop();
+        var identity = _files.ReadAll("/b/meta.properties");
+        _files.DeleteDirectory("/b");
+        _files.CreateDirectory("/b");
+        Overwrite("/b/meta.properties", identity);
+        foreach (var name in otherFiles.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            Overwrite($"/b/{name}", []);
+        }
+
+        await test.Start();
+        await test.Restart();
+
+        Assert.Null(test.Node.Replicas.Find("t", offline));
+        Assert.Equal(ErrorCode.KafkaStorageError, test.Node.Replicas.WhyMissing("t", offline));
+        Assert.True(await test.Produce("t", 1 - offline));
+        await test.Stop();
+    }
+
+    [Fact]
+    public async Task A_directory_that_was_only_formatted_keeps_its_id_while_it_has_no_partitions()
+    {
+        var test = await new TestNode(_files, "/a").Start();
+        await test.Stop();
+        var identity = new MetaProperties(test.Node.ClusterId, 1, Guid.NewGuid());
+        _files.CreateDirectory("/b");
+        identity.Write(_files, "/b");
+        Overwrite("/b/bootstrap.checkpoint", []);
+
+        test = await new TestNode(_files, "/a", "/b").Start();
+        await test.Restart();
+
+        Assert.Equal(identity.DirectoryId, test.Node.LogDirectories[1].DirectoryId);
+        await test.Stop();
+    }
+
     [Fact]
     public async Task A_damaged_topic_id_is_taken_from_the_metadata_and_no_record_is_lost()
     {
