@@ -348,6 +348,24 @@ internal sealed class FollowerReplica : ILogListener
         return records;
     }
 
+    private static bool HasGap(ReadOnlySequence<byte> records, long nextOffset)
+    {
+        while (RecordBatchHeader.TryRead(records, out var header)
+            && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes
+            && header.TotalSizeInBytes <= records.Length)
+        {
+            if (header.BaseOffset > nextOffset)
+            {
+                return true;
+            }
+
+            nextOffset = header.NextOffset;
+            records = records.Slice(header.TotalSizeInBytes);
+        }
+
+        return false;
+    }
+
     private void Append(in ReadOnlySequence<byte> answered)
     {
         var records = OfThisLeader(answered);
@@ -359,7 +377,7 @@ internal sealed class FollowerReplica : ILogListener
             return;
         }
 
-        if (RecordBatchHeader.TryRead(records, out var first) && first.BaseOffset > Log.LogEndOffset)
+        if (RecordBatchHeader.TryRead(records, out var first) && HasGap(records, Log.LogEndOffset))
         {
             // Also for a compacted topic: the gap must not look like a lost segment when its policy changes.
             Guarded(Log.NoteLeaderCompacted);

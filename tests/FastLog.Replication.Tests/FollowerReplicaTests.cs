@@ -63,6 +63,20 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         Assert.Equal(20, _log.LogEndOffset);
     }
 
+    [Theory]
+    [InlineData(true, new[] { 5, 15 }, true)]
+    [InlineData(false, new[] { 0, 15 }, true)]
+    [InlineData(true, new[] { 0, 10 }, false)]
+    public void Copied_gaps_are_remembered_whatever_the_policy_is(bool isCompacted, int[] offsets, bool hasGaps)
+    {
+        _isCompacted = isCompacted;
+        byte[] batches = [.. offsets.SelectMany(offset => TestBatches.Stored(TestBatches.Make(10), offset, Epoch))];
+
+        Answer(Follow(), new() { Records = new RecordsField(batches) });
+
+        Assert.Equal((offsets[^1] + 10, hasGaps), (_log.LogEndOffset, _log.MayHaveGaps));
+    }
+
     [Fact]
     public void Nobody_waits_for_the_offset_at_which_the_log_began_anew()
     {

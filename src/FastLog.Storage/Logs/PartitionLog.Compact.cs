@@ -17,7 +17,8 @@ public sealed partial class PartitionLog
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     public void NoteLeaderCompacted()
     {
-        if (!Compaction.HasRun && TryPersistCleanedOffset(1, CutsCount))
+        // The checkpoint decides, because a truncation may have reset it.
+        if (_home.CleanedOffset(Partition) > 0 || TryPersistCleanedOffset(1, CutsCount))
         {
             Compaction.HasRun = true;
         }

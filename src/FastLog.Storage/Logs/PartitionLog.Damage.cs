@@ -97,12 +97,27 @@ public sealed partial class PartitionLog
     // Only compaction leaves offsets out.
     private bool IsRefusedAtEndOf(LogSegment segment, long offset)
     {
-        if (offset >= segment.NextOffset || MayHaveGaps)
+        if (offset >= segment.NextOffset || MayHaveGaps || (!segment.IsDamaged && TryFindCompaction(offset)))
         {
             return false;
         }
 
         Damage.ReportGap(segment, offset);
+        return true;
+    }
+
+    // Kafka and earlier releases may have copied a compacted log without a checkpoint that says so.
+    private bool TryFindCompaction(long gapOffset)
+    {
+        var segments = Segments;
+        var index = FloorIndex(segments, gapOffset);
+        int[] places = [index, Math.Min(index + 1, segments.Length - 1), 0];
+        if (!places.Distinct().Any(place => CompactionTraces.AreIn(ViewOf(segments, place))))
+        {
+            return false;
+        }
+
+        Compaction.HasRun = true;
         return true;
     }
 }

@@ -18,10 +18,19 @@ public sealed partial class PartitionLog
         SurveyNoted(cancellation);
         var gaps = Damage.Segments
             .SelectMany(entry => entry.Value?.Holes ?? [])
-            .Where(hole => hole.Position == hole.EndPosition);
+            .Where(hole => hole.Position == hole.EndPosition)
+            .ToList();
+        var isCompacted = gaps.Exists(gap => TryFindCompaction(gap.Range.FirstOffset));
         foreach (var gap in gaps)
         {
-            KeepPlaceOf(gap.Range, cancellation);
+            if (isCompacted)
+            {
+                Damage.Note(gap.Range.SegmentOffset);
+            }
+            else
+            {
+                KeepPlaceOf(gap.Range, cancellation);
+            }
         }
 
         SurveyNoted(cancellation);
