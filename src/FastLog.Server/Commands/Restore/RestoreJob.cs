@@ -37,9 +37,8 @@ internal sealed record RestoreJob(
     }
 
     /// <summary>Where a partition of the new cluster ends.</summary>
-    public async Task<long> EndOffsetAsync(TopicAndPartition partition, CancellationToken cancellationToken) =>
-        (await Admin.ListOffsetsAsync([new(partition, StartPosition.Latest)], cancellationToken: cancellationToken)
-            .ConfigureAwait(false))[partition].Offset;
+    public Task<long> EndOffsetAsync(TopicAndPartition partition, CancellationToken cancellationToken) =>
+        OffsetAsync(partition, StartPosition.Latest, cancellationToken);
 
     /// <summary>The records that a partition of the new cluster has between two offsets.</summary>
     public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
@@ -48,6 +47,9 @@ internal sealed record RestoreJob(
         long endOffset,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        // Where retention has taken them all, a consumer would wait for the next record.
+        offset = Math.Max(
+            offset, await OffsetAsync(partition, StartPosition.Earliest, cancellationToken).ConfigureAwait(false));
         await using var consumer =
             new Consumer(new() { BootstrapServers = Client.BootstrapServers, Security = Client.Security });
         consumer.Assign(partition, StartPosition.AtOffset(offset));
@@ -61,4 +63,9 @@ internal sealed record RestoreJob(
             }
         }
     }
+
+    private async Task<long> OffsetAsync(
+        TopicAndPartition partition, StartPosition position, CancellationToken cancellationToken) =>
+        (await Admin.ListOffsetsAsync([new(partition, position)], cancellationToken: cancellationToken)
+            .ConfigureAwait(false))[partition].Offset;
 }

@@ -21,7 +21,8 @@ internal sealed class SettingsRestore(RestoreJob job, NewBrokers brokers)
         var present = await Admin.DescribeConfigsAsync(ConfigResourceType.Broker, "", cancellationToken)
             .ConfigureAwait(false);
         var missing = job.Manifest.BrokerConfigs
-            .Where(pair => !present.Any(config => config.Name == pair.Key && config.Value == pair.Value))
+            .Where(pair => !present.Any(config => config.Name == pair.Key
+                && (config.Value == pair.Value || IsRetention(config.Name))))
             .Select(pair => new ConfigChange(pair.Key, ConfigChangeKind.Set, pair.Value))
             .ToList();
 
@@ -73,6 +74,9 @@ internal sealed class SettingsRestore(RestoreJob job, NewBrokers brokers)
             return report;
         }
     }
+
+    // An operator may have raised it since an earlier run, and the old value would delete records at once.
+    private static bool IsRetention(string key) => key is "log.retention.ms" or "log.retention.bytes";
 
     private async Task RestoreConfigsAsync(
         IReadOnlyList<SavedConfig> configs, PartReport report, CancellationToken cancellationToken)

@@ -149,6 +149,29 @@ public sealed class StateRestoreTests : LostClusterTests
     }
 
     [Fact]
+    public async Task A_second_run_keeps_a_raised_retention_and_waits_for_no_deleted_record()
+    {
+        await ReplaceAsync(1);
+        await SetAsync(ConfigResourceType.Broker, "", "log.retention.ms", "3600000");
+        await Admin.CreateTopicAsync(new NewTopic("table", 1)
+        {
+            Configs = Configs("cleanup.policy=compact,delete", $"{TieringRules.SnapshotKey}=true"),
+        });
+        await PutAsync("table", "a", "1");
+        var old = Image.ClusterFolder!.Id;
+        await ReplaceAsync(1);
+        await RestoreAsync(Executing);
+        Assert.Equal("3600000", RetentionMs());
+        await SetAsync(ConfigResourceType.Broker, "", "log.retention.ms", "-1");
+        await Admin.DeleteRecordsAsync(new("table", 0), 1);
+
+        Assert.Equal(RestoreState.Exists, (await RestoreAsync(Executing, old)).Topics.Single().State);
+        Assert.Equal("-1", RetentionMs());
+
+        string RetentionMs() => Image.FindConfigs(ConfigResource.AllBrokers)["log.retention.ms"];
+    }
+
+    [Fact]
     public async Task No_schema_id_gets_a_second_meaning()
     {
         var old = await StartAsync();
