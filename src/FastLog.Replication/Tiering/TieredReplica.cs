@@ -4,6 +4,7 @@ using FastLog.Metadata.Images;
 using FastLog.Replication.Partitions;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Restore;
+using FastLog.Tiering.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication.Tiering;
@@ -176,9 +177,7 @@ internal sealed class TieredReplica : IDisposable
         if (remote.Segments is [.., { IsGap: false } newest]
             && _leaderEpoch - newest.LeaderEpoch < RestoredTopic.LeaderEpochMargin)
         {
-            var bytes = await _tiering.Store.GetAsync(Names.Of(newest, ObjectNames.Indexes), _end)
-                .ConfigureAwait(false);
-            producers = DecodeOrNothing(bytes, newest);
+            producers = await ReadProducersAsync(Names.Of(newest, ObjectNames.Indexes)).ConfigureAwait(false);
         }
 
         await _tiering.OffSocketAsync(() =>
@@ -192,13 +191,15 @@ internal sealed class TieredReplica : IDisposable
     }
 
     // A download may be wrong once. An object that stays wrong must not keep the replica out of sync for good.
-    private ReadOnlyMemory<byte> DecodeOrNothing(byte[] indexes, in RemoteSegment segment)
+    private async Task<ReadOnlyMemory<byte>> ReadProducersAsync(string name)
     {
+        byte[] indexes = [];
         try
         {
+            indexes = await _tiering.Store.GetAsync(name, _end).ConfigureAwait(false);
             return SegmentIndexes.Decode(indexes).ProducerSnapshot;
         }
-        catch (InvalidDataException damage)
+        catch (Exception damage) when (damage is InvalidDataException or UnreadableObjectException)
         {
             // The pause alone does not tell: an outage makes it long too.
             var isSame = indexes.AsSpan().SequenceEqual(_damagedIndexes);
@@ -209,9 +210,9 @@ internal sealed class TieredReplica : IDisposable
             }
 
             _tiering.Logger.LogError(
-                "{Partition} starts without knowing its producers: {Object} is damaged: {Problem}",
+                "{Partition} starts without knowing its producers: {Object} is damaged or unreadable: {Problem}",
                 _replica,
-                Names.Of(segment, ObjectNames.Indexes),
+                name,
                 damage.Message);
             return default;
         }

@@ -130,7 +130,7 @@ public sealed class StoredSegment(ObjectName name, string stem, IReadOnlyList<st
                 await store.GetAsync(stem + ObjectNames.Manifest, cancellation).ConfigureAwait(false));
             return manifest?.Segment is { SizeInBytes: >= 0 } said && ObjectName.Of(said) == name ? manifest : null;
         }
-        catch (Exception damage) when (damage is InvalidDataException or FileNotFoundException)
+        catch (Exception e) when (e is InvalidDataException or FileNotFoundException or UnreadableObjectException)
         {
             return null;
         }

@@ -69,7 +69,7 @@ public sealed class StoreSurvey(IObjectStore store, TimeSpan firstPause)
                 var bytes = await Store.GetAsync(newest, cancellation).ConfigureAwait(false);
                 return new FoundCluster(folder.Id, ClusterManifest.Decode(bytes), null);
             }
-            catch (InvalidDataException damage)
+            catch (Exception damage) when (damage is InvalidDataException or UnreadableObjectException)
             {
                 return new FoundCluster(folder.Id, null, $"{newest} cannot be read: {damage.Message}");
             }

@@ -60,7 +60,8 @@ public sealed class RetryingStore(IObjectStore store, TimeSpan firstPause) : IOb
                     throw new IOException("the object store does not answer", late);
                 }
             }
-            catch (IOException failure) when (failure is not FileNotFoundException && attempt < AttemptsMax)
+            catch (IOException failure)
+                when (failure is not (FileNotFoundException or UnreadableObjectException) && attempt < AttemptsMax)
             {
                 // So many reads at once may well be throttled.
             }

@@ -63,6 +63,20 @@ public sealed class TieredReplicaTests : TieredTests
         Assert.Equal(Values(0, 4), Client.Consume());
     }
 
+    [Fact]
+    public async Task An_archived_object_keeps_no_replica_out_of_sync()
+    {
+        Create([1, 2]);
+        await StopAsync(2);
+        await WriteHistoryAsync(3);
+        Store.Fault = (kind, _, _) =>
+            kind == StoreRequest.Get ? throw new UnreadableObjectException("archived") : Task.CompletedTask;
+        Start(2);
+
+        await Wait.UntilAsync(() => Controller["t"].Isr.Length == 2);
+        Assert.Equal(3, ReplicaOn(2).Log.LogEndOffset);
+    }
+
     // KAFKA-15181, KAFKA-17980, KAFKA-17766
     [Fact]
     public async Task A_broker_knows_its_history_at_once_and_starts_and_stops_while_the_store_hangs()

@@ -117,6 +117,23 @@ public sealed class StoreSurveyTests : IDisposable
         await Assert.ThrowsAsync<IOException>(() => Survey.ReadTopicAsync(Folder, 1, default));
     }
 
+    [Fact]
+    public async Task Archived_objects_are_named_at_once_and_hide_no_others()
+    {
+        var (manifest, stem) = ($"{ClusterFolder.Prefix}0002-7.json", Upload(0, 0));
+        Upload(0, 1);
+        _store.Add(manifest, FirstVersion);
+        _store.Fails = name => name == manifest || name.StartsWith(stem, StringComparison.Ordinal)
+            ? throw new UnreadableObjectException("archived")
+            : false;
+
+        var cluster = await Survey.ReadClusterAsync(ClusterFolder, default);
+        Assert.Equal(($"{manifest} cannot be read: archived", 3), (cluster.Problem, _store.RequestsCount));
+        var topic = await Survey.ReadTopicAsync(Folder, 1, default);
+        Assert.Equal([new OffsetRange(0, 1)], topic.Partitions[0].LeftOut);
+        Assert.Equal([$"{stem}.indexes cannot be read: archived"], topic.Faults);
+    }
+
     private string Upload(int partition, long offset, int epoch = 0)
     {
         var segment = new RemoteSegment(Guid.NewGuid(), offset, offset + 1, 1, 1, epoch);
