@@ -35,6 +35,27 @@ internal static class CommittedBatches
         return (kept.WrittenMemory, offset);
     }
 
+    /// <summary>The header of the last of some batches; null for none.</summary>
+    public static RecordBatchHeader? LastOf(ReadOnlySpan<byte> batches)
+    {
+        RecordBatchHeader? last = null;
+        for (; RecordBatchHeader.TryRead(batches, out var header); batches = batches[(int)header.TotalSizeInBytes..])
+        {
+            last = header;
+        }
+
+        return last;
+    }
+
+    /// <summary>Whether a partition has another batch in the place of one that it had. Compaction only takes records
+    /// out of a batch, or removes it.</summary>
+    /// <exception cref="IOException">The log cannot be read.</exception>
+    public static bool HasReplaced(Partition partition, RecordBatchHeader old) =>
+        LastOf(Read(partition, old.LastOffset, old.NextOffset, bytesMax: 1).Bytes.Span) is { } own
+        && own.BaseOffset <= old.LastOffset
+        && ((own.BaseOffset, own.PartitionLeaderEpoch) != (old.BaseOffset, old.PartitionLeaderEpoch)
+            || (own.RecordsCount == old.RecordsCount && own.MaxTimestamp != old.MaxTimestamp));
+
     private static int MoveCommittedToFront(Span<byte> batches, List<AbortedTransaction> aborted)
     {
         var keptBytes = 0;

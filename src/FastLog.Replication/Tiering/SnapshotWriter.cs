@@ -9,7 +9,7 @@ namespace FastLog.Replication.Tiering;
 
 /// <summary>
 /// Keeps a snapshot of a led partition in the store. It copies the log once, and then adds what is new. It builds on no
-/// other leader's parts, and deletes an older snapshot only when its own is whole.
+/// other leader's parts, and deletes an older snapshot only when its own is whole and the log has lost none of it.
 /// </summary>
 internal sealed class SnapshotWriter : IDisposable
 {
@@ -25,6 +25,7 @@ internal sealed class SnapshotWriter : IDisposable
     private readonly Chore _chore;
     private volatile Saved? _saved;
     private Snapshot? _own;
+    private SnapshotPart? _kept;
     private long _checkedMs;
     private bool _hasLeftovers;
 
@@ -46,6 +47,9 @@ internal sealed class SnapshotWriter : IDisposable
 
     // Uploaded records are of no use without their schemas.
     private long PauseMs => _partition.Topic == InternalTopics.Schemas ? 0 : _tiering.Config.TaskIntervalMs;
+
+    // The positions that groups have now are worth more than those that the log has lost.
+    private bool HoldsPositions => _partition.Topic is InternalTopics.ConsumerOffsets or InternalTopics.ShareGroupState;
 
     private bool IsCheckDue => NowMs - Volatile.Read(ref _checkedMs) >= _tiering.Options.SweepPeriodMs;
 
@@ -85,20 +89,63 @@ internal sealed class SnapshotWriter : IDisposable
         var last = chain.Parts is [.., { IsLast: true } found] ? found : null;
         _own = _own?.Last is null || (last == _own.Last && chain.Missing is null) ? _own : null;
         _hasLeftovers = names.Count > (_own?.Parts.Count + 1 ?? 0);
-        Volatile.Write(ref _checkedMs, NowMs);
+        if (last is not null && last != _own?.Last && !HoldsPositions
+            && (last == _kept || await HasLostRecordsAsync(chain).ConfigureAwait(false)))
+        {
+            // Remembered, because compaction may remove the batch that shows it.
+            (_own, _kept) = (null, last);
+            throw LastCopy(last);
+        }
 
-        // An unclean election gives up records. Without one, a longer snapshot may be their last copy.
+        Volatile.Write(ref _checkedMs, NowMs);
         if (chain.Missing is null && _partition.Replica.Image.UncleanEpoch <= last!.Epoch && IsCurrent(last))
         {
-            return last.EndOffset <= _partition.Log.LogEndOffset ? last : throw new IOException(
-                $"the store has records up to offset {last.EndOffset}, more than this log; to go on without them, "
-                + $"move {_prefix} out of the store");
+            return last.EndOffset <= _partition.Log.LogEndOffset ? last : throw LastCopy(last);
         }
 
         // Leader epochs fall when the controllers come back from a backup.
         _own ??= new Snapshot(
             Math.Max(_leaderEpoch, last?.Epoch ?? 0),
             (names.Max(name => SnapshotPart.Parse(name)?.Generation) ?? 0) + 1);
+        return null;
+    }
+
+    private IOException LastCopy(SnapshotPart last) => new(
+        $"the store has records before offset {last.EndOffset} that this log has lost; to go on without them, "
+        + $"move {_prefix} out of the store");
+
+    // A log that has lost its end grows again, so the snapshot's last batch is compared too.
+    private async Task<bool> HasLostRecordsAsync(SnapshotChain chain)
+    {
+        var hasLost = chain.Parts[^1].EndOffset > _partition.Log.LogEndOffset;
+        if (!hasLost && await ReadLastBatchAsync(chain).ConfigureAwait(false) is { } saved)
+        {
+            await _tiering.OffSocketAsync(() => hasLost = CommittedBatches.HasReplaced(_partition, saved))
+                .ConfigureAwait(false);
+        }
+
+        return hasLost;
+    }
+
+    // The last part may be empty.
+    private async Task<RecordBatchHeader?> ReadLastBatchAsync(SnapshotChain chain)
+    {
+        foreach (var part in chain.Parts.Reverse().Take(2))
+        {
+            try
+            {
+                var bytes = await _tiering.Store.GetAsync(_prefix + part.Name, _end).ConfigureAwait(false);
+                if (Crc32C.Compute(bytes) == part.Crc && CommittedBatches.LastOf(bytes) is { } batch)
+                {
+                    return batch;
+                }
+            }
+            catch (IOException e) when (e is FileNotFoundException or UnreadableObjectException)
+            {
+                // A part that cannot be read must not keep a new snapshot from being written.
+            }
+        }
+
         return null;
     }
 

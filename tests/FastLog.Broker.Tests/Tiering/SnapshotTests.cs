@@ -88,6 +88,58 @@ public sealed class SnapshotTests : TieredTests
     }
 
     [Fact]
+    public async Task The_last_copy_of_lost_records_stays_when_the_log_has_passed_it_and_its_broker_restarts()
+    {
+        CreateTable([1, 2]);
+        Put("a=1");
+        await StopAsync(2);
+        Put("b=lost");
+        var saved = await SavedAsync();
+        await StopAsync(1);
+        Start(2);
+        ElectUnclean(2);
+        await RefusedAsync();
+        Put("c=1", "d=1");
+        await StopAsync(2);
+        Start(2);
+        Controller.Elect("t", 2, isr: [2]);
+        await RefusedAsync();
+
+        Assert.Equal(["a=1", "b=lost"], RecordsOf(saved));
+        Store.Lose(Prefix);
+        Assert.Equal(["a=1", "c=1", "d=1"], RecordsOf(await SavedAsync()));
+        await Wait.UntilAsync(() => Problem is null);
+
+        Task RefusedAsync() =>
+            Wait.UntilAsync(() => Problem?.Contains($"move {Prefix}", StringComparison.Ordinal) == true);
+    }
+
+    [Theory]
+    [InlineData("a=2")]
+    [InlineData("b=2")]
+    [InlineData("a=2", "b=2")]
+    public async Task Compaction_of_the_last_saved_batch_is_not_taken_for_a_loss(params string[] later)
+    {
+        CreateTable([1, 2], ("min.cleanable.dirty.ratio", "0"));
+        Client.Produce("t", TestBatch.Build(builder =>
+        {
+            builder.TryAppend(TestBatch.NowMs - 1000, "a"u8, false, "1"u8, false);
+            builder.TryAppend(TestBatch.NowMs, "b"u8, false, "1"u8, false);
+        }));
+        await SavedAsync();
+        Config = Config with { TaskIntervalMs = long.MaxValue };
+        Put(later);
+        ReplicaOn(2).Log.Roll();
+        using var cleaner = new LogCleaner(
+            [Broker(2).Directory], log => log.LogEndOffset, TimeProvider.System, NullLogger<LogCleaner>.Instance);
+        cleaner.Start(new CleanerOptions { BackoffMs = 1, DedupeBufferBytes = 1 << 20 });
+        await Wait.UntilAsync(() => ReplicaOn(2).Log.Compaction.CleanedOffset == ReplicaOn(2).Log.LogEndOffset);
+        await ElectAsync(2);
+
+        Assert.Equal(2, RecordsOf(await SavedAsync()).Count);
+    }
+
+    [Fact]
     public async Task A_manifest_from_before_the_controllers_went_back_does_not_hide_later_changes()
     {
         var prefix = ClusterManifest.PrefixIn(Image.ClusterFolder!);
