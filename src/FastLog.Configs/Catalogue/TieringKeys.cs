@@ -17,7 +17,8 @@ internal static class TieringKeys
         TextKey(TieringConfig.ClaimKey, null, Any, Low, ClusterWide,
             "Whether the cluster has taken the object store over or only reads it. Only a restore sets it.").Used(),
         BooleanKey(TieringConfig.UsersKey, "true", Medium, ClusterWide,
-            "Keep the users' SCRAM verifiers in the object store, for a restore.").Used(),
+            "Keep the users' SCRAM verifiers in the object store, for a restore.")
+            .Protecting("the object store has the verifiers").Used(),
         TextKey(S3Config.EndpointKey, null, Any, Medium, ReadOnly,
             "URL of an S3 server other than Amazon's.").Used(),
         TextKey(S3Config.RegionKey, null, Any, Medium, ReadOnly,
@@ -27,7 +28,8 @@ internal static class TieringKeys
         PasswordKey(S3Config.SecretKey, Medium, ReadOnly,
             "Secret of the access key to the bucket.").Used(),
         TextKey(S3Config.KmsKeyIdKey, null, Any, Medium, ReadOnly,
-            "Id or ARN of the KMS key that encrypts every object. Without one, the bucket's default holds.").Used(),
+            "Id or ARN of the KMS key that encrypts every object. Without one, the bucket's default holds.")
+            .Protecting("objects get the bucket's default encryption").Used(),
         BooleanKey(S3Config.PathStyleKey, null, Low, ReadOnly,
             "Name the bucket in the path, not in the host. By default true when an endpoint is set.").Used(),
         BooleanKey("remote.log.storage.system.enable", "false", Medium, ReadOnly,

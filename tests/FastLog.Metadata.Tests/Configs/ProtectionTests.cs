@@ -6,11 +6,12 @@ namespace FastLog.Metadata.Tests.Configs;
 /// <summary>A key that protects something is honoured or stops the start; it is never passed over.</summary>
 public sealed class ProtectionTests
 {
-    // Kafka's keys that protect something, and that FastLog acts on.
+    // The keys that protect something, and that FastLog acts on.
     private static readonly string[] Honoured =
     [
         "authorizer.class.name",
         "delegation.token.secret.key",
+        "fastlog.remote.storage.s3.sse.kms.key.id", "fastlog.remote.storage.users.enable",
         "java.security.auth.login.config",
         "max.connection.creation.rate", "max.connections", "max.connections.per.ip", "max.connections.per.ip.overrides",
         "sasl.enabled.mechanisms", "sasl.jaas.config", "sasl.login.callback.handler.class",
