@@ -48,7 +48,8 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
                 _isChanged = true;
             }
 
-            foreach (var partition in _isChanged || !files.FileExists(_path) ? checkpointed : [])
+            _isChanged |= !files.FileExists(_path);
+            foreach (var partition in _isChanged ? checkpointed : [])
             {
                 Note(partition, Guid.Empty);
             }

@@ -255,6 +255,9 @@ public sealed partial class LogDirectory
         // points are looked at again under the checkpoint's lock, which a cut that lowers its point asks for afterwards.
         lock (_changeLock)
         {
+            // Without that list, a start takes the point of a deleted log for a sign of a lost folder.
+            if (points.Exists(entry => entry.Point > 0 && !entry.Log.Partition.IsMetadata))
+                _storedLogs.TryAdd([]);
             _recoveryPoints.SetAll(points
                 .Where(entry => Find(entry.Log.Partition) == entry.Log)
                 .Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.Point, entry.Log.RecoveryPoint))));
