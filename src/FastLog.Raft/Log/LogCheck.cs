@@ -37,7 +37,8 @@ internal static class LogCheck
     /// <summary>Sees that a snapshot stands for all before the log's noted start: opening the log deletes it.</summary>
     public static void CheckStart(IFileSystem files, string folder, long startOffset)
     {
-        if (startOffset > 0 && !PartitionFiles.List(files, folder).MetadataSnapshots
+        // The start of a log that was set aside stays noted until the new log is made.
+        if (startOffset > 0 && files.DirectoryExists(folder) && !PartitionFiles.List(files, folder).MetadataSnapshots
             .Exists(name => MetadataSnapshot.ParseName(name).EndOffset >= startOffset))
         {
             throw Damage($"{folder} starts at offset {startOffset}, and there is no snapshot of the records before it");

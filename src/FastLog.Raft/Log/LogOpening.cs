@@ -265,7 +265,7 @@ internal sealed class LogOpening(
             finding += $". The files are kept in {aside}";
         }
 
-        // The folder is gone, so this only closes the log and forgets its offsets.
+        // The folder is gone, so this only closes the log.
         directory.DeleteAll([MetadataLog.Partition]);
         logger.LogError(
             "{Finding}. This node fetches the metadata log again{Meanwhile}",

@@ -106,6 +106,17 @@ public sealed class LogOpeningTests : IAsyncLifetime
             damaged, aside.Select(name => _files.ReadAll(Segment.Replace(Folder, $"/data/{name}"))).SingleOrDefault());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_damaged_log_whose_start_has_moved_is_fetched_again_at_the_first_start(bool canVote)
+    {
+        JoinTwoOthers();
+        _files.WriteAll("/data/log-start-offset-checkpoint", "0\n1\n__cluster_metadata 0 2\n"u8);
+
+        Assert.Equal(0, (await OpenAsync(canVote)).EndOffset);
+    }
+
     [Fact]
     public async Task A_snapshot_hides_no_log_that_ends_before_it()
     {
