@@ -83,15 +83,16 @@ public sealed record MetadataRecovery(
         }
 
         recovered.TurnOffRetention();
-        List<string> notes =
-            [.. recovered.Notes, "lost changes of settings, ACLs, users and quotas are undone: check these"];
-        if (!isAlone)
-        {
-            notes.Add(
-                $"each broker has a copy of the log: stop them all, and put the longest {MetadataLog.Partition} in "
-                + "place of this node's before you use --execute. Topics that stay unknown are set aside as -stray");
-        }
 
+        // A node may only seem to be alone, because the registrations of the others are lost.
+        List<string> notes =
+        [
+            .. recovered.Notes,
+            "lost changes of settings, ACLs, users and quotas are undone: check these",
+            $"{(isAlone ? "if there are other brokers, each" : "each broker")} has a copy of the log: stop them all, "
+            + $"and put the longest {MetadataLog.Partition} in place of this node's before you use --execute. "
+            + "Topics that stay unknown are set aside as -stray",
+        ];
         return (recovered.Image, notes);
     }
 }

@@ -127,7 +127,8 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
         List<IMetadataRecord> records = [];
         if (known is null)
         {
-            _notes.Add($"topic {name} is taken from its {count} folder(s), without the settings it was created with");
+            _notes.Add(
+                $"topic {name} is taken from its {homes.Count} folder(s), without the settings it was created with");
             records.Add(new TopicRecord { Name = name, TopicId = id });
             // Under a default of compact, records would go that were to stay.
             records.AddRange(IsOwnState(name) ? [] : [Setting(name, "cleanup.policy", "delete")]);
@@ -140,6 +141,11 @@ internal sealed class RecoveredImage(string clusterId, int nodeId)
 
         for (var index = known?.PartitionsCount ?? 0; index < count; index++)
         {
+            if (!homes.Contains(index))
+            {
+                _notes.Add($"{name}-{index} starts empty: no readable log directory of this node has its folder");
+            }
+
             records.Add(PartitionRecords.ToRecord(id, index, new PartitionImage
             {
                 Replicas = [nodeId],

@@ -83,6 +83,7 @@ public sealed class MetadataPublisher : ILogFollower
         {
             var after = draft.ToDelta().After;
             FeatureLevels.Check(after.Features);
+            CheckNothingIsForgotten(Committed, after);
             Commit(MetadataDelta.Between(Committed, after));
         }
         else
@@ -161,6 +162,26 @@ public sealed class MetadataPublisher : ILogFollower
         }
 
         return false;
+    }
+
+    // A running broker deletes the replicas that a snapshot lacks, while a start only sets them aside.
+    private static void CheckNothingIsForgotten(MetadataImage before, MetadataImage after)
+    {
+        if (!DamagedLog.MayBeReplacedBetween(before.LastEpoch, after.LastEpoch))
+        {
+            return;
+        }
+
+        foreach (var (topic, index, partition) in before.AllPartitions())
+        {
+            if (after.FindTopic(topic.Id)?.FindPartition(index) is not { } kept
+                || !Array.TrueForAll(partition.Replicas, kept.HasReplica))
+            {
+                throw new RaftException(
+                    $"The controller has rebuilt its metadata without replicas of {topic.Name}-{index}. "
+                    + "Start this node again: it keeps unknown replicas as -stray");
+            }
+        }
     }
 
     private void Commit(MetadataDelta delta)

@@ -58,6 +58,10 @@ public sealed class DamagedLog
         ? _promised.Voters
         : Voters?.Voters.Select(voter => voter.Id) ?? _voters.LeaderVoters ?? [];
 
+    /// <summary>Whether the gap between two epochs is as wide as <see cref="Replace"/> leaves it, even if that did not
+    /// know the last ones.</summary>
+    public static bool MayBeReplacedBetween(int epoch, int laterEpoch) => laterEpoch - epoch >= Margin / 2;
+
     /// <summary>Starts the log again from a snapshot, behind every offset and epoch that was used. The snapshot is
     /// written first, so after a crash on the way this can be repeated.</summary>
     /// <param name="values">The snapshot's records.</param>

@@ -45,6 +45,17 @@ public sealed class RecoveredImageTests
     }
 
     [Fact]
+    public void An_adopted_partition_without_a_folder_is_named()
+    {
+        _recovered.Adopt([new(new("t", 0), Id, Id, 0, 0), new(new("t", 2), Id, Id, 0, 0)]);
+
+        Assert.Collection(
+            _recovered.Notes,
+            note => Assert.Contains("its 2 folder(s)", note),
+            note => Assert.StartsWith("t-1 starts empty", note));
+    }
+
+    [Fact]
     public void Neither_a_deleted_topic_nor_an_aborted_one_comes_back()
     {
         _recovered.Replay(

@@ -60,6 +60,33 @@ public sealed class LostMetadataTests
         await cluster.UntilHealthyAsync();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_broker_keeps_the_records_of_a_topic_that_rebuilt_metadata_lacks(bool isRunning)
+    {
+        await using var cluster = new OperatedCluster(1, "controlled.shutdown.enable=false");
+        await cluster.StartAsync(1, 2);
+        await cluster.WriteAsync(2);
+        var (config, disk) = (cluster[1].Config, cluster.DiskOf(1));
+        await cluster.StopAsync(isRunning ? [1] : [1, 2]);
+        disk.Lose(MetadataFolder);
+
+        var done = await MetadataRecovery.RunAsync(config, disk, TimeProvider.System, executes: true);
+        Assert.Contains(done.Notes, note => note.StartsWith("if there are other brokers"));
+        await cluster.StartAsync(1);
+        if (isRunning)
+        {
+            Assert.Contains("Start this node again", await cluster[2].Failed.WaitAsync(Wait.Limit));
+        }
+
+        await cluster.RestartAsync(2);
+
+        await cluster.UntilHealthyAsync(recordsCount: 0);
+        var kept = Assert.Single(cluster.DiskOf(2).ListDirectories("/data"), name => name.StartsWith("t-0"));
+        Assert.EndsWith("-stray", kept);
+    }
+
     [Fact]
     public async Task The_active_controller_finds_its_log_damaged()
     {
