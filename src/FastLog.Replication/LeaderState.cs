@@ -17,6 +17,9 @@ internal sealed class LeaderState
     // With a fetch's default wait, this is still less than it takes to replace a silent leader.
     private const int LateFetchMsMax = 300;
 
+    // A follower that catches up asks for no wait, and a new leader has had no fetch. Neither is late any sooner.
+    private const int FetchWaitMsMin = 500;
+
     private readonly int _nodeId;
     private readonly long _lagMsMax;
     private readonly Func<int, BrokerStanding> _standingOf;
@@ -307,11 +310,13 @@ internal sealed class LeaderState
         var isInDoubt = Ailments.Find(_image, _nodeId) is not null;
         foreach (var (id, follower) in _followers)
         {
-            isInDoubt |= nowMs - Math.Max(follower.NextFetchDueMs, _startedMs) > LateFetchMsMax && MayTakeOver(id);
+            var dueMs = Math.Max(follower.NextFetchDueMs, Math.Max(follower.LastFetchMs, _startedMs) + FetchWaitMsMin);
+            isInDoubt |= nowMs - dueMs > LateFetchMsMax && MayTakeOver(id);
         }
 
-        // Beside a broker without pulses there is no quick failover.
-        return isInDoubt && Array.TrueForAll(_image.Replicas, id => _standingOf(id).SendsPulses);
+        // Beside a registered broker without pulses there is no quick failover.
+        return isInDoubt
+            && !Array.Exists(_image.Replicas, id => _standingOf(id) is { Epoch: >= 0, SendsPulses: false });
     }
 
     private long CopiedEnd(long nowMs)

@@ -10,12 +10,12 @@ public sealed class LeaderLeaseTests
         new() { Replicas = [1, 2, 3], Isr = [1, 2, 3], Leader = 1, LeaderEpoch = 0, PartitionEpoch = 0 };
 
     private readonly LeaderState _leader;
-    private int _kafkaId;
+    private BrokerStanding _third = new(3, true) { SendsPulses = true };
     private long _end;
 
     public LeaderLeaseTests()
     {
-        _leader = new(1, 30_000, id => new(id, true) { SendsPulses = id != _kafkaId }, Whole, 0, 0, nowMs: 0);
+        _leader = new(1, 30_000, id => id == 3 ? _third : new(id, true) { SendsPulses = true }, Whole, 0, 0, nowMs: 0);
         Fetch(0, nowMs: 0, 2, 3);
     }
 
@@ -80,9 +80,28 @@ public sealed class LeaderLeaseTests
     [Fact]
     public void Beside_a_broker_without_quick_failover_nothing_is_held()
     {
-        _kafkaId = 3;
+        _third = _third with { SendsPulses = false };
 
         Assert.True(Write(nowMs: 2_000));
+    }
+
+    [Fact]
+    public void A_replica_on_an_unregistered_broker_does_not_lift_the_bound()
+    {
+        _third = BrokerStanding.Unknown;
+        _leader.Follow(Whole with { PartitionEpoch = 1, Isr = [1, 2] }, _end, nowMs: 0);
+
+        Assert.False(Write(nowMs: 801));
+    }
+
+    [Fact]
+    public void A_follower_that_asks_for_no_wait_has_800_ms_too()
+    {
+        _leader.OnFetch(new FollowerFetch(2, 2, 0, 0) { WaitMsMax = 0 }, _end, nowMs: 1_000);
+        Fetch(0, nowMs: 1_500, 3);
+
+        Assert.True(Write(nowMs: 1_800));
+        Assert.False(Write(nowMs: 1_801));
     }
 
     [Fact]
