@@ -43,8 +43,9 @@ public sealed partial class ControllerState
             }
             else if (report.AcceptsLoss)
             {
+                // Even if this image lacks the loss: snapshots of Kafka and of older releases leave it out.
                 var change = Change(image, topic, index);
-                change.Lost = null;
+                change.Lost = new LostOffsets(0, 0);
                 Add(records, change);
             }
             else if (report.RefusesLeader && sessions.IsFirstRefusal(broker, topic.Id, index, partition.Leader))

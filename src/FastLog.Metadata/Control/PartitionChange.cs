@@ -28,7 +28,6 @@ internal sealed class PartitionChange
         _floor = before.Succession.Floor;
         RecoveryState = before.LeaderRecoveryState;
         DirectoryOf = before.DirectoryOf;
-        Lost = before.Lost;
     }
 
     /// <summary>A broker as it will be once the change counts; null for one that is not registered.</summary>
@@ -67,7 +66,7 @@ internal sealed class PartitionChange
     /// <summary>The leader commits without those who are not in sync, from this end of its log on.</summary>
     public LogEnd? GoesOnAt { get; set; }
 
-    /// <summary>The loss that no operator has accepted yet.</summary>
+    /// <summary>The loss to put on record; an empty range accepts the last one, and null leaves it.</summary>
     public LostOffsets? Lost { get; set; }
 
     private LogComparison Logs => new(Replicas, ReportOf);
@@ -109,9 +108,9 @@ internal sealed class PartitionChange
             record.LeaderRecoveryState = RecoveryState;
         }
 
-        if (Lost != _before.Lost)
+        if (Lost is not null)
         {
-            (record.LostFirstOffset, record.LostEndOffset) = Lost ?? new LostOffsets(0, 0);
+            (record.LostFirstOffset, record.LostEndOffset) = Lost;
         }
 
         return IsEmpty(record) && succession.IsSameAs(_before.Succession) ? null : record;
@@ -181,7 +180,7 @@ internal sealed class PartitionChange
             // A replica that is away may return with more, and gives that up only after an unclean election.
             var isShort = log.End.IsBefore(_floor);
             clean = !isShort && Logs.HaveReported(Replicas) ? best : null;
-            Lost = isShort ? LostWith(log).And(Lost) : Lost;
+            Lost = isShort ? LostWith(log).And(_before.Lost) : Lost;
         }
 
         var leader = clean ?? bestLeft ?? FindUncleanLeader() ?? PartitionImage.NoLeader;

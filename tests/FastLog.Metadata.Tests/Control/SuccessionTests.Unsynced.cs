@@ -87,6 +87,16 @@ public abstract partial class SuccessionTests
     }
 
     [Fact]
+    public void An_acceptance_goes_on_record_even_if_the_controller_has_forgotten_the_loss()
+    {
+        var before = T;
+
+        Report(T.Leader, end: 7, acceptsLoss: true);
+
+        Assert.Equal((before.PartitionEpoch + 1, before.LeaderEpoch, null), (T.PartitionEpoch, T.LeaderEpoch, T.Lost));
+    }
+
+    [Fact]
     public void Unsynced_holders_that_know_of_a_loss_wait_for_a_replica_that_was_left_behind()
     {
         CrashUnsyncedWithoutThird(lostEnd: 10);
