@@ -244,7 +244,11 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     {
         Identify();
         foreach (string path in _files.HideSecrets(DirectoryPath))
-            _logger.LogWarning("Other users can read {Path}, which may hold passwords: run 'chmod o-rwx' on it", path);
+        {
+            _logger.LogWarning(
+                "Other users can read {Path}, which may hold passwords: run 'chmod o-rwx' on it as its owner", path);
+        }
+
         RemoveLeftovers();
         _reserve.Fill();
         foreach (string name in _files.ListDirectories(DirectoryPath))
