@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using FastLog.Client;
 using FastLog.Records;
 using FastLog.Testing.Disk;
@@ -12,8 +11,6 @@ public sealed class DamagedRecordsTests
 {
     private const string Folder = "/data/t-0";
     private const string Registry = "schema.registry.listeners=http://127.0.0.1:0";
-
-    private static readonly TopicAndPartition Partition = new("t", 0);
 
     [Theory]
     [InlineData("Restore the segment from a backup", RecordsCount)]
@@ -46,8 +43,8 @@ public sealed class DamagedRecordsTests
         await using var cluster = new OperatedCluster(1, Registry);
         await cluster.StartAsync(1);
         await cluster.WriteAsync(1);
-        await UseAsync(cluster, topic, 1);
-        await UseAsync(cluster, topic, 2);
+        await cluster.UseAsync(topic, 1);
+        await cluster.UseAsync(topic, 2);
         var folder = cluster.FolderOf(topic);
         await cluster.RestartAsync(1, _ => cluster.Damage(1, folder));
 
@@ -57,7 +54,7 @@ public sealed class DamagedRecordsTests
         await cluster.RunAsync("cluster skip-damage --execute");
 
         await cluster.UntilHealthyAsync();
-        await UseAsync(cluster, topic, 3);
+        await cluster.UseAsync(topic, 3);
     }
 
     [Fact]
@@ -66,8 +63,8 @@ public sealed class DamagedRecordsTests
         await using var cluster = new OperatedCluster(1, "offsets.topic.replication.factor=2");
         await cluster.StartAsync(1, 2);
         await cluster.WriteAsync(1);
-        await UseAsync(cluster, "__consumer_offsets", 1);
-        await UseAsync(cluster, "__consumer_offsets", 2);
+        await cluster.UseAsync("__consumer_offsets", 1);
+        await cluster.UseAsync("__consumer_offsets", 2);
         await cluster.StopAsync(2);
         var folder = cluster.FolderOf("__consumer_offsets");
         await cluster.RestartAsync(1, _ => cluster.Damage(1, folder));
@@ -77,7 +74,7 @@ public sealed class DamagedRecordsTests
         await cluster.StartAsync(2);
 
         await cluster.UntilHealthyAsync();
-        await UseAsync(cluster, "__consumer_offsets", 3);
+        await cluster.UseAsync("__consumer_offsets", 3);
     }
 
     [Theory]
@@ -113,50 +110,41 @@ public sealed class DamagedRecordsTests
         await cluster.StartAsync(1);
         await cluster.RunAsync("topic create _schemas --config cleanup.policy=delete");
 
-        Assert.Contains("set its cleanup.policy to compact", await RegisterAsync(cluster, 1));
+        Assert.Contains("set its cleanup.policy to compact", await cluster.RegisterAsync(1));
         await cluster.RunAsync("topic alter _schemas --config cleanup.policy=compact");
 
-        await UseAsync(cluster, "_schemas", 1);
+        await cluster.UseAsync("_schemas", 1);
         await cluster.UntilHealthyAsync(recordsCount: 0);
     }
 
-    private static async Task<string> RegisterAsync(OperatedCluster cluster, int number)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_damaged_log_cannot_be_compacted(bool hasBackup)
     {
-        using var http = new HttpClient { BaseAddress = cluster[1].SchemaRegistryUrl };
-        var schema = $$"""{"type":"fixed","name":"F","size":{{number}}}""";
-        using var answer = await http.PostAsJsonAsync($"subjects/s{number}/versions", new { schema });
-        return await answer.Content.ReadAsStringAsync();
-    }
-
-    // Has a coordinator write for the n-th time, and sees that it goes on from the time before.
-    private static async Task UseAsync(OperatedCluster cluster, string topic, int number)
-    {
-        await using var admin = new AdminClient(cluster.Options);
-        switch (topic)
+        await using var cluster = new OperatedCluster(1, "log.cleaner.backoff.ms=50");
+        await cluster.StartAsync(1);
+        await cluster.RunAsync("topic create t --config segment.bytes=1048576");
+        await using var producer = new Producer(new() { BootstrapServers = cluster.Servers });
+        for (var i = 0; i < 4; i++)
         {
-            case "__consumer_offsets":
-                var committed = (await admin.ListGroupOffsetsAsync(["g"]))["g"];
-                Assert.Equal(number - 1, committed.Values.Sum(one => one.Offset));
-                await admin.AlterGroupOffsetsAsync(
-                    "g", new Dictionary<TopicAndPartition, OffsetAndMetadata> { [Partition] = new(number) });
-                break;
-            case "__transaction_state":
-                var options = new ProducerOptions { BootstrapServers = cluster.Servers, TransactionalId = "x" };
-                await using (var producer = new Producer(options))
-                {
-                    await producer.InitTransactionsAsync();
-                }
-
-                Assert.Equal(number - 1, (await admin.DescribeTransactionAsync("x")).ProducerEpoch);
-                break;
-            case "__share_group_state":
-                await admin.AlterShareGroupOffsetsAsync(
-                    "s", new Dictionary<TopicAndPartition, long> { [Partition] = number });
-                Assert.Equal(number, (await admin.ListShareGroupOffsetsAsync("s"))[Partition].StartOffset);
-                break;
-            default:
-                Assert.Contains($"\"id\":{number}", await RegisterAsync(cluster, number));
-                break;
+            await producer.ProduceAsync("t", new ProducerRecord { Key = new byte[1], Value = new byte[600_000] });
         }
+
+        var backup = cluster.DiskOf(1).ReadAll($"{Folder}/{FirstSegment}");
+        await cluster.RestartAsync(1);
+        cluster.Damage(1, Folder);
+        await cluster.RunAsync("topic alter t --config cleanup.policy=compact");
+
+        await cluster.UntilLoggedAsync("t-0 cannot be compacted and is left alone until a repair or a restart");
+        await cluster.RunAsync("cluster verify", exitCode: 1);
+        await cluster.UntilAdvisedAsync("lost-records", "skip-damage");
+        await (hasBackup
+            ? cluster.RestartAsync(1, disk => disk.WriteAll($"{Folder}/{FirstSegment}", backup))
+            : cluster.RunAsync("cluster skip-damage --execute"));
+
+        // One record stays in the compacted segments, and one in the active segment.
+        await cluster.UntilLoggedAsync("Compacted t-0");
+        await cluster.UntilHealthyAsync(recordsCount: 2);
     }
 }

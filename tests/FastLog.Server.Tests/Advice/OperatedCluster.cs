@@ -27,6 +27,8 @@ internal sealed class OperatedCluster(int votersCount, params string[] propertie
 
     public RecordingLogger Log { get; } = new();
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public string Servers => _layout.BootstrapServers;
 
     public ClientOptions Options => new() { BootstrapServers = Servers };
@@ -43,8 +45,8 @@ internal sealed class OperatedCluster(int votersCount, params string[] propertie
 
     public Task StartAsync(params int[] ids) => Task.WhenAll(ids.Select(id => StartWithAsync(id, PropertiesOf(id))));
 
-    public async Task StartWithAsync(int id, IEnumerable<string> all) => _hosts[id] =
-        await NodeHost.StartAsync("/data", all, new() { Files = DiskOf(id), Loggers = Log }, Wait.Timeout());
+    public async Task StartWithAsync(int id, IEnumerable<string> all) => _hosts[id] = await NodeHost.StartAsync(
+        "/data", all, new() { Files = DiskOf(id), Loggers = Log, Time = Time }, Wait.Timeout());
 
     public Task StopAsync(params int[] ids) => Task.WhenAll(
         ids.Select(id => _hosts.TryRemove(id, out var host) ? host.DisposeAsync().AsTask() : Task.CompletedTask));
@@ -109,17 +111,7 @@ internal sealed class OperatedCluster(int votersCount, params string[] propertie
         await Wait.UntilAsync(() => replicas.Select(CountRecords).DefaultIfEmpty().All(count => count == recordsCount));
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync([.. _hosts.Keys.Where(id => id > votersCount)]);
-        await StopAsync([.. _hosts.Keys]);
-        _layout.Dispose();
-    }
-
-    private static bool Advises(IEnumerable<HealthCheck> checks, string name, string advice) =>
-        checks.Any(check => name.Split('|').Contains(check.Name) && check.Advice?.Contains(advice) == true);
-
-    private async Task UntilAsync(
+    public async Task UntilAsync(
         Func<Task<IReadOnlyList<HealthCheck>>> checkAsync, Func<IReadOnlyList<HealthCheck>, bool> isExpected)
     {
         using var limit = new CancellationTokenSource(Wait.Limit);
@@ -131,6 +123,16 @@ internal sealed class OperatedCluster(int votersCount, params string[] propertie
             await looks.WaitForNextTickAsync();
         }
     }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync([.. _hosts.Keys.Where(id => id > votersCount)]);
+        await StopAsync([.. _hosts.Keys]);
+        _layout.Dispose();
+    }
+
+    private static bool Advises(IEnumerable<HealthCheck> checks, string name, string advice) =>
+        checks.Any(check => name.Split('|').Contains(check.Name) && check.Advice?.Contains(advice) == true);
 
     private IReadOnlyList<HealthCheck> CheckNode(int id) => HealthReport.Of(NodeFacts.Read(NodeOf(id))).Checks;
 

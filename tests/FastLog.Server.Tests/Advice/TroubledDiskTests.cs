@@ -38,6 +38,45 @@ public sealed class TroubledDiskTests
     }
 
     [Fact]
+    public async Task Stray_folders_fill_a_disk()
+    {
+        await using var cluster = new OperatedCluster(1);
+        await cluster.StartAsync(1);
+        await cluster.WriteAsync(1);
+        var stray = $"/data/gone-0.{Guid.Empty:N}-stray";
+        await cluster.RestartAsync(1, disk =>
+        {
+            disk.CreateDirectory(stray);
+            disk.WriteAll($"{stray}/{FirstSegment}", new byte[8 * MiB]);
+            disk.CapacityBytes = disk.UsedBytes() + 7 * MiB;
+        });
+
+        await cluster.UntilAdvisedAsync("disk-space", "move the -stray folders to another disk");
+        cluster.DiskOf(1).Lose(stray);
+
+        await cluster.UntilHealthyAsync();
+    }
+
+    [Fact]
+    public async Task An_open_segment_was_deleted_to_make_room()
+    {
+        const string Segment = $"/data/t-0/{FirstSegment}";
+        await using var cluster = new OperatedCluster(
+            1, "log.retention.check.interval.ms=100", "log.initial.task.delay.ms=0", "log.segment.delete.delay.ms=0");
+        await cluster.StartAsync(1);
+        await cluster.WriteAsync(1);
+        cluster.DiskOf(1).DeleteFile(Segment);
+        await cluster.RunAsync("cluster verify");
+
+        await cluster.UntilLoggedAsync("Delete records by retention instead");
+        await cluster.UntilHealthyAsync();
+        await cluster.RunAsync("topic alter t --config retention.ms=1");
+
+        await Wait.UntilAsync(() => !cluster.DiskOf(1).FileExists(Segment));
+        await cluster.UntilHealthyAsync(recordsCount: 0);
+    }
+
+    [Fact]
     public async Task A_node_steps_back_for_its_full_disk()
     {
         await using var cluster = new OperatedCluster(3);
