@@ -46,15 +46,9 @@ public static class RemoteRecords
         return record;
     }
 
-    /// <summary>The record that puts segments in place of a partition's gaps.</summary>
-    public static RemoteLogRecord OfFillings(
-        Guid topicId,
-        RemoteFolder folder,
-        int partition,
-        IEnumerable<RemoteSegment> segments,
-        IEnumerable<EpochEntry> epochs)
+    /// <summary>Has a record put segments in place of a partition's gaps, also of those that it adds.</summary>
+    public static RemoteLogRecord WithFillings(this RemoteLogRecord record, IEnumerable<RemoteSegment> segments)
     {
-        var record = Of(topicId, folder, partition, startOffset: 0, [], epochs);
         foreach (var segment in segments)
         {
             var data = record.Fillings.Add();

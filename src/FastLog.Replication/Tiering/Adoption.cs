@@ -37,8 +37,10 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
     /// <exception cref="IOException">The store or the controller fails, or objects are missing.</exception>
     public async Task<bool> RunAsync()
     {
+        // DeleteRecords or retention may have moved the start into a segment that is not recorded.
+        var firstMin = remote.Segments.IsEmpty && IsMetadataOld ? 0 : remote.EndOffset;
         var chain = await stored.ReadChainAsync(
-            led.Store, Math.Max(_start, remote.EndOffset), name => name.FirstOffset >= remote.EndOffset, led.End)
+            led.Store, Math.Max(_start, remote.EndOffset), name => name.FirstOffset >= firstMin, led.End)
             .ConfigureAwait(false);
 
         // The disk has let go only of what was uploaded.
@@ -52,6 +54,13 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
             segments.Insert(0, RemoteSegment.Gap(remote.EndOffset, first.FirstOffset));
         }
 
+        // The remote log grows only at its end, so the segment that holds the start takes the place of a gap.
+        var fillings = segments.FindAll(segment => segment.FirstOffset < remote.EndOffset);
+        if (fillings is [var inside])
+        {
+            segments[0] = RemoteSegment.Gap(remote.EndOffset, inside.EndOffset);
+        }
+
         var floor = FindEpochFloor(found, Math.Max(start, end));
         if (segments.Count > 0 || start > remote.StartOffset || floor >= 0)
         {
@@ -62,8 +71,8 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
                 start,
                 Math.Max(start, end),
                 remote.EndOffset);
-            await led.AppendAsync(segments, found.Epochs.Where(entry => entry.StartOffset < end), start, floor)
-                .ConfigureAwait(false);
+            var epochs = found.Epochs.Where(entry => entry.StartOffset < end);
+            await led.AppendAsync(segments, epochs, start, floor, fillings).ConfigureAwait(false);
         }
 
         return floor < 0 && segments.Count < SegmentsAtOnce;

@@ -43,8 +43,10 @@ internal sealed record LedFolder(
         IReadOnlyList<RemoteSegment> segments,
         IEnumerable<EpochEntry> epochs,
         long startOffset = 0,
-        int epochFloor = -1) => Tiering.RecordAsync(
-            RemoteRecords.Of(Partition.Replica.TopicId, Names.Folder, Names.Partition, startOffset, segments, epochs),
+        int epochFloor = -1,
+        IEnumerable<RemoteSegment>? fillings = null) => Tiering.RecordAsync(
+            RemoteRecords.Of(Partition.Replica.TopicId, Names.Folder, Names.Partition, startOffset, segments, epochs)
+                .WithFillings(fillings ?? []),
             LeaderEpoch,
             () => Remote is not { } remote || (Partition.Replica.Image.LeaderEpoch > epochFloor
                 && remote.StartOffset >= startOffset && segments.All(one => one.EndOffset <= remote.EndOffset)),
@@ -53,7 +55,8 @@ internal sealed record LedFolder(
 
     /// <summary>Has the controller put segments in place of gaps, or gaps in place of segments.</summary>
     public Task FillAsync(IReadOnlyList<RemoteSegment> segments, IEnumerable<EpochEntry> epochs) => Tiering.RecordAsync(
-        RemoteRecords.OfFillings(Partition.Replica.TopicId, Names.Folder, Names.Partition, segments, epochs),
+        RemoteRecords.Of(Partition.Replica.TopicId, Names.Folder, Names.Partition, startOffset: 0, [], epochs)
+            .WithFillings(segments),
         LeaderEpoch,
         () => Remote is not { } remote
             || segments.All(one => remote.SegmentsIn(one.FirstOffset, one.EndOffset).All(now => now == one)),

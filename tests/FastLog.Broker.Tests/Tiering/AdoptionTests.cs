@@ -62,6 +62,21 @@ public sealed class AdoptionTests : TieredTests
         Assert.Equal(12, Client.Produce("t", TestBatch.Of("v012")));
     }
 
+    [Fact]
+    public async Task A_segment_is_adopted_although_the_start_has_moved_into_it()
+    {
+        await WritePastBackupAsync();
+        var uploaded = Remote.StartAt(3);
+        await PutBackAsync(withDisk: true);
+        Controller.Decide(image => [RemoteRecords.Of(image.FindTopic("t")!.Id, uploaded.Folder, 0, 3, [], [])]);
+        Lead();
+        await AdoptedAsync();
+
+        Assert.Equal(uploaded.Segments, Remote.Segments);
+        Assert.Equal(3, Client.StartOffset("t"));
+        Assert.Equal(Values(3, 12), Client.Consume(3));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(9)]

@@ -206,7 +206,8 @@ public sealed class TieringTests
 
         string Fill(params RemoteSegment[] segments)
         {
-            Assert.Equal(ErrorCode.None, Change(RemoteRecords.OfFillings(Topic.Id, Log.Folder, 0, segments, [])));
+            var record = RemoteRecords.Of(Topic.Id, Log.Folder, 0, 0, [], []).WithFillings(segments);
+            Assert.Equal(ErrorCode.None, Change(record));
             return string.Join(
                 ' ', Log.Segments.Select(one => $"{one.FirstOffset}-{one.EndOffset}{(one.IsGap ? "?" : "")}"));
         }
