@@ -71,7 +71,8 @@ public sealed class PartitionCoordinatorLogTests : IDisposable
             _scratch.Path, options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
         try
         {
-            var log = directory.CreateOrOpen(new TopicPartition("t", 0), _topicId, new LogConfig());
+            var config = new LogConfig { IsCompacted = true };
+            var log = directory.CreateOrOpen(new TopicPartition("t", 0), _topicId, config);
             var image = new PartitionImage { Replicas = [1], Isr = [1], Leader = 1, LeaderEpoch = 0, PartitionEpoch = 0 };
             var settings = new TopicConfig(BrokerConfigValues.Defaults, TopicImage.NoOverrides).Settings;
             use(new PartitionCoordinatorLog(
