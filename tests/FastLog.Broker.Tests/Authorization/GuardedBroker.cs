@@ -52,7 +52,7 @@ public sealed class GuardedBroker : IAsyncLifetime
         // Once it has answered, the connection has its state.
         client.Send(new ApiVersionsRequest { ClientSoftwareName = "t", ClientSoftwareVersion = "1" }, 3);
         var connection = _broker.Server.Connections.Single(
-            connection => connection.RemoteEndPoint.Port == client.LocalEndPoint.Port);
+            one => one.ListenerName == listener && one.RemoteEndPoint.Port == client.LocalEndPoint.Port);
         ((ConnectionState)connection.State!).Principal = new KafkaPrincipal(KafkaPrincipal.UserType, user);
         return client;
     }
