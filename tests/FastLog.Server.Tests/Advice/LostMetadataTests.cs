@@ -9,7 +9,7 @@ namespace FastLog.Server.Tests.Advice;
 public sealed class LostMetadataTests
 {
     [Theory]
-    [InlineData("Give the controllers their newest data back", RecordsCount)]
+    [InlineData("copy the longest __cluster_metadata-0 of any node to each controller", RecordsCount)]
     [InlineData($"remove {MetadataFolder} to accept the loss", 0)]
     public async Task The_controller_comes_back_from_an_older_copy(string advice, int recordsCount)
     {
@@ -21,13 +21,16 @@ public sealed class LostMetadataTests
         await cluster.StartAsync(2);
         await cluster.WriteAsync(2);
         await cluster.StopAsync(2);
-        var newest = cluster.DiskOf(1).Copy("/data", isSyncedOnly: false);
         await cluster.RestartAsync(1, disk => disk.PutBack("/data", older));
 
         await cluster.AssertRefusesAsync(2, advice);
         if (recordsCount > 0)
         {
-            await cluster.RestartAsync(1, disk => disk.PutBack("/data", newest));
+            await cluster.RestartAsync(1, disk =>
+            {
+                disk.PutBack(MetadataFolder, cluster.DiskOf(2));
+                disk.Lose("/data/fastlog-quorum-promises");
+            });
         }
         else
         {
