@@ -69,9 +69,12 @@ public sealed class TieredStorageTests(SharedMinio minio) : IClassFixture<Shared
         foreach (var fault in new[] { StoreFault.SlowDown, StoreFault.Hang })
         {
             var (localStart, requestsCount) = (broker.LocalStartOf(), proxy.Requests.Count);
-            proxy.Fault = _ => fault;
+
+            // A leader lists before it uploads, so listings fail only once an upload has met the fault.
+            proxy.Fault = line => line.Contains("list-type=") ? StoreFault.None : fault;
             await broker.WriteAsync(writtenCount, count: 40);
             await Wait.UntilAsync(() => proxy.Requests.Skip(requestsCount).Any(line => line.Contains(".log?")));
+            proxy.Fault = _ => fault;
             await broker.WriteAsync(writtenCount + 40, count: 40);
             writtenCount += 80;
 
