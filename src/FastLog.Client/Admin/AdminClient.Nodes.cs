@@ -113,7 +113,7 @@ public sealed partial class AdminClient
                 Tiers = TiersOf(partition),
             })),
         ])
-    {
-        StrayBytes = result.StrayBytes,
-    };
+        {
+            StrayBytes = result.StrayBytes,
+        };
 }
