@@ -328,42 +328,10 @@ internal sealed class FollowerReplica : ILogListener
     /// </summary>
     private ReadOnlySequence<byte> OfThisLeader(in ReadOnlySequence<byte> records)
     {
-        var rest = records;
         // A deposed leader does not answer again. So where an epoch goes back twice, the leader's log is like that.
         var end = Log.LogEndOffset;
         var epochBefore = end == _doubtedOffset ? int.MinValue : Log.EpochOf(end - 1);
-        while (RecordBatchHeader.TryRead(rest, out var header)
-            && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes
-            && header.TotalSizeInBytes <= rest.Length)
-        {
-            if (header.PartitionLeaderEpoch < epochBefore || header.PartitionLeaderEpoch > LeaderEpoch)
-            {
-                return records.Slice(0, rest.Start);
-            }
-
-            epochBefore = header.PartitionLeaderEpoch;
-            rest = rest.Slice(header.TotalSizeInBytes);
-        }
-
-        return records;
-    }
-
-    private static bool HasGap(ReadOnlySequence<byte> records, long nextOffset)
-    {
-        while (RecordBatchHeader.TryRead(records, out var header)
-            && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes
-            && header.TotalSizeInBytes <= records.Length)
-        {
-            if (header.BaseOffset > nextOffset)
-            {
-                return true;
-            }
-
-            nextOffset = header.NextOffset;
-            records = records.Slice(header.TotalSizeInBytes);
-        }
-
-        return false;
+        return FetchedBatches.InEpochs(records, epochBefore, LeaderEpoch);
     }
 
     private void Append(in ReadOnlySequence<byte> answered)
@@ -377,7 +345,7 @@ internal sealed class FollowerReplica : ILogListener
             return;
         }
 
-        if (RecordBatchHeader.TryRead(records, out var first) && HasGap(records, Log.LogEndOffset))
+        if (RecordBatchHeader.TryRead(records, out var first) && FetchedBatches.HaveGap(records, Log.LogEndOffset))
         {
             // Also for a compacted topic: the gap must not look like a lost segment when its policy changes.
             Guarded(Log.NoteLeaderCompacted);

@@ -214,7 +214,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
 
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
         // What a truncation has taken was acknowledged, so it must not pass for a torn write.
-        bool hasGap = isMarked && !(isLast && IsZeroFrom(segment.Log.File, found.SizeInBytes, size));
+        bool hasGap = isMarked && !(isLast && segment.Log.File.IsZeroFrom(found.SizeInBytes, size));
         if (!isWhole && (hasGap || IsDurableAt(found.NextOffset)))
         {
             if (!isLast)
@@ -305,7 +305,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             };
         }
 
-        if (!IsZeroFrom(file, found.SizeInBytes, size))
+        if (!file.IsZeroFrom(found.SizeInBytes, size))
         {
             var stray = new StrayFolder(store.Files, store.Directory, partition);
             stray.Copy(file.Path, found.SizeInBytes);
@@ -358,7 +358,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
 
     private void Cut(LogSegment segment, in SegmentScanResult found, long size)
     {
-        if (IsZeroFrom(segment.Log.File, found.SizeInBytes, size))
+        if (segment.Log.File.IsZeroFrom(found.SizeInBytes, size))
         {
             home.Logger.LogInformation(
                 "Removing {Bytes} preallocated bytes from {Log} that were never written",
@@ -377,19 +377,6 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         }
         _cutBytes += size - found.SizeInBytes;
         segment.Appender.Trim();
-    }
-
-    private static bool IsZeroFrom(IReadableFile file, long position, long end)
-    {
-        Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
-        while (position < end)
-        {
-            int read = file.Read(position, window[..(int)Math.Min(window.Length, end - position)]);
-            if (read == 0 || window[..read].ContainsAnyExcept((byte)0))
-                return false;
-            position += read;
-        }
-        return true;
     }
 
     private void DropSegmentsBehind(List<long> bases, int last)
