@@ -332,6 +332,7 @@ public sealed class HistoryReadTests : TieredTests
         }));
         for (var index = 0; index < partitionsCount; index++)
         {
+            AwaitWritable(index);
             for (var i = 0; i < recordsCount; i++)
             {
                 Client.Produce("t", TestBatch.Of(index + Large), index);

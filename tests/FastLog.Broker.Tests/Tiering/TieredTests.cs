@@ -76,14 +76,14 @@ public abstract class TieredTests : IAsyncLifetime
         new ObjectNames(Remote.Folder, 0).Of(Remote.Segments[segment], suffix);
 
     /// <summary>Waits until the leader has heard which offsets the store has, or has given that up.</summary>
-    private protected void AwaitWritable() => Assert.True(SpinWait.SpinUntil(
+    private protected void AwaitWritable(int partition = 0) => Assert.True(SpinWait.SpinUntil(
         () =>
         {
             // Between two changes of the metadata, since adopting replaces the partition.
             var isWritable = false;
             Controller.Decide(_ =>
             {
-                isWritable = !ReplicaOn(LeaderId).AwaitsStore;
+                isWritable = !ReplicaOn(LeaderId, partition).AwaitsStore;
                 return [];
             });
             return isWritable;
