@@ -19,7 +19,7 @@ public sealed class MonitoringTests
         var names = Find(Alerts, @"- alert: (\w+)");
         Assert.NotEmpty(names);
         Assert.Equal(names, Find(await File.ReadAllTextAsync(tests), @"alertname: (\w+)"));
-        Assert.Equal(names, Find(await File.ReadAllTextAsync(PathOf("docs/operations.md")), @"\| `(FastLog\w+)` \|"));
+        Assert.Equal(names, Find(await File.ReadAllTextAsync(PathOf("docs/monitoring.md")), @"\| `(FastLog\w+)` \|"));
     }
 
     [Fact]

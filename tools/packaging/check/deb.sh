@@ -26,7 +26,7 @@ check_first_use() {
   expect "data and configuration are private" "750 fastlog?640 fastlog" stat -c '%a %G' /var/lib/fastlog $config
   expect "systemd finds no fault in the unit" "" systemd-analyze verify fastlog.service
   systemd-analyze security --offline=true /lib/systemd/system/fastlog.service | tail -1
-  follow operations.md "Health"
+  follow monitoring.md "Health"
   expect "the web console is in the package" "*<script*" curl -fsSL --compressed -H Accept:text/html 127.0.0.1:9644
   follow command-line.md "Profiles"
   expect "doctor measures the disk" "*fdatasync for $data takes*" sudo -u fastlog fastlog doctor
@@ -84,7 +84,7 @@ check_upgrade() {
   echo '# changed by hand' >>$config
   local older
   older=$(broker_pid)
-  follow operations.md "Upgrade and rollback"
+  follow upgrade.md "Upgrade and rollback"
   expect "the upgrade replaced the running broker" active has_new_broker "$older"
   expect "records outlast the upgrade" "$(seq 1000)" fastlog consume orders
   expect "offsets outlast it" '*"currentOffset": 400*' fastlog group describe billing --json

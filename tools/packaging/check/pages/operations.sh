@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# operations.md and configuration.md. What needs the service is in deb.sh.
+# operations.md, monitoring.md and configuration.md. What needs the service is in deb.sh.
 
 printf '%s\n' log.dirs=/disk1,/disk2 num.partitons=3 >server.properties
 start .
@@ -11,7 +11,7 @@ quietly fastlog consume big --group readers --count 400
 follow operations.md "Log directories"
 eventually test -d /disk2/big-0
 follow operations.md "Full disks"
-follow operations.md "Client metrics"
+follow monitoring.md "Client metrics"
 follow operations.md "Consumer groups"
 expect "the group was reset" '*"currentOffset": 0,*' fastlog group describe readers --output json
 follow configuration.md "Share groups"
