@@ -46,7 +46,10 @@ follow() {
   echo "ok  followed $1: $2"
 }
 
-# examples PAGE HEADING: prints the commands in the tables under a heading, one on each line.
+# examples PAGE HEADING: prints the commands in the tables and bash blocks under a heading, one on each line.
 examples() {
-  sed -n "/^## $2\$/,/^## /{/^|/p}" "/check/docs/$1" | grep -o "\`[^\`]*fastlog [^\`]*\`" | tr -d '`' | sed 's/\\|/|/g'
+  sed -n "/^## $2\$/,/^## /p" "/check/docs/$1" | awk -F '`' '
+    /^```/ { inside = $0 == "```bash"; next }
+    inside { sub(/ +# .*/, ""); print }
+    /^\|/ { gsub(/\\\|/, "|"); for (i = 2; i < NF; i += 2) if ($i ~ /fastlog /) print $i }'
 }
