@@ -34,15 +34,9 @@ public sealed class IgnoredKeysTests
 
     private static string[] ReadTable()
     {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(root.FullName, "FastLog.sln")))
-        {
-            root = root.Parent!;
-        }
-
         return
         [
-            .. File.ReadLines(Path.Combine(root.FullName, "docs", "configuration.md"))
+            .. File.ReadLines(Manual.PathOf("configuration.md"))
                 .SkipWhile(line => line != "## Ignored keys").Skip(1)
                 .TakeWhile(line => !line.StartsWith('#'))
                 .Where(line => line.StartsWith('|'))
