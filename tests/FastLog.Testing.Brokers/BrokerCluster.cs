@@ -72,9 +72,12 @@ public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesO
         await AgreeAsync();
     }
 
+    /// <summary>The directory that holds all files of a node.</summary>
+    public string PathOf(int id) => Path.Combine(_scratch.Path, $"node-{id}");
+
     /// <summary>Starts a node.</summary>
     public async Task StartAsync(int id) => _hosts[id - 1] = await NodeHost.StartAsync(
-        Path.Combine(_scratch.Path, $"node-{id}"),
+        PathOf(id),
         [.. _layout.PropertiesOf(id), .. propertiesOf(id)],
         OptionsOf(id) with { Loggers = Loggers });
 

@@ -21,7 +21,9 @@ internal sealed class ClusterDescriber
     private readonly ReplicaRegistry _replicas;
     private readonly CancellationToken _end;
     private readonly Chore _chore;
+    private readonly ForgottenTopics _forgotten;
     private volatile Described? _described;
+    private volatile bool _isInCharge;
     private long _nextNumber;
     private int _outdatedCount;
 
@@ -29,15 +31,17 @@ internal sealed class ClusterDescriber
     {
         (_tiering, _replicas, _end) = (tiering, replicas, end);
         _chore = new Chore("Writing the cluster's manifest", DescribeAsync, end);
+        _forgotten = new ForgottenTopics(tiering.Store, end);
     }
 
-    public string? Problem => _chore.Problem;
+    public string? Problem => _chore.Problem ?? (_isInCharge ? _forgotten.Problem : null);
 
     private long NowMs => _tiering.Context.NowMs;
 
     /// <summary>Begins what is due.</summary>
     public void Look(MetadataImage image, bool isInCharge)
     {
+        _isInCharge = isInCharge;
         if (!isInCharge)
         {
             _described = null;
@@ -49,6 +53,7 @@ internal sealed class ClusterDescriber
     private bool IsDue(MetadataImage image) => _described is not { } last
         || NowMs - last.CheckedMs >= CheckMs
         || (last.IsBehindUploads && MayTellOfUploads(last))
+        || (_forgotten.Topics is not null && NowMs - last.ComparedMs >= _tiering.Config.TaskIntervalMs)
         || (image.LastOffset != last.Offset && NowMs - last.ComparedMs >= PauseMsOf(image));
 
     private bool MayTellOfUploads(Described last) => NowMs - last.WrittenMs >= _tiering.Config.TaskIntervalMs;
@@ -59,8 +64,9 @@ internal sealed class ClusterDescriber
     private async Task<bool> DescribeAsync()
     {
         var (image, last) = (_tiering.Image, _described);
-        var manifest = ClusterManifest.Of(
-            image, topic => _replicas.SettingsOf(image, topic), _tiering.Config.StoresUsers);
+        await (last is null ? _forgotten.ReadAsync(image) : _forgotten.ReviewAsync(image)).ConfigureAwait(false);
+        var known = ClusterManifest.Of(image, topic => _replicas.SettingsOf(image, topic), _tiering.Config.StoresUsers);
+        var manifest = known with { ForgottenTopics = _forgotten.Topics };
         var (definition, content) = (manifest.WithoutLogs().Encode(), manifest.Encode());
         var isRedefined = last is null || !definition.AsSpan().SequenceEqual(last.Definition)
             || (last.IsOvertaken && image.LastOffset != last.Offset);

@@ -19,6 +19,7 @@ namespace FastLog.Tiering.Objects;
 /// <param name="Topics">Every topic that is not internal, by name.</param>
 /// <param name="StateTopics">The topics of schemas, group offsets and queue positions, where they exist.</param>
 /// <param name="Settings">Other configs, quotas, ACLs and users.</param>
+/// <param name="ForgottenTopics">Topics in the store that metadata from a backup does not know.</param>
 public sealed record ClusterManifest(
     int Version,
     string ClusterId,
@@ -29,7 +30,9 @@ public sealed record ClusterManifest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     IReadOnlyList<TopicManifest>? StateTopics = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    ClusterSettings? Settings = null)
+    ClusterSettings? Settings = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    IReadOnlyList<TopicManifest>? ForgottenTopics = null)
 {
     /// <summary>The version that this release writes and reads.</summary>
     public const int CurrentVersion = 1;
@@ -77,7 +80,8 @@ public sealed record ClusterManifest(
         {
             return JsonSerializer.Deserialize(bytes, ClusterManifestJson.Default.ClusterManifest)
                 is { Version: CurrentVersion, TimeMs: >= 0 and < TimeMsMax } manifest
-                && manifest.Topics.Concat(manifest.StateTopics ?? []).All(topic => topic?.PartitionsCount > 0)
+                && manifest.Topics.Concat(manifest.StateTopics ?? []).Concat(manifest.ForgottenTopics ?? [])
+                    .All(topic => topic?.PartitionsCount > 0)
                 && manifest.Settings?.HasNulls != true
                 ? manifest
                 : throw new InvalidDataException($"it is no cluster manifest of version {CurrentVersion}");
@@ -91,6 +95,9 @@ public sealed record ClusterManifest(
     /// <summary>Its name, which sorts behind those with lower numbers.</summary>
     public string NameIn(RemoteFolder folder, long number) =>
         string.Create(CultureInfo.InvariantCulture, $"{folder.Prefix}{number:D20}-{TimeMs}{Suffix}");
+
+    /// <summary>The topics that a restore brings back: forgotten ones too, unless another has their name.</summary>
+    public IEnumerable<TopicManifest> FindRestorable() => Topics.UnionBy(ForgottenTopics ?? [], topic => topic.Name);
 
     /// <summary>The same without what uploads and retention change.</summary>
     public ClusterManifest WithoutLogs() => this with { Topics = [.. Topics.Select(one => one with { Logs = null })] };

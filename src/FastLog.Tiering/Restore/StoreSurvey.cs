@@ -5,12 +5,6 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Tiering.Restore;
 
-/// <summary>A cluster that has described itself in the store.</summary>
-/// <param name="Id">The id of its folder. Unlike a cluster id, no other cluster has it.</param>
-/// <param name="Manifest">Its newest manifest; null when that cannot be read.</param>
-/// <param name="Problem">Why it cannot be read.</param>
-public sealed record FoundCluster(Guid Id, ClusterManifest? Manifest, string? Problem);
-
 /// <summary>What a topic's folder holds.</summary>
 /// <param name="Partitions">The log of each partition.</param>
 /// <param name="LeaderEpochMax">The highest leader epoch that has left anything there.</param>
@@ -25,7 +19,6 @@ public sealed record FoundTopic(
 public sealed class StoreSurvey(IObjectStore store, TimeSpan firstPause)
 {
     private const int PartitionsAtOnce = 8;
-    private const int AttemptsMax = 7;
     private const int IdLength = 32;
     private const int PartitionsMax = 1_000_000;
 
@@ -53,32 +46,8 @@ public sealed class StoreSurvey(IObjectStore store, TimeSpan firstPause)
     }
 
     /// <summary>Reads the newest manifest in a cluster's folder.</summary>
-    public async Task<FoundCluster> ReadClusterAsync(RemoteFolder folder, CancellationToken cancellation)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            var names = await Store.ListAllAsync(ClusterManifest.PrefixIn(folder), cancellation).ConfigureAwait(false);
-            var newest = names.FindLast(name => name.EndsWith(ClusterManifest.Suffix, StringComparison.Ordinal));
-            if (newest is null)
-            {
-                return new FoundCluster(folder.Id, null, $"{folder.Prefix} holds no manifest");
-            }
-
-            try
-            {
-                var bytes = await Store.GetAsync(newest, cancellation).ConfigureAwait(false);
-                return new FoundCluster(folder.Id, ClusterManifest.Decode(bytes), null);
-            }
-            catch (Exception damage) when (damage is InvalidDataException or UnreadableObjectException)
-            {
-                return new FoundCluster(folder.Id, null, $"{newest} cannot be read: {damage.Message}");
-            }
-            catch (FileNotFoundException) when (attempt < AttemptsMax)
-            {
-                // A cluster that runs has replaced it.
-            }
-        }
-    }
+    public Task<FoundCluster> ReadClusterAsync(RemoteFolder folder, CancellationToken cancellation) =>
+        FoundCluster.ReadAsync(Store, folder, cancellation);
 
     /// <summary>Reads the manifests in a topic's folder.</summary>
     /// <param name="folder">The folder.</param>

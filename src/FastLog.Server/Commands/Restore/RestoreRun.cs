@@ -43,7 +43,7 @@ internal sealed class RestoreRun(RestoreJob job)
     public async Task<RestoreReport> RunAsync(NewBrokers brokers, CancellationToken cancellationToken)
     {
         var (manifest, pattern) = (job.Manifest, job.Options.Topics);
-        var wanted = manifest.Topics.Where(topic => pattern?.Matches(topic.Name) != false).ToList();
+        var wanted = manifest.FindRestorable().Where(topic => pattern?.Matches(topic.Name) != false).ToList();
         if (wanted.Count == 0 && pattern?.Matches(InternalTopics.Schemas) == false)
         {
             throw new InvalidDataException($"no topic of cluster {manifest.ClusterId} matches {pattern.Text}");

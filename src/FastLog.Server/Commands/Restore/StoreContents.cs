@@ -56,11 +56,11 @@ internal sealed record StoreContents(IReadOnlyList<FoundCluster> Clusters, IRead
         return Clusters.Where(other => other.Id != cluster.Id && FoldersOf(other).Intersect(FoldersOf(cluster)).Any());
 
         static IEnumerable<Guid> FoldersOf(FoundCluster one) =>
-            (one.Manifest?.Topics ?? []).Select(topic => topic.FolderId).OfType<Guid>();
+            (one.Manifest?.FindRestorable() ?? []).Select(topic => topic.FolderId).OfType<Guid>();
     }
 
     /// <summary>Folders that no cluster's manifest names.</summary>
     public IEnumerable<RemoteFolder> Unnamed() => TopicFolders.ExceptBy(
-        Clusters.SelectMany(cluster => cluster.Manifest?.Topics ?? []).Select(topic => topic.FolderId),
+        Clusters.SelectMany(cluster => cluster.Manifest?.FindRestorable() ?? []).Select(topic => topic.FolderId),
         folder => folder.Id);
 }

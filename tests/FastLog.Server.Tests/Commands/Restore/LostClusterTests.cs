@@ -108,17 +108,19 @@ public abstract class LostClusterTests : IAsyncLifetime
                 && parts[^1].EndOffset >= end.Offset && parts.Count == files.Length);
         }
 
-        await Wait.UntilAsync(IsDescribed);
+        await DescribedAsync(manifest =>
+            Comparable(manifest).SequenceEqual(Comparable(ClusterManifest.Of(Image, _ => null, StoresUsers))));
     }
 
-    private bool IsDescribed()
+    /// <summary>Waits until the store's newest manifest says something.</summary>
+    private protected Task DescribedAsync(Func<ClusterManifest, bool> says) => Wait.UntilAsync(() => IsDescribed(says));
+
+    private bool IsDescribed(Func<ClusterManifest, bool> says)
     {
         try
         {
             return Directory.GetFiles(Path.Combine(StorePath, Image.ClusterFolder!.Prefix), "*.json").Max() is { } last
-                && ClusterManifest.Decode(File.ReadAllBytes(last)) is var manifest
-                && ClusterManifest.Of(Image, _ => null, StoresUsers) is var now
-                && Comparable(manifest).SequenceEqual(Comparable(now));
+                && says(ClusterManifest.Decode(File.ReadAllBytes(last)));
         }
         catch (IOException)
         {

@@ -1,0 +1,62 @@
+using FastLog.Metadata.Images;
+using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
+using FastLog.Tiering.Stores;
+
+namespace FastLog.Replication.Tiering;
+
+/// <summary>
+/// Topics that have records in the store, and that this cluster once described but its metadata does not know: they
+/// were made after the backup that the controllers came back from. Each new manifest names them again, since a restore
+/// finds them in no other way. One caller changes it at a time.
+/// </summary>
+internal sealed class ForgottenTopics(IObjectStore store, CancellationToken end)
+{
+    private volatile Entry[] _entries = [];
+
+    /// <summary>Null when there are none.</summary>
+    public IReadOnlyList<TopicManifest>? Topics => _entries is [_, ..] all ? [.. all.Select(one => one.Topic)] : null;
+
+    /// <summary>Says what to do about the first of them; null when there is none.</summary>
+    public string? Problem => _entries is [var (topic, folder, clusterId), ..]
+        ? $"the store has records of a topic {topic.Name} that is newer than this cluster's metadata. Delete any other "
+            + $"topic of that name and run 'fastlog cluster restore --from {clusterId:N} --topic {topic.Name}', "
+            + $"{(topic.Folder is null ? "then" : "or give the records up and")} delete the folder {folder.Prefix}"
+        : null;
+
+    /// <summary>Takes in what the newest manifest names, before that is replaced.</summary>
+    public async Task ReadAsync(MetadataImage image)
+    {
+        var cluster = image.ClusterFolder!;
+        var manifest = (await FoundCluster.ReadAsync(store, cluster, end).ConfigureAwait(false)).Manifest;
+        var named = (manifest?.Topics ?? []).Concat(manifest?.ForgottenTopics ?? [])
+            .Select(topic => FolderOf(cluster, topic) is { } folder ? new Entry(topic, folder, cluster.Id) : null);
+        await KeepAsync(named.OfType<Entry>().Concat(_entries), image).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets go of those that were restored or deleted.</summary>
+    public Task ReviewAsync(MetadataImage image) => _entries is [] ? Task.CompletedTask : KeepAsync(_entries, image);
+
+    private static RemoteFolder? FolderOf(RemoteFolder cluster, TopicManifest topic) => topic.Folder
+        ?? (topic.Id is { } id && SnapshotTopics.Includes(topic.Name, topic.Configs)
+            ? SnapshotTopics.FolderOf(cluster, topic.Name, id)
+            : null);
+
+    private async Task KeepAsync(IEnumerable<Entry> candidates, MetadataImage image)
+    {
+        var known = image.Topics.Select(topic => topic.Remote?.Folder ?? SnapshotTopics.FolderOf(image, topic.Id))
+            .Concat(image.RetiredFolders);
+        List<Entry> kept = [];
+        foreach (var entry in candidates.ExceptBy(known.Select(folder => folder?.Id), entry => entry.Folder.Id))
+        {
+            if (await store.ListAsync(entry.Folder.Prefix, null, end).ConfigureAwait(false) is [_, ..])
+            {
+                kept.Add(entry);
+            }
+        }
+
+        _entries = [.. kept];
+    }
+
+    private sealed record Entry(TopicManifest Topic, RemoteFolder Folder, Guid ClusterId);
+}
