@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using FastLog.Testing.Programs;
 
 namespace FastLog.WebConsole.Tests;
 
@@ -17,6 +18,8 @@ public sealed class BrowserTests
     [MemberData(nameof(Specs))]
     public async Task The_console_works_in_a_browser(string spec)
     {
+        MissingProgramException.ThrowIfMissing("chromium");
+        MissingProgramException.ThrowIfMissing("node");
         using var playwright = Process.Start(
             new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test", spec])
             {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Harness;
 
@@ -60,6 +61,7 @@ internal static class ExternalProgram
     public static ProcessStartInfo StartInfo(
         string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
+        MissingProgramException.ThrowIfMissing(program);
         var info = new ProcessStartInfo(program, arguments)
         {
             RedirectStandardInput = true,

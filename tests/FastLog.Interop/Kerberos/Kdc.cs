@@ -1,4 +1,5 @@
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Kerberos;
 
@@ -27,6 +28,7 @@ public sealed class Kdc : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
+        Array.ForEach(["kdb5_util", "kadmin.local"], MissingProgramException.ThrowIfMissing);
         WriteClientConfig("krb5.conf", "1h");
         var plugins = Path.Combine(Path.GetDirectoryName(Find("krb5kdc"))!, "..", "lib");
         var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 4 };

@@ -1,0 +1,1 @@
+[assembly: TestFramework("FastLog.Testing.Programs.SkippingFramework", "FastLog.Testing")]
