@@ -180,6 +180,11 @@ public sealed partial class PartitionLog
         {
             case SequenceCheck.Accepted:
                 return null;
+            case SequenceCheck.Duplicate when !HasBatchAt(duplicate.FirstOffset, out var isSkipped):
+                // Only a producer's last batch can be appended again without breaking its order.
+                return isSkipped && duplicate == _producers.Find(header.ProducerId)!.Batches.Newest
+                    ? null
+                    : AppendResult.Failed(AppendError.StorageError, "The stored copy of the batch is damaged.");
             case SequenceCheck.Duplicate:
                 // With log append time the first append stamped the batch, and the duplicate gets the same answer.
                 long appendTimeMs = Config.MessageTimestampType == TimestampType.LogAppendTime ? duplicate.TimestampMs : -1;

@@ -36,6 +36,48 @@ public sealed partial class PartitionLog
         producer.LacksEarlierBatches = false;
     }
 
+    // The producers' state outlives a batch that is damaged or skipped, so it cannot vouch for a retry on its own.
+    private bool HasBatchAt(long offset, out bool isSkipped)
+    {
+        isSkipped = false;
+        if (offset < LogStartOffset || (Damage.Offset is null && !MayHaveGaps))
+        {
+            return true;
+        }
+
+        var segment = _segments[FloorIndex(_segments, offset)];
+        try
+        {
+            return Damage.EndOfRangeAt(offset) is null && HasBatchIn(segment, offset, out isSkipped);
+        }
+        catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
+        {
+            ReportIfUnreadable(_segments, segment, failure);
+            return false;
+        }
+    }
+
+    private bool HasBatchIn(LogSegment segment, long offset, out bool isSkipped)
+    {
+        using var held = segment.Log.Acquire();
+        MakeReady(segment);
+        var scanner = BatchScanner.From(
+            segment, stackalloc byte[BatchScanner.WindowBytes], offset, segment.SizeInBytes);
+        while (scanner.MoveNext(segment.Holes) && scanner.Header is var header && header.BaseOffset <= offset)
+        {
+            if (header.LastOffset >= offset)
+            {
+                // A batch that compaction has emptied keeps its producer id.
+                var isSound = scanner.HasValidCrc();
+                isSkipped = isSound && (!header.HasProducerId || header.IsControl);
+                return isSound && !isSkipped;
+            }
+        }
+
+        isSkipped = false;
+        return MayHaveGaps && !scanner.IsBroken;
+    }
+
     // Returns the bytes that were walked over.
     private long RecallBetween(LogSegment segment, long start, long end, ProducerState producer)
     {

@@ -32,6 +32,9 @@ internal sealed partial class ProducerStateTable
     /// <summary>First offset of the oldest open transaction; -1 when none is open.</summary>
     public long FirstOpenTransactionOffset => Undecided.FirstOpenOffset;
 
+    /// <summary>Null for a producer that is not known.</summary>
+    public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId);
+
     /// <summary>Judges a data batch with a producer id before it is appended.</summary>
     public SequenceCheck Check(in RecordBatchHeader header, out ProducerBatch duplicate)
     {

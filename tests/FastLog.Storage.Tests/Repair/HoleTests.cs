@@ -269,6 +269,30 @@ public sealed class HoleTests
         Assert.Equal(4 * BatchBytes, Reclaim());
     }
 
+    [Theory]
+    [InlineData(10, AppendError.StorageError, 12)]
+    [InlineData(11, AppendError.None, 13)]
+    public async Task The_retry_of_a_lost_batch_is_acknowledged_only_if_it_is_stored_again(
+        int sequence, AppendError afterSkip, long end)
+    {
+        await WriteAndStopAsync();
+        _stand.Start();
+        Assert.True(_stand.Append(Batch(sequence)).IsDuplicate);
+        Disk.FlipBit(Segment(8), ((sequence - 7) * BatchBytes) - 2, 0);
+        Log.Damage.Note(8);
+        Assert.Equal(AppendError.StorageError, _stand.Append(Batch(sequence)).Error);
+        Assert.Single(FindAll());
+        Assert.Equal(AppendError.StorageError, _stand.Append(Batch(sequence)).Error);
+
+        var patch = new SegmentPatch(Log, 8);
+        patch.Skip(sequence, sequence + 1);
+        Assert.True(Log.TryApply(patch));
+
+        Assert.Equal(afterSkip, _stand.Append(Batch(sequence)).Error);
+        Assert.True(_stand.Append(Batch(11)).IsDuplicate);
+        Assert.Equal(end, _stand.MustAppend(Batch(12)).BaseOffset);
+    }
+
     private static byte[] Batch(int sequence) =>
         TestBatches.Make(producerId: Producer, producerEpoch: 0, baseSequence: sequence);
 
