@@ -41,7 +41,8 @@ internal sealed class StrayFolder
     public void MoveFrom(string path, long offset)
     {
         using var file = _files.Open(path, FileOpenMode.ReadWrite);
-        var scanner = new BatchScanner(file, stackalloc byte[BatchScanner.WindowBytes], 0, file.Length);
+        var salvaged = new SalvagedFile(file, file.Length);
+        var scanner = new BatchScanner(salvaged, stackalloc byte[BatchScanner.WindowBytes], 0, file.Length);
         while (scanner.Peek()?.LastOffset < offset)
         {
             scanner.MoveNext();
@@ -60,7 +61,8 @@ internal sealed class StrayFolder
             using var from = _files.Open(path, FileOpenMode.Read);
             using var to = _files.Open(Path.Combine(FolderPath, Path.GetFileName(path)), FileOpenMode.CreateOrTruncate);
             var buffer = new byte[Math.Clamp(from.Length - position, 1, CopyBytes)];
-            for (var done = 0L; from.Read(position + done, buffer) is > 0 and var read; done += read)
+            var salvaged = new SalvagedFile(from, from.Length);
+            for (var done = 0L; salvaged.Read(position + done, buffer) is > 0 and var read; done += read)
             {
                 to.Write(done, buffer.AsSpan(0, read));
             }

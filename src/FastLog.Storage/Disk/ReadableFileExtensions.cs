@@ -7,10 +7,11 @@ internal static class ReadableFileExtensions
     public static bool IsZeroFrom(this IReadableFile file, long position, long end)
     {
         Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
+        var salvaged = new SalvagedFile(file, end);
         while (position < end)
         {
-            var read = file.Read(position, window[..(int)Math.Min(window.Length, end - position)]);
-            if (read == 0 || window[..read].ContainsAnyExcept((byte)0))
+            var read = salvaged.Read(position, window);
+            if (read == 0 || salvaged.UnreadableBlocks.Count > 0 || window[..read].ContainsAnyExcept((byte)0))
             {
                 return false;
             }

@@ -129,8 +129,8 @@ internal readonly record struct JournalEntry(
         return null;
     }
 
-    // 0 when the bytes cannot begin an entry.
-    private static int ClaimedSizeOf(ReadOnlySpan<byte> bytes)
+    /// <summary>The size that an entry gives itself; 0 when the bytes cannot begin one.</summary>
+    public static int ClaimedSizeOf(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < FixedBytes || !bytes.StartsWith(MagicBytes))
         {

@@ -9,6 +9,7 @@ internal sealed class JournalReader(IFile file)
     // Holds several of the largest entries.
     private const int WindowBytes = 1024 * 1024;
 
+    private readonly SalvagedFile _salvaged = new(file, file.Length);
     private readonly Dictionary<string, string> _names = [];
     private byte[] _window = [];
     private long _windowStart;
@@ -31,7 +32,7 @@ internal sealed class JournalReader(IFile file)
     public Dictionary<long, ReceiptLine> Lines { get; } = [];
 
     /// <summary>The positions of the blocks that the device cannot read.</summary>
-    public SortedSet<long> UnreadableBlocks { get; } = [];
+    public SortedSet<long> UnreadableBlocks => _salvaged.UnreadableBlocks;
 
     /// <summary>Whether there are entries of another generation.</summary>
     public bool HasOtherEntries { get; private set; }
@@ -74,6 +75,15 @@ internal sealed class JournalReader(IFile file)
     {
         var reach = WindowAt(position) is [0, ..] ? 0 : JournalEntry.SizeBytesMax;
         return UnreadableBlocks.Any(block => block > position - IFile.BlockBytes && block <= position + reach);
+    }
+
+    /// <summary>Whether an entry was written whole between two positions that held zeros before.</summary>
+    public bool HasWholeWriteAt(long position, long zerosEnd)
+    {
+        var bytes = WindowAt(position);
+        return JournalEntry.ClaimedSizeOf(bytes) is > 0 and var sizeInBytes
+            && position + sizeInBytes <= zerosEnd
+            && !TornWrite.Explains(bytes[..sizeInBytes], position);
     }
 
     // No record can lie at the start of the first half, so the entry there stands in for a damaged header.
@@ -149,24 +159,5 @@ internal sealed class JournalReader(IFile file)
         return _window.AsSpan((int)(position - _windowStart).._windowLength);
     }
 
-    // Unreadable blocks become zeros.
-    private void Fill(long position, Span<byte> blocks)
-    {
-        try
-        {
-            blocks[file.Read(position, blocks)..].Clear();
-        }
-        catch (DiskException failure) when (failure.IsUnreadable && blocks.Length > IFile.BlockBytes)
-        {
-            for (var at = 0; at < blocks.Length; at += IFile.BlockBytes)
-            {
-                Fill(position + at, blocks.Slice(at, Math.Min(IFile.BlockBytes, blocks.Length - at)));
-            }
-        }
-        catch (DiskException failure) when (failure.IsUnreadable)
-        {
-            blocks.Clear();
-            UnreadableBlocks.Add(position);
-        }
-    }
+    private void Fill(long position, Span<byte> blocks) => blocks[_salvaged.Read(position, blocks)..].Clear();
 }

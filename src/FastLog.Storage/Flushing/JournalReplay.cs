@@ -237,7 +237,7 @@ internal sealed class JournalReplay(
                 break;
             }
 
-            file.Write(start, data);
+            JournaledRange.Write(file, start, data);
             _writtenBytes += data.Length;
             _entriesCount++;
         }

@@ -64,7 +64,8 @@ internal sealed class JournalSurvey
 
         // Damage that reaches the last round explains its gaps as well as a crash does, and it may be acknowledged.
         if (_journal.UnreadableBlocks.Count > 0
-            || (UnsyncedSequence > obsolete && !found.Contains(UnsyncedSequence - 1)))
+            || (UnsyncedSequence > obsolete && !found.Contains(UnsyncedSequence - 1))
+            || IsLastRoundDamaged(found))
         {
             UnsyncedSequence = Math.Max(UnsyncedSequence, found.Concat(_journal.Lines.Keys).Max() + 1);
         }
@@ -86,6 +87,22 @@ internal sealed class JournalSurvey
                 _lost.Add((sequence, line));
             }
         }
+    }
+
+    // The round before has filled the rest of its last block with zeros. Later blocks may have held anything.
+    private bool IsLastRoundDamaged(HashSet<long> found)
+    {
+        if (Entries.Find(entry => entry.Sequence == UnsyncedSequence - 1) is not { Name.Length: > 0 } synced)
+        {
+            return false;
+        }
+
+        var zerosEnd = (synced.End + IFile.BlockBytes - 1) / IFile.BlockBytes * IFile.BlockBytes;
+        return Entries.Exists(entry => entry.Sequence >= synced.Sequence
+            && entry.End >= synced.End
+            && !found.Contains(entry.Sequence + 1)
+            && _journal.Lines.ContainsKey(entry.Sequence + 1)
+            && _journal.HasWholeWriteAt(entry.End, zerosEnd));
     }
 
     // Without receipts, a half is a run of rising sequences, and a gap in both bytes and sequences is a lost entry.

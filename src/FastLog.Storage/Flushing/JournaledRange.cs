@@ -24,7 +24,8 @@ internal static class JournaledRange
         }
 
         var present = new byte[(int)Math.Min(data.Length, length - start)];
-        var read = file.Read(start, present);
+        var salvaged = new SalvagedFile(file, length);
+        var read = salvaged.Read(start, present);
         var strange = FindStrangeByte(present.AsSpan(0, read), data);
         if (strange < 0)
         {
@@ -33,7 +34,31 @@ internal static class JournaledRange
 
         var batchStart = BatchStartBefore(data, strange);
         RecordBatchHeader.TryRead(data[batchStart..], out var journaled);
-        return IsOthers(file, start + batchStart, length, journaled) ? start + batchStart : null;
+        return IsOthers(salvaged, start + batchStart, length, journaled) ? start + batchStart : null;
+    }
+
+    /// <summary>Writes the data, also where the device cannot read what lies there.</summary>
+    public static void Write(IFile file, long start, ReadOnlySpan<byte> data)
+    {
+        try
+        {
+            file.Write(start, data);
+        }
+        catch (DiskException failure) when (failure.ErrorNumber == DiskException.InputOutputError)
+        {
+            // The kernel reads a block to change a part of it, but not to replace it.
+            var first = start - (start % IFile.BlockBytes);
+            var blocksCount = (start - first + data.Length + IFile.BlockBytes - 1) / IFile.BlockBytes;
+            var (blocks, salvaged) = (new byte[blocksCount * IFile.BlockBytes], new SalvagedFile(file, file.Length));
+            salvaged.Read(first, blocks);
+            if (salvaged.UnreadableBlocks.Count == 0)
+            {
+                throw;
+            }
+
+            data.CopyTo(blocks.AsSpan((int)(start - first)));
+            file.Write(first, blocks);
+        }
     }
 
     private static int FindStrangeByte(ReadOnlySpan<byte> present, ReadOnlySpan<byte> data)
@@ -63,7 +88,7 @@ internal static class JournaledRange
 
     // A whole batch that is not the journal's, or one that reaches over the place. Anything else is what a write left
     // that was refused for lack of space, and the journal's batch was written over it.
-    private static bool IsOthers(IFile file, long position, long length, in RecordBatchHeader journaled)
+    private static bool IsOthers(SalvagedFile file, long position, long length, in RecordBatchHeader journaled)
     {
         Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
         BatchScanner scanner = new(file, window, position, length);

@@ -57,12 +57,13 @@ internal static class CachedPages
             for (long dropped = 0, length = file.Length; position < length; position = dropped)
             {
                 var end = position - (position % StepBytes) + StepBytes;
-                var cached = buffer.AsSpan(0, file.Read(position, buffer.AsSpan(0, (int)(end - position))));
+                var salvaged = new SalvagedFile(file, length);
+                var cached = buffer.AsSpan(0, salvaged.Read(position, buffer.AsSpan(0, (int)(end - position))));
                 file.Uncache(dropped, end - dropped);
                 dropped = end;
                 if (!IsStored(file, position, cached, buffer.AsSpan(StepBytes, cached.Length)))
                 {
-                    file.Write(position, cached);
+                    WriteReadable(file, position, cached, salvaged.UnreadableBlocks);
                     file.FlushData();
                 }
             }
@@ -70,6 +71,21 @@ internal static class CachedPages
         finally
         {
             ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    // Blocks that the cache has lost too stay as they are, because a later read may succeed.
+    private static void WriteReadable(IFile file, long position, ReadOnlySpan<byte> cached, SortedSet<long> unreadable)
+    {
+        var from = position;
+        foreach (var block in unreadable.Append(position + cached.Length))
+        {
+            if (block > from)
+            {
+                file.Write(from, cached[(int)(from - position)..(int)(block - position)]);
+            }
+
+            from = block + IFile.BlockBytes;
         }
     }
 

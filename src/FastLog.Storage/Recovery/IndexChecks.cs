@@ -68,7 +68,7 @@ internal static class IndexChecks
     {
         (long offset, int position) = segment.Index[segment.Index.Count - 1];
         Span<byte> window = stackalloc byte[RecordBatchHeader.SizeInBytes];
-        BatchScanner scanner = new(segment.Log.File, window, position, sizeInBytes);
+        BatchScanner scanner = new(new SalvagedFile(segment.Log.File, sizeInBytes), window, position, sizeInBytes);
         return scanner.MoveNext() && scanner.Header.BaseOffset <= offset && scanner.Header.BaseOffset >= segment.BaseOffset;
     }
 }

@@ -201,7 +201,9 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             found = Walk(segment, size, crcFrom: 0, isTrusted);
         if (found.Problem is not null && !isTrusted)
         {
-            PromiseFlippedBatch(segment, size, found);
+            // What was written whole may have been acknowledged since the last checkpoint.
+            var writtenEnd = TornWrite.FindWrittenEnd(segment.Log.File, size, found);
+            request = request with { HighWatermark = Math.Max(request.HighWatermark, writtenEnd) };
         }
 
         if (found.Problem is not null
@@ -256,20 +258,13 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
 
     private SegmentScanResult Walk(LogSegment segment, long size, long crcFrom, bool isTrusted)
     {
+        var file = new SalvagedFile(segment.Log.File, size);
         var found = SegmentScan.Run(
-            segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs, request.PromisedEnd);
+            segment, size, config.IndexIntervalBytes, crcFrom, isTrusted ? null : _epochs, request.PromisedEnd, file);
         _scannedBytes += found.ScannedBytes;
-        return found;
-    }
-
-    // No crash flips a bit. The batch and those behind it may have been acknowledged since the last checkpoint.
-    private void PromiseFlippedBatch(LogSegment segment, long size, in SegmentScanResult found)
-    {
-        using var crc = new BatchCrc(segment.Log.File);
-        var end = found.MisplacedEnd > 0
-            ? found.MisplacedEnd
-            : crc.FindEndOfFlippedHeader(found.SizeInBytes, size, found.NextOffset);
-        request = request with { HighWatermark = Math.Max(request.HighWatermark, end) };
+        return found.Problem is not null && file.HasFailedBetween(found.SizeInBytes, size)
+            ? found with { Problem = "the device cannot read the file" }
+            : found;
     }
 
     // Damage in promised records that has sound batches behind it. The next walk passes over it.
@@ -461,7 +456,8 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         foreach (LogSegment segment in _segments)
         {
             using SegmentFile held = segment.Log.Acquire();
-            BatchScanner scanner = new(segment.Log.File, window, 0, segment.SizeInBytes);
+            var file = new SalvagedFile(segment.Log.File, segment.SizeInBytes);
+            BatchScanner scanner = new(file, window, 0, segment.SizeInBytes);
             while (scanner.MoveNext(segment.Holes))
             {
                 // Where the first epoch began is not known any more; it covers what compaction took from before.

@@ -74,6 +74,13 @@ internal sealed class ProducerReplay(
         return _table;
     }
 
+    /// <summary>The producers of the first sound snapshot from an offset on; null for none.</summary>
+    public ProducerStateTable? SnapshotFrom(long offset)
+    {
+        _table = new();
+        return _snapshots.Exists(snapshot => snapshot >= offset && TryLoad(snapshot)) ? _table : null;
+    }
+
     /// <summary>Makes every start replay the batches from an offset on.</summary>
     public void DropSnapshotsBeyond(long offset)
     {
@@ -139,18 +146,32 @@ internal sealed class ProducerReplay(
         _snapshots.Remove(offset);
     }
 
+    private void TryMakeReady(LogSegment segment)
+    {
+        try
+        {
+            makeReady(segment);
+        }
+        catch (DiskException failure) when (failure.IsUnreadable)
+        {
+            // The walk meets it too.
+        }
+    }
+
     // False when the table has taken headers that turned out to be damaged.
     private bool TryReplay(LogSegment segment, long from, long endOffset, Func<LogSegment, long, bool> isToIndex)
     {
         using var held = segment.Log.Acquire();
-        makeReady(segment);
+        TryMakeReady(segment);
         var (nextOffset, size) = segment.Tail;
         var (next, holes) = (Math.Max(from, segment.BaseOffset), segment.Holes);
-        var scanner = BatchScanner.From(segment, stackalloc byte[BatchScanner.WindowBytes], next, size);
+        var file = new SalvagedFile(held.File, size);
+        var scanner = BatchScanner.From(segment, stackalloc byte[BatchScanner.WindowBytes], next, size, file);
         WalkedBytes += size - scanner.NextPosition;
-        var check = new ProducerHeaderCheck(held.File);
+        var check = new ProducerHeaderCheck(file);
         List<AbortedTransactionEntry> aborted = [];
         var lastAbortOffset = -1L;
+        var hasTransactions = _table.FirstOpenTransactionOffset >= 0;
         while ((next < endOffset || endOffset >= nextOffset) && scanner.MoveNext(holes))
         {
             var header = scanner.Header;
@@ -158,8 +179,9 @@ internal sealed class ProducerReplay(
             if (header.LastOffset >= from)
             {
                 check.Add(header, scanner.Position);
+                hasTransactions |= header.IsTransactional;
                 var marker = header is { HasProducerId: true, IsControl: true }
-                    ? EndMarker.Read(held.File, header, scanner.Position)
+                    ? EndMarker.Read(file, header, scanner.Position)
                     : null;
                 lastAbortOffset = marker?.IsAbort == true ? header.LastOffset : lastAbortOffset;
                 if (_table.Append(header, marker) is { } entry)
@@ -182,7 +204,9 @@ internal sealed class ProducerReplay(
             .Min(hole => (long?)Math.Max(from, hole.Range.FirstOffset));
         if (isToIndex(segment, from))
         {
-            if (UnreplayedOffset is { } lacking && lacking < lastAbortOffset)
+            // An index that may lack a damaged marker must not pass for complete. That of a lost segment never does.
+            var mayLackMarker = hasTransactions && holes is not ([] or [{ Position: 0, HasRemains: false }]);
+            if (UnreplayedOffset is { } lacking && (lacking < lastAbortOffset || mayLackMarker))
             {
                 UnindexedOffset = Math.Min(lacking, UnindexedOffset ?? lacking);
             }

@@ -135,7 +135,8 @@ internal sealed class SegmentInventory(SegmentStore store, HashSet<string> names
     private (long EndOffset, bool IsBroken) Measure(int index)
     {
         using var file = store.Files.Open(store.PathOf(Bases[index], SegmentNames.Log), FileOpenMode.Read);
-        var scanner = new BatchScanner(file, stackalloc byte[BatchScanner.WindowBytes], 0, file.Length);
+        var salvaged = new SalvagedFile(file, file.Length);
+        var scanner = new BatchScanner(salvaged, stackalloc byte[BatchScanner.WindowBytes], 0, file.Length);
         var endOffset = Bases[index];
         while (scanner.MoveNext())
         {

@@ -42,25 +42,29 @@ internal static class SegmentScan
     /// <param name="crcFromOffset">The CRC of batches that end at or beyond it is checked.</param>
     /// <param name="epochs">Learns the epochs of those batches; null where they are known.</param>
     /// <param name="promisedEnd">A wrong CRC below it is no torn write, so the walk notes it and goes on.</param>
+    /// <param name="file">Another way to the segment's bytes; null for the usual one.</param>
     public static SegmentScanResult Run(
         LogSegment segment,
         long end,
         int indexIntervalBytes,
         long crcFromOffset,
         LeaderEpochCache? epochs,
-        long promisedEnd = 0)
+        long promisedEnd = 0,
+        IReadableFile? file = null)
     {
-        SegmentScanResult found = Walk(segment, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
+        file ??= segment.Log.File;
+        SegmentScanResult found = Walk(segment, file, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
         // An entry points at a batch. From where there is none the walk does not begin, and the index was not true.
         if (found.ScannedBytes > 0 || segment.Index.Count == 0)
             return found;
         segment.Index.Clear();
         segment.TimeIndex.Clear();
-        return Walk(segment, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
+        return Walk(segment, file, end, indexIntervalBytes, crcFromOffset, epochs, promisedEnd);
     }
 
     private static SegmentScanResult Walk(
         LogSegment segment,
+        IReadableFile file,
         long end,
         int indexIntervalBytes,
         long crcFromOffset,
@@ -72,11 +76,11 @@ internal static class SegmentScan
         (segment.MaxTimestampMs, segment.MaxTimestampOffset) = segment.TimeIndex.Last;
         int timePosition = segment.TimeIndex.Count > 0 ? segment.Index.PositionAtOrBefore(segment.MaxTimestampOffset) : 0;
         long start = Math.Max(0, Math.Min(indexPosition, timePosition));
-        segment.FirstTimestampMs = ReadFirstTimestamp(segment, end);
+        segment.FirstTimestampMs = ReadFirstTimestamp(file, end);
         segment.Appender.BytesSinceIndexEntry = 0;
 
-        using BatchCrc crc = new(segment.Log.File);
-        BatchScanner scanner = new(segment.Log.File, stackalloc byte[BatchScanner.WindowBytes], start, end);
+        using BatchCrc crc = new(file);
+        BatchScanner scanner = new(file, stackalloc byte[BatchScanner.WindowBytes], start, end);
         long nextOffset = segment.BaseOffset;
         string? problem = null;
         long checkedFrom = -1;
@@ -105,7 +109,8 @@ internal static class SegmentScan
             {
                 if (Placeholder.Matches(header)
                     || header.NextOffset <= promisedEnd
-                    || crc.HasFlippedBit(header, scanner.Position))
+                    || crc.HasFlippedBit(header, scanner.Position)
+                    || TornWrite.IsRuledOut(file, header, scanner.Position))
                 {
                     segment.IsNewDamage((int)scanner.Position);
                 }
@@ -155,9 +160,9 @@ internal static class SegmentScan
         return null;
     }
 
-    private static long ReadFirstTimestamp(LogSegment segment, long end)
+    private static long ReadFirstTimestamp(IReadableFile file, long end)
     {
-        BatchScanner scanner = new(segment.Log.File, stackalloc byte[RecordBatchHeader.SizeInBytes], 0, end);
+        BatchScanner scanner = new(file, stackalloc byte[RecordBatchHeader.SizeInBytes], 0, end);
         return scanner.MoveNext() ? scanner.Header.MaxTimestamp : RecordBatchHeader.NoTimestamp;
     }
 }

@@ -29,8 +29,10 @@ internal ref struct BatchScanner
     /// A scanner that starts at or before the batch that contains an offset: where the index says, or at the very start when
     /// no batch of such an offset lies there. Indexes carry no checksum, and a bit that turned must cost time, not records.
     /// </summary>
-    public static BatchScanner From(LogSegment segment, Span<byte> window, long offset, long end)
+    public static BatchScanner From(
+        LogSegment segment, Span<byte> window, long offset, long end, IReadableFile? file = null)
     {
+        file ??= segment.Log.File;
         int start = segment.Index.PositionAtOrBefore(offset);
         foreach (var hole in segment.Holes)
         {
@@ -40,8 +42,8 @@ internal ref struct BatchScanner
             }
         }
 
-        BatchScanner scanner = new(segment.Log.File, window, start, end);
-        return start == 0 || scanner.IsAtBatchOf(offset) ? scanner : new BatchScanner(segment.Log.File, window, 0, end);
+        BatchScanner scanner = new(file, window, start, end);
+        return start == 0 || scanner.IsAtBatchOf(offset) ? scanner : new BatchScanner(file, window, 0, end);
     }
 
     /// <summary>The header of the batch at <see cref="Position"/>.</summary>

@@ -52,7 +52,13 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
         {
             try
             {
+                var hasRemains = file.Read(position, new byte[1]) > 0;
                 file.Truncate(position);
+                if (hasRemains)
+                {
+                    // Mixed with a later append by a crash, they would pass for damage.
+                    file.FlushData();
+                }
             }
             catch (DiskException undo)
             {

@@ -20,13 +20,14 @@ internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
         List<SegmentHole> holes = [];
         var (soundPosition, hasRemains) = (0, false);
         var (soundOffset, resumedAt, entry, isInDamage) = (segment.BaseOffset, 0, 0, false);
-        var batches = new CheckedBatches(view, 0);
+        var file = new SalvagedFile(segment.Log.File, view.SizeInBytes);
+        var batches = new CheckedBatches(view, 0, file);
         try
         {
             while (batches.NextPosition < view.SizeInBytes)
             {
                 cancellation.ThrowIfCancellationRequested();
-                var isSound = TryNext(ref batches, rewrite);
+                var isSound = TryNext(ref batches, file, rewrite);
                 if (isSound == true && batches.Header.BaseOffset >= soundOffset)
                 {
                     EndDamage(batches.Header.BaseOffset, batches.Position);
@@ -47,7 +48,7 @@ internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
                     }
 
                     var indexed = entry < segment.Index.Count ? segment.Index[entry].Position : int.MaxValue;
-                    resumedAt = FindBatch(segment, resumedAt, Math.Min(indexed, view.SizeInBytes), soundOffset);
+                    resumedAt = FindBatch(file, resumedAt, Math.Min(indexed, view.SizeInBytes), soundOffset);
                     batches.JumpTo(resumedAt);
                 }
                 else if (batches.Header.BaseOffset > soundOffset)
@@ -88,11 +89,11 @@ internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
         return Run(view, mayHaveGaps, rewrite: null, CancellationToken.None).Holes;
     }
 
-    private static int FindBatch(LogSegment segment, int position, int end, long offset)
+    private static int FindBatch(SalvagedFile file, int position, int end, long offset)
     {
         try
         {
-            return BatchSearch.Find(segment.Log.File, position, end, offset);
+            return BatchSearch.Find(file, position, end, offset);
         }
         catch (DiskException failure) when (failure.IsUnreadable)
         {
@@ -101,11 +102,15 @@ internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
     }
 
     /// <summary>Whether the next batch is sound; null where none can be read.</summary>
-    private static bool? TryNext(ref CheckedBatches batches, SegmentRewrite? rewrite)
+    private static bool? TryNext(ref CheckedBatches batches, SalvagedFile file, SegmentRewrite? rewrite)
     {
         try
         {
-            return batches.MoveNext() ? batches.IsSound() && rewrite?.TryRead(ref batches) != false : null;
+            // A record may have had zeros where the device cannot read it.
+            return !batches.MoveNext() ? null
+                : batches.IsSound()
+                    && !file.HasFailedBetween(batches.Position, batches.NextPosition)
+                    && rewrite?.TryRead(ref batches) != false;
         }
         catch (DiskException failure) when (failure.IsUnreadable)
         {

@@ -116,6 +116,17 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
+    public void Wrong_bytes_that_no_crash_leaves_in_the_last_round_are_damage()
+    {
+        var journal = Disk.ReadAll(Journal);
+        journal.AsSpan((int)EntryOf(0, Count - 1).End - 8, 6).Fill(0x5A);
+        Disk.WriteAll(Journal, journal);
+        Restart();
+
+        Assert.Equal([null, 6, 0], Ends());
+    }
+
+    [Fact]
     public void A_lost_block_costs_nothing_when_the_segments_have_its_records()
     {
         LoseBlock(EntryOf(1, 5).Start, isUnreadable: false);
