@@ -143,7 +143,9 @@ internal sealed class RangeSearch(
     {
         var state = awaited.Count > 0 ? DamageState.Waiting : DamageState.Lost;
         var report = new DamageReport(replica.Log.Partition, firstOffset, endOffset, state, awaited);
-        if (state == DamageState.Lost
+
+        // A skip goes by what the log has, so it waits until the patch before it is applied.
+        if (state == DamageState.Lost && Patch.IsEmpty
             && skipped.Any(given => given.FirstOffset <= firstOffset && endOffset <= given.EndOffset))
         {
             Patch.Skip(firstOffset, endOffset);

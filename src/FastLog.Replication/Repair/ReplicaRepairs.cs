@@ -257,6 +257,16 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         }
 
         search.Skipped.ForEach(lost => TellSkipped(replica, lost.FirstOffset, lost.EndOffset));
+        foreach (var (producerId, firstOffset) in search.Patch.UnknownOutcomes)
+        {
+            _logger.LogWarning(
+                ClusterEvents.Of("damage-skipped"),
+                "{Partition}: the outcome of the transaction of producer {ProducerId} from offset {First} is lost, "
+                + "so read_committed consumers may miss its records",
+                replica,
+                producerId,
+                firstOffset);
+        }
     }
 
     private void TellSkipped(Replica replica, long firstOffset, long endOffset) => _logger.LogWarning(

@@ -88,6 +88,17 @@ public sealed partial class PartitionLog
         return isWidened;
     }
 
+    /// <summary>The markers that must take the place of lost offsets.</summary>
+    internal MarkerSearch FindMarkers(DamagedRange lost)
+    {
+        lock (_shapeLock)
+        {
+            return IsUsable
+                ? new MarkerSearch(this, NewReplay(Segments), lost).Run()
+                : throw new LogUnavailableException(Partition);
+        }
+    }
+
     private void SurveyNoted(CancellationToken cancellation)
     {
         foreach (var (offset, known) in Damage.Segments)

@@ -78,10 +78,17 @@ public sealed partial class PartitionLog
             }
 
             using var held = segment.Log;
+            var wasMarked = _store.IsMarkedTruncated(segment.BaseOffset);
             var isApplied = TryRewrite(ViewOf(segments, index), patch, cancellation);
 
             // Reads the new segment back.
             SurveyNoted(cancellation);
+            if (wasMarked && Damage.Ranges.Any(range => range.SegmentOffset == segment.BaseOffset))
+            {
+                // Its transaction index still lacks what was lost.
+                _store.MarkTruncated(segment.BaseOffset);
+            }
+
             return isApplied;
         }
         catch (DiskException failure) when (!failure.IsOutOfSpace && IsUsable)

@@ -32,6 +32,9 @@ public sealed class SegmentPatch
     /// <summary>Whether it would change nothing.</summary>
     public bool IsEmpty => Pieces.Count == 0;
 
+    /// <summary>The transactions that may have ended in skipped records, and of which nothing tells how.</summary>
+    public IReadOnlyList<AbortedTransaction> UnknownOutcomes { get; private set; } = [];
+
     internal long SegmentOffset { get; }
 
     internal long CutsCount { get; }
@@ -104,10 +107,24 @@ public sealed class SegmentPatch
         return endOffset;
     }
 
-    /// <summary>Gives records up. Empty batches stand for them, as after compaction; followers copy those.</summary>
+    /// <summary>
+    /// Gives records up. Empty batches stand for them, as after compaction, and markers for those that ended
+    /// transactions; followers copy both. The markers follow from the log, so the patch should be empty.
+    /// </summary>
     public void Skip(long firstOffset, long endOffset)
     {
-        Pieces.AddRange(Placeholder.EmptyBatches(firstOffset, endOffset, _log.Epochs));
+        var search = _log.FindMarkers(new(SegmentOffset, firstOffset, endOffset));
+        var next = firstOffset;
+        foreach (var marker in search.Markers.OrderBy(marker => marker.Offset))
+        {
+            Pieces.AddRange(Placeholder.EmptyBatches(next, marker.Offset, _log.Epochs));
+            next = marker.Offset + 1;
+            Pieces.Add((marker.Offset, next, marker.ToBatch(_log.EpochOf(marker.Offset))));
+        }
+
+        Pieces.AddRange(Placeholder.EmptyBatches(next, endOffset, _log.Epochs));
+        AbortOffsets.AddRange(search.Markers.Where(marker => marker.End.IsAbort).Select(marker => marker.Offset));
+        UnknownOutcomes = [.. UnknownOutcomes, .. search.Unknown];
         HasEmptyBatches = HasSkipped = true;
     }
 

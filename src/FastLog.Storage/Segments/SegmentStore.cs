@@ -112,6 +112,8 @@ internal sealed class SegmentStore(ILogHome home, string directory)
         SyncDirectory();
     }
 
+    public bool IsMarkedTruncated(long baseOffset) => Files.FileExists(PathOf(baseOffset, SegmentNames.Truncated));
+
     public void SyncDirectory() => Files.SyncDirectory(_directory);
 
     public string PathOf(long offset, string suffix) => SegmentNames.PathOf(_directory, offset, suffix);
