@@ -18,6 +18,8 @@ public sealed class RefusedStartTests
     [Theory]
     [InlineData("fastlog-format", "Delete it if no newer release", "remove")]
     [InlineData("fastlog-format", "restore a backup from before the upgrade", "backup", null, "version=99\n")]
+    // This release stands in for the newer one once the file names its format.
+    [InlineData("fastlog-format", "install the newer release again", "copy", null, "version=99\n")]
     [InlineData("meta.properties", "Restore it from a copy", "copy")]
     [InlineData("meta.properties", "write into it the lines version=1, cluster.id=ID and node.id=NUMBER", "write")]
     [InlineData("meta.properties", "write into it the lines", "write", null, "version=1\nnode.i")]

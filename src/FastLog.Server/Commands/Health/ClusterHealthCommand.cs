@@ -8,6 +8,10 @@ namespace FastLog.Server.Commands.Health;
 /// <summary><c>fastlog cluster health</c>: checks quorum, brokers, partitions and disks.</summary>
 internal static class ClusterHealthCommand
 {
+    /// <summary>What to do when the cluster does not answer a question about its state.</summary>
+    public const string UnansweredAdvice = "Check that the nodes run, and that this user has Describe on the cluster, "
+        + "and Describe and DescribeConfigs on all topics.";
+
     private const int AnswerTimeoutMs = 10_000;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
@@ -124,8 +128,7 @@ internal static class ClusterHealthCommand
             }
             catch (KafkaException e)
             {
-                checks.Add(HealthCheck.Failed(
-                    name, e.Message, "Check that the nodes run, and that this user may describe the cluster."));
+                checks.Add(HealthCheck.Failed(name, e.Message, UnansweredAdvice));
                 return default;
             }
         }

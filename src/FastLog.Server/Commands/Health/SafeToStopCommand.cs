@@ -63,9 +63,7 @@ internal static class SafeToStopCommand
         }
         catch (KafkaException e)
         {
-            const string Advice = "Check that the nodes run, and that this user has Describe on the cluster, "
-                + "and Describe and DescribeConfigs on all topics.";
-            return CheckReport.Of([HealthCheck.Failed("cluster", e.Message, Advice)]);
+            return CheckReport.Of([HealthCheck.Failed("cluster", e.Message, ClusterHealthCommand.UnansweredAdvice)]);
         }
     }
 
