@@ -182,7 +182,11 @@ internal sealed class LogDirectories
             {
                 DurableDirectory.Create(path, files);
             }
-            else if (!(hasMetadata && VotesByDirectoryId(config)) && WasEmptied(path, files))
+            else if (hasMetadata && VotesByDirectoryId(config))
+            {
+                identity = identity with { WasEmptied = hasPartitions && WasEmptied(path, files) };
+            }
+            else if (WasEmptied(path, files))
             {
                 // Under its old id, its replicas would pass for new ones and start again at offset 0.
                 logger.LogWarning("Log directory {Path} was emptied, so it gets a new directory.id", path);

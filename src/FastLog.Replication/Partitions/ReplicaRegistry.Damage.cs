@@ -119,8 +119,18 @@ public sealed partial class ReplicaRegistry
 
         try
         {
+            if (image.AddingReplicas.Contains(_nodeId))
+            {
+                _store.ForgetEarlierReplica(partition);
+            }
+
             var log = _store.Open(partition, replica.Topic.Id, replica.Config, image.DirectoryOf(_nodeId));
             log.CheckEpochs(image.LeaderEpoch);
+            if (!log.Config.IsTiered && log.IsAheadOf(image.LeaderEpoch))
+            {
+                log.Damage.Doubt(log.EndOffsetForEpoch(image.LeaderEpoch).EndOffset);
+            }
+
             // Followers delete what lies before their leader's start.
             if ((log.Damage.HasLostStart && image.Replicas.Length > 1 && CanTellLoss)
                 || (log.Damage.DoubtedOffset is not null && HasOtherHolder(image)))

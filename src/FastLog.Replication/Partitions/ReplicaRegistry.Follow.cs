@@ -31,10 +31,16 @@ public sealed partial class ReplicaRegistry
 
         lock (_changes)
         {
+            foreach (var directory in _store.Directories.Where(directory => directory.WasEmptied))
+            {
+                directory.ExpectStored(PartitionsIn(directory, image));
+            }
+
             _store.Load(
                 (partition, topicId) => FateOf(image, partition, topicId),
                 partition => image.FindTopic(partition.Topic)?.FindPartition(partition.Partition)?.DirectoryOf(_nodeId)
-                    ?? DirectoryIds.Unassigned);
+                    ?? DirectoryIds.Unassigned,
+                topicId => image.FindTopic(topicId) is not null);
             List<PendingReplica> pending = [];
             foreach (var topic in image.Topics)
             {
@@ -186,6 +192,17 @@ public sealed partial class ReplicaRegistry
             foreach (var topic in delta.After.Topics)
             {
                 Reconfigure(delta.After, topic);
+            }
+        }
+    }
+
+    private IEnumerable<ExistingPartition> PartitionsIn(LogDirectory directory, MetadataImage image)
+    {
+        foreach (var (topic, index, partition) in image.AllPartitions())
+        {
+            if (partition.HasReplica(_nodeId) && partition.DirectoryOf(_nodeId) == directory.DirectoryId)
+            {
+                yield return new(new(topic.Name, index), topic.Id);
             }
         }
     }

@@ -46,7 +46,11 @@ internal sealed class ReplicaStore(
     /// <summary>Takes stock of all directories, and puts away what is not to be kept.</summary>
     /// <param name="fateOf">What becomes of a partition of a topic id.</param>
     /// <param name="directoryOf">The directory that the metadata has a partition in: of two copies, that one is the replica.</param>
-    public void Load(Func<TopicPartition, Guid?, StoredReplicaFate> fateOf, Func<TopicPartition, Guid> directoryOf)
+    /// <param name="hasTopic">Whether a topic id is in use.</param>
+    public void Load(
+        Func<TopicPartition, Guid?, StoredReplicaFate> fateOf,
+        Func<TopicPartition, Guid> directoryOf,
+        Func<Guid, bool> hasTopic)
     {
         var found = directories
             .SelectMany(directory => directory.ExistingPartitions().Select(existing => (Directory: directory, Existing: existing)))
@@ -77,7 +81,8 @@ internal sealed class ReplicaStore(
             foreach (var (partition, topicId) in directory.StoredPartitions().Concat(directory.ArrivingPartitions()))
             {
                 var home = _homes.GetValueOrDefault(partition);
-                if (home is null && fateOf(partition, topicId) == StoredReplicaFate.Keep)
+                if (home is null
+                    && (fateOf(partition, topicId) == StoredReplicaFate.Keep || hasTopic(topicId ?? Guid.Empty)))
                 {
                     _missing[partition] = (topicId, directory);
                 }
@@ -93,7 +98,9 @@ internal sealed class ReplicaStore(
             }
         }
 
+        var moved = FindStored(deleted.Select(one => one.Partition));
         DeleteByHome(deleted);
+        NoteMoved(moved);
     }
 
     /// <summary>
@@ -262,25 +269,56 @@ internal sealed class ReplicaStore(
         DeleteByHome(found);
     }
 
-    /// <summary>Deletes replicas that have moved to other brokers. One that is moved back after a crash must not look
-    /// as if its folder were lost.</summary>
+    /// <summary>Deletes replicas that have moved to other brokers.</summary>
     public void DeleteReassigned(IReadOnlyCollection<TopicPartition> partitions)
     {
-        if (partitions.Count == 0)
+        if (partitions.Count > 0)
         {
-            return;
+            var moved = FindStored(partitions);
+            Delete(partitions);
+            NoteMoved(moved);
+        }
+    }
+
+    /// <summary>A replica is being moved here, so nobody counts on what an earlier one had.</summary>
+    public void ForgetEarlierReplica(TopicPartition partition)
+    {
+        LogDirectory? directory;
+        lock (_lock)
+        {
+            directory = _missing.Remove(partition, out var missing) ? missing.Directory : null;
         }
 
-        foreach (var directory in directories)
-        {
-            directory.ForgetStoredDurably(partitions);
-        }
-
-        Delete(partitions);
+        directory?.ForgetStoredDurably([partition]);
     }
 
     private static bool IsOpenChoice(Guid directoryId) =>
         directoryId == DirectoryIds.Unassigned || directoryId == DirectoryIds.Migrating;
+
+    private ILookup<LogDirectory, ExistingPartition> FindStored(IEnumerable<TopicPartition> partitions)
+    {
+        var wanted = partitions.ToHashSet();
+        return directories
+            .SelectMany(directory => directory.StoredPartitions(), (directory, log) => (directory, log))
+            .Where(one => wanted.Contains(one.log.Partition))
+            .ToLookup(one => one.directory, one => one.log);
+    }
+
+    // Metadata from a backup may have them here again, and then they must not pass for new and empty ones.
+    private void NoteMoved(ILookup<LogDirectory, ExistingPartition> moved)
+    {
+        foreach (var logs in moved)
+        {
+            logs.Key.ExpectStored(logs);
+            lock (_lock)
+            {
+                foreach (var (partition, topicId) in logs)
+                {
+                    _missing[partition] = (topicId, logs.Key);
+                }
+            }
+        }
+    }
 
     private void DeleteByHome(List<(LogDirectory Home, TopicPartition Partition)> replicas)
     {

@@ -15,6 +15,7 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
 
     private readonly Lock _lock = new();
     private readonly string _path = Path.Combine(directory, Name);
+    private readonly string _unknownPath = Path.Combine(directory, Name + ".lost");
     private readonly Dictionary<TopicPartition, Guid> _topicIds = [];
     private bool _isChanged;
 
@@ -26,6 +27,35 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
             lock (_lock)
             {
                 return [.. _topicIds.Select(log => new ExistingPartition(log.Key, KnownOrNull(log.Value)))];
+            }
+        }
+    }
+
+    /// <summary>Whether the file was lost together with all logs, so that only the metadata can name them.</summary>
+    public bool AreUnknown => files.FileExists(_unknownPath);
+
+    /// <summary>Makes <see cref="AreUnknown"/> hold across restarts: the metadata may be long in coming.</summary>
+    public void MarkUnknown()
+    {
+        files.Open(_unknownPath, FileOpenMode.OpenOrCreate).Dispose();
+        files.SyncDirectory(directory);
+    }
+
+    /// <summary>Notes logs that are not there, and writes.</summary>
+    public void Expect(IEnumerable<ExistingPartition> logs)
+    {
+        lock (_lock)
+        {
+            foreach (var (partition, topicId) in logs)
+            {
+                Note(partition, topicId ?? Guid.Empty);
+            }
+
+            TryAdd([]);
+            if (!_isChanged && AreUnknown)
+            {
+                files.DeleteFile(_unknownPath);
+                files.SyncDirectory(directory);
             }
         }
     }

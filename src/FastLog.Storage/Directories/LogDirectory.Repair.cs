@@ -6,6 +6,12 @@ namespace FastLog.Storage;
 /// <see cref="StrayFolder"/>.</content>
 public sealed partial class LogDirectory
 {
+    /// <summary>Whether it has lost its logs and kept its id, until <see cref="ExpectStored"/> names them.</summary>
+    public bool WasEmptied => _storedLogs.AreUnknown;
+
+    /// <summary>Notes logs that have had records here, although their folders are gone.</summary>
+    public void ExpectStored(IEnumerable<ExistingPartition> logs) => Guarded(() => _storedLogs.Expect(logs));
+
     /// <summary>The logs that have had records here, whether their folders are there or not.</summary>
     public List<ExistingPartition> StoredPartitions() => _storedLogs.All;
 

@@ -243,6 +243,11 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private void Load()
     {
         Identify();
+        if (_options.WasEmptied)
+        {
+            _storedLogs.MarkUnknown();
+        }
+
         foreach (string path in _files.HideSecrets(DirectoryPath))
         {
             _logger.LogWarning(

@@ -15,6 +15,9 @@ public sealed record LogDirectoryOptions
     /// <summary>Whether the directory gets a new directory.id although it has one.</summary>
     public bool ReplacesDirectoryId { get; init; }
 
+    /// <summary>Whether the directory has lost its logs, and keeps its id all the same.</summary>
+    public bool WasEmptied { get; init; }
+
     /// <summary>ms between the deletion of a log that was not open and of its files; an open one's config says it.</summary>
     public long FileDeleteDelayMs { get; init; } = 60000;
 

@@ -24,16 +24,31 @@ public sealed partial class PartitionLog
         return true;
     }
 
-    /// <summary>Takes records of a leader epoch that has not begun yet for damage: no CRC covers that field.</summary>
+    /// <summary>Takes a lone batch of a leader epoch that has not begun for damage: no CRC covers that field.</summary>
     /// <param name="leaderEpoch">The partition's present epoch.</param>
     public void CheckEpochs(int leaderEpoch)
     {
-        if (LatestEpoch > leaderEpoch
-            && EpochEntries().First(entry => entry.Epoch > leaderEpoch).StartOffset is var offset
-            && !(Config.IsTiered && IsAheadOfMetadata(offset, leaderEpoch)))
+        if (LatestEpoch > leaderEpoch && !IsAheadOf(leaderEpoch))
         {
-            Damage.Doubt(offset);
+            Damage.Doubt(EpochEntries().First(entry => entry.Epoch > leaderEpoch).StartOffset);
         }
+    }
+
+    /// <summary>
+    /// Whether the metadata is from an older copy. Two batches of a later epoch show that: a flipped bit changes one.
+    /// </summary>
+    /// <param name="leaderEpoch">The partition's present epoch.</param>
+    public bool IsAheadOf(int leaderEpoch)
+    {
+        if (LatestEpoch <= leaderEpoch || LatestEpoch >= int.MaxValue / 2)
+        {
+            return false;
+        }
+
+        var offset = Math.Max(EpochEntries().First(entry => entry.Epoch > leaderEpoch).StartOffset, LogStartOffset);
+        using var batches = ReadBatches(offset, LogEndOffset, readBytesMax: 0);
+        return offset >= LogEndOffset
+            || Enumerable.Range(0, 2).All(_ => batches.MoveNext() && batches.Header.PartitionLeaderEpoch > leaderEpoch);
     }
 
     /// <summary>Copies all from an offset on into a folder beside the log, before a cut takes it.</summary>

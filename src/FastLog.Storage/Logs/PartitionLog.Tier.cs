@@ -127,15 +127,6 @@ public sealed partial class PartitionLog
         }
     }
 
-    // A flipped bit changes one batch. Two of a later epoch show that the metadata is from an older copy, and the
-    // leader of a tiered partition then has its epoch raised.
-    private bool IsAheadOfMetadata(long offset, int leaderEpoch)
-    {
-        using var batches = ReadBatches(Math.Max(offset, LogStartOffset), LogEndOffset, readBytesMax: 0);
-        return Math.Max(offset, LogStartOffset) >= LogEndOffset || Enumerable.Range(0, 2)
-            .All(_ => batches.MoveNext() && batches.Header.PartitionLeaderEpoch > leaderEpoch);
-    }
-
     // All that was uploaded is decided, and the markers may never come to this log: no transaction stays open.
     private void PlaceProducerSnapshot(long offset, ReadOnlySpan<byte> snapshot)
     {
