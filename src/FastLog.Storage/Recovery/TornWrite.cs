@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -31,10 +32,17 @@ internal static class TornWrite
         return false;
     }
 
-    /// <summary>Whether a batch with a wrong CRC was written whole, and still tells its offsets.</summary>
-    public static bool IsRuledOut(IReadableFile file, in RecordBatchHeader header, long position) =>
-        header.RecordsCount == header.LastOffsetDelta + 1
-        && !Explains(file, position, position + header.TotalSizeInBytes);
+    /// <summary>Whether a batch with a wrong CRC was written whole, and still tells its size and offsets.</summary>
+    public static bool IsRuledOut(IReadableFile file, in RecordBatchHeader header, long position)
+    {
+        var end = position + header.TotalSizeInBytes;
+        Span<byte> next = stackalloc byte[sizeof(long)];
+        next = next[..file.Read(end, next)];
+        var endsThere = BinaryPrimitives.TryReadInt64BigEndian(next, out var offset)
+            ? offset == header.NextOffset || file.IsZeroFrom(end, end + ZeroBytesMin)
+            : next.IsEmpty;
+        return endsThere && header.RecordsCount == header.LastOffsetDelta + 1 && !Explains(file, position, end);
+    }
 
     /// <summary>The offset up to which a log was written whole, although a walk ended at a batch that is not sound; 0
     /// when a crash explains that batch.</summary>

@@ -51,9 +51,10 @@ internal sealed record SegmentSurvey(LogSegment Segment, SegmentHole[] Holes)
                     resumedAt = FindBatch(file, resumedAt, Math.Min(indexed, view.SizeInBytes), soundOffset);
                     batches.JumpTo(resumedAt);
                 }
-                else if (batches.Header.BaseOffset > soundOffset)
+                else if (batches.Header.BaseOffset > soundOffset
+                    || batches.Header.LastOffsetDelta >= batches.Header.RecordsCount)
                 {
-                    // Its wrong offset must not tell against the next batch.
+                    // Its wrong offsets must not tell against the next batch.
                     batches.JumpTo(batches.NextPosition);
                 }
             }

@@ -190,7 +190,8 @@ public sealed class JournalDamageTests
         Disk.WriteAll(Journal, journal);
         Restart();
 
-        AssertWhole(Count, 6, 0);
+        Assert.Equal([null, 6, 0], Ends());
+        Assert.Equal(6, LogStand.ReadAll(Open(1)).Count);
     }
 
     [Theory]

@@ -65,22 +65,23 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public void A_last_batch_with_any_byte_turned_is_gone_unless_the_byte_is_the_epoch_or_offset_that_no_crc_covers()
+    public void A_last_batch_with_any_byte_turned_is_damaged_or_gone_unless_no_crc_covers_the_byte()
     {
         byte[] whole = WriteThree(out LogStand stand);
         int lastStart = whole.Length - TestBatches.Make(2, "last").Length;
         for (int position = lastStart; position < whole.Length; position++)
         {
             byte[] bent = whole.ToArray();
-            // One bit alone is damage and no torn write.
             bent[position] ^= 0xC0;
             stand.Simulation!.Kill();
             stand.Simulation.WriteAll(stand.LogPath(0, SegmentNames.Log), bent);
             stand.Start();
             bool isEpoch = position - lastStart is >= RecordBatchHeader.PartitionLeaderEpochOffset and < RecordBatchHeader.MagicOffset;
             bool isLowOffset = position - lastStart is > 3 and < RecordBatchHeader.BatchLengthOffset;
+            // The CRC covers it, and it is neither the last offset nor the count of records.
+            var keepsExtent = position - lastStart is (>= 17 and < 23) or (>= 27 and < 57) or >= 61;
             if (!isEpoch && !isLowOffset)
-                Assert.Equal(4, stand.Log.LogEndOffset);
+                Assert.Equal(keepsExtent ? (6, 1) : (4, 0), (stand.Log.LogEndOffset, stand.Log.FindDamage().Count));
             else
                 Assert.True(stand.Log.LogEndOffset >= 4);
             Assert.Equal(whole[..lastStart], LogStand.Take(stand.Log.Read(0, lastStart, long.MaxValue, true)));

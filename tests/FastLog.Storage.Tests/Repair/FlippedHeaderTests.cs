@@ -35,19 +35,19 @@ public sealed class FlippedHeaderTests
     }
 
     [Fact]
-    public void A_header_that_begins_with_zeros_is_a_torn_write()
+    public void A_last_header_that_begins_with_zeros_is_a_torn_write()
     {
-        var stand = CrashAndFlip((4 * BatchBytes) + 7, 2);
+        var stand = CrashAndFlip((4 * BatchBytes) + 7, 2, count: 5);
 
         stand.Start();
 
         Assert.Equal((4, null), (stand.Log.LogEndOffset, stand.Log.Damage.Offset));
     }
 
-    private static LogStand CrashAndFlip(int position, int bit)
+    private static LogStand CrashAndFlip(int position, int bit, int count = 8)
     {
         var stand = new LogStand(options: LogStand.WritingThrough with { CommitJournalBytes = 0 });
-        for (var offset = 0; offset < 8; offset++)
+        for (var offset = 0; offset < count; offset++)
         {
             stand.MustAppend(TestBatches.Make());
         }
