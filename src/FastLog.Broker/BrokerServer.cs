@@ -16,6 +16,7 @@ using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Raft;
 using FastLog.Replication.Partitions;
+using FastLog.Security.Tls;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -104,6 +105,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     /// <summary>What the schema registry uses; null on a node that is only a controller.</summary>
     public RegistryAccess? Registry => _clients?.Registry;
+
+    /// <summary>The certificates of <c>http.listeners</c>; null without an HTTPS address.</summary>
+    public TlsServerChannels? HttpTls => _channels.Of(HttpEndPoint.ListenerName) as TlsServerChannels;
 
     /// <summary>This node's way to the active controller; for tests.</summary>
     internal IControllerChannel Channel => _node.Channel;

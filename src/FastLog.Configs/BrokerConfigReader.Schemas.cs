@@ -9,7 +9,7 @@ internal sealed partial class BrokerConfigReader
     private List<HttpEndPoint> SchemaRegistryListeners(bool isBroker)
     {
         const string Key = "schema.registry.listeners";
-        var endPoints = HttpEndPoint.ParseList(Key, _values.Get(Key).Value ?? "", mayUseTls: true);
+        var endPoints = HttpEndPoint.ParseList(Key, _values.Get(Key).Value ?? "");
         return isBroker ? endPoints : [];
     }
 

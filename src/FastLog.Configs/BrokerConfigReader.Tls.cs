@@ -10,6 +10,7 @@ internal sealed partial class BrokerConfigReader
 
     private Dictionary<string, TlsServerOptions> ListenerTls(BrokerListeners listeners, List<HttpEndPoint> registry) =>
         listeners.Opened.Concat(listeners.OfController).Concat(EncryptedRegistry(registry, listeners))
+            .Concat(HttpEndPoint.Encrypted(_values))
             .Where(listener => listener.SecurityProtocol.UsesTls())
             .DistinctBy(listener => listener.Name)
             .ToDictionary(listener => listener.Name, listener => TlsOf(listener, listeners));

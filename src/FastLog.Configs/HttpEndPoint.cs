@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Security;
 
 namespace FastLog.Configs;
 
@@ -7,6 +8,9 @@ namespace FastLog.Configs;
 /// <param name="Port">0 to 65535; 0 lets the operating system choose a free one.</param>
 public sealed record HttpEndPoint(string Host, int Port)
 {
+    /// <summary>The name under which <c>http.listeners</c> has <c>ssl</c> keys of its own.</summary>
+    public const string ListenerName = "HTTP";
+
     private const string PlainScheme = "http://";
     private const string TlsScheme = "https://";
 
@@ -23,12 +27,12 @@ public sealed record HttpEndPoint(string Host, int Port)
 
     /// <summary>The addresses of a list separated by commas; an empty list is allowed.</summary>
     /// <exception cref="ConfigException">One of them is no <c>http://host:port</c>.</exception>
-    internal static List<HttpEndPoint> ParseList(string key, string list, bool mayUseTls = false)
+    internal static List<HttpEndPoint> ParseList(string key, string list)
     {
         var parsed = new List<HttpEndPoint>();
         foreach (var text in list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            var endPoint = TryParse(text, mayUseTls) ?? throw ConfigException.About(
+            var endPoint = TryParse(text) ?? throw ConfigException.About(
                 key, $"{Quoted.Value(text)} is not an HTTP address (expected http://host:port)");
             if (endPoint.Port != 0 && parsed.Contains(endPoint))
             {
@@ -41,9 +45,17 @@ public sealed record HttpEndPoint(string Host, int Port)
         return parsed;
     }
 
-    private static HttpEndPoint? TryParse(string text, bool mayUseTls)
+    /// <summary><c>http.listeners</c> as a listener with TLS, or none. Its callers have passwords, so as with SASL they
+    /// need no certificate.</summary>
+    internal static IEnumerable<Listener> Encrypted(BrokerConfigValues values) =>
+        ParseList("http.listeners", values.Get("http.listeners").Value ?? "")
+            .Where(endPoint => endPoint.UsesTls)
+            .Take(1)
+            .Select(endPoint => new Listener(ListenerName, SecurityProtocol.SaslSsl, endPoint.Host, endPoint.Port));
+
+    private static HttpEndPoint? TryParse(string text)
     {
-        var usesTls = mayUseTls && text.StartsWith(TlsScheme, StringComparison.OrdinalIgnoreCase);
+        var usesTls = text.StartsWith(TlsScheme, StringComparison.OrdinalIgnoreCase);
         var scheme = usesTls ? TlsScheme : PlainScheme;
         var colon = text.LastIndexOf(':');
         if (!text.StartsWith(scheme, StringComparison.OrdinalIgnoreCase) || colon < scheme.Length)

@@ -41,6 +41,11 @@ internal sealed class UnspokenProtection(BrokerConfigValues values, BrokerListen
             speakers.Add(BrokerConfig.SchemaRegistryListenerName);
         }
 
+        if (HttpEndPoint.Encrypted(values).Any() && speaks(SecurityProtocol.Ssl))
+        {
+            speakers.Add(HttpEndPoint.ListenerName);
+        }
+
         var unheard = (
             from pair in values.Set
             let definition = BrokerConfigDefinitions.Find(pair.Key)!

@@ -3,6 +3,7 @@ using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Http;
 using FastLog.Security.Authorization;
+using FastLog.Security.Tls;
 
 namespace FastLog.WebConsole;
 
@@ -21,6 +22,9 @@ public sealed record ConsoleNode(
     /// <summary>Takes the samples of the node's traffic, so that the consoles of other nodes can ask for them.
     /// </summary>
     public Action<TrafficSample>? OnTraffic { get; init; }
+
+    /// <summary>The certificates for its HTTPS addresses; null when it has none.</summary>
+    public TlsServerChannels? Tls { get; init; }
 
     internal bool IsReadOnly => Config.HttpConsoleMode == "read-only";
 

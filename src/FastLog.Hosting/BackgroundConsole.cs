@@ -71,14 +71,16 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         var node = new ConsoleNode(_config, server.EndPoints, () => AclImage.Of(server.Image).All)
         {
             SchemaRegistry = registry.OwnClient,
+            Tls = server.HttpTls,
             OnTraffic = sample => server.History?.AddTraffic(sample.AtMs, sample.ToFigures()),
         };
         foreach (var endPoint in EndPoints)
         {
-            _log.LogInformation("Metrics on http://{EndPoint}/metrics", endPoint);
+            var scheme = _sockets.UsesTls(endPoint) ? "https" : "http";
+            _log.LogInformation("Metrics on {Scheme}://{EndPoint}/metrics", scheme, endPoint);
             if (!node.IsOff && _config.IsBroker)
             {
-                _log.LogInformation("Console on http://{EndPoint}/", endPoint);
+                _log.LogInformation("Console on {Scheme}://{EndPoint}/", scheme, endPoint);
             }
         }
 
@@ -118,6 +120,8 @@ internal sealed class BackgroundConsole : IAsyncDisposable
             report.Status != HealthStatus.Failed, report.Ready, new { report.Status, report.Ready }, report)
         {
             IsInSync = report.IsInSync(),
+            IsServing = report.IsServing(),
+            IsCaughtUp = report.IsCaughtUp(),
         };
     });
 

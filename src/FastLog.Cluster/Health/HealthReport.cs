@@ -48,7 +48,15 @@ public sealed record HealthReport(
     }
 
     /// <summary>Whether the node is ready and all its replicas are in sync: a rolling restart may go on.</summary>
-    public bool IsInSync() => Ready && !Checks.Any(check => check is { Name: "replicas", Status: not HealthStatus.Ok });
+    public bool IsInSync() => Ready && IsCaughtUp();
+
+    /// <summary>Whether no replica here lags behind a leader.</summary>
+    public bool IsCaughtUp() => Passes("replicas");
+
+    /// <summary>Whether the node itself can serve, whatever has become of the others.</summary>
+    public bool IsServing() => Passes("registration") && Passes("log-directories");
+
+    private bool Passes(string name) => Checks.All(check => check.Name != name || check.Status == HealthStatus.Ok);
 
     private static HealthCheck Controller(NodeFacts facts) => facts.ControllerId >= 0
         ? HealthCheck.Ok("controller", $"node {facts.ControllerId} is the active controller")

@@ -29,7 +29,7 @@ internal static class ListenerKeys
         TextKey("http.listeners", "http://127.0.0.1:9644", Any, Medium, ReadOnly,
             "FastLog's own: addresses of the console and /metrics, as http://host:port, separated by commas; empty for "
             + "none. If an address that you set cannot be bound, the broker refuses to start; for the default address "
-            + "it only warns.")
+            + "it only warns. An https:// address uses the ssl keys, and those of listener.name.http first.")
             .Used(),
         TextKey("http.console", "on", OneOf("on", "read-only", "off"), Medium, ReadOnly,
             "FastLog's own: whether the web console and its API are on, read-only or off. Unless this is set, they "

@@ -14,6 +14,12 @@ public sealed record HealthAnswer(bool IsHealthy, bool IsReady, object Summary, 
 {
     /// <summary>Whether it is ready and all its replicas are in sync.</summary>
     public bool IsInSync { get; init; }
+
+    /// <summary>Whether it can serve, whatever has become of the other nodes.</summary>
+    public bool IsServing { get; init; }
+
+    /// <summary>Whether none of its replicas lags behind a leader.</summary>
+    public bool IsCaughtUp { get; init; }
 }
 
 /// <summary>
@@ -35,6 +41,9 @@ public sealed class HealthEndpoint(Func<HealthAnswer> check)
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
     };
 
+    // Only the first time counts: later, one slow leader can make all its followers lag at once.
+    private volatile bool _hasCaughtUp;
+
     /// <summary>Whether a request is for this endpoint.</summary>
     internal static bool Serves(HttpRequest request) =>
         request is { Method: "GET" or "HEAD", Path.Value: HealthPath or ReadyPath or InSyncPath };
@@ -45,9 +54,16 @@ public sealed class HealthEndpoint(Func<HealthAnswer> check)
     internal Task AnswerAsync(HttpContext context, bool withDetails)
     {
         var answer = check();
+        if (answer is { IsServing: true, IsCaughtUp: true })
+        {
+            _hasCaughtUp = true;
+        }
+
         var passed = context.Request.Path.Value switch
         {
             ReadyPath => answer.IsReady,
+            // A parameter and not a path, so that the chart's probe gets an answer from an older image too.
+            InSyncPath when context.Request.Query["scope"] == "node" => answer.IsServing && _hasCaughtUp,
             InSyncPath => answer.IsInSync,
             _ => answer.IsHealthy,
         };

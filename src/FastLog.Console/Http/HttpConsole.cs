@@ -1,6 +1,7 @@
 using FastLog.Http;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Health;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.WebConsole.Http;
@@ -23,12 +24,7 @@ public sealed class HttpConsole : IAsyncDisposable
 
     private HttpConsole(HttpSockets sockets, object scope, ILogger logger, ConsoleNode? node)
     {
-        _server = new HttpServer(sockets, limits =>
-        {
-            limits.MaxConcurrentConnections = ConnectionsMax;
-            limits.MaxRequestBodySize = 0;
-            limits.MaxRequestLineSize = RequestLineBytesMax;
-        });
+        _server = new HttpServer(sockets, Limit, node?.Tls);
         _process = new ProcessMetrics(scope);
         _collector = new MetricsCollector(scope, logger);
         _site = node is { IsOff: false } ? new ConsoleSite(node, _collector, scope, logger) : null;
@@ -74,5 +70,12 @@ public sealed class HttpConsole : IAsyncDisposable
 
         _collector.Dispose();
         _process.Dispose();
+    }
+
+    private static void Limit(KestrelServerLimits limits)
+    {
+        limits.MaxConcurrentConnections = ConnectionsMax;
+        limits.MaxRequestBodySize = 0;
+        limits.MaxRequestLineSize = RequestLineBytesMax;
     }
 }

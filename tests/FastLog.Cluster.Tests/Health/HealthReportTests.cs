@@ -57,6 +57,18 @@ public sealed class HealthReportTests
     public void A_node_is_in_sync_when_it_is_ready_and_no_replica_lags(string reason, bool isInSync) =>
         Assert.Equal(isInSync, HealthReport.Of(ByReason[reason]).IsInSync());
 
+    [Theory]
+    [InlineData("no active controller is known", true, true)]
+    [InlineData("no leader: t-0, t-1, t-2, t-3, t-4 and 2 more", true, true)]
+    [InlineData("not in sync on this broker: t-0", true, false)]
+    [InlineData("the broker is fenced", false, true)]
+    public void Faults_of_other_nodes_leave_a_node_serving(string reason, bool isServing, bool isCaughtUp)
+    {
+        var report = HealthReport.Of(ByReason[reason]);
+
+        Assert.Equal((isServing, isCaughtUp), (report.IsServing(), report.IsCaughtUp()));
+    }
+
     [Fact]
     public void A_controller_needs_no_registration_as_a_broker() =>
         Assert.Equal(HealthStatus.Ok, HealthReport.Of(Well with { IsBroker = false, Registration = null }).Status);
