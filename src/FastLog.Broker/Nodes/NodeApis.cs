@@ -47,11 +47,11 @@ internal static class NodeApis
         Api.Forwarded(
             ApiKey.AddRaftVoter,
             Whole(Alter),
-            active => new QuorumHandler<AddRaftVoterRequest, AddRaftVoterResponse>(active.Node.Quorum)),
+            active => new QuorumHandler<AddRaftVoterRequest, AddRaftVoterResponse>(active.Node)),
         Api.Forwarded(
             ApiKey.RemoveRaftVoter,
             Whole(Alter),
-            active => new QuorumHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(active.Node.Quorum)),
+            active => new QuorumHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(active.Node)),
 
         OfQuorum<VoteRequest, VoteResponse>(ApiKey.Vote),
         OfQuorum<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(ApiKey.BeginQuorumEpoch),
@@ -91,7 +91,7 @@ internal static class NodeApis
     private static Api OfQuorum<TRequest, TResponse>(ApiKey key)
         where TRequest : class, IRequest<TResponse>, new()
         where TResponse : class, IResponse, new() => Api.OfControllers(
-            key, Whole(ClusterAction), controller => new QuorumHandler<TRequest, TResponse>(controller.Node.Quorum));
+            key, Whole(ClusterAction), controller => new QuorumHandler<TRequest, TResponse>(controller.Node));
 
     /// <summary>An API by which other nodes ask the active controller.</summary>
     private static Api OfNodes<TRequest, TResponse>(

@@ -1,7 +1,7 @@
 using FastLog.Broker.Requests;
+using FastLog.Cluster;
 using FastLog.Network;
 using FastLog.Protocol;
-using FastLog.Raft;
 using FastLog.Raft.Quorum;
 using FastLog.Raft.Wire;
 
@@ -11,7 +11,7 @@ namespace FastLog.Broker.Nodes;
 /// An API by which nodes of the metadata quorum, or operators, ask it: votes, fetches of the metadata log, changes of
 /// the voters. The quorum decides; here is only Kafka's message around it.
 /// </summary>
-internal sealed class QuorumHandler<TRequest, TResponse>(IMetadataQuorum quorum) : RequestHandler<TRequest, TResponse>
+internal sealed class QuorumHandler<TRequest, TResponse>(ClusterNode node) : RequestHandler<TRequest, TResponse>
     where TRequest : class, IRequest<TResponse>, new()
     where TResponse : class, IResponse, new()
 {
@@ -30,7 +30,25 @@ internal sealed class QuorumHandler<TRequest, TResponse>(IMetadataQuorum quorum)
             return request.ErrorResponse(ErrorCode.InvalidRequest, context.Version);
         }
 
-        var answer = await quorum.HandleAsync(asked, CancellationToken.None).ConfigureAwait(false);
-        return (TResponse)RaftCodec.Write(answer, ApiKey, context.Version);
+        var answer = await node.Quorum.HandleAsync(asked, CancellationToken.None).ConfigureAwait(false);
+        return (TResponse)RaftCodec.Write(ForListener(answer, context), ApiKey, context.Version);
+    }
+
+    // An answer has room for one address of the leader, and the caller speaks only the protocol of its listener.
+    private RaftResponse ForListener(RaftResponse answer, RequestContext context)
+    {
+        // With one listener and one address there is nothing to choose.
+        if (node.Config.ControllerListeners.Count < 2 && answer.LeaderEndPoints.Length < 2)
+        {
+            return answer;
+        }
+
+        // An address that this node learnt from an answer has no name: it is of the listener that this node uses.
+        var (asked, own) = (context.Connection.ListenerName, node.Config.ControllerListenerName);
+        return answer with
+        {
+            LeaderEndPoints = answer.LeaderEndPoints.RemoveAll(
+                one => (one.ListenerName.Length == 0 ? own : one.ListenerName) != asked),
+        };
     }
 }
