@@ -3,12 +3,27 @@
 # Containers are processes in the image's files, each with its own namespaces. All of it lives in one more network
 # namespace that leads nowhere, and names resolve only through a hosts file there.
 #
-#   tools/deploy-check.sh            all parts, in about five minutes
+#   tools/deploy-check.sh            all parts
 #   tools/deploy-check.sh compose    both compose files
 #   tools/deploy-check.sh names      names that resolve late or to the wrong host, and hosts that change their address
 #   tools/deploy-check.sh single     the chart with one node, and changes that it must refuse
 #   tools/deploy-check.sh cluster    three nodes: racks, node ports, a rolling restart under load, evictions
 #   tools/deploy-check.sh secured    dedicated controllers, TLS, SASL, load balancers, a renewed certificate
+#   tools/deploy-check.sh probes     two pods down, and a partition without a leader: the Service, and evictions
+#   tools/deploy-check.sh liveness   a node that hangs while it catches up
+#   tools/deploy-check.sh outage     an upgrade while pod 0 is down
+#   tools/deploy-check.sh shrink     fewer brokers, before and after a drain
+#   tools/deploy-check.sh volumes    larger volumes, and annotations for the ServiceAccount
+#   tools/deploy-check.sh tls        TLS for a cluster that runs, and HTTPS
+#   tools/deploy-check.sh uninstall  the pods of a release that is gone do not wait for each other
+#   tools/deploy-check.sh upgrade    from the last released chart, which it takes from Git
+#
+# The parts from probes to uninstall share one cluster when commas join them in this order, as in probes,outage.
+#
+#   FASTLOG_SERVER=PATH   an executable that is built already: it runs in this machine's files, and no image is made.
+#                         The part compose needs the image.
+#   OLDER_SERVER=PATH     the executable that the part upgrade begins with; without it, the same as afterwards
+#   CHART=FOLDER          another chart
 #
 # The chart's parts use a real API server and controller manager; tools/packaging/check/deploy/kubelet.py stands in for
 # scheduler, kubelet, DNS and kube-proxy. Needs root, what `tools/package-check.sh container` needs, and:
@@ -24,9 +39,13 @@ source tools/packaging/check/steps.sh
 for tool in python3 ip kcat openssl helm etcd kube-apiserver kube-controller-manager docker-compose; do
   command -v "$tool" >/dev/null || fail "$tool is missing: the head of $0 says how to get it"
 done
-[ artifacts/image/config.json -nt artifacts/packages/SHA256SUMS ] || tools/package-check.sh container
+parts=(names single cluster secured "probes,liveness,outage,shrink,volumes" "tls,uninstall" upgrade)
+if [ -z "${FASTLOG_SERVER:-}" ]; then
+  [ artifacts/image/config.json -nt artifacts/packages/SHA256SUMS ] || tools/package-check.sh container
+  parts+=(compose)
+fi
 
-[ "$#" -gt 0 ] || set -- compose names single cluster secured
+[ "$#" -gt 0 ] || set -- "${parts[@]}"
 for part; do
   echo "== $part"
   # Whatever a part has started or mounted ends with its namespaces.

@@ -86,17 +86,53 @@ public sealed class ChartTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(CommandLine.WarningExitCode, 0)]
-    [InlineData(CommandLine.FailedExitCode, 1)]
-    public async Task The_stop_hook_asks_whether_its_node_may_stop(int answer, int exitCode) => Assert.Equal(
-        ["cluster", "safe-to-stop", "2", "--wait", "120"], await RunAsync("stop.sh", answer, exitCode));
+    [InlineData("", "listen")]
+    [InlineData("listen", "connect")]
+    [InlineData("connect", "done")]
+    public async Task Nodes_that_are_one_step_towards_TLS_apart_reach_each_other(string step, string next)
+    {
+        var (old, moved) = (await StartAtAsync(step), await StartAtAsync(next));
+
+        foreach (var (from, to) in new[] { (old, moved), (moved, old) })
+        {
+            var controller = to.ControllerListeners.Single(one => one.Port == from.Quorum.Voters[0].Address.Port);
+            var broker = to.Listeners.Single(one => one.Name == from.InterBrokerListenerName);
+            Assert.Equal(
+                (from.ControllerListenerName, from.Quorum.Security.Protocol, from.Replication.Security.Protocol),
+                (controller.Name, controller.SecurityProtocol, broker.SecurityProtocol));
+        }
+
+        Task<BrokerConfig> StartAtAsync(string migration)
+        {
+            _variables["TLS_MIGRATION"] = migration;
+            return StartAsync(migration == "" ? "" : Read("files/tls.properties"));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(CommandLine.WarningExitCode)]
+    public async Task The_stop_hook_asks_whether_its_node_may_stop(int answer) =>
+        Assert.Equal(["cluster", "safe-to-stop", "2", "--wait", "10"], await RunAsync("stop.sh", answer));
+
+    [Theory]
+    [InlineData("*", 1)]
+    [InlineData("no name at all", 1)]
+    [InlineData("kubernetes.default.*", 0)]
+    public async Task The_stop_hook_waits_its_whole_time_unless_the_release_is_gone(string resolved, int exitCode)
+    {
+        (_variables["RESOLVED"], _variables["SAFE_WAIT_SECONDS"]) = (resolved, "604800");
+
+        var last = await RunAsync("stop.sh", CommandLine.FailedExitCode, exitCode);
+
+        Assert.Equal(exitCode == 0 ? "" : "cluster safe-to-stop 2 --wait 0", string.Join(' ', last));
+    }
 
     [Fact]
     public void Every_key_that_the_templates_write_has_an_effect()
     {
         var keys = Regex
-            .Matches(Read("templates/_config.tpl").Split("client.properties:")[0], @"\n  ([a-z.]+)=")
+            .Matches(Read("templates/_config.tpl").Split("define \"fastlog.client")[0], @"\n([a-z._]+)=")
             .Select(match => Regex.Replace(match.Groups[1].Value, @"^listener\.name\.\w+\.", ""))
             .ToList();
 
@@ -147,6 +183,8 @@ public sealed class ChartTests : IDisposable
         var stubs = $$"""
             fastlog() { printf '%s\n' "$@"; return {{answer}}; }
             curl() { true; }
+            getent() { [[ $2 == $RESOLVED ]]; }
+            sleep() { SECONDS=$((SECONDS + 100000)); }
             exec() { "$@"; }
             source "$0"
             """;
@@ -162,7 +200,7 @@ public sealed class ChartTests : IDisposable
         var arguments = (await process.StandardOutput.ReadToEndAsync(Wait.Timeout())).TrimEnd().Split('\n');
         await process.WaitForExitAsync(Wait.Timeout());
         Assert.Equal(exitCode, process.ExitCode);
-        Assert.False(CommandLine.HasMistake(CommandLine.Parse(CommandTree.Create(), arguments)));
+        Assert.True(arguments is [""] || !CommandLine.HasMistake(CommandLine.Parse(CommandTree.Create(), arguments)));
         return arguments;
     }
 }

@@ -82,19 +82,36 @@ tls:
   secretName: ""
   # Whether clients need a certificate too: none, requested or required.
   clientAuth: none
+  # Whether port 9644, with the console, metrics and probes, speaks HTTPS. Set it if passwords are sent there.
+  http: false
+  # Only for a cluster that was installed without TLS: listen, connect and done, in one upgrade each. Then keep done.
+  migration: ""
 
 sasl:
   # Mechanisms with which clients must log in, such as SCRAM-SHA-512. It needs tls.secretName.
   mechanisms: []
 
+startup:
+  # How long a node may take to open its logs and join the cluster before it is restarted. Catching up has no limit.
+  joinSeconds: 3600
+
 shutdown:
-  # How long a pod that is told to stop waits until the cluster can do without it.
-  safeWaitSeconds: 120
+  # How long a pod that is told to stop waits until the cluster can do without it: a week. Then it stops anyway.
+  safeWaitSeconds: 604800
   # How long it may then take to hand over its partitions and sync its logs.
   stopSeconds: 120
 
+# True lets an upgrade remove brokers that hold replicas, skip a step of tls.migration, or begin while a pod is down.
+skipUpgradeChecks: false
+
 podDisruptionBudget:
   enabled: true
+  # With IfHealthyBudget, two pods that are not ready block the drains of their Kubernetes nodes.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+
+serviceAccount:
+  # For instance the cloud role with which tiered storage reaches its bucket.
+  annotations: {}
 
 serviceMonitor:
   # Needs the Prometheus Operator.

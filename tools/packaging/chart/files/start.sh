@@ -1,5 +1,6 @@
 #!/bin/bash
 # Starts the node of this pod. What differs from pod to pod follows from the number at the end of the pod's name.
+# An upgrade changes the scripts in pods that still have their old variables, so a new variable needs a default.
 set -euo pipefail
 
 readonly id=$((FIRST_ID + ${POD_NAME##*-})) host=$POD_NAME.$NODES_DOMAIN shared=${TMPDIR:-/tmp}
@@ -9,6 +10,21 @@ roles=() listeners=() advertised=() optional=()
 listen() {
   listeners+=("$1://:$2")
   advertised+=("$1://${3:-$host:$2}")
+}
+
+# While a cluster moves to TLS, each listener between nodes has an encrypted twin, which then takes its place.
+case ${TLS_MIGRATION:-} in
+  "") internal=INTERNAL controllers=CONTROLLER ;;
+  listen) internal=INTERNAL controllers=CONTROLLER,CONTROLLER_TLS ;;
+  connect) internal=INTERNAL_TLS controllers=CONTROLLER_TLS,CONTROLLER ;;
+  done) internal=INTERNAL_TLS controllers=CONTROLLER_TLS ;;
+esac
+[ "$internal" = INTERNAL ] || VOTERS=${VOTERS//:9093/:9193}
+
+# listen_to_nodes NAME PORT TWINS_PORT
+listen_to_nodes() {
+  [ "${TLS_MIGRATION:-}" = "done" ] || listen "$1" "$2"
+  [ -z "${TLS_MIGRATION:-}" ] || listen "$1_TLS" "$3"
 }
 
 joined() { local IFS=,; echo "$*"; }
@@ -22,12 +38,12 @@ copy_keystore() {
 if [ "$COMPONENT" = broker ]; then
   roles+=(broker)
   listen CLIENT 9092
-  listen INTERNAL 9094
+  listen_to_nodes INTERNAL 9094 9194
 fi
 
 if [[ ,$VOTERS == *,$id@* ]]; then
   roles+=(controller)
-  listen CONTROLLER 9093
+  listen_to_nodes CONTROLLER 9093 9193
 fi
 
 if [ -n "${EXTERNAL_HOST:-}" ]; then
@@ -50,16 +66,17 @@ if [ -n "${TLS_FOLDER:-}" ]; then
 fi
 
 readonly of_clients=CLIENT:$CLIENT_PROTOCOL,EXTERNAL:$CLIENT_PROTOCOL
-exec fastlog server /etc/fastlog/server.properties --override \
+readonly of_nodes=INTERNAL:$NODE_PROTOCOL,CONTROLLER:$NODE_PROTOCOL,INTERNAL_TLS:SSL,CONTROLLER_TLS:SSL
+exec fastlog server "/etc/fastlog/server${TLS_MIGRATION:+.$TLS_MIGRATION}.properties" --override \
   "node.id=$id" \
   "cluster.id=$CLUSTER_ID" \
   "process.roles=$(joined "${roles[@]}")" \
   "controller.quorum.voters=$VOTERS" \
   "listeners=$(joined "${listeners[@]}")" \
   "advertised.listeners=$(joined "${advertised[@]}")" \
-  "listener.security.protocol.map=$of_clients,INTERNAL:$NODE_PROTOCOL,CONTROLLER:$NODE_PROTOCOL" \
-  "inter.broker.listener.name=INTERNAL" \
-  "controller.listener.names=CONTROLLER" \
-  "http.listeners=http://0.0.0.0:9644" \
+  "listener.security.protocol.map=$of_clients,$of_nodes" \
+  "inter.broker.listener.name=$internal" \
+  "controller.listener.names=$controllers" \
+  "http.listeners=${HTTP_SCHEME:-http}://0.0.0.0:9644" \
   "log.dirs=/var/lib/fastlog/data" \
   "${optional[@]}"

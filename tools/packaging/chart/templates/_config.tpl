@@ -1,35 +1,58 @@
-{{/* The files in /etc/fastlog. Of two lines with one key the later wins, so `config` comes last. */}}
+{{/*
+The files in /etc/fastlog. An upgrade changes them under the old pods too, which must still be able to restart and to
+run their preStop hook. So each step of tls.migration has files of its own.
+*/}}
 {{- define "fastlog.files" -}}
-{{- $copies := min 3 .Values.replicas -}}
-server.properties: |
-  default.replication.factor={{ $copies }}
-  min.insync.replicas={{ eq $copies 3 | ternary 2 1 }}
-  offsets.topic.replication.factor={{ $copies }}
-  transaction.state.log.replication.factor={{ $copies }}
-  transaction.state.log.min.isr={{ eq $copies 3 | ternary 2 1 }}
-  share.coordinator.state.topic.replication.factor={{ $copies }}
-  share.coordinator.state.topic.min.isr={{ eq $copies 3 | ternary 2 1 }}
-  {{- if .Values.rack.enabled }}
-  replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
-  {{- end }}
-  {{- if .Values.tls.secretName }}
-  {{- .Files.Get "files/tls.properties" | trim | nindent 2 }}
-  ssl.client.auth={{ .Values.tls.clientAuth }}
-  listener.name.internal.ssl.client.auth=required
-  listener.name.controller.ssl.client.auth=required
-  {{- if ne .Values.tls.clientAuth "none" }}
-  listener.name.client.ssl.client.auth={{ .Values.tls.clientAuth }}
-  listener.name.external.ssl.client.auth={{ .Values.tls.clientAuth }}
-  {{- end }}
-  {{- end }}
-  {{- range $key, $value := .Values.config }}
-  {{- /* Through JSON, because Helm would print 1000000 as 1e+06. */}}
-  {{ $key }}={{ kindIs "string" $value | ternary (toString $value) (toJson $value) | trim | replace "\\" "\\\\" | replace "\n" "\\n" }}
-  {{- end }}
-client.properties: |
-  security.protocol={{ include "fastlog.nodeProtocol" . }}
-  {{- if .Values.tls.secretName }}
-  {{- .Files.Get "files/tls.properties" | trim | nindent 2 }}
-  {{- end }}
-{{ (.Files.Glob "files/*.sh").AsConfig }}
+{{- $first := eq (include "fastlog.tlsStep" .) "on" | ternary "on" "off" -}}
+{{- range $infix, $step := dict "" $first ".listen" "listen" ".connect" "connect" ".done" "done" }}
+server{{ $infix }}.properties: |
+  {{- include "fastlog.serverProperties" (dict "top" $ "step" $step) | nindent 2 }}
+client{{ $infix }}.properties: |
+  {{- include "fastlog.clientProperties" (dict "top" $ "step" $step) | nindent 2 }}
+{{- end }}
+{{ (.Files.Glob "files/{rack,start,stop}.sh").AsConfig }}
+{{- end -}}
+
+{{/* Of two lines with one key the later wins, so `config` comes last. */}}
+{{- define "fastlog.serverProperties" -}}
+{{- $values := .top.Values -}}
+{{- $copies := min 3 $values.replicas -}}
+default.replication.factor={{ $copies }}
+min.insync.replicas={{ eq $copies 3 | ternary 2 1 }}
+offsets.topic.replication.factor={{ $copies }}
+transaction.state.log.replication.factor={{ $copies }}
+transaction.state.log.min.isr={{ eq $copies 3 | ternary 2 1 }}
+share.coordinator.state.topic.replication.factor={{ $copies }}
+share.coordinator.state.topic.min.isr={{ eq $copies 3 | ternary 2 1 }}
+{{- if $values.rack.enabled }}
+replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
+{{- end }}
+{{- if ne .step "off" }}
+{{ .top.Files.Get "files/tls.properties" | trim }}
+ssl.client.auth={{ $values.tls.clientAuth }}
+{{- if eq .step "on" }}
+listener.name.internal.ssl.client.auth=required
+listener.name.controller.ssl.client.auth=required
+{{- else }}
+listener.name.internal_tls.ssl.client.auth=required
+listener.name.controller_tls.ssl.client.auth=required
+{{- end }}
+{{- end }}
+{{- if and (list "on" "done" | has .step) (ne $values.tls.clientAuth "none") }}
+listener.name.client.ssl.client.auth={{ $values.tls.clientAuth }}
+listener.name.external.ssl.client.auth={{ $values.tls.clientAuth }}
+{{- end }}
+{{- range $key, $value := $values.config }}
+{{- /* Through JSON, because Helm would print 1000000 as 1e+06. */}}
+{{ $key }}={{ kindIs "string" $value | ternary (toString $value) (toJson $value) | trim | replace "\\" "\\\\" | replace "\n" "\\n" }}
+{{- end }}
+{{- end -}}
+
+{{- define "fastlog.clientProperties" -}}
+{{- if list "off" "listen" | has .step -}}
+security.protocol=PLAINTEXT
+{{- else -}}
+security.protocol=SSL
+{{ .top.Files.Get "files/tls.properties" | trim }}
+{{- end -}}
 {{- end -}}

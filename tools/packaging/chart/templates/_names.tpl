@@ -39,16 +39,28 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* Where commands in the pods connect. The listener between nodes needs no login. */}}
 {{- define "fastlog.internalBootstrap" -}}
+{{- $port := list "connect" "done" | has .Values.tls.migration | ternary 9194 9094 -}}
 {{- range $number := min 3 .Values.replicas | int | until -}}
 {{- if $number }},{{ end -}}
-{{ include "fastlog.name" $ }}-{{ $number }}.{{ include "fastlog.nodesDomain" $ }}:9094
+{{ include "fastlog.name" $ }}-{{ $number }}.{{ include "fastlog.nodesDomain" $ }}:{{ $port }}
 {{- end -}}
 {{- end -}}
 
+{{/* How far TLS is: "off", "on" since the installation, or a step of tls.migration. */}}
+{{- define "fastlog.tlsStep" -}}
+{{ .Values.tls.migration | default (empty .Values.tls.secretName | ternary "off" "on") }}
+{{- end -}}
+
+{{/* Of the ports 9093 and 9094. */}}
 {{- define "fastlog.nodeProtocol" -}}
-{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
+{{ eq (include "fastlog.tlsStep" .) "on" | ternary "SSL" "PLAINTEXT" }}
 {{- end -}}
 
 {{- define "fastlog.clientProtocol" -}}
-{{ if .Values.sasl.mechanisms }}SASL_{{ end }}{{ include "fastlog.nodeProtocol" . }}
+{{- if .Values.sasl.mechanisms }}SASL_{{ end -}}
+{{ list "on" "done" | has (include "fastlog.tlsStep" .) | ternary "SSL" "PLAINTEXT" }}
+{{- end -}}
+
+{{- define "fastlog.httpScheme" -}}
+{{ if .Values.tls.http }}https{{ else }}http{{ end }}
 {{- end -}}

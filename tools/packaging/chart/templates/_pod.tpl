@@ -5,6 +5,7 @@
 {{- $name := include "fastlog.name" $top -}}
 {{- $isBroker := eq .group.component "broker" -}}
 {{- $hasRack := and $isBroker $values.rack.enabled -}}
+{{- $scheme := include "fastlog.httpScheme" $top -}}
 serviceAccountName: {{ $name }}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -83,7 +84,13 @@ containers:
       - name: FASTLOG_BOOTSTRAP_SERVER
         value: {{ include "fastlog.internalBootstrap" $top }}
       - name: FASTLOG_COMMAND_CONFIG
-        value: /etc/fastlog/client.properties
+        value: /etc/fastlog/client{{ with $values.tls.migration }}.{{ . }}{{ end }}.properties
+      - name: HTTP_SCHEME
+        value: {{ $scheme }}
+      {{- with $values.tls.migration }}
+      - name: TLS_MIGRATION
+        value: {{ . }}
+      {{- end }}
       - name: KRB5RCACHEDIR
         value: /tmp
       {{- if $values.tls.secretName }}
@@ -120,18 +127,26 @@ containers:
       - { name: external, containerPort: 9095 }
       {{- end }}
       {{- end }}
-    # A new pod is ready only when its replicas have caught up, so updates and evictions wait for that. It may take a day.
+      {{- if $values.tls.migration }}
+      - { name: controller-tls, containerPort: 9193 }
+      - { name: internal-tls, containerPort: 9194 }
+      {{- end }}
+    # No other probe runs before this one passes, so it waits only until the node has opened its logs and joined.
     startupProbe:
-      httpGet: { path: /in-sync, port: http }
+      httpGet: { path: /healthz, port: http, scheme: {{ upper $scheme }} }
       periodSeconds: 2
       timeoutSeconds: 2
-      failureThreshold: 43200
+      failureThreshold: {{ div (($values.startup).joinSeconds | default 3600) 2 }}
+      terminationGracePeriodSeconds: {{ int $values.shutdown.stopSeconds }}
+    # A new pod is ready only when its replicas have caught up, so updates and evictions wait for that.
     readinessProbe:
-      httpGet: { path: /ready, port: http }
+      httpGet: { path: "/in-sync?scope=node", port: http, scheme: {{ upper $scheme }} }
       periodSeconds: 5
       timeoutSeconds: 5
     livenessProbe:
-      httpGet: { path: /healthz, port: http }
+      httpGet: { path: /healthz, port: http, scheme: {{ upper $scheme }} }
+      # A node that hangs would otherwise get the pod's long grace period.
+      terminationGracePeriodSeconds: {{ int $values.shutdown.stopSeconds }}
       periodSeconds: 10
       timeoutSeconds: 10
       failureThreshold: 6

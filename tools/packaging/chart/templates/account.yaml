@@ -4,6 +4,9 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}
   labels: {{- include "fastlog.labels" . | nindent 4 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- if .Values.rack.enabled }}
 {{- $role := printf "%s:%s:rack" .Release.Namespace $name }}

@@ -14,6 +14,14 @@
 {{- if and (ne $values.tls.clientAuth "none") (not $values.tls.secretName) -}}
 {{- fail "tls.clientAuth needs tls.secretName" -}}
 {{- end -}}
+{{- if and (or $values.tls.http $values.tls.migration) (not $values.tls.secretName) -}}
+{{- fail "tls.http and tls.migration need tls.secretName" -}}
+{{- end -}}
+{{- if list "listen" "connect" | has $values.tls.migration -}}
+{{- if or $values.sasl.mechanisms (ne $values.tls.clientAuth "none") -}}
+{{- fail "sasl.mechanisms and tls.clientAuth need tls.migration=done: until then, clients connect without TLS" -}}
+{{- end -}}
+{{- end -}}
 {{- range $key, $_ := $values.config -}}
 {{- if contains (print "\n  \"" $key "=") ($.Files.Get "files/start.sh") -}}
 {{- fail (print "config: the chart sets " $key " itself") -}}

@@ -6,12 +6,21 @@
 {{- end }}
 {{- range $group := $groups }}
 {{- $selector := printf "%s\napp.kubernetes.io/component: %s" (include "fastlog.selector" $) .component }}
+{{- $size := .values.storage.size }}
+{{- $before := lookup "apps/v1" "StatefulSet" $.Release.Namespace .name }}
+{{- if ne $size (dig "metadata" "annotations" "fastlog/storage-size" $size $before) }}
+{{- fail (print "storage.size cannot change in a StatefulSet: grow the claims data-" .name "-N, run "
+  "'kubectl delete statefulset " .name " --cascade=orphan', which keeps the pods, and upgrade again") }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .name }}
   labels: {{- include "fastlog.labels" $ | nindent 4 }}
+  annotations:
+    # As it was written: the API server turns 1024Mi into 1Gi.
+    fastlog/storage-size: {{ $size }}
 spec:
   replicas: {{ .count }}
   serviceName: {{ $name }}-nodes
@@ -19,6 +28,8 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without this, a broken pod that is deleted during an update comes back with its old template.
+    rollingUpdate: { partition: 0 }
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template:
@@ -38,7 +49,7 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ .values.storage.size }}
+            storage: {{ $size }}
 {{- if $.Values.podDisruptionBudget.enabled }}
 ---
 apiVersion: policy/v1
@@ -48,6 +59,7 @@ metadata:
   labels: {{- include "fastlog.labels" $ | nindent 4 }}
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: {{ $.Values.podDisruptionBudget.unhealthyPodEvictionPolicy | default "AlwaysAllow" }}
   selector:
     matchLabels: {{- $selector | nindent 6 }}
 {{- end }}

@@ -26,7 +26,11 @@ spec:
     - { name: tcp-client, port: 9092 }
     - { name: tcp-controller, port: 9093 }
     - { name: tcp-internal, port: 9094 }
-    - { name: http, port: 9644 }
+    - { name: http, port: 9644{{ if .Values.tls.http }}, appProtocol: https{{ end }} }
+    {{- if .Values.tls.migration }}
+    - { name: tcp-controller-tls, port: 9193 }
+    - { name: tcp-internal-tls, port: 9194 }
+    {{- end }}
 {{- $external := .Values.external }}
 {{- range $id := ternary (int .Values.replicas) 0 $external.enabled | until }}
 ---

@@ -1,5 +1,7 @@
 """Installs the chart as the release `fastlog`, and uses it."""
+import functools
 import json
+import os
 import time
 
 from kubelet import DOMAIN, Kubelet
@@ -7,7 +9,7 @@ from kubernetes import ZONES, Kubernetes
 from machines import GATEWAY, SCRATCH, forward, publish
 from steps import Kcat, attempt, expect, run, until
 
-CHART = "tools/packaging/chart"
+CHART = os.environ.get("CHART", "tools/packaging/chart")
 SERVICE = f"fastlog.{DOMAIN}:9092"
 
 
@@ -15,16 +17,21 @@ class Release:
     def __init__(self):
         self.api = Kubernetes()
         self.kubelet = Kubelet(self.api)
+        self.pods = self.kubelet.pods
+        self.chart = CHART
         self.values = {}
 
     def upgrade_command(self, values):
         (SCRATCH / "values.json").write_text(json.dumps(self.values | values))
-        return self.api.helm("upgrade", "--install", "fastlog", CHART, "--values", SCRATCH / "values.json")
+        return self.api.helm("upgrade", "--install", "fastlog", self.chart, "--values", SCRATCH / "values.json")
 
-    def apply(self, what, **values):
+    def begin(self, **values):
         run(*self.upgrade_command(values))
         self.values |= values
-        until(what, self.is_rolled_out, 180)
+
+    def apply(self, what, **values):
+        self.begin(**values)
+        until(what, self.is_rolled_out, 400)
 
     def expect_refusal(self, reason, **values):
         done = attempt(*self.upgrade_command(values))
@@ -56,6 +63,21 @@ class Release:
         load.finish(client)
 
 
+@functools.cache
+def three_nodes():
+    """A release with the default values, and a client of its topic. The parts of one run share them."""
+    release = Release()
+    release.apply("three nodes are ready")
+    return release, create_orders(release)
+
+
+def create_orders(release):
+    release.fastlog("topic", "create", "orders", "--partitions", "3")
+    client = Kcat(SERVICE)
+    until("a topic has three replicas", lambda: client.has_in_sync(3))
+    return client
+
+
 def check_single():
     release, client = Release(), Kcat(SERVICE)
     run(*release.api.helm("lint", "--strict", CHART))
@@ -66,7 +88,7 @@ def check_single():
     release.apply("one node is ready", replicas=1)
     until("the Service leads to it", client.describe)
     client.produce(100)
-    expect("it logs no warning", [line for line in release.kubelet.pods["fastlog-0"].container.log().splitlines()
+    expect("it logs no warning", [line for line in release.pods["fastlog-0"].container.log().splitlines()
                                   if " WARN " in line], [])
     release.expect_refusal("keep controllers.replicas=1", replicas=3)
     release.apply("two brokers join it", replicas=3, controllers={"replicas": 1})
@@ -78,7 +100,7 @@ def check_single():
 
 def check_cluster():
     release, client = Release(), Kcat(f"{GATEWAY}:30092,{GATEWAY}:30093,{GATEWAY}:30094")
-    api, pods = release.api, release.kubelet.pods
+    api, pods = release.api, release.pods
     define_service_monitors(api)
     release.apply("three nodes are ready", rack={"enabled": True}, external={"enabled": True},
                   serviceMonitor={"enabled": True})
@@ -110,7 +132,7 @@ def check_cluster():
 
 def check_secured():
     release = Release()
-    api, pods = release.api, release.kubelet.pods
+    api, pods = release.api, release.pods
     api.post("secrets", {"metadata": {"name": "keys"}, "stringData": issue_certificate(serial=1)})
     release.apply(
         "three controllers and three brokers are ready", controllers={"dedicated": True}, tls={"secretName": "keys"},

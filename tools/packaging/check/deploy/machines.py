@@ -21,6 +21,7 @@ GATEWAY = "10.77.0.1"
 _numbers = itertools.count(2)
 _names = {"localhost": "127.0.0.1"}
 _names_lock = threading.Lock()
+_layers_lock = threading.Lock()
 
 
 def prepare(part):
@@ -39,6 +40,23 @@ def prepare(part):
         f"addr add {GATEWAY}/16 dev br0\nlink set br0 up\n"))
     for variable in [name for name in os.environ if name.lower().endswith("_proxy")]:
         del os.environ[variable]
+
+
+def image_of(executable):
+    """The layers and settings of the unpacked image, or of one that puts an executable over this machine's files."""
+    if not executable:
+        return f"{IMAGE}/root", json.loads((IMAGE / "config.json").read_text())
+    program = Path(executable).resolve().parent
+    layer = SCRATCH / "layers" / str(program.stat().st_ino)
+    with _layers_lock:
+        if not layer.exists():
+            shutil.copytree(program, layer / "opt/fastlog")
+            (layer / "var/lib/fastlog").mkdir(parents=True)
+    runtime = Path(shutil.which("dotnet") or "/").resolve().parent
+    return f"{layer}:/", {
+        "User": "9092:9092", "WorkingDir": "/var/lib/fastlog",
+        "Env": ["PATH=/opt/fastlog:/usr/bin:/bin", "FASTLOG_FROM_ENVIRONMENT=true", f"DOTNET_ROOT={runtime}"],
+        "Healthcheck": {"Test": ["CMD", "curl", "-fsS", "http://127.0.0.1:9644/ready"]}}
 
 
 def publish(addresses):
@@ -114,8 +132,9 @@ class Host:
 class Container:
     """Runs a command as process 1 in the image's files, without privileges."""
 
-    def __init__(self, name, host, *, command=None, environment=None, mounts=None, user=None, is_read_only=False):
-        self.image = json.loads((IMAGE / "config.json").read_text())
+    def __init__(self, name, host, *, command=None, environment=None, mounts=None, user=None, is_read_only=False,
+                 executable=None):
+        layers, self.image = image_of(executable or os.environ.get("FASTLOG_SERVER"))
         self.name = name
         self.host = host
         folder = SCRATCH / "containers" / f"{name}-{os.urandom(4).hex()}"
@@ -130,7 +149,7 @@ class Container:
             "setpriv", f"--reuid={uid}", f"--regid={gid}", "--clear-groups", "--no-new-privs", "--bounding-set=-all"]
         steps = [
             ["hostname", name],
-            ["mount", "-t", "overlay", "-o", f"lowerdir={IMAGE}/root,upperdir={upper},workdir={work}", "overlay", root],
+            ["mount", "-t", "overlay", "-o", f"lowerdir={layers},upperdir={upper},workdir={work}", "overlay", root],
             ["mount", "-t", "proc", "proc", root / "proc"],
             ["mount", "-t", "tmpfs", "tmpfs", root / "dev"],
             ["ln", "-s", "/proc/self/fd", root / "dev/fd"],

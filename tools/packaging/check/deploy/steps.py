@@ -32,6 +32,15 @@ def until(what, condition, seconds=90):
     print(f"ok  {what} ({time.monotonic() - start:.0f} s)")
 
 
+def throughout(what, condition, seconds):
+    start = time.monotonic()
+    while (passed := time.monotonic() - start) < seconds:
+        if not condition():
+            raise AssertionError(f"only for {passed:.0f} s: {what}")
+        time.sleep(1)
+    print(f"ok  {what} (for {seconds} s)")
+
+
 def in_background(action, *arguments):
     thread = threading.Thread(target=action, args=arguments, daemon=True)
     thread.start()
@@ -67,13 +76,15 @@ class Kcat:
 
     def start_load(self):
         return Load(
-            [*self.command, "-P", "-E", "-X", "enable.idempotence=true", "-X", "sticky.partitioning.linger.ms=0"])
+            [*self.command, "-P", "-E", "-X", "enable.idempotence=true", "-X", "sticky.partitioning.linger.ms=0"],
+            self.consume() if self.has_in_sync(3) else [])
 
 
 class Load:
     """Feeds a producer the numbers from 0 on."""
 
-    def __init__(self, command):
+    def __init__(self, command, earlier):
+        self.earlier = earlier
         self.count = 0
         self.is_over = False
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
@@ -91,4 +102,5 @@ class Load:
         self.thread.join()
         self.process.stdin.close()
         expect("the producer delivered everything", self.process.wait(timeout=90), 0)
-        expect(f"all {self.count} records are there, once each", client.consume(), list(range(self.count)))
+        expect(f"all {self.count} records are there, once each", client.consume(),
+               sorted([*self.earlier, *range(self.count)]))
