@@ -133,9 +133,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var channels = new ListenerChannels(config, loggers, time);
-        var node = await ClusterNode.OpenAsync(channels.Following(config), files, loggers, time).ConfigureAwait(false);
-        var server = new BrokerServer(node, config, channels, loggers, time);
+        var server = await OpenAsync(config, files, loggers, time).ConfigureAwait(false);
         try
         {
             await server.JoinUnlessFailedAsync(cancellationToken).ConfigureAwait(false);
@@ -215,8 +213,17 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
         await DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Opens the directories and wires the parts; <see cref="JoinUnlessFailedAsync"/> comes next.</summary>
+    internal static async Task<BrokerServer> OpenAsync(
+        BrokerConfig config, IFileSystem files, ILoggerFactory loggers, TimeProvider time)
+    {
+        var channels = new ListenerChannels(config, loggers, time);
+        var node = await ClusterNode.OpenAsync(channels.Following(config), files, loggers, time).ConfigureAwait(false);
+        return new BrokerServer(node, config, channels, loggers, time);
+    }
+
     // A node that has refused the controllers' metadata would wait for it for ever.
-    private async Task JoinUnlessFailedAsync(CancellationToken cancellationToken)
+    internal async Task JoinUnlessFailedAsync(CancellationToken cancellationToken)
     {
         using var givingUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var joined = JoinAsync(givingUp.Token);

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
@@ -64,7 +65,7 @@ public sealed partial class MetadataQuorum
         Volatile.Write(ref _voters, voters);
         Volatile.Write(ref _kraftVersion, replica.Node.KRaftVersion);
         Post(_ => { });
-        if (isAlone)
+        if (isAlone && NodeEnvironment.Current.HasThreads)
         {
             // Nobody else is needed, so nothing need wait for a thread.
             _threads.Work(() => Leader.LeaderId == self.Id);

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
 using FastLog.Storage;
@@ -29,7 +30,7 @@ public sealed record MetadataQuorumOptions
             Self = self,
             ClusterId = clusterId,
             StaticVoters = new VoterSet([new Voter(self, [])]),
-            Random = Random.Shared.Next,
+            Random = NodeEnvironment.Current.Random.Next,
         },
     };
 }

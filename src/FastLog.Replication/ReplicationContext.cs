@@ -67,7 +67,7 @@ internal sealed class ReplicationContext(
         set => _isLeaving = value;
     }
 
-    public IIsrChanges IsrChanges { get; } = isrChanges;
+    public IIsrChanges IsrChanges { get; set; } = isrChanges;
 
     public TimeProvider Time { get; } = time;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using FastLog.Platform;
 
 namespace FastLog.Storage;
 
@@ -19,6 +20,9 @@ public readonly record struct TopicPartition(string Topic, int Partition)
         partition = new TopicPartition(name[..dash], number);
         return true;
     }
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => NodeEnvironment.HashOf(Topic) + Partition;
 
     /// <summary>The directory's name.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Topic}-{Partition}");

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Tiering;
 
 /// <summary>Sizes and times of tiered storage that no key sets; tests choose smaller ones.</summary>
@@ -25,5 +27,5 @@ public sealed record TieringOptions
     public bool SendsFromCache { get; init; } = true;
 
     /// <summary>Gives the id of an upload.</summary>
-    public Func<Guid> NewId { get; init; } = Guid.NewGuid;
+    public Func<Guid> NewId { get; init; } = NodeEnvironment.Current.NewId;
 }

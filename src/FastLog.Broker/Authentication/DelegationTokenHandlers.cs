@@ -2,6 +2,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Credentials;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security;
@@ -36,7 +37,8 @@ internal sealed class CreateDelegationTokenHandler(Controller controller, Func<P
             [.. request.Renewers.Select(renewer => new KafkaPrincipal(renewer.PrincipalType, renewer.PrincipalName))];
         var lifetimeMs = request.MaxLifetimeMs;
         var (error, token) = await controller.ChangeTokenAsync((state, image, nowMs) => state.CreateToken(
-            image, requester, owner, renewers, lifetimeMs, Guid.NewGuid().ToString(), nowMs)).ConfigureAwait(false);
+            image, requester, owner, renewers, lifetimeMs, NodeEnvironment.Current.NewId().ToString(), nowMs))
+            .ConfigureAwait(false);
         var response = new CreateDelegationTokenResponse
         {
             ErrorCode = error,

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Broker.Delayed;
 
 /// <summary>
@@ -20,11 +22,17 @@ internal static class DiskReaders
     /// <summary>Has a read done, after those that were queued before. It must not throw.</summary>
     public static void Queue(Action read)
     {
+        if (!NodeEnvironment.Current.HasThreads)
+        {
+            NodeEnvironment.Current.Queue(static read => read(), read);
+            return;
+        }
+
         lock (Gate)
         {
             if (Waiting.Count >= _idleCount && _threadsCount < ThreadsMax)
             {
-                new Thread(Run) { Name = "fastlog-reads", IsBackground = true }.UnsafeStart();
+                NodeEnvironment.Current.StartThread("fastlog-reads", Run);
                 _threadsCount++;
             }
 

@@ -1,5 +1,6 @@
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
@@ -263,7 +264,7 @@ internal sealed class FetchOperation(
 
         if (queue)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            NodeEnvironment.Current.Queue(this);
         }
 
         Release();

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Broker.Delayed;
@@ -24,9 +25,7 @@ public sealed class TimerWheel : IDisposable
     private readonly TimedOperation?[] _buckets = new TimedOperation?[BucketCount];
     private readonly TimeProvider _time;
     private readonly long _startTimestamp;
-    private readonly ManualResetEventSlim _wakeUp = new();
-    private readonly CancellationTokenSource _stopping = new();
-    private Thread? _thread;
+    private IWorker? _worker;
     private long _currentTick;
 
     // The tick up to which the thread means to sleep: only an earlier deadline has to wake it.
@@ -50,8 +49,8 @@ public sealed class TimerWheel : IDisposable
     /// <summary>Starts the thread that advances the wheel with the clock.</summary>
     public void Run()
     {
-        _thread = new Thread(Loop) { IsBackground = true, Name = "fastlog-deadlines" };
-        _thread.Start();
+        _worker = NodeEnvironment.Current.CreateWorker("fastlog-deadlines", Turn);
+        _worker.Wake();
     }
 
     /// <summary>Schedules an operation that is not in the wheel.</summary>
@@ -80,7 +79,7 @@ public sealed class TimerWheel : IDisposable
 
         if (isEarlier)
         {
-            _wakeUp.Set();
+            _worker?.Wake();
         }
     }
 
@@ -147,14 +146,7 @@ public sealed class TimerWheel : IDisposable
     }
 
     /// <summary>Stops the thread; what is still scheduled is never called.</summary>
-    public void Dispose()
-    {
-        _stopping.Cancel();
-        _wakeUp.Set();
-        _thread?.Join();
-        _stopping.Dispose();
-        _wakeUp.Dispose();
-    }
+    public void Dispose() => _worker?.Close();
 
     private static void CallAll(TimedOperation? due)
     {
@@ -212,20 +204,10 @@ public sealed class TimerWheel : IDisposable
         _count--;
     }
 
-    private void Loop()
+    private int Turn()
     {
-        while (true)
-        {
-            // Reset first: whatever is scheduled, or asks to stop, from here on is seen below or sets the event again.
-            _wakeUp.Reset();
-            if (_stopping.IsCancellationRequested)
-            {
-                return;
-            }
-
-            _wakeUp.Wait(PlanSleepMs());
-            Advance(ElapsedMs());
-        }
+        Advance(ElapsedMs());
+        return PlanSleepMs();
     }
 
     /// <summary>Time to the first bucket that holds anything; for ever when none does.</summary>

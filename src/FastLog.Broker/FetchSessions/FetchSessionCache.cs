@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
+using System.Runtime.InteropServices;
+using FastLog.Platform;
 
 namespace FastLog.Broker.FetchSessions;
 
@@ -56,7 +57,7 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
             int id;
             do
             {
-                id = RandomNumberGenerator.GetInt32(1, int.MaxValue);
+                id = NewId();
             }
             while (_sessions.ContainsKey(id));
             var session = new FetchSession(id, usesTopicIds, privileged)
@@ -112,6 +113,13 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
             session.CountedPartitions = session.Count;
             return _partitionsCount <= PartitionsMax || !TryRemove(session.Id);
         }
+    }
+
+    private static int NewId()
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(int)];
+        NodeEnvironment.Current.FillSecret(bytes);
+        return Math.Max(1, MemoryMarshal.Read<int>(bytes) & int.MaxValue);
     }
 
     private bool TryRemove(int id)

@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -19,6 +20,6 @@ internal static class CopyFetch
         var asker = refusal == ErrorCode.None ? context.WithoutQuota() : context;
         asker.Response.MarkWaiting();
         _ = RequestHandler<FetchRequest, FetchResponse>.AnswerLaterAsync(
-            asker, new(Task.Run(() => CopyService.Answer(replicas, request, refusal))));
+            asker, new(NodeEnvironment.Current.Run(() => CopyService.Answer(replicas, request, refusal))));
     }
 }

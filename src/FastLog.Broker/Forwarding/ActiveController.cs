@@ -2,6 +2,7 @@ using FastLog.Broker.Requests;
 using FastLog.Cluster.Node;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -25,7 +26,7 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
     private const int NewsMsMax = 15_000;
 
     /// <summary>Times the wait for metadata.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = NodeEnvironment.Current.Time;
 
     /// <summary>What this broker tells clients of; null where nobody asks for it.</summary>
     public MetadataPublisher? Metadata { get; init; }

@@ -2,6 +2,7 @@ using FastLog.Broker.Coordinators;
 using FastLog.Configs;
 using FastLog.Coordination;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Broker.Groups;
@@ -37,7 +38,7 @@ internal static class GroupSetup
             },
         };
         var runnerOptions = context.RunnerOptions("groups", (CompressionType)config.OffsetsTopicCompressionCodec);
-        return new GroupCoordinator(options, CurrentTopics, Guid.NewGuid, runnerOptions);
+        return new GroupCoordinator(options, CurrentTopics, NodeEnvironment.Current.NewId, runnerOptions);
 
         ImageTopics CurrentTopics()
         {

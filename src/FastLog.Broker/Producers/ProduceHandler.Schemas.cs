@@ -4,6 +4,7 @@ using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
 using FastLog.Broker.Transactions;
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -40,7 +41,8 @@ internal sealed partial class ProduceHandler
         {
             // Parsing a schema can take seconds, which the other connections of this thread must not wait.
             var problem = Validator is not { } validator ? "this broker has no schema registry running"
-                : await Task.Run(() => doubted.TrueForAll(batch => FaultsOf(batch) is null)).ConfigureAwait(false)
+                : await NodeEnvironment.Current.Run(() => doubted.TrueForAll(batch => FaultsOf(batch) is null))
+                    .ConfigureAwait(false)
                     ? null
                     : await validator.CatchUpAsync().ConfigureAwait(false);
             foreach (var batch in doubted)

@@ -2,6 +2,7 @@ using FastLog.Broker.Coordinators;
 using FastLog.Broker.Topics;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -44,7 +45,7 @@ internal sealed class SchemaTopic(CoordinatorContext context, TopicCreation topi
     {
         // The request's bytes are gone when this returns.
         var batch = call.SchemaBatch.ToArray();
-        return Task.Run(async () =>
+        return NodeEnvironment.Current.Run(async () =>
             context.Node.Replicas.Find(call.SchemaTopicId, 0) is not { Topic: InternalTopics.Schemas } partition
                 ? Refuse(ErrorCode.NotLeaderOrFollower)
             : batch.Length == 0 ? Read(partition, call.SchemaOffset)

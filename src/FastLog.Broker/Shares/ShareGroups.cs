@@ -3,6 +3,7 @@ using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 
 namespace FastLog.Broker.Shares;
@@ -73,7 +74,7 @@ internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator g
     {
         if (shard.ShareProtocol.MarkDeleting(turn, groupId, topicIds.Contains))
         {
-            turn.Answer(_ => Task.Run(() => ReconcileAsync(groupId)), new ShardAnswer());
+            turn.Answer(_ => NodeEnvironment.Current.Run(() => ReconcileAsync(groupId)), new ShardAnswer());
         }
     });
 
@@ -97,7 +98,7 @@ internal sealed class ShareGroups(CoordinatorContext context, GroupCoordinator g
         lock (_underWay)
         {
             return _underWay.GetValueOrDefault(groupId)
-                ?? (_underWay[groupId] = Task.Run(() => RunRoundAsync(groupId)));
+                ?? (_underWay[groupId] = NodeEnvironment.Current.Run(() => RunRoundAsync(groupId)));
         }
     }
 

@@ -1,4 +1,5 @@
 using FastLog.Broker.Requests;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -11,7 +12,7 @@ internal sealed class GetTelemetrySubscriptionsHandler(ClientMetricsReceiver rec
     internal override ValueTask<GetTelemetrySubscriptionsResponse> HandleAsync(
         RequestContext context, GetTelemetrySubscriptionsRequest request)
     {
-        var id = request.ClientInstanceId == Guid.Empty ? Guid.NewGuid() : request.ClientInstanceId;
+        var id = request.ClientInstanceId == Guid.Empty ? NodeEnvironment.Current.NewId() : request.ClientInstanceId;
         var (error, subscription) = receiver.Ask(context, id);
         var response = new GetTelemetrySubscriptionsResponse { ErrorCode = error };
         if (error == ErrorCode.None)

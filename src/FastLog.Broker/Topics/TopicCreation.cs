@@ -82,7 +82,7 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
         }
 
         var creation = CreateAndForgetAsync(context, mine);
-        await Task.WhenAny(creation, Task.Delay(RemoteWait)).ConfigureAwait(false);
+        await Task.WhenAny(creation, Task.Delay(RemoteWait, controller.Time)).ConfigureAwait(false);
         return creation.IsCompletedSuccessfully ? await creation.ConfigureAwait(false) : [];
     }
 

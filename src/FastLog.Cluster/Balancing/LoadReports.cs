@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Cluster.Balancing;
@@ -97,7 +98,7 @@ public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measu
     {
         if (isWanted && measure is not null)
         {
-            _measuring ??= Task.Run(measure);
+            _measuring ??= NodeEnvironment.Current.Run(measure);
         }
     }
 

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -27,7 +28,7 @@ public sealed class EventList(int nodeId, TimeProvider time)
     private readonly Lock _gate = new();
 
     // Tells this list from that of the node's next run, whose arrivals are numbered from 1 again.
-    private readonly long _id = Random.Shared.NextInt64(1, long.MaxValue);
+    private readonly long _id = NodeEnvironment.Current.Random.NextInt64(1, long.MaxValue);
     private readonly List<(long Arrival, NodeEvent Event)> _entries = [];
     private readonly Dictionary<string, long> _ownCounts = new(StringComparer.Ordinal);
     private long _lastArrival;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Platform;
 using FastLog.Storage;
 
 namespace FastLog.Cluster.Failover;
@@ -14,8 +15,8 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     private static readonly byte[] Block = new byte[IFile.BlockBytes];
 
-    private readonly BlockingCollection<(DiskProbe Probe, Action<bool> OnProbed)> _probes = [];
-    private Thread? _thread;
+    private readonly ConcurrentQueue<(DiskProbe Probe, Action<bool> OnProbed)> _probes = [];
+    private IWorker? _worker;
 
     public Guid DirectoryId => directory.DirectoryId;
 
@@ -33,20 +34,24 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     public void Begin(DiskProbe probe, Action<bool> onProbed)
     {
-        _probes.Add((probe, onProbed));
-        if (_thread is null)
-        {
-            _thread = new Thread(Run) { Name = "disk probe", IsBackground = true };
-            _thread.Start();
-        }
+        _probes.Enqueue((probe, onProbed));
+        (_worker ??= NodeEnvironment.Current.CreateWorker("disk probe " + Path, Turn)).Wake();
     }
 
     /// <summary>Ends after the probe at work, and removes its file.</summary>
     public void Dispose()
     {
-        _probes.CompleteAdding();
-        _thread?.Join();
-        _probes.Dispose();
+        if (_worker is null)
+        {
+            return;
+        }
+
+        _worker.Close();
+        Try(() =>
+        {
+            files.DeleteFile(FilePath);
+            return true;
+        });
     }
 
     // Whether a directory has failed is found out by the writes that matter.
@@ -62,19 +67,15 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
         }
     }
 
-    private void Run()
+    private int Turn()
     {
-        foreach (var (probe, onProbed) in _probes.GetConsumingEnumerable())
+        while (_probes.TryDequeue(out var next))
         {
-            Try(() => Write(probe));
-            onProbed(Try(HasRoom));
+            Try(() => Write(next.Probe));
+            next.OnProbed(Try(HasRoom));
         }
 
-        Try(() =>
-        {
-            files.DeleteFile(FilePath);
-            return true;
-        });
+        return Timeout.Infinite;
     }
 
     private bool Write(DiskProbe probe)

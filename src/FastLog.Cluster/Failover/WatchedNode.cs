@@ -3,6 +3,7 @@ using FastLog.Cluster.Node.Network;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Network;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Replication;
 using FastLog.Security.Connecting;
@@ -27,7 +28,7 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
     private readonly PeerConnections _toControllers;
     private readonly Dictionary<PeerConnection, PulseLink> _links = [];
     private readonly CancellationTokenSource _stopping = new();
-    private Thread? _thread;
+    private IWorker? _worker;
     private bool _isStopped;
 
     public WatchedNode(
@@ -110,9 +111,9 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
         }
 
         await _stopping.CancelAsync().ConfigureAwait(false);
-        await Task.Run(() =>
+        await NodeEnvironment.Current.Run(() =>
         {
-            _thread?.Join();
+            _worker?.Close();
             Array.ForEach(_directories, directory => directory.Dispose());
         }).ConfigureAwait(false);
         await _toBrokers.DisposeAsync().ConfigureAwait(false);
@@ -128,10 +129,10 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
         InsyncReplicasMin = _parts.Config.In(image).TopicDefaults.InsyncReplicasMin;
         lock (_lock)
         {
-            if (_thread is null && !_isStopped && HasPeers(image))
+            if (_worker is null && !_isStopped && HasPeers(image))
             {
-                _thread = new Thread(Run) { Name = "pulses", IsBackground = true };
-                _thread.Start();
+                _worker = NodeEnvironment.Current.CreateWorker("pulses", Turn);
+                _worker.Wake();
             }
         }
     }
@@ -140,13 +141,10 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
         image.Brokers.Length > (image.FindBroker(NodeId) is null ? 0 : 1)
         || image.Controllers.Any(controller => controller.Id != NodeId);
 
-    private void Run()
+    private int Turn()
     {
-        do
-        {
-            Watch.Tick();
-        }
-        while (!_stopping.Token.WaitHandle.WaitOne(FailureDetector.TickMs));
+        Watch.Tick();
+        return FailureDetector.TickMs;
     }
 
     private PeerConnection? FindConnection(int nodeId, PulseRoute route)

@@ -1,5 +1,6 @@
 using FastLog.Cluster.Node.Network;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -78,7 +79,7 @@ internal sealed class BrokerWatch : IAsyncDisposable
                 if (!broker.IsFenced && broker.Id != _nodeId && !_watched.ContainsKey(broker.Id))
                 {
                     var watched = new Watched(broker);
-                    watched.Task = Task.Run(() => WatchAsync(broker, watched));
+                    watched.Task = NodeEnvironment.Current.Run(() => WatchAsync(broker, watched));
                     _watched.Add(broker.Id, watched);
                 }
             }

@@ -8,6 +8,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft;
 using FastLog.Replication;
@@ -330,7 +331,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         foreach (var directory in _parts.Directories.All)
         {
             // A fetcher may have ended on a thread of the very commit that this waits for.
-            await Task.Run(directory.FlushAll).ConfigureAwait(false);
+            await NodeEnvironment.Current.Run(directory.FlushAll).ConfigureAwait(false);
         }
 
         _parts.Maintenance.CheckpointHighWatermarks();

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Control;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -18,7 +19,7 @@ internal sealed class ControllerRegistrar : IAsyncDisposable
     /// <summary>Starts, and goes on until it is registered.</summary>
     public ControllerRegistrar(
         IControllerChannel channel, ControllerRegistrationRequest registration, TimeProvider time, ILogger logger) =>
-        _registered = Task.Run(() => RegisterAsync(channel, registration, time, logger));
+        _registered = NodeEnvironment.Current.Run(() => RegisterAsync(channel, registration, time, logger));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

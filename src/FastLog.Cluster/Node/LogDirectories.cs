@@ -1,5 +1,6 @@
 using FastLog.Cluster.Node;
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Raft.Log;
 using FastLog.Records;
 using FastLog.Storage;
@@ -194,7 +195,7 @@ internal sealed class LogDirectories
             }
 
             FormatFile.Check(files, path);
-            var opened = LogDirectory.Open(path, identity, files, time, logger);
+            var opened = LogDirectory.Open(path, NodeEnvironment.Current.Choose(identity), files, time, logger);
             _metadata = hasMetadata ? opened : _metadata;
             if (hasPartitions)
             {

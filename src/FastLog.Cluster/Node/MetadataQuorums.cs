@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using FastLog.Cluster.Node.Network;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft;
 using FastLog.Raft.Log;
@@ -62,7 +63,7 @@ internal static class MetadataQuorums
                 SegmentMs = config.MetadataLog.SegmentMs,
             },
             Retention = new SnapshotRetention(config.MetadataLog.RetentionBytes, config.MetadataLog.RetentionMs),
-            Node = new RaftNodeOptions
+            Node = NodeEnvironment.Current.Choose(new RaftNodeOptions
             {
                 Self = self,
                 ClusterId = directories.ClusterId,
@@ -81,8 +82,8 @@ internal static class MetadataQuorums
                 ElectionBackoffMsMax = config.Quorum.ElectionBackoffMsMax,
                 FetchTimeoutMs = config.Quorum.FetchTimeoutMs,
                 RetryBackoffMs = config.Quorum.RetryBackoffMs,
-                Random = Random.Shared.Next,
-            },
+                Random = NodeEnvironment.Current.Random.Next,
+            }),
         };
     }
 

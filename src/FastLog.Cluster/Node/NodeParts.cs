@@ -6,6 +6,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Raft;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
@@ -132,7 +133,7 @@ internal sealed class NodeParts
                 replicas,
                 metadata,
                 channel,
-                objects,
+                NodeEnvironment.Current.Choose(objects),
                 () => live.In(metadata.Current).Tiering,
                 loggers.CreateLogger<TieredStorage>()),
             Moves = moves,

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Cluster;
@@ -10,7 +11,7 @@ internal static class RandomIds
     {
         while (true)
         {
-            var id = Guid.NewGuid();
+            var id = NodeEnvironment.Current.NewId();
             if (!UuidText.Format(id).StartsWith('-'))
             {
                 return id;

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Coordination.Runtime;
@@ -5,11 +6,11 @@ namespace FastLog.Coordination.Runtime;
 /// <summary>Reads a shard's log from its start to its end.</summary>
 internal static class ShardLoad
 {
-    private const int RepairPollMs = 200;
+    private static readonly TimeSpan RepairPollPeriod = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Replays everything.</summary>
+    /// <summary>Replays everything. It waits only for damaged records to be repaired.</summary>
     /// <returns>How many records there were.</returns>
-    public static long Run<TShard>(
+    public static async Task<long> RunAsync<TShard>(
         ICoordinatorLog log, TShard shard, Action<string> onHeldUp, CancellationToken cancellation)
         where TShard : class, IShard
     {
@@ -25,7 +26,7 @@ internal static class ShardLoad
             if (sizeInBytes == ICoordinatorLog.UnderRepair)
             {
                 onHeldUp($"offset {offset} is damaged and waits for the copy of another replica");
-                cancellation.WaitHandle.WaitOne(RepairPollMs);
+                await Task.Delay(RepairPollPeriod, NodeEnvironment.Current.Time, cancellation).ConfigureAwait(false);
                 continue;
             }
 
@@ -36,6 +37,10 @@ internal static class ShardLoad
 
         return counted.Count;
     }
+
+    public static long Run<TShard>(
+        ICoordinatorLog log, TShard shard, Action<string> onHeldUp, CancellationToken cancellation)
+        where TShard : class, IShard => RunAsync(log, shard, onHeldUp, cancellation).GetAwaiter().GetResult();
 
     private sealed class CountedReplay(ICoordinatorReplay replay) : ICoordinatorReplay
     {

@@ -53,7 +53,7 @@ public sealed class ShardRunner<TShard> : IDisposable
     /// <summary>Why the shard cannot be loaded; null when it is loaded, or nothing has held it up so far.</summary>
     public string? Problem => _retry.Problem;
 
-    /// <summary>Called a while after a failure; it is to call <see cref="LoadAgain"/>.</summary>
+    /// <summary>Called a while after a failure; it is to call <see cref="LoadAgainAsync"/>.</summary>
     internal Action<ShardRunner<TShard>>? OnRetryDue { get; init; }
 
     /// <summary>
@@ -62,12 +62,16 @@ public sealed class ShardRunner<TShard> : IDisposable
     /// </summary>
     /// <param name="cancellation">Gives up; the shard takes no requests then.</param>
     /// <exception cref="OperationCanceledException">It was given up.</exception>
-    public void Load(CancellationToken cancellation)
+    public void Load(CancellationToken cancellation) => LoadAsync(cancellation).GetAwaiter().GetResult();
+
+    /// <summary>The same, without holding a thread while damaged records are repaired.</summary>
+    internal async Task LoadAsync(CancellationToken cancellation)
     {
         try
         {
             var started = _options.Time.GetTimestamp();
-            var records = ShardLoad.Run(_log, _shard, problem => _retry.Report(problem), cancellation);
+            var records = await ShardLoad.RunAsync(_log, _shard, problem => _retry.Report(problem), cancellation)
+                .ConfigureAwait(false);
             lock (_turns)
             {
                 if (_isEnded || IsActive)
@@ -193,14 +197,14 @@ public sealed class ShardRunner<TShard> : IDisposable
     }
 
     /// <summary>Loads the log into an empty shard: the one that failed holds a part of it.</summary>
-    internal void LoadAgain(TShard empty, CancellationToken cancellation)
+    internal Task LoadAgainAsync(TShard empty, CancellationToken cancellation)
     {
         lock (_turns)
         {
             _shard = empty;
         }
 
-        Load(cancellation);
+        return LoadAsync(cancellation);
     }
 
     private void Fail(Exception cause)

@@ -63,7 +63,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
 
             // Before the loads: a loaded shard sends its markers, and their answers look for it in this table.
             Volatile.Write(ref _runners, after);
-            unloaded.ForEach(runner => InBackground(runner.Load));
+            unloaded.ForEach(runner => InBackground(runner.LoadAsync));
         }
     }
 
@@ -143,17 +143,14 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         }
     }
 
-    private void InBackground(Action<CancellationToken> load) => _ = options.Background.Run(() =>
-    {
-        load(_ending.Token);
-        return Task.CompletedTask;
-    });
+    private void InBackground(Func<CancellationToken, Task> loadAsync) =>
+        _ = options.Background.Run(() => loadAsync(_ending.Token));
 
     private ShardRunner<TShard> Begin(ICoordinatorLog log, List<ShardRunner<TShard>> unloaded)
     {
         var runner = new ShardRunner<TShard>(newShard(), log, options)
         {
-            OnRetryDue = failed => InBackground(ending => failed.LoadAgain(newShard(), ending)),
+            OnRetryDue = failed => InBackground(ending => failed.LoadAgainAsync(newShard(), ending)),
         };
         if (log.EndOffset == log.StartOffset)
         {

@@ -1,4 +1,5 @@
 using FastLog.Coordination.Runtime;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Coordination.Share;
@@ -18,6 +19,9 @@ public readonly record struct SharePartitionKey(string GroupId, Guid TopicId, in
         && UuidText.TryParse(topic, out var topicId) && int.TryParse(partition, out var index)
             ? new SharePartitionKey(string.Join(':', parts[..^2]), topicId, index)
             : null;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => NodeEnvironment.HashOf(GroupId) + TopicId.GetHashCode() + Partition;
 
     /// <summary>The key that FindCoordinator takes; its hash chooses the partition of the state topic.</summary>
     public override string ToString() => $"{GroupId}:{UuidText.Format(TopicId)}:{Partition}";

@@ -1,6 +1,6 @@
-using System.Security.Cryptography;
 using FastLog.Metadata.Credentials;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
@@ -21,7 +21,8 @@ public sealed partial class Controller
         AlterUserScramCredentialsRequest request, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var secret = RandomNumberGenerator.GetBytes(CredentialImage.SecretBytes);
+        var secret = new byte[CredentialImage.SecretBytes];
+        NodeEnvironment.Current.FillSecret(secret);
         var (error, message, outcomes) = await RunAsync(
             image => ControllerState.AlterScramCredentials(image, request, secret), cancellation)
             .ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft;
 using FastLog.Records;
@@ -66,7 +67,7 @@ public sealed partial class Controller : IDisposable
         _metadata = metadata;
         _quorum = quorum;
         _logger = logger;
-        _time = time ?? TimeProvider.System;
+        _time = time ?? NodeEnvironment.Current.Time;
         _queue = new DecisionQueue(metadata, quorum, Begin, logger, background);
         metadata.LeaderChanged += OnLeaderChanged;
         if (metadata.Leader is { } leader)

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Metadata.Images;
 
 /// <summary>
@@ -28,11 +30,7 @@ internal sealed class ChangeLine(Action<MetadataDelta> carryOut)
         }
 
         Interlocked.Increment(ref _waitingCount);
-        _done = _done.ContinueWith(
-            before => CarryOutAside(before, delta),
-            CancellationToken.None,
-            TaskContinuationOptions.LongRunning | TaskContinuationOptions.RunContinuationsAsynchronously,
-            TaskScheduler.Default);
+        _done = NodeEnvironment.Current.RunAfter(_done, before => CarryOutAside(before, delta));
     }
 
     private void CarryOutAfter(Task before, MetadataDelta delta)

@@ -23,4 +23,7 @@ public sealed record RemoteFolder(Guid Id, string Name)
 
     /// <summary>What the names of its objects begin with.</summary>
     public string Prefix { get; } = $"{Name[..Math.Min(Name.Length, NameLengthMax)]}-{Id:N}/";
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Id.GetHashCode();
 }

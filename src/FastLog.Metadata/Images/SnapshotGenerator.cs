@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Raft;
 using FastLog.Raft.Quorum;
 using Microsoft.Extensions.Logging;
@@ -91,7 +92,7 @@ public sealed class SnapshotGenerator : IDisposable
             }
 
             _bytesWritten = _metadata.BytesSinceSnapshot;
-            Written = Task.Run(() => WriteAsync(image));
+            Written = NodeEnvironment.Current.Run(() => WriteAsync(image));
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using FastLog.Records;
 
 namespace FastLog.Network;
 
@@ -9,34 +8,8 @@ namespace FastLog.Network;
 /// </content>
 public sealed partial class OutgoingConnection
 {
-    // Below the default of broker.session.timeout.ms, so that a broker finds its controller again before it is fenced.
-    private const int SilenceMsMax = 5000;
-    private const int IdleSecondsBeforeProbes = 2;
-    private const int SecondsBetweenProbes = 1;
-    private const int ProbesCount = 3;
-
-    // TCP_USER_TIMEOUT, for which .NET has no name.
-    private const int UserTimeoutOption = 18;
-
     private static readonly TimeSpan FirstLookupPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LastLookupPause = TimeSpan.FromMinutes(10);
-
-    // The peer's kernel acknowledges for a process that is slow or paused, so only a host that is away misses probes.
-    // Probes go out only while nothing waits to be sent or acknowledged. The user timeout covers the rest, but it also
-    // ends a connection whose healthy peer has stopped reading, once that peer's window is full. Small requests never
-    // fill it.
-    private static void LimitSilence(Socket socket, bool hasSmallRequests)
-    {
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, IdleSecondsBeforeProbes);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenProbes);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, ProbesCount);
-        if (hasSmallRequests && LinuxCalls.AreUsed)
-        {
-            socket.SetRawSocketOption(
-                (int)SocketOptionLevel.Tcp, UserTimeoutOption, BitConverter.GetBytes(SilenceMsMax));
-        }
-    }
 
     // Only an answer that was outdated when the connection was made leads to the wrong host. Caches keep such answers
     // for seconds or minutes, so the lookups become rare and then stop.

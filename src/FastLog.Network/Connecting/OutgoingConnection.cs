@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using FastLog.Network.Transport;
+using FastLog.Platform;
 
 namespace FastLog.Network;
 
@@ -44,7 +45,7 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
         _output = new TransportSendBuffer(transport, pool);
         _gathered = new GatheredSend(transport, _output);
         _queue = new RequestQueue(options);
-        _loops = Task.WhenAll(SendLoopAsync(), Task.Run(ReadLoopAsync));
+        _loops = Task.WhenAll(SendLoopAsync(), NodeEnvironment.Current.Run(ReadLoopAsync));
         if (options.RequestTimeoutMs > 0)
         {
             TimeSpan period = TimeSpan.FromMilliseconds(Math.Max(1, options.RequestTimeoutMs / 4));
@@ -96,23 +97,13 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(pool);
-        time ??= TimeProvider.System;
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        time ??= NodeEnvironment.Current.Time;
         TransportLayer? transport = null;
         using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(options.ConnectTimeoutMs), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            socket.NoDelay = true;
-            SetBufferSizes(socket, options);
-            // The lookup of a name heeds no token, and takes many seconds when the name server is away.
-            await socket.ConnectAsync(host, port, either.Token).AsTask().WaitAsync(either.Token).ConfigureAwait(false);
-            if (options.FollowsHost)
-            {
-                LimitSilence(socket, options.HasSmallRequests);
-            }
-
-            transport = options.ChannelBuilder.Build(socket, host);
+            transport = await INetwork.Current.ConnectAsync(host, port, options, either.Token).ConfigureAwait(false);
             await transport.HandshakeAsync(either.Token).ConfigureAwait(false);
             var connection = new OutgoingConnection(transport, pool, options, time);
             if (options.FollowsHost && !IPAddress.TryParse(host, out _))
@@ -125,7 +116,6 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
         catch (Exception e)
         {
             transport?.Close();
-            socket.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
             if (e is not (SocketException or OperationCanceledException))
             {
@@ -260,17 +250,4 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
 
     private ConnectionLostException Lost(string reason, Exception? cause) =>
         new($"connection to {RemoteEndPoint} lost: {reason}", cause!);
-
-    private static void SetBufferSizes(Socket socket, OutgoingConnectionOptions options)
-    {
-        if (options.SocketReceiveBufferBytes > 0)
-        {
-            socket.ReceiveBufferSize = options.SocketReceiveBufferBytes;
-        }
-
-        if (options.SocketSendBufferBytes > 0)
-        {
-            socket.SendBufferSize = options.SocketSendBufferBytes;
-        }
-    }
 }

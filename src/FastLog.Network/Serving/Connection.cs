@@ -244,7 +244,7 @@ public sealed class Connection
             _sweptBytes = bytes;
             _lastActive = _context.Time.GetTimestamp();
         }
-        else if (Queue.IsReaderWaiting && PeerState.HasLeft(_transport.Socket))
+        else if (Queue.IsReaderWaiting && _transport.HasPeerLeft)
         {
             // The read loop will notice only when the request that it waits for is finished, which may take minutes.
             Close("the peer closed it");

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Network;
@@ -17,7 +18,7 @@ internal sealed class PoolHop : IThreadPoolWorkItem, ICriticalNotifyCompletion
     public bool YieldsInPool { get; init; }
 
     /// <summary>Whether there is nothing to be done.</summary>
-    public bool IsCompleted => !YieldsInPool && Thread.CurrentThread.IsThreadPoolThread;
+    public bool IsCompleted => !YieldsInPool && NodeEnvironment.Current.IsOnPool;
 
     /// <summary>For the compiler's await.</summary>
     public PoolHop GetAwaiter() => this;
@@ -35,7 +36,7 @@ internal sealed class PoolHop : IThreadPoolWorkItem, ICriticalNotifyCompletion
     {
         Invariant.Check(_continuation is null, "a hop is awaited by one loop at a time");
         _continuation = continuation;
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        NodeEnvironment.Current.Queue(this);
     }
 
     /// <summary>Goes on; called by the thread pool.</summary>

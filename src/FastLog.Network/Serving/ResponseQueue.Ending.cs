@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Network;
 
 /// <content>How a connection ends: with its answers, or without them.</content>
@@ -50,7 +52,7 @@ internal sealed partial class ResponseQueue
 
         if (wakeSender)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            NodeEnvironment.Current.Queue(this);
         }
     }
 

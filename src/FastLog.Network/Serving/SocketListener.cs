@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using FastLog.Network.Transport;
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -21,7 +22,7 @@ public sealed class SocketListener : IAsyncDisposable
 
     private readonly ServingContext _context;
     private readonly ConcurrentDictionary<long, (Connection Connection, Task Serving)> _connections = new();
-    private readonly List<(string Name, Socket Socket, Task Accepting)> _listening = [];
+    private readonly List<(string Name, IAcceptor Acceptor, Task Accepting)> _listening = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly ITimer _sweeper;
     private readonly ITimer _stallTimer;
@@ -48,7 +49,7 @@ public sealed class SocketListener : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(pool);
         options.Check();
         _context = new ServingContext(
-            options, processor, pool, time ?? TimeProvider.System, logger ?? NullLogger.Instance);
+            options, processor, pool, time ?? NodeEnvironment.Current.Time, logger ?? NullLogger.Instance);
         TimeSpan period = TimeSpan.FromMilliseconds(Math.Max(1, options.ConnectionsIdleMsMax / 4));
         period = period < SweepPeriodMax ? period : SweepPeriodMax;
         _sweeper = _context.Time.CreateTimer(_ => Sweep(), null, period, period);
@@ -66,7 +67,7 @@ public sealed class SocketListener : IAsyncDisposable
 
     /// <summary>All addresses that are listened on, with the names they were started with and in that order.</summary>
     public IReadOnlyList<(string Name, IPEndPoint EndPoint)> EndPoints =>
-        [.. _listening.Select(entry => (entry.Name, (IPEndPoint)entry.Socket.LocalEndPoint!))];
+        [.. _listening.Select(entry => (entry.Name, entry.Acceptor.LocalEndPoint))];
 
     /// <summary>How many connections are open.</summary>
     public int ConnectionsOpen => _counts.Open;
@@ -94,20 +95,13 @@ public sealed class SocketListener : IAsyncDisposable
     /// <param name="channels">What the bytes of its connections are carried by; null for plaintext.</param>
     /// <returns>The first address that was bound; <see cref="EndPoints"/> has all.</returns>
     public IPEndPoint Start(string listenerName, string host, int port, IChannelBuilder? channels = null) =>
-        Accept(
-            listenerName,
-            channels,
-            () => BoundSockets.Listen(host, port, _context.Options.SocketListenBacklog, SetBufferSizes));
+        Accept(listenerName, channels, () => INetwork.Current.Listen(host, port, _context.Options));
 
     /// <summary>Binds and accepts on one address. May be called several times for several names.</summary>
     public IPEndPoint Start(string listenerName, IPEndPoint endPoint)
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        return Accept(
-            listenerName,
-            channels: null,
-            () => BoundSockets.Listen(
-                [endPoint.Address], endPoint.Port, _context.Options.SocketListenBacklog, SetBufferSizes));
+        return Accept(listenerName, channels: null, () => TcpNetwork.Listen(endPoint, _context.Options));
     }
 
     /// <summary>
@@ -122,7 +116,7 @@ public sealed class SocketListener : IAsyncDisposable
         }
 
         await _stop.CancelAsync().ConfigureAwait(false);
-        foreach ((_, Socket socket, Task accepting) in _listening)
+        foreach ((_, IAcceptor socket, Task accepting) in _listening)
         {
             socket.Dispose();
             await accepting.ConfigureAwait(false);
@@ -161,7 +155,7 @@ public sealed class SocketListener : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private IPEndPoint Accept(string listenerName, IChannelBuilder? channels, Func<IReadOnlyList<Socket>> listen)
+    private IPEndPoint Accept(string listenerName, IChannelBuilder? channels, Func<IReadOnlyList<IAcceptor>> listen)
     {
         ArgumentNullException.ThrowIfNull(listenerName);
         ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
@@ -169,16 +163,16 @@ public sealed class SocketListener : IAsyncDisposable
         channels ??= _context.Plaintext;
         _listening.AddRange(
             sockets.Select(socket => (listenerName, socket, AcceptAsync(listenerName, channels, socket))));
-        return (IPEndPoint)sockets[0].LocalEndPoint!;
+        return sockets[0].LocalEndPoint;
     }
 
-    private async Task AcceptAsync(string listenerName, IChannelBuilder channels, Socket listening)
+    private async Task AcceptAsync(string listenerName, IChannelBuilder channels, IAcceptor listening)
     {
         while (!_stop.IsCancellationRequested)
         {
             try
             {
-                Socket socket = await listening.AcceptAsync(_stop.Token).ConfigureAwait(false);
+                var socket = await listening.AcceptAsync(_stop.Token).ConfigureAwait(false);
                 if (Rates is not { } rates || await MayServeAsync(rates, listenerName, socket).ConfigureAwait(false))
                 {
                     Admit(listenerName, channels, socket);
@@ -198,9 +192,9 @@ public sealed class SocketListener : IAsyncDisposable
     }
 
     /// <summary>Waits until a connection may be served, or has it closed.</summary>
-    private async ValueTask<bool> MayServeAsync(IConnectionRates rates, string listenerName, Socket socket)
+    private async ValueTask<bool> MayServeAsync(IConnectionRates rates, string listenerName, IAcceptedSocket socket)
     {
-        var address = ConnectionCounts.Plain(((IPEndPoint)socket.RemoteEndPoint!).Address);
+        var address = ConnectionCounts.Plain(socket.RemoteEndPoint.Address);
         if (rates.RefusalOf(address) is var refusal && refusal > TimeSpan.Zero)
         {
             _context.Counters.CountRefused();
@@ -226,7 +220,7 @@ public sealed class SocketListener : IAsyncDisposable
         return true;
     }
 
-    private async Task CloseLaterAsync(Socket socket, TimeSpan delay)
+    private async Task CloseLaterAsync(IAcceptedSocket socket, TimeSpan delay)
     {
         // Who is refused by the thousand holds no more than so many sockets.
         if (Interlocked.Increment(ref _refusedHeld) <= RefusedHeldMax)
@@ -238,9 +232,9 @@ public sealed class SocketListener : IAsyncDisposable
         Interlocked.Decrement(ref _refusedHeld);
     }
 
-    private void Admit(string listenerName, IChannelBuilder channels, Socket socket)
+    private void Admit(string listenerName, IChannelBuilder channels, IAcceptedSocket socket)
     {
-        var peer = (IPEndPoint)socket.RemoteEndPoint!;
+        var peer = socket.RemoteEndPoint;
         var limits = FindConnectionLimits?.Invoke() ?? _context.Options.ConnectionLimits;
         if (_counts.TryAdd(peer.Address, limits, listenerName) is { } reason)
         {
@@ -253,11 +247,8 @@ public sealed class SocketListener : IAsyncDisposable
         Connection connection;
         try
         {
-            socket.NoDelay = true;
-            // Lets the system find out when a peer vanished without a word, as a machine does that loses its power.
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             connection = new Connection(
-                _context, channels.Build(socket, peerHost: null), Interlocked.Increment(ref _lastId), listenerName);
+                _context, socket.Open(channels), Interlocked.Increment(ref _lastId), listenerName);
         }
         catch (SocketException e)
         {
@@ -310,20 +301,6 @@ public sealed class SocketListener : IAsyncDisposable
             {
                 connection.CloseIfStalled(areArrivalsFull, isBudgetFull);
             }
-        }
-    }
-
-    private void SetBufferSizes(Socket socket)
-    {
-        // Accepted sockets inherit both; the window scale is agreed on before accept returns.
-        if (_context.Options.SocketReceiveBufferBytes > 0)
-        {
-            socket.ReceiveBufferSize = _context.Options.SocketReceiveBufferBytes;
-        }
-
-        if (_context.Options.SocketSendBufferBytes > 0)
-        {
-            socket.SendBufferSize = _context.Options.SocketSendBufferBytes;
         }
     }
 }

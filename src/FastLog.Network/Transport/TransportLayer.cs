@@ -26,6 +26,10 @@ public abstract class TransportLayer
         LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
     }
 
+    /// <summary>For a transport without a socket, which overrides <see cref="Close"/>.</summary>
+    protected TransportLayer(IPEndPoint localEndPoint, IPEndPoint remoteEndPoint) =>
+        (Socket, LocalEndPoint, RemoteEndPoint) = (null!, localEndPoint, remoteEndPoint);
+
     /// <summary>The address of the peer.</summary>
     public IPEndPoint RemoteEndPoint { get; }
 
@@ -35,6 +39,9 @@ public abstract class TransportLayer
     /// <summary>The certificate that the peer proved to be its own in <see cref="HandshakeAsync"/>; null when it showed
     /// none.</summary>
     public virtual X509Certificate2? PeerCertificate => null;
+
+    /// <summary>Whether the peer is known to have closed the connection, though bytes may still be unread.</summary>
+    public virtual bool HasPeerLeft => Socket is not null && PeerState.HasLeft(Socket);
 
     /// <summary>The socket underneath.</summary>
     protected internal Socket Socket { get; }

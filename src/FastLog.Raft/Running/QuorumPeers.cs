@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Authentication;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
@@ -70,7 +71,7 @@ internal sealed class QuorumPeers : IQuorumPeers, IDisposable
     public void Send(RaftOutput.Send send)
     {
         // Whatever a connection does before it first waits is not for the thread of the quorum.
-        var sending = Task.Run(() => SendAsync(send));
+        var sending = NodeEnvironment.Current.Run(() => SendAsync(send));
         if (send.Request is RaftRequest.EndQuorumEpoch)
         {
             _farewells[send.RequestId] = sending;

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Platform;
 
 namespace FastLog.Raft.Running;
 
@@ -12,25 +13,39 @@ internal sealed class QuorumThreads : IDisposable
 {
     private readonly object _gate = new();
     private readonly Action<Exception> _onFailure;
-    private readonly Thread[] _threads;
     private readonly Row _rules = new();
     private readonly Row _applying = new();
+    private Thread[] _threads = [];
+
+    // Does the work of both threads in an environment that has none.
+    private IWorker? _worker;
     private bool _isStopped;
 
-    /// <summary>Makes the threads; what is posted before <see cref="Start"/> waits for it.</summary>
+    /// <summary>What is posted before <see cref="Start"/> waits for it.</summary>
     /// <param name="onFailure">Told what ended them.</param>
-    public QuorumThreads(Action<Exception> onFailure)
-    {
-        _onFailure = onFailure;
-        _threads =
-        [
-            new Thread(() => Work(() => false)) { Name = "metadata quorum 1", IsBackground = true },
-            new Thread(() => Work(() => false)) { Name = "metadata quorum 2", IsBackground = true },
-        ];
-    }
+    public QuorumThreads(Action<Exception> onFailure) => _onFailure = onFailure;
 
     /// <summary>Begins with what was posted.</summary>
-    public void Start() => Array.ForEach(_threads, thread => thread.Start());
+    public void Start()
+    {
+        var environment = NodeEnvironment.Current;
+        lock (_gate)
+        {
+            if (environment.HasThreads)
+            {
+                _threads =
+                [
+                    environment.StartThread("metadata quorum 1", () => Work(() => false)),
+                    environment.StartThread("metadata quorum 2", () => Work(() => false)),
+                ];
+            }
+            else
+            {
+                _worker = environment.CreateWorker("metadata quorum", Turn);
+                WakeOne();
+            }
+        }
+    }
 
     /// <summary>Has something done for the rules, soon.</summary>
     public void Post(Action action)
@@ -157,11 +172,18 @@ internal sealed class QuorumThreads : IDisposable
         }
     }
 
+    private int Turn()
+    {
+        Work(() => !_rules.IsReady && !_applying.IsReady);
+        return Timeout.Infinite;
+    }
+
     private void WakeOne()
     {
         if (_rules.IsReady || _applying.IsReady)
         {
             Monitor.Pulse(_gate);
+            _worker?.Wake();
         }
     }
 

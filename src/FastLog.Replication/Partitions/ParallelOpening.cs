@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using FastLog.Platform;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -22,12 +23,16 @@ internal static class ParallelOpening
         var works = shares.Select(share => new Work(share, open, time, logger)).ToList();
         foreach (var work in works)
         {
+            if (!NodeEnvironment.Current.HasThreads)
+            {
+                work.Run();
+                continue;
+            }
+
             // Threads of their own: they wait for disks, and the pool has few at start.
             for (var i = 0; i < Math.Min(threadsPerDirectory, work.Count); i++)
             {
-                var thread = new Thread(work.Run) { Name = $"recovery {i} of {work.Directory}", IsBackground = true };
-                threads.Add(thread);
-                thread.Start();
+                threads.Add(NodeEnvironment.Current.StartThread($"recovery {i} of {work.Directory}", work.Run));
             }
         }
         threads.ForEach(thread => thread.Join());

@@ -79,6 +79,9 @@ public sealed partial class Replica
     /// <summary>What fetches for the replica while another node leads.</summary>
     internal FollowerReplica? Following => Volatile.Read(ref _following);
 
+    /// <summary>The same in every run, so that a simulation meets replicas in one order.</summary>
+    public override int GetHashCode() => TopicId.GetHashCode() + Index;
+
     /// <inheritdoc/>
     public override string ToString() => $"{Topic}-{Index}";
 

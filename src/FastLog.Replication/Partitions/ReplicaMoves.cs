@@ -1,6 +1,7 @@
-using System.Threading.Channels;
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Protocol;
+using FastLog.Records;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -29,9 +30,7 @@ internal sealed class ReplicaMoves : IAsyncDisposable
     private readonly List<Move> _moves = [];
     private readonly ReplicationQuota _quota = new();
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Channel<bool> _news = Channel.CreateBounded<bool>(
-        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
+    private TaskCompletionSource _news = BackgroundWork.OnPool.NewSignal();
     private Task _loop = Task.CompletedTask;
     private Action? _onPlaced;
 
@@ -90,11 +89,11 @@ internal sealed class ReplicaMoves : IAsyncDisposable
     public void Start(Action onPlaced)
     {
         _onPlaced = onPlaced;
-        _loop = Task.Run(RunAsync);
+        _loop = NodeEnvironment.Current.Run(RunAsync);
     }
 
     /// <summary>The metadata changed: a move may have waited for it.</summary>
-    public void Look() => _news.Writer.TryWrite(true);
+    public void Look() => Interlocked.Exchange(ref _news, BackgroundWork.OnPool.NewSignal()).SetResult();
 
     /// <summary>
     /// Has a replica lie in a directory. Returns at once; the move goes on behind it. Where the replica lies already, a
@@ -204,7 +203,7 @@ internal sealed class ReplicaMoves : IAsyncDisposable
     {
         while (!_stopping.IsCancellationRequested)
         {
-            _news.Reader.TryRead(out _);
+            var news = Volatile.Read(ref _news).Task;
             if (AdvanceOne())
             {
                 continue;
@@ -212,11 +211,7 @@ internal sealed class ReplicaMoves : IAsyncDisposable
 
             // Whoever waits is woken by news, or by the clock if there is anything to look after.
             var pause = HasMoves ? Pause : Timeout.InfiniteTimeSpan;
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-            await Task
-                .WhenAny(_news.Reader.WaitToReadAsync(end.Token).AsTask(), Task.Delay(pause, _time, end.Token))
-                .ConfigureAwait(false);
-            await end.CancelAsync().ConfigureAwait(false);
+            await news.WaitAsync(pause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

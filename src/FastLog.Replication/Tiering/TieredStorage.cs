@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -56,7 +57,7 @@ public sealed class TieredStorage : IAsyncDisposable
         TieringOptions? options = null)
     {
         (Context, _replicas, _metadata, _controller, _config) = (context, replicas, metadata, controller, config);
-        (Logger, Options) = (logger, options ?? new TieringOptions());
+        (Logger, Options) = (logger, options ?? NodeEnvironment.Current.Choose(new TieringOptions()));
         Ownership = new StoreOwnership(this, _stopping.Token);
         Store = new(store, Options.StallMsMax, context.Time) { BeforeChangeAsync = Ownership.ConfirmAsync };
         Reader = new RemoteReader(Store, config, context.Background, context.Time, OnReadFailed);

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Security.Connecting;
 
 /// <summary>Where a broker or controller listens.</summary>
@@ -5,6 +7,9 @@ namespace FastLog.Security.Connecting;
 /// <param name="Port">1 to 65535.</param>
 public readonly record struct NodeAddress(string Host, int Port)
 {
+    /// <inheritdoc/>
+    public override int GetHashCode() => NodeEnvironment.HashOf(Host) + Port;
+
     /// <inheritdoc/>
     public override string ToString() =>
         Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";

@@ -1,4 +1,5 @@
 using FastLog.Network;
+using FastLog.Platform;
 
 namespace FastLog.Security.Connecting;
 
@@ -27,5 +28,5 @@ public sealed record NodeConnectionOptions
     public bool HasSmallRequests { get; init; }
 
     /// <summary>The clock.</summary>
-    public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+    public TimeProvider TimeProvider { get; init; } = NodeEnvironment.Current.Time;
 }

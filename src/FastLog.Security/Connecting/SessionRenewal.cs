@@ -1,4 +1,5 @@
 using FastLog.Network;
+using FastLog.Platform;
 
 namespace FastLog.Security.Connecting;
 
@@ -24,7 +25,7 @@ internal sealed class SessionRenewal(OutgoingConnection connection, Func<Task<lo
         // Clients that connected together do not come back together.
         _renewAfter = lifetimeMs == 0
             ? Timeout.InfiniteTimeSpan
-            : TimeSpan.FromMilliseconds(lifetimeMs * (0.85 + (Random.Shared.NextDouble() * 0.1)));
+            : TimeSpan.FromMilliseconds(lifetimeMs * (0.85 + (NodeEnvironment.Current.Random.NextDouble() * 0.1)));
         _startedAt = time.GetTimestamp();
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Platform;
 
 namespace FastLog.Storage;
 
@@ -12,7 +13,7 @@ public sealed partial class LogCleaner
         private readonly LogCleaner _owner;
         private readonly CleanerThrottle _throttle;
         private readonly CancellationTokenSource _stop = new();
-        private readonly List<Thread> _threads = [];
+        private readonly List<IWorker> _workers = [];
 
         /// <param name="owner">Who looks for logs.</param>
         /// <param name="options">How to clean.</param>
@@ -25,9 +26,9 @@ public sealed partial class LogCleaner
             Before = before;
             for (int i = 0; options.IsEnabled && i < options.ThreadsCount; i++)
             {
-                _threads.Add(new Thread(Run) { Name = "cleaner " + i, IsBackground = true, Priority = ThreadPriority.BelowNormal });
+                _workers.Add(NodeEnvironment.Current.CreateWorker("cleaner " + i, Turn, ThreadPriority.BelowNormal));
             }
-            _threads.ForEach(thread => thread.Start());
+            _workers.ForEach(worker => worker.Wake());
         }
 
         public CleanerOptions Options { get; }
@@ -41,31 +42,27 @@ public sealed partial class LogCleaner
         {
             Before?.Wait();
             Before = null;
-            foreach (Thread thread in _threads)
-                thread.Join();
+            _workers.ForEach(worker => worker.Close());
         }
 
-        private void Run()
+        private int Turn()
         {
             Before?.Wait();
             Before = null;
             try
             {
-                while (!_stop.IsCancellationRequested)
+                // Made again for every turn, so that an idle cleaner holds no memory.
+                using LogCleaning cleaning = new(Options, _throttle);
+                while (!_stop.IsCancellationRequested && _owner.CleanNext(cleaning, _stop.Token))
                 {
-                    // Made anew after every rest, so that an idle cleaner holds no memory.
-                    using (LogCleaning cleaning = new(Options, _throttle))
-                    {
-                        while (!_stop.IsCancellationRequested && _owner.CleanNext(cleaning, _stop.Token))
-                        {
-                        }
-                    }
-                    _stop.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(Math.Clamp(Options.BackoffMs, 1, int.MaxValue)));
                 }
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
             }
+            return _stop.IsCancellationRequested
+                ? Timeout.Infinite
+                : (int)Math.Clamp(Options.BackoffMs, 1, int.MaxValue);
         }
     }
 }

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -277,7 +278,7 @@ internal sealed class LogCleaning : IDisposable
     private void OnIo(long bytes)
     {
         _cancellation.ThrowIfCancellationRequested();
-        if (_throttle?.Take(bytes) is { Ticks: > 0 } wait && _cancellation.WaitHandle.WaitOne(wait))
+        if (_throttle?.Take(bytes) is { Ticks: > 0 } wait && NodeEnvironment.Current.Sleep(wait, _cancellation))
             _cancellation.ThrowIfCancellationRequested();
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Platform;
 using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
@@ -336,7 +337,7 @@ public sealed class FutureLog
         }
 
         // Perhaps under the lock of the log that moves.
-        public void Fail(Exception failure) => ThreadPool.QueueUserWorkItem(_ => directory.Fail(failure));
+        public void Fail(Exception failure) => NodeEnvironment.Current.Queue(directory.Fail, failure);
 
         public bool TryKeepSpace() => directory.TryKeepSpace();
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -170,7 +171,7 @@ public sealed partial class LogDirectory
 
         var partition = log.Partition;
         ForgetOffsets(partition);
-        var path = Path.Combine(DirectoryPath, FutureDirectoryName.Of(partition, Guid.NewGuid()));
+        var path = Path.Combine(DirectoryPath, FutureDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
         _files.CreateDirectory(path);
         new PartitionMetadataFile(_files, path).Write(log.TopicId);
         new MovedFromFile(_files, path).Write(((LogDirectory)log.Home).DirectoryId);
@@ -219,7 +220,7 @@ public sealed partial class LogDirectory
 
     private void Discard(TopicPartition partition, string path)
     {
-        var deleted = Path.Combine(DirectoryPath, DeletedDirectoryName.Of(partition, Guid.NewGuid()));
+        var deleted = Path.Combine(DirectoryPath, DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
         RenameDurably(path, deleted);
         _removal.Add(deleted, 0);
     }

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
@@ -222,7 +223,8 @@ public sealed partial class LogDirectory
             string path = PathOf(partition);
             if (IsOffline || !_files.DirectoryExists(path))
                 continue;
-            string deleted = Path.Combine(DirectoryPath, DeletedDirectoryName.Of(partition, Guid.NewGuid()));
+            string deleted = Path.Combine(
+                DirectoryPath, DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
             UseReserve(() => _files.Rename(path, deleted));
             renamed.Add((deleted, log, delayMs));
         }

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -79,7 +80,7 @@ public sealed partial class LogDirectory
             opening.Exit();
         }
         // Joining the flusher and syncing block; not on the caller's thread.
-        await Task.Run(Close).ConfigureAwait(false);
+        await NodeEnvironment.Current.Run(Close).ConfigureAwait(false);
     }
 
     void ILogHome.MarkDirty(PartitionLog log) => _flusher.Enqueue(log);
@@ -136,7 +137,7 @@ public sealed partial class LogDirectory
     private void FailAnywhere(DiskException failure)
     {
         if (TryTakeOffline(failure))
-            ThreadPool.QueueUserWorkItem(_ => TellFailed(failure));
+            NodeEnvironment.Current.Queue(TellFailed, failure);
     }
 
     private bool TryTakeOffline(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) is null;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Platform;
 using FastLog.Storage.Flushing;
 using FastLog.Storage.Gathering;
 using Microsoft.Extensions.Logging;
@@ -316,7 +317,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
         if (found is null || found.DirectoryId == Guid.Empty || _options.ReplacesDirectoryId)
         {
-            found = new MetaProperties(_options.ClusterId, _options.NodeId, _options.NewDirectoryId ?? Guid.NewGuid());
+            found = new MetaProperties(
+                _options.ClusterId, _options.NodeId, _options.NewDirectoryId ?? NodeEnvironment.Current.NewId());
             found.Write(_files, DirectoryPath);
         }
         DirectoryId = found.DirectoryId;

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -27,7 +29,7 @@ internal sealed class StrayFolder
     public string FolderPath { get; }
 
     public static string NewName(TopicPartition partition) =>
-        DeletedDirectoryName.Of(partition, Guid.NewGuid(), Suffix);
+        DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId(), Suffix);
 
     /// <summary>Takes a segment's file away from its log.</summary>
     public void Move(string path)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -19,16 +20,18 @@ internal sealed class GroupCommitFlusher
     private readonly SyncThreads _syncThreads;
     private readonly CommitRound _round;
     private readonly Action<Exception> _onFailure;
-    private readonly Thread _thread;
+    private readonly IWorker _worker;
     private List<PartitionLog> _waiting = [];
     private List<PartitionLog> _flushing = [];
     private int _holdsCount;
+    private bool _isStarted;
     private bool _isBusy;
     private bool _isStopping;
     private CommitMetrics? _metrics;
     private long _roundsCount;
     private long _flushesCount;
     private long _roundStartedAt;
+    private long? _backoffStartedAt;
 
     public GroupCommitFlusher(
         string name, ILogHome home, CommitJournal? journal, int threadsMax, Action beforeRound, Action<Exception> onFailure)
@@ -38,7 +41,7 @@ internal sealed class GroupCommitFlusher
         _syncThreads = new SyncThreads("sync " + name, threadsMax);
         _round = new CommitRound(home, journal, _syncThreads);
         _onFailure = onFailure;
-        _thread = new Thread(Run) { Name = "flusher " + name, IsBackground = true };
+        _worker = NodeEnvironment.Current.CreateWorker("flusher " + name, Turn);
     }
 
     /// <summary>The least time between the beginnings of two rounds.</summary>
@@ -53,7 +56,7 @@ internal sealed class GroupCommitFlusher
     /// <summary>For how long the running round has lasted; 0 while none runs.</summary>
     public long RoundMs => Volatile.Read(ref _roundStartedAt) is not 0 and var startedAt
         ? (long)_home.Time.GetElapsedTime(startedAt).TotalMilliseconds
-        : 0;
+        : _worker.HeldMs;
 
     /// <summary>Whether a log waits for the next round.</summary>
     public bool IsWanted
@@ -75,18 +78,28 @@ internal sealed class GroupCommitFlusher
         set => Volatile.Write(ref _metrics, value);
     }
 
-    public void Start() => _thread.Start();
+    // A busy worker looks for more by itself.
+    private bool NeedsWaking => _isStarted && !_isBusy && _holdsCount == 0 && _waiting.Count > 0;
+
+    public void Start()
+    {
+        lock (_gate)
+            _isStarted = true;
+        _worker.Wake();
+    }
 
     public void Enqueue(PartitionLog log)
     {
         if (OneCommit.TryKeep(this, log) || !log.TryQueue(_home))
             return;
+        bool wakes;
         lock (_gate)
         {
             _waiting.Add(log);
-            if (_waiting.Count == 1)
-                Monitor.PulseAll(_gate);
+            wakes = _waiting.Count == 1 && NeedsWaking;
         }
+        if (wakes)
+            _worker.Wake();
     }
 
     /// <summary>Begins no round before <see cref="Release"/>: what is appended until then becomes durable in one.</summary>
@@ -98,20 +111,25 @@ internal sealed class GroupCommitFlusher
 
     public void Release()
     {
+        bool wakes;
         lock (_gate)
         {
-            if (--_holdsCount == 0)
-                Monitor.PulseAll(_gate);
+            _holdsCount--;
+            wakes = NeedsWaking;
         }
+        if (wakes)
+            _worker.Wake();
     }
 
     /// <summary>Does what waits now on the caller's thread; for a flusher that was not started, where a test is the clock.</summary>
     public void RunWaiting()
     {
-        Invariant.Check(!_thread.IsAlive, "a flusher with a thread flushes by itself");
+        Invariant.Check(
+            !_isStarted || _isStopping || !NodeEnvironment.Current.HasThreads,
+            "a flusher with a thread flushes by itself");
         try
         {
-            while (TakeRound(waits: false))
+            while (TakeRound(heedsHolds: false))
                 FlushRound();
         }
         catch (DiskException failure)
@@ -123,6 +141,11 @@ internal sealed class GroupCommitFlusher
     /// <summary>Returns when all that was dirty at the call is committed, or the flusher stopped.</summary>
     public void WaitUntilIdle()
     {
+        if (!NodeEnvironment.Current.HasThreads)
+        {
+            RunWaiting();
+            return;
+        }
         lock (_gate)
         {
             while ((_isBusy || _waiting.Count > 0) && !_isStopping)
@@ -138,25 +161,25 @@ internal sealed class GroupCommitFlusher
             _isStopping = true;
             Monitor.PulseAll(_gate);
         }
-        if (_thread.IsAlive && Thread.CurrentThread != _thread)
-            _thread.Join();
+        _worker.Close();
         _syncThreads.Stop();
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Whatever fails on this thread, the directory must stop acknowledging.")]
-    private void Run()
+    private int Turn()
     {
+        // After a round and not before it, so that an append on a quiet disk is still committed at once.
+        if (_backoffStartedAt is { } since && _home.Time.GetElapsedTime(since).TotalMilliseconds < BackoffMs)
+            return 1;
+        if (!TakeRound(heedsHolds: true))
+            return Timeout.Infinite;
         try
         {
-            while (TakeRound(waits: true))
-            {
-                long startedAt = _home.Time.GetTimestamp();
-                Volatile.Write(ref _roundStartedAt, startedAt);
-                FlushRound();
-                Volatile.Write(ref _roundStartedAt, 0);
-                if (_round.LastRoundLogsCount > 0)
-                    BackOff(startedAt);
-            }
+            long startedAt = _home.Time.GetTimestamp();
+            Volatile.Write(ref _roundStartedAt, startedAt);
+            FlushRound();
+            Volatile.Write(ref _roundStartedAt, 0);
+            _backoffStartedAt = BackoffMs > 0 && _round.LastRoundLogsCount > 0 ? startedAt : null;
         }
         catch (Exception failure)
         {
@@ -168,14 +191,7 @@ internal sealed class GroupCommitFlusher
             }
             _onFailure(failure);
         }
-    }
-
-    // After a round and not before it, so that an append on a quiet disk is still committed at once. It sleeps apart
-    // from the gate, where the next append would wake it.
-    private void BackOff(long startedAt)
-    {
-        while (_home.Time.GetElapsedTime(startedAt).TotalMilliseconds < BackoffMs && !Volatile.Read(ref _isStopping))
-            Thread.Sleep(1);
+        return 0;
     }
 
     private void FlushRound()
@@ -191,16 +207,14 @@ internal sealed class GroupCommitFlusher
         Volatile.Write(ref _roundsCount, _roundsCount + 1);
     }
 
-    private bool TakeRound(bool waits)
+    private bool TakeRound(bool heedsHolds)
     {
         lock (_gate)
         {
             _isBusy = false;
             if (_waiting.Count == 0)
                 Monitor.PulseAll(_gate);
-            while ((_waiting.Count == 0 || _holdsCount > 0) && !_isStopping && waits)
-                Monitor.Wait(_gate);
-            if (_isStopping || _waiting.Count == 0)
+            if (_isStopping || _waiting.Count == 0 || (heedsHolds && _holdsCount > 0))
                 return false;
             _isBusy = true;
             _flushing.Clear();

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -33,7 +34,8 @@ internal readonly record struct JournalHeader(long Generation, int HalfBytes)
     /// <summary>The header of the next generation. Its step is odd, so it goes to the other place first.</summary>
     public JournalHeader Next() => this with
     {
-        Generation = Generation + 1 + (IsRandom ? 0 : 2 * Random.Shared.NextInt64(RandomGenerationMin, 1L << 60)),
+        Generation = Generation + 1
+            + (IsRandom ? 0 : 2 * NodeEnvironment.Current.Random.NextInt64(RandomGenerationMin, 1L << 60)),
     };
 
     public void Write(IFile file) => WriteAt(file, Generation % 2);

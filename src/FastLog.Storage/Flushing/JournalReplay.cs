@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -266,7 +267,7 @@ internal sealed class JournalReplay(
             return;
         }
 
-        var path = Path.Combine(directory, $"{KeptPrefix}{Guid.NewGuid():N}");
+        var path = Path.Combine(directory, $"{KeptPrefix}{NodeEnvironment.Current.NewId():N}");
         var temporary = path + AtomicFile.TemporarySuffix;
         using (var file = files.Open(temporary, FileOpenMode.CreateOrTruncate))
         {

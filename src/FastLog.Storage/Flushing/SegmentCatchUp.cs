@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Platform;
 using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
@@ -15,7 +15,7 @@ internal sealed class SegmentCatchUp(
 
     private readonly object _gate = new();
     private readonly Queue<(long Number, PartitionLog[] Logs)> _waiting = [];
-    private Thread? _thread;
+    private IWorker? _worker;
     private bool _isStopping;
 
     /// <summary>Waits until more logs are due than are synced, and says how many are due.</summary>
@@ -33,52 +33,48 @@ internal sealed class SegmentCatchUp(
         {
             _waiting.Enqueue((number, logs));
             Monitor.PulseAll(_gate);
-            if (_thread is not null || !StartsThread)
-                return;
-            _thread = new Thread(Run) { Name = "catch-up " + name, IsBackground = true };
-            _thread.Start();
+            if (StartsThread && !_isStopping)
+                (_worker ??= NodeEnvironment.Current.CreateWorker("catch-up " + name, Turn)).Wake();
         }
     }
 
     /// <summary>Does what waits on the caller's thread.</summary>
     public void RunWaiting()
     {
-        while (TryTake(waits: false, out (long Number, PartitionLog[] Logs) next))
+        while (TryTake(out (long Number, PartitionLog[] Logs) next))
             Do(next);
     }
 
     /// <summary>Ends the thread after what it is at; what waits is left to the logs' closing.</summary>
     public void Stop()
     {
-        Thread? thread;
         lock (_gate)
         {
             _isStopping = true;
-            thread = _thread;
             Monitor.PulseAll(_gate);
         }
-        if (thread is not null && Thread.CurrentThread != thread)
-            thread.Join();
+        _worker?.Close();
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Whatever fails on this thread, the directory must stop acknowledging.")]
-    private void Run()
+    private int Turn()
     {
         try
         {
-            while (TryTake(waits: true, out (long Number, PartitionLog[] Logs) next))
-                Do(next);
+            RunWaiting();
         }
         catch (Exception failure)
         {
+            Stop();
             onFailure(failure);
         }
+        return Timeout.Infinite;
     }
 
     private void Do((long Number, PartitionLog[] Logs) next)
     {
-        long begunAt = Stopwatch.GetTimestamp();
-        bool isPaced = StartsThread && next.Number != 0;
+        long begunAt = NodeEnvironment.Current.Time.GetTimestamp();
+        bool isPaced = StartsThread && next.Number != 0 && NodeEnvironment.Current.HasThreads;
         sync(next.Logs, isPaced ? (syncedCount, logsCount) => WaitUntilDue(syncedCount, logsCount, begunAt) : null);
         onDone(next.Number);
     }
@@ -90,7 +86,7 @@ internal sealed class SegmentCatchUp(
         {
             while (!_isStopping && _waiting.Count == 0)
             {
-                double elapsedMs = Stopwatch.GetElapsedTime(begunAt).TotalMilliseconds;
+                double elapsedMs = NodeEnvironment.Current.Time.GetElapsedTime(begunAt).TotalMilliseconds;
                 int dueCount = CatchUpPace.DueCount(logsCount, FilledShare!(), elapsedMs);
                 if (dueCount > syncedCount)
                     return dueCount;
@@ -100,12 +96,10 @@ internal sealed class SegmentCatchUp(
         }
     }
 
-    private bool TryTake(bool waits, out (long Number, PartitionLog[] Logs) next)
+    private bool TryTake(out (long Number, PartitionLog[] Logs) next)
     {
         lock (_gate)
         {
-            while (_waiting.Count == 0 && !_isStopping && waits)
-                Monitor.Wait(_gate);
             return !_isStopping & _waiting.TryDequeue(out next);
         }
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using FastLog.Platform;
 
 namespace FastLog.Storage;
 
@@ -28,9 +29,7 @@ internal sealed class SyncThreads(string name, int threadsMax)
     {
         try
         {
-            Thread thread = new(work) { Name = name, IsBackground = true };
-            thread.UnsafeStart();
-            return thread;
+            return NodeEnvironment.Current.HasThreads ? NodeEnvironment.Current.StartThread(name, work) : null;
         }
         catch (OutOfMemoryException)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using FastLog.Platform;
 
 namespace FastLog.Storage.Flushing;
 
@@ -32,7 +33,11 @@ internal sealed class Writeback(string name, int stepBytes, Action<Exception> on
             {
                 _steps.Enqueue((segment, step * stepBytes));
                 Monitor.Pulse(_gate);
-                if (StartsThreads && !_isStopped && _threads.Count < ThreadsMax
+                if (StartsThreads && !NodeEnvironment.Current.HasThreads)
+                {
+                    NodeEnvironment.Current.Queue(static writeback => writeback.RunWaiting(), this);
+                }
+                else if (StartsThreads && !_isStopped && _threads.Count < ThreadsMax
                     && SyncThreads.TryStart("writeback " + name, Run) is { } thread)
                 {
                     _threads.Add(thread);

@@ -122,7 +122,7 @@ internal sealed class GroupBench : IDisposable
     public long? OffsetAfterReload(string group = "g", string topic = "t", int partition = 0)
     {
         var shard = new GroupShard(Options, () => Topics, Guid.NewGuid);
-        ShardLoad.Run(Log, shard, Assert.Fail, CancellationToken.None);
+        ShardLoad.RunAsync(Log, shard, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
         return shard.Offsets.Find(group, topic, partition)?.Offset;
     }
 

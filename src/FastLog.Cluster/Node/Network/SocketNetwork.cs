@@ -5,6 +5,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Network.Transport;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Raft;
@@ -99,15 +100,10 @@ internal sealed class SocketNetwork : INodeNetwork
     /// <inheritdoc/>
     public async Task HoldAsync(BrokerEndPoint endPoint, Action onConnected, CancellationToken cancellation)
     {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         TransportLayer transport;
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(_connectTimeoutMs);
         try
         {
-            await socket.ConnectAsync(endPoint.Host, endPoint.Port, timeout.Token).ConfigureAwait(false);
-            transport = _toBrokers.ChannelBuilder.Build(socket, endPoint.Host);
-            await transport.HandshakeAsync(timeout.Token).ConfigureAwait(false);
+            transport = await ConnectAsync(endPoint, cancellation).ConfigureAwait(false);
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionRefused)
         {
@@ -150,6 +146,26 @@ internal sealed class SocketNetwork : INodeNetwork
         await _forDeadLetters.DisposeAsync().ConfigureAwait(false);
         await _forSchemas.DisposeAsync().ConfigureAwait(false);
         _pool.Dispose();
+    }
+
+    private async Task<TransportLayer> ConnectAsync(BrokerEndPoint endPoint, CancellationToken cancellation)
+    {
+        using var late = new CancellationTokenSource(
+            TimeSpan.FromMilliseconds(_connectTimeoutMs), NodeEnvironment.Current.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, late.Token);
+        var options = new OutgoingConnectionOptions { ChannelBuilder = _toBrokers.ChannelBuilder };
+        var transport = await INetwork.Current.ConnectAsync(endPoint.Host, endPoint.Port, options, either.Token)
+            .ConfigureAwait(false);
+        try
+        {
+            await transport.HandshakeAsync(either.Token).ConfigureAwait(false);
+            return transport;
+        }
+        catch
+        {
+            transport.Close();
+            throw;
+        }
     }
 
     // Bytes refer to the frame, which goes back to the pool.

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Records;
 
 /// <summary>
@@ -35,7 +37,7 @@ public readonly ref struct FollowUp : IDisposable
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+            NodeEnvironment.Current.Queue(work);
         }
     }
 

@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Records;
 
 /// <summary>
@@ -14,7 +16,7 @@ public class BackgroundWork
     public virtual TaskCreationOptions Signals => TaskCreationOptions.RunContinuationsAsynchronously;
 
     /// <summary>Begins some work.</summary>
-    public virtual Task Run(Func<Task> work) => Task.Run(work);
+    public virtual Task Run(Func<Task> work) => NodeEnvironment.Current.Run(work);
 
     /// <summary>Gives a signal, unless it was given already.</summary>
     public virtual void Give(TaskCompletionSource signal) => signal.TrySetResult();
