@@ -60,6 +60,9 @@ public sealed partial record BrokerConfig
     /// <summary><c>log.dirs</c>, or else <c>log.dir</c>: at least one, none twice.</summary>
     public required IReadOnlyList<string> LogDirs { get; init; }
 
+    /// <summary><c>cordoned.log.dirs</c>: those of them that get no new replicas, or <c>*</c>.</summary>
+    public IReadOnlyList<string> CordonedLogDirs { get; init; } = [];
+
     /// <summary><c>num.partitions</c>: partitions of a topic created without a count.</summary>
     public required int NumPartitions { get; init; }
 

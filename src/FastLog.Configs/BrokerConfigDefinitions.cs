@@ -4,7 +4,7 @@ using FastLog.Configs.Catalogue;
 namespace FastLog.Configs;
 
 /// <summary>
-/// Every broker configuration of Kafka 4.2. Names and defaults are Kafka's, but for these:
+/// Every broker configuration of Kafka 4.4. Names and defaults are Kafka's, but for these:
 /// <list type="bullet">
 /// <item><c>log.flush.interval.messages</c> is 1: an acknowledged write is on disk (group commit).</item>
 /// <item><c>log.dirs</c> is <c>./fastlog-data</c>, and <c>log.dir</c> has no default.</item>
@@ -15,6 +15,8 @@ namespace FastLog.Configs;
 /// <item><c>max.connections</c> closes what is too much; Kafka lets it wait.</item>
 /// <item><c>max.connections.per.ip.overrides</c> takes IP addresses, no names of hosts.</item>
 /// <item><c>log.segment.bytes</c> may be as small as 14, as in Kafka before 4.0.</item>
+/// <item>The bounds of a share group's delivery count and record locks are wider.</item>
+/// <item><c>sasl.oauthbearer.allow.unverified.*</c> have no default, so a listener starts without them.</item>
 /// </list>
 /// </summary>
 public static class BrokerConfigDefinitions
@@ -28,7 +30,7 @@ public static class BrokerConfigDefinitions
     [
         .. NodeKeys.All, .. ListenerKeys.All, .. SocketKeys.All, .. TopicKeys.All, .. LogKeys.All, .. CleanerKeys.All,
         .. ReplicationKeys.All, .. QuorumKeys.All, .. GroupKeys.All, .. ShareGroupKeys.All, .. TransactionKeys.All,
-        .. StreamsGroupKeys.All,
+        .. StreamsGroupKeys.All, .. AssignmentKeys.All,
         .. QuotaKeys.All, .. SaslKeys.All, .. SecurityKeys.All, .. TlsKeys.All, .. TokenKeys.All,
         .. TieringKeys.All, .. BalanceKeys.All,
     ]);

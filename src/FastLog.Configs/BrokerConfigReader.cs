@@ -87,6 +87,7 @@ internal sealed partial class BrokerConfigReader
             HasKafkaMetricNames = Flag("metrics.kafka.names.enable"),
             LogsJson = Read("logger.format") is "json",
             LogDirs = LogDirs(),
+            CordonedLogDirs = (IReadOnlyList<string>)Read(BalanceConfig.CordonKey),
             NumPartitions = Int("num.partitions"),
             DefaultReplicationFactor = (short)Int("default.replication.factor"),
             IsAutoCreateTopicsEnabled = Flag("auto.create.topics.enable"),

@@ -24,13 +24,16 @@ public static class GroupConfig
         ("share.session.timeout.ms", "group.share.{0}.session.timeout.ms"),
         ("share.heartbeat.interval.ms", "group.share.{0}.heartbeat.interval.ms"),
         ("share.record.lock.duration.ms", "group.share.{0}.record.lock.duration.ms"),
+        ("share.delivery.count.limit", "group.share.{0}.delivery.count.limit"),
+        ("share.partition.max.record.locks", "group.share.{0}.partition.max.record.locks"),
         (StreamsSessionKey, StreamsSessionBounds),
         (StreamsHeartbeatKey, StreamsHeartbeatBounds),
         (StandbysKey, StandbysBounds),
     ];
 
     /// <summary>Every key that a group can have, with Kafka's names and defaults.</summary>
-    public static ConfigCatalog Catalog { get; } = new([.. GroupLevelKeys.All, .. StreamsGroupKeys.OfGroup]);
+    public static ConfigCatalog Catalog { get; } =
+        new([.. GroupLevelKeys.All, .. StreamsGroupKeys.OfGroup, .. AssignmentKeys.OfGroup]);
 
     /// <summary>Decides whether a group may have a set of own values.</summary>
     /// <returns>Null when it may, otherwise the reason to send with INVALID_CONFIG.</returns>
@@ -70,13 +73,20 @@ public static class GroupConfig
 
     /// <summary>The same for a share group.</summary>
     public static ShareGroupSettings ShareSettingsOf(
-        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides) =>
-        new(
+        BrokerConfigValues broker, IReadOnlyDictionary<string, string> overrides)
+    {
+        var queue = Value(broker, overrides, DeadLetterTopicKey) is ""
+            ? new DeadLetterQueue(
+                (bool)Value(broker, overrides, "errors.deadletterqueue.copy.record.enable"),
+                broker.Get(DeadLetterQueue.PrefixKey).Value!.Trim(),
+                bool.Parse(broker.Get("errors.deadletterqueue.auto.create.topics.enable").Value!))
+            : null;
+        return new(
             (int)Clamped(broker, overrides, Bounded[2].Name, Bounded[2].Bounds),
             (int)Clamped(broker, overrides, Bounded[3].Name, Bounded[3].Bounds),
             (int)Clamped(broker, overrides, Bounded[4].Name, Bounded[4].Bounds),
-            (int)Number(broker, overrides, "share.delivery.count.limit"),
-            (int)Number(broker, overrides, "share.partition.max.record.locks"),
+            (int)Clamped(broker, overrides, Bounded[5].Name, Bounded[5].Bounds),
+            (int)Clamped(broker, overrides, Bounded[6].Name, Bounded[6].Bounds),
             (string)Value(broker, overrides, "share.auto.offset.reset") switch
             {
                 "latest" => null,
@@ -84,10 +94,15 @@ public static class GroupConfig
                 var byDuration => XmlConvert.ToTimeSpan(byDuration.Split(':', 2)[1]),
             },
             Value(broker, overrides, "share.isolation.level") is "read_committed",
-            (string)Value(broker, overrides, DeadLetterTopicKey),
+            (string)Value(broker, overrides, queue is null ? DeadLetterTopicKey : DeadLetterQueue.TopicKey),
             (int)Number(broker, overrides, "fastlog.share.delivery.delay.ms"),
             (int)Number(broker, overrides, "fastlog.share.retry.backoff.ms"),
-            (int)Number(broker, overrides, "fastlog.share.retry.backoff.max.ms"));
+            (int)Number(broker, overrides, "fastlog.share.retry.backoff.max.ms"))
+        {
+            MayRenew = (bool)Value(broker, overrides, "share.renew.acknowledge.enable"),
+            DeadLetterQueue = queue,
+        };
+    }
 
     /// <summary>The same for a streams group.</summary>
     public static StreamsGroupSettings StreamsSettingsOf(

@@ -30,8 +30,8 @@ internal static class KeyWarnings
             }
             else if (name == BalanceConfig.CordonKey)
             {
-                // The controller places replicas, and it cannot see a broker's file.
-                warnings.Add($"{name} has no effect in a file: use 'fastlog cluster cordon'");
+                // The controller places replicas, and below that level it learns nothing of a broker's file.
+                warnings.Add($"{name} has no effect in a file below metadata.version 30: use 'fastlog cluster cordon'");
             }
             else if (!definition.InUse)
             {

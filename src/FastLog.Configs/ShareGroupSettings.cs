@@ -8,7 +8,7 @@ namespace FastLog.Configs;
 /// <param name="RecordLocksMax"><c>share.partition.max.record.locks</c>.</param>
 /// <param name="StartsBack"><c>share.auto.offset.reset</c>: null for latest, the longest time for earliest.</param>
 /// <param name="IsReadCommitted"><c>share.isolation.level</c>.</param>
-/// <param name="DeadLetterTopic"><c>fastlog.share.dead.letter.topic</c>; empty for none.</param>
+/// <param name="DeadLetterTopic"><c>fastlog.share.dead.letter.topic</c>, or else Kafka's key; empty for none.</param>
 /// <param name="DelayMs"><c>fastlog.share.delivery.delay.ms</c>.</param>
 /// <param name="BackoffMs"><c>fastlog.share.retry.backoff.ms</c>.</param>
 /// <param name="BackoffMsMax"><c>fastlog.share.retry.backoff.max.ms</c>.</param>
@@ -23,4 +23,11 @@ public sealed record ShareGroupSettings(
     string DeadLetterTopic,
     int DelayMs,
     int BackoffMs,
-    int BackoffMsMax);
+    int BackoffMsMax)
+{
+    /// <summary><c>share.renew.acknowledge.enable</c>.</summary>
+    public bool MayRenew { get; init; } = true;
+
+    /// <summary>Kafka's rules for the dead letter topic; null where FastLog's key names it.</summary>
+    public DeadLetterQueue? DeadLetterQueue { get; init; }
+}

@@ -4,7 +4,7 @@ using FastLog.Configs.Catalogue;
 namespace FastLog.Configs;
 
 /// <summary>
-/// Every topic configuration of Kafka 4.2, with Kafka's names and defaults but for <c>flush.messages</c>, which
+/// Every topic configuration of Kafka 4.4, with Kafka's names and defaults but for <c>flush.messages</c>, which
 /// is 1: an acknowledged write is on disk (group commit).
 /// </summary>
 public static class TopicConfigDefinitions

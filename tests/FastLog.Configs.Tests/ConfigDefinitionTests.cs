@@ -28,7 +28,6 @@ public sealed class ConfigDefinitionTests
             "auto.balance.plan",
             "auto.balance.throttle.bytes.per.second",
             "cluster.id",
-            "cordoned.log.dirs",
             "fastlog.remote.storage.cache.bytes",
             "fastlog.remote.storage.claim",
             "fastlog.remote.storage.s3.access.key.id",
@@ -59,12 +58,12 @@ public sealed class ConfigDefinitionTests
             "schema.registry.listeners",
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));
-        // Those of Kafka 4.2.
-        Assert.Equal(336, BrokerConfigDefinitions.All.Count - own.Length);
+        // Those of Kafka 4.4, and a few that it has dropped.
+        Assert.Equal(374, BrokerConfigDefinitions.All.Count - own.Length);
         var ofConfluent = TopicConfigDefinitions.All.Where(key => key.Name.StartsWith("confluent.")).ToList();
         Assert.Equal(4, ofConfluent.Count);
         Assert.Equal(
-            33, TopicConfigDefinitions.All.Count(key => key.Name != TieringRules.SnapshotKey) - ofConfluent.Count);
+            36, TopicConfigDefinitions.All.Count(key => key.Name != TieringRules.SnapshotKey) - ofConfluent.Count);
         Assert.All(
             BrokerConfigDefinitions.All.Concat(TopicConfigDefinitions.All),
             definition => Assert.EndsWith(".", definition.Documentation, StringComparison.Ordinal));

@@ -31,8 +31,8 @@ public sealed class ApiCatalogTests
     }
 
     [Theory]
-    [InlineData("generated, to a broker of Kafka 4.2.1", ApiListeners.Broker)]
-    [InlineData("generated, to a controller of Kafka 4.2.1", ApiListeners.Controller)]
+    [InlineData("generated, to a broker of Kafka 4.4", ApiListeners.Broker)]
+    [InlineData("generated, to a controller of Kafka 4.4", ApiListeners.Controller)]
     public void Catalog_is_what_kafka_advertises(string client, ApiListeners listener)
     {
         Golden.GoldenFrame frame = Golden.GoldenFrame.All
@@ -71,7 +71,7 @@ public sealed class ApiCatalogTests
     [Theory]
     [InlineData(-1)]
     [InlineData(4)]
-    [InlineData(93)]
+    [InlineData(95)]
     [InlineData(short.MaxValue)]
     [InlineData(short.MinValue)]
     public void Unknown_keys_are_refused(short key)

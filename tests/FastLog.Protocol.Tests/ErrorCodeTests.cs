@@ -11,7 +11,7 @@ public sealed class ErrorCodeTests
             Assert.True(code == ErrorCode.None || code.Message().EndsWith('.'), $"{code} has no text");
         }
 
-        Assert.Equal(135, Enum.GetValues<ErrorCode>().Length);
+        Assert.Equal(138, Enum.GetValues<ErrorCode>().Length);
     }
 
     [Theory]

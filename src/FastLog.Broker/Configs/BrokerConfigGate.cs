@@ -25,7 +25,7 @@ internal sealed class BrokerConfigGate(
     private static readonly string[] KeysOfMoves =
     [
         "leader.replication.throttled.rate", "follower.replication.throttled.rate",
-        "replica.alter.log.dirs.io.max.bytes.per.second", BalanceConfig.CordonKey,
+        "replica.alter.log.dirs.io.max.bytes.per.second",
     ];
 
     /// <summary>Whether other brokers' keys pass unjudged: the way over a controller is for a broker that is down.
@@ -98,7 +98,8 @@ internal sealed class BrokerConfigGate(
     }
 
     private static bool NeedsNoFile(ConfigOperation operation) =>
-        operation.Kind == ConfigOperationKind.Delete || KeysOfMoves.Contains(operation.Name);
+        operation.Kind == ConfigOperationKind.Delete || KeysOfMoves.Contains(operation.Name)
+        || (operation.Name == BalanceConfig.CordonKey && !Cordons.HasPaths(operation.Value));
 
     /// <summary>What this node says to a change, and all that the resource has after it; null for another node's.
     /// </summary>

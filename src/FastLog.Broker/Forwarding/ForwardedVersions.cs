@@ -13,6 +13,7 @@ internal static class ForwardedVersions
     // The highest metadata.version that a controller registers with tells its release.
     private const short MetadataVersionOfKafka41 = 27;
     private const short MetadataVersionOfKafka42 = 29;
+    private const short MetadataVersionOfKafka44 = 33;
 
     /// <summary>The version; null when the request asks for what the controller does not know.</summary>
     /// <param name="request">The request.</param>
@@ -24,6 +25,7 @@ internal static class ForwardedVersions
         AlterPartitionReassignmentsRequest when IsOlder(controller, MetadataVersionOfKafka41) => null,
         AddRaftVoterRequest { AckWhenCommitted: true } => 0,
         AddRaftVoterRequest when IsOlder(controller, MetadataVersionOfKafka42) => null,
+        UnregisterControllerRequest when IsOlder(controller, MetadataVersionOfKafka44) => null,
         _ => version,
     };
 

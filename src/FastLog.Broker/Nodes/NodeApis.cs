@@ -15,7 +15,9 @@ internal static class NodeApis
 {
     public static Api[] All =>
     [
-        Api.OfAllNodes(ApiKey.ApiVersions, Nothing, service => new ApiVersionsHandler(service.View)),
+        Api.OfBrokers(
+            ApiKey.ApiVersions, Nothing, broker => new ApiVersionsHandler(broker.View) { ChecksIdentity = true }),
+        Api.OfControllers(ApiKey.ApiVersions, Nothing, controller => new ApiVersionsHandler(controller.View)),
         Api.OfBrokers(
             ApiKey.DescribeCluster,
             Nothing,
@@ -40,6 +42,12 @@ internal static class NodeApis
             ApiKey.UnregisterBroker,
             Whole(Alter),
             active => new UnregisterBrokerHandler(active.View, active.Node.Controller)),
+        Api.Forwarded(
+            ApiKey.UnregisterController,
+            Whole(Alter),
+            active => new NodeRequestHandler<UnregisterControllerRequest, UnregisterControllerResponse>(
+                (request, _) => active.Node.ControllerApis.UnregisterControllerAsync(
+                    request, [.. active.Node.Quorum.Voters.Voters.Select(voter => voter.Id), active.Node.NodeId]))),
         Api.Forwarded(
             ApiKey.DescribeQuorum,
             Whole(Describe),

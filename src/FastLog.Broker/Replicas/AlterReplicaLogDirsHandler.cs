@@ -66,6 +66,11 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
             return ErrorCode.LogDirNotFound;
         }
 
+        if (node.LiveConfig.IsCordoned(node.Image, path))
+        {
+            return ErrorCode.InvalidReplicaAssignment;
+        }
+
         return node.LogDirectories.FirstOrDefault(open => open.DirectoryPath == path) is { IsOffline: false } directory
             ? node.MoveReplica(partition, directory)
             : ErrorCode.KafkaStorageError;

@@ -118,6 +118,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
     private void Describe(DescribeLogDirsResponse.DescribeLogDirsResult entry, string path, HashSet<TopicPartition>? asked)
     {
         entry.LogDir = path;
+        entry.IsCordoned = node.LiveConfig.IsCordoned(node.Image, path);
         (entry.TotalBytes, entry.UsableBytes) = (-1, -1);
         var directory = node.LogDirectories.FirstOrDefault(open => open.DirectoryPath == path);
         if (directory is null or { IsOffline: true })

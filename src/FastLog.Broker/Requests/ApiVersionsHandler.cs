@@ -15,6 +15,9 @@ internal sealed partial class ApiVersionsHandler(IBrokerView broker) : RequestHa
 
     public override ApiKey ApiKey => ApiKey.ApiVersions;
 
+    /// <summary>Whether a client that means another cluster or node is told to bootstrap again (KIP-1242).</summary>
+    public bool ChecksIdentity { get; init; }
+
     /// <summary>Takes over what to advertise: the APIs of all handlers of the listener, this one among them.</summary>
     public void Advertise(IEnumerable<RequestHandler> handlers) =>
         _apis = [.. handlers.Select(handler => ApiCatalog.Get(handler.ApiKey)).OrderBy(api => api.Key)];
@@ -32,11 +35,8 @@ internal sealed partial class ApiVersionsHandler(IBrokerView broker) : RequestHa
 
         var request = new ApiVersionsRequest();
         request.Decode(ref body, context.Version);
-        if (context.Version >= 3 && !(IsSoftwareName(request.ClientSoftwareName) && IsSoftwareName(request.ClientSoftwareVersion)))
-        {
-            response.ErrorCode = ErrorCode.InvalidRequest;
-        }
-        else
+        response.ErrorCode = Check(request, context.Version);
+        if (response.ErrorCode == ErrorCode.None)
         {
             context.State.SoftwareName = request.ClientSoftwareName;
             context.State.SoftwareVersion = request.ClientSoftwareVersion;
@@ -49,6 +49,19 @@ internal sealed partial class ApiVersionsHandler(IBrokerView broker) : RequestHa
         }
 
         context.Respond(response);
+    }
+
+    private ErrorCode Check(ApiVersionsRequest request, short version)
+    {
+        var isNamed = IsSoftwareName(request.ClientSoftwareName) && IsSoftwareName(request.ClientSoftwareVersion);
+        if ((version >= 3 && !isNamed) || (request.ClusterId is null) != (request.NodeId == -1))
+        {
+            return ErrorCode.InvalidRequest;
+        }
+
+        var meansAnother = request.ClusterId is not null
+            && (request.ClusterId != broker.Image.ClusterId || request.NodeId != broker.NodeId);
+        return ChecksIdentity && meansAnother ? ErrorCode.RebootstrapRequired : ErrorCode.None;
     }
 
     private static void Advertise(ApiVersionsResponse response, ApiInfo api)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using FastLog.Broker.Coordinators;
+using FastLog.Configs;
 using FastLog.Coordination.Share;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -19,6 +20,7 @@ namespace FastLog.Broker.Shares;
 internal sealed class DeadLetterWriter(string groupId, Partition source, CoordinatorContext context) : IDisposable
 {
     private const string HeaderPrefix = "fastlog.dead.letter.";
+    private const string KafkaHeaderPrefix = "__dlq.errors.";
     private const int BatchBytesMax = 256 * 1024;
     private const int UnpackedBytesMax = 100 * 1024 * 1024;
     private const int TimeoutMs = 30_000;
@@ -27,7 +29,7 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
 
     private readonly ShareLogReader _reader = new(source, ReadIsolation.ReadUncommitted);
     private readonly RecordBatchBuilder _batch = new();
-    private ErrorCode _lastError;
+    private string? _lastReason;
     private bool _isOneByOne;
 
     /// <summary>The offset behind the last letter that the topic refused for its own sake; others pass it.</summary>
@@ -35,13 +37,21 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
 
     /// <summary>Writes the first of the letters, as many as fit a batch.</summary>
     /// <returns>How many are done with, and how many of those the log still had. None when that failed.</returns>
-    public async Task<(int DoneCount, int WrittenCount)> WriteAsync(string topic, List<DeadLetter> letters)
+    public async Task<(int DoneCount, int WrittenCount)> WriteAsync(
+        ShareGroupSettings settings, List<DeadLetter> letters)
     {
+        var (topic, queue) = (settings.DeadLetterTopic, settings.DeadLetterQueue);
+        if (queue is not null && await PrepareAsync(topic, queue).ConfigureAwait(false) is { } reason)
+        {
+            Warn(topic, letters[0], reason);
+            return (0, 0);
+        }
+
         // After a refusal letters go alone, and compressed: the added headers may be what made one too large.
         _batch.Begin(
             compression: _isOneByOne ? CompressionType.Gzip : CompressionType.None,
             sizeMaxBytes: _isOneByOne ? 0 : BatchBytesMax);
-        var doneCount = letters.TakeWhile(TryAppend).Count();
+        var doneCount = letters.TakeWhile(letter => TryAppend(letter, queue)).Count();
         var writtenCount = _batch.RecordsCount;
         var error = writtenCount > 0 ? await ProduceAsync(topic, _batch.Build().ToArray()).ConfigureAwait(false)
             : doneCount == 0 ? _reader.Error
@@ -50,16 +60,12 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         if (isRefused && !_isOneByOne)
         {
             _isOneByOne = true;
-            return await WriteAsync(topic, letters).ConfigureAwait(false);
+            return await WriteAsync(settings, letters).ConfigureAwait(false);
         }
 
-        if (error != ErrorCode.None && error != _lastError && !context.Stopping.IsCancellationRequested)
+        if (error != ErrorCode.None)
         {
-            _lastError = error;
-            context.Logger.LogWarning(
-                "Share group {GroupId} cannot copy offset {Offset} of {Partition} to its dead letter topic {Topic}: "
-                + "{Error}. The record waits, and is tried again",
-                groupId, letters[0].Offset, source, topic, error.Name());
+            Warn(topic, letters[0], error.Name());
         }
 
         ResumeOffset = isRefused ? letters[0].Offset + 1 : ResumeOffset;
@@ -72,12 +78,52 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         _batch.Dispose();
     }
 
-    private static RecordHeader Header(string name, IConvertible value) => new(
-        Encoding.UTF8.GetBytes(HeaderPrefix + name),
+    private static RecordHeader Header(string name, IConvertible value, string prefix = HeaderPrefix) => new(
+        Encoding.UTF8.GetBytes(prefix + name),
         Encoding.UTF8.GetBytes(value.ToString(CultureInfo.InvariantCulture)));
 
+    private void Warn(string topic, DeadLetter letter, string reason)
+    {
+        if (reason != _lastReason && !context.Stopping.IsCancellationRequested)
+        {
+            _lastReason = reason;
+            context.Logger.LogWarning(
+                "Share group {GroupId} cannot copy offset {Offset} of {Partition} to its dead letter topic {Topic}: "
+                + "{Error}. The record waits, and is tried again",
+                groupId, letter.Offset, source, topic, reason);
+        }
+    }
+
+    /// <summary>Checks a topic by Kafka's rules, and creates it where they say so.</summary>
+    /// <returns>Why it takes no letters now, or null.</returns>
+    private async Task<string?> PrepareAsync(string name, DeadLetterQueue queue)
+    {
+        var error = ErrorCode.UnknownTopicOrPartition;
+        if (queue.CreatesTopic && context.Node.Image.FindTopic(name) is null && queue.WhyRefused(name, null) is null)
+        {
+            var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs };
+            var wanted = request.Topics.Add();
+            (wanted.Name, wanted.NumPartitions, wanted.ReplicationFactor) = (name, -1, -1);
+            wanted.Configs.Add(new() { Name = DeadLetterQueue.EnableKey, Value = "true" });
+            try
+            {
+                // As in Kafka, the broker asks with the rights that it has among brokers.
+                var response = await context.Node.AskBrokerAsync(context.Node.NodeId, request, context.Stopping)
+                    .ConfigureAwait(false);
+                error = response.Topics[0].ErrorCode is not ErrorCode.None and var refusal ? refusal : error;
+            }
+            catch (Exception e) when (e is IOException or TimeoutException or OperationCanceledException)
+            {
+                return e.Message;
+            }
+        }
+
+        var topic = context.Node.Image.FindTopic(name);
+        return queue.WhyRefused(name, topic?.Overrides) ?? (topic is null ? error.Name() : null);
+    }
+
     /// <returns>Whether the letter is in the batch, or gone from the log.</returns>
-    private bool TryAppend(DeadLetter letter)
+    private bool TryAppend(DeadLetter letter, DeadLetterQueue? queue)
     {
         var found = _reader.Find(letter.Offset);
         if (found is not { IsDeliverable: true } batch || batch.FirstOffset > letter.Offset)
@@ -93,14 +139,30 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
             if (record.Offset == letter.Offset)
             {
                 // With its old timestamp, retention might remove it at once.
-                return _batch.TryAppend(
-                    context.Time.GetUtcNow().ToUnixTimeMilliseconds(),
-                    record.Key, record.KeyIsNull, record.Value, record.ValueIsNull, HeadersOf(record, letter));
+                var nowMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+                var headers = queue is null ? HeadersOf(record, letter) : KafkaHeadersOf(letter);
+                return queue is { CopiesRecords: false }
+                    ? _batch.TryAppend(nowMs, default, true, default, true, headers)
+                    : _batch.TryAppend(nowMs, record.Key, record.KeyIsNull, record.Value, record.ValueIsNull, headers);
             }
         }
 
         return true;
     }
+
+    // Consumers may tell the two reasons apart by Kafka's words.
+    private RecordHeader[] KafkaHeadersOf(DeadLetter letter) =>
+    [
+        Header("topic", source.Topic, KafkaHeaderPrefix),
+        Header("partition", source.Index, KafkaHeaderPrefix),
+        Header("offset", letter.Offset, KafkaHeaderPrefix),
+        Header("group", groupId, KafkaHeaderPrefix),
+        Header("delivery.count", letter.DeliveryCount, KafkaHeaderPrefix),
+        Header(
+            "message",
+            letter.IsRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.",
+            KafkaHeaderPrefix),
+    ];
 
     private RecordHeader[] HeadersOf(RecordView record, DeadLetter letter)
     {

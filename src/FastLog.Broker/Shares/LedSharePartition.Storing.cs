@@ -1,3 +1,4 @@
+using FastLog.Configs;
 using FastLog.Coordination.Share;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
@@ -203,7 +204,7 @@ internal sealed partial class LedSharePartition
         {
             List<DeadLetter> letters;
             Task<ErrorCode> stored;
-            string? topic;
+            ShareGroupSettings? settings;
             lock (_gate)
             {
                 letters = state.FindDeadLetters(DeadLettersPerWriteMax, writer.ResumeOffset);
@@ -214,13 +215,13 @@ internal sealed partial class LedSharePartition
                     return;
                 }
 
-                (stored, topic) = (StoreAsync(), Rules.HasDeadLetters ? _settings.DeadLetterTopic : null);
+                (stored, settings) = (StoreAsync(), Rules.HasDeadLetters ? _settings : null);
             }
 
             // That a record is given up is durable first, so no dead letter is delivered again after a crash.
             var (doneCount, writtenCount) = await stored.ConfigureAwait(false) != ErrorCode.None ? (0, 0)
-                : topic is null ? (letters.Count, 0)
-                : await writer.WriteAsync(topic, letters).ConfigureAwait(false);
+                : settings is null ? (letters.Count, 0)
+                : await writer.WriteAsync(settings, letters).ConfigureAwait(false);
             lock (_gate)
             {
                 state.Archive(letters.Take(doneCount), writtenCount);

@@ -119,7 +119,10 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     {
         lock (_gate)
         {
-            var error = Current()?.Acknowledge(memberId, acknowledgements, NowMs) ?? ErrorCode.InvalidRecordState;
+            var error = Current() is { } state
+                && (_settings.MayRenew || acknowledgements.All(said => said.Type != AcknowledgeType.Renew))
+                    ? state.Acknowledge(memberId, acknowledgements, NowMs)
+                    : ErrorCode.InvalidRecordState;
             Settle();
             return error == ErrorCode.None ? StoreAsync() : Task.FromResult(error);
         }

@@ -17,7 +17,7 @@ internal sealed class ShareService : IDisposable
     {
         Context = context;
         Shards = new(
-            () => new(UsesKafkaRecords),
+            () => new(UsesKafkaRecords, () => FeatureLevels.KnowsDeadLetters(context.Node.Image)),
             context.RunnerOptions("share partitions", (CompressionType)config.CompressionCodec));
         _pruner = new ShareStatePruner(context, Shards, config.PruneIntervalMs);
         Store = new ShareStateStore(context, Shards, config.WriteTimeoutMs);
@@ -40,7 +40,8 @@ internal sealed class ShareService : IDisposable
 
     /// <summary>Whether a change of the metadata calls for <see cref="FollowShareVersion"/>.</summary>
     public static bool IsConcernedBy(MetadataDelta delta) =>
-        FeatureLevels.UsesKafkaShareRecords(delta.Before) != FeatureLevels.UsesKafkaShareRecords(delta.After);
+        FeatureLevels.UsesKafkaShareRecords(delta.Before) != FeatureLevels.UsesKafkaShareRecords(delta.After)
+        || FeatureLevels.KnowsDeadLetters(delta.Before) != FeatureLevels.KnowsDeadLetters(delta.After);
 
     /// <summary>Has groups and state migrated to the records that the cluster asks for now.</summary>
     public void FollowShareVersion()

@@ -49,7 +49,9 @@ internal sealed class ShareStateStore(CoordinatorContext context, ShardTable<Sha
 
     /// <summary>A state as another broker is sent it, which may be one of Kafka.</summary>
     public ShareState ForOthers(ShareState state) =>
-        FeatureLevels.UsesKafkaShareRecords(context.Node.Image) ? state.ForKafka() : state;
+        FeatureLevels.UsesKafkaShareRecords(context.Node.Image) && !FeatureLevels.KnowsDeadLetters(context.Node.Image)
+            ? state.ForKafka()
+            : state;
 
     /// <summary>One turn of a shard of this broker. It has run when this returns, and only its answer waits.</summary>
     public async Task<ShareStateAnswer> AskHereAsync(

@@ -20,5 +20,7 @@ internal static class StreamsApis
             Parts(Group(Describe), Topic(Describe)),
             broker => new StreamsGroupDescribeHandler(
                 broker.Coordinators.Groups, new StreamsFeature(broker.View, broker.Config))),
+        Api.OfBrokers(
+            ApiKey.StreamsGroupTopologyDescriptionUpdate, Parts(Group(Read)), _ => new TopologyDescriptionHandler()),
     ];
 }

@@ -13,6 +13,8 @@ namespace FastLog.Broker.Streams;
 internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, StreamsFeature feature)
     : RequestHandler<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>
 {
+    private const sbyte DescriptionNotStored = 1;
+
     internal override async ValueTask<StreamsGroupDescribeResponse> HandleAsync(
         RequestContext context, StreamsGroupDescribeRequest request)
     {
@@ -23,6 +25,13 @@ internal sealed class StreamsGroupDescribeHandler(GroupCoordinator groups, Strea
             if (request.IncludeAuthorizedOperations && described.ErrorCode == ErrorCode.None)
             {
                 described.AuthorizedOperations = context.OperationsOn(AclResourceType.Group, described.GroupId);
+            }
+
+            if (described.ErrorCode == ErrorCode.None)
+            {
+                described.AssignorName = "sticky";
+                described.TopologyDescriptionStatus =
+                    request.IncludeTopologyDescription ? DescriptionNotStored : default;
             }
 
             response.Groups.Add(described);

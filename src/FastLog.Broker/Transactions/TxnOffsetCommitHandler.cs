@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Coordinators;
+using FastLog.Broker.Groups;
 using FastLog.Broker.Requests;
 using FastLog.Cluster.Node;
 using FastLog.Coordination;
@@ -37,7 +38,15 @@ internal sealed class TxnOffsetCommitHandler(
             return request.ErrorResponse(refusal);
         }
 
-        if (context.TakeOutRefused(AclResourceType.Topic, request.Topics, topic => topic.Name) is not { } refused)
+        var areById = context.Version >= OffsetProtocol.FirstTransactionalVersionOfTopicIds;
+        foreach (var topic in request.Topics)
+        {
+            topic.Name = areById ? OffsetTopics.NameOf(node.Image, topic.TopicId) : topic.Name;
+        }
+
+        var refused = context.TakeOutRefused(
+            AclResourceType.Topic, request.Topics, topic => areById && topic.Name.Length == 0 ? null : topic.Name);
+        if (refused is null)
         {
             return await CommitAsync(context, request).ConfigureAwait(false);
         }
@@ -71,7 +80,7 @@ internal sealed class TxnOffsetCommitHandler(
         return await groups.Shards
             .AskAsync<TxnOffsetCommitResponse>(
                 request.GroupId,
-                (shard, turn, reply) => shard.OffsetProtocol.Commit(turn, request, transaction, reply),
+                (shard, turn, reply) => shard.OffsetProtocol.Commit(turn, request, transaction, reply, context.Version),
                 Fail)
             .ConfigureAwait(false);
 

@@ -109,7 +109,8 @@ public sealed partial class AdminClient
             }
             catch (KafkaException e) when (e.ErrorCode is ErrorCode.BrokerNotAvailable or ErrorCode.NetworkException
                 && type == ConfigResourceType.Broker
-                && changes.All(change => change.Kind == ConfigChangeKind.Delete || change.Name == CordonKey))
+                && changes.All(change => change.Kind == ConfigChangeKind.Delete
+                || (change.Name == CordonKey && change.Value?.Trim() is "" or "*")))
             {
                 // A broker that is down cannot judge new values, but another one can take old ones away, or cordon it.
                 return await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);

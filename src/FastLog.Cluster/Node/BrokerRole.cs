@@ -216,6 +216,16 @@ internal sealed class BrokerRole : IAsyncDisposable
             CurrentMetadataOffset = Image.LastOffset,
         };
         request.OfflineLogDirs.AddRange(_directories.Offline);
+        if (_replicator is not null && Cordons.AreByDirectory(Image))
+        {
+            request.CordonedLogDirs =
+            [
+                .. _parts.Directories.Opened
+                    .Where(directory => _parts.Config.IsCordoned(Image, directory.DirectoryPath))
+                    .Select(directory => directory.DirectoryId),
+            ];
+        }
+
         _replicator?.AddReports(request);
         return request;
     }

@@ -101,6 +101,7 @@ internal sealed class NodeParts
         {
             TakesLong = replicas.TakesLong,
         };
+        store.IsCordoned = directory => live.IsCordoned(metadata.Current, directory.DirectoryPath);
         var objects = config.IsBroker
             ? ObjectStores.Open(config.Tiering, files, () => metadata.Current.Topics.Any(HasRemoteSegments))
             : null;

@@ -11,13 +11,14 @@ public static class ReleaseVersion
     private const short OldestWithTransactionVersions = 24;
     private const short OldestWithShareGroups = 28;
     private const short OldestWithStreamsGroups = 29;
+    private const short OldestWithDeadLetters = 31;
 
     // By level, from the oldest on.
     private static readonly string[] Names =
     [
         "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0", "3.7-IV1",
         "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0",
-        "4.1-IV1", "4.2-IV0", "4.2-IV1",
+        "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2",
     ];
 
     /// <summary>The level that a name as 4.0-IV3 stands for; 4.0 alone, or 4.0.1, means its last one.</summary>
@@ -53,7 +54,12 @@ public static class ReleaseVersion
             [FeatureLevels.TransactionVersion] = metadataVersion >= OldestWithTransactionVersions ? (short)2 : (short)0,
             [FeatureLevels.EligibleLeaderReplicasVersion] =
                 metadataVersion >= FeatureLevels.OldestEqualMetadataVersion ? (short)1 : (short)0,
-            [FeatureLevels.ShareVersion] = metadataVersion >= OldestWithShareGroups ? (short)1 : (short)0,
+            [FeatureLevels.ShareVersion] = metadataVersion switch
+            {
+                >= OldestWithDeadLetters => 2,
+                >= OldestWithShareGroups => 1,
+                _ => 0,
+            },
             [FeatureLevels.StreamsVersion] = metadataVersion >= OldestWithStreamsGroups ? (short)1 : (short)0,
         };
 }

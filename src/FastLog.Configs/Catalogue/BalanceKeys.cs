@@ -25,6 +25,7 @@ internal static class BalanceKeys
         TextKey(BalanceConfig.PlanKey, null, Any, Internal, ClusterWide,
             "The plan that automatic balancing is carrying out. The controller writes it.").Used(),
         ListKey(BalanceConfig.CordonKey, "", Any, Medium, PerBroker,
-            "With *, set at run time, the broker gets no new replicas.").Used(),
+            "Log directories that get no new replicas; * for the whole broker. Below metadata.version 30, only * "
+            + "counts, and only when it is set at run time.").Used(),
     ];
 }

@@ -31,7 +31,7 @@ internal static class GroupKeys
             "Segment size of __consumer_offsets.").Used(),
         IntKey("group.coordinator.threads", "4", AtLeast(1), High, ReadOnly,
             "Threads of the group coordinator."),
-        IntKey("group.coordinator.append.linger.ms", "5", AtLeast(0), Medium, ReadOnly,
+        IntKey("group.coordinator.append.linger.ms", "5", AtLeast(-1), Medium, ReadOnly,
             "How long the group coordinator batches writes."),
         ListKey("group.coordinator.rebalance.protocols", "classic,consumer,streams",
             OneOf("consumer", "classic", "share", "streams"), Medium, ReadOnly,
@@ -66,5 +66,9 @@ internal static class GroupKeys
             "Minimum session timeout of a consumer group.").Used(),
         IntKey("group.consumer.session.timeout.ms", "45000", AtLeast(1), Medium, ReadOnly,
             "Session timeout of consumer group members.").Used(),
+        IntKey("group.coordinator.background.threads", "2", AtLeast(1), Medium, ReadOnly,
+            "Background threads of the group coordinator."),
+        IntKey("group.coordinator.cached.buffer.max.bytes", "1048588", AtLeast(524288), Medium, ClusterWide,
+            "Largest buffer that the group coordinator keeps for reuse."),
     ];
 }

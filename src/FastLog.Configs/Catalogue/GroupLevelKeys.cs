@@ -43,5 +43,11 @@ internal static class GroupLevelKeys
             .DefaultsTo("group.share.record.lock.duration.ms"),
         IntKey("share.session.timeout.ms", "45000", AtLeast(1), Medium, ClusterWide,
             "Session timeout of the members of a share group.").Used().DefaultsTo("group.share.session.timeout.ms"),
+        BooleanKey("share.renew.acknowledge.enable", "true", Medium, ClusterWide,
+            "Whether the members of a share group may renew their locks.").Used(),
+        TextKey("errors.deadletterqueue.topic.name", "", OptionalUserTopic, Medium, ClusterWide,
+            "Topic for dead letters in Kafka's format, unless fastlog.share.dead.letter.topic is set.").Used(),
+        BooleanKey("errors.deadletterqueue.copy.record.enable", "false", Medium, ClusterWide,
+            "Whether dead letters in Kafka's format have the record's key and value.").Used(),
     ];
 }

@@ -54,5 +54,9 @@ internal static class QuorumKeys
             "Retention by size for the metadata log and its snapshots.").Used(),
         LongKey("metadata.max.retention.ms", "604800000", Any, High, ReadOnly,
             "Retention by time for the metadata log and its snapshots.").Used(),
+        IntKey("controller.quorum.fetch.max.bytes", "1048576", AtLeast(1), Low, ReadOnly,
+            "Bytes of the metadata log that one fetch asks for."),
+        IntKey("controller.quorum.fetch.snapshot.max.bytes", "1048576", AtLeast(1), Low, ReadOnly,
+            "Bytes of a metadata snapshot that one fetch asks for."),
     ];
 }

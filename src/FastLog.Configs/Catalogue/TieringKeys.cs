@@ -90,5 +90,11 @@ internal static class TieringKeys
             "Local retention by size of a tiered partition; -2 means log.retention.bytes.").Used(),
         LongKey("log.local.retention.ms", "-2", AtLeast(-2), Medium, ClusterWide,
             "Local retention by time of a tiered partition; -2 means log.retention.ms.").Used(),
+        LongKey("log.remote.copy.lag.bytes", "-1", AtLeast(-1), Medium, ClusterWide,
+            "Bytes that follow a segment before its upload.").WithoutEffect("a closed segment is uploaded at once"),
+        LongKey("log.remote.copy.lag.ms", "0", AtLeast(-1), Medium, ClusterWide,
+            "Age of a segment before its upload.").WithoutEffect("a closed segment is uploaded at once"),
+        BooleanKey("follower.fetch.last.tiered.offset.enable", "false", Medium, ClusterWide,
+            "Let an empty follower begin behind the last uploaded offset."),
     ];
 }

@@ -93,5 +93,11 @@ internal static class TopicLevelKeys
         BooleanKey("unclean.leader.election.enable", "false", Medium, ClusterWide,
             "Elect an out-of-sync replica as leader when no in-sync replica is left; records may be lost.")
             .DefaultsTo("unclean.leader.election.enable").Used(),
+        LongKey("remote.copy.lag.bytes", "-1", AtLeast(-1), Internal, ClusterWide,
+            "Bytes that follow a segment before its upload.").WithoutEffect("a closed segment is uploaded at once"),
+        LongKey("remote.copy.lag.ms", "0", AtLeast(-1), Internal, ClusterWide,
+            "Age of a segment before its upload.").WithoutEffect("a closed segment is uploaded at once"),
+        BooleanKey("errors.deadletterqueue.group.enable", "false", Internal, ClusterWide,
+            "Let share groups name this topic in errors.deadletterqueue.topic.name.").Used(),
     ];
 }

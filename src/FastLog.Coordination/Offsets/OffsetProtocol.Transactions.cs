@@ -7,20 +7,31 @@ namespace FastLog.Coordination;
 /// <content>Offsets that a producer commits together with its records (KIP-98, KIP-447).</content>
 public sealed partial class OffsetProtocol
 {
+    /// <summary>From this version on, TxnOffsetCommit has the ids of topics and the errors of OffsetCommit.</summary>
+    public const short FirstTransactionalVersionOfTopicIds = 6;
+
     /// <summary>TxnOffsetCommit: the offsets count once the transaction is committed.</summary>
     /// <param name="turn">The turn.</param>
     /// <param name="request">The request.</param>
     /// <param name="transaction">The producer's transaction, which the partition of the group is part of.</param>
     /// <param name="reply">Takes the answer.</param>
+    /// <param name="version">The version of the request.</param>
     public void Commit(
         Turn turn,
         TxnOffsetCommitRequest request,
         ProducerTransaction transaction,
-        Action<TxnOffsetCommitResponse> reply)
+        Action<TxnOffsetCommitResponse> reply,
+        short version = 0)
     {
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(request);
-        var error = CheckCommit(turn, request);
+        var areById = version >= FirstTransactionalVersionOfTopicIds;
+        var error = CheckCommit(turn, request) switch
+        {
+            // Older producers know the generations of classic groups only.
+            ErrorCode.StaleMemberEpoch or ErrorCode.GroupIdNotFound when !areById => ErrorCode.IllegalGeneration,
+            var other => other,
+        };
         var response = request.ErrorResponse(error);
         turn.Answer(reply, response);
         if (error != ErrorCode.None)
@@ -37,7 +48,9 @@ public sealed partial class OffsetProtocol
             {
                 var partition = topic.Partitions[j];
                 var entry = response.Topics[i].Partitions[j];
-                entry.ErrorCode = CheckPartition(known, partition.PartitionIndex, partition.CommittedMetadata);
+                entry.ErrorCode = areById && known?.Id != topic.TopicId
+                    ? ErrorCode.UnknownTopicId
+                    : CheckPartition(known, partition.PartitionIndex, partition.CommittedMetadata);
                 if (entry.ErrorCode == ErrorCode.None)
                 {
                     var committed = new CommittedOffset(
@@ -71,7 +84,7 @@ public sealed partial class OffsetProtocol
     {
         if (context.Groups.Find(request.GroupId) is not { } group)
         {
-            return request.GenerationId <= NoGeneration ? ErrorCode.None : ErrorCode.IllegalGeneration;
+            return request.GenerationId <= NoGeneration ? ErrorCode.None : ErrorCode.GroupIdNotFound;
         }
 
         var who = new OffsetCommitter(request.MemberId, request.GroupInstanceId, request.GenerationId, ApiVersion: 0)
@@ -90,7 +103,6 @@ public sealed partial class OffsetProtocol
             }
         }
 
-        // Producers know the generations of classic groups only.
-        return error == ErrorCode.StaleMemberEpoch ? ErrorCode.IllegalGeneration : error;
+        return error;
     }
 }

@@ -9,24 +9,31 @@ namespace FastLog.Coordination.Share;
 /// have to remember. The topic may be compacted, so an update holds all changes since its snapshot: the last snapshot
 /// and the last update of a share partition are its whole state. Kafka's updates hold one change each.
 /// </summary>
-/// <param name="usesKafkaRecords">Whether Kafka 4.2 must be able to read what is written now.</param>
-public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
+/// <param name="usesKafkaRecords">Whether Kafka must be able to read what is written now.</param>
+/// <param name="knowsDeadLetters">Whether that Kafka knows the state of a dead letter; null for never.</param>
+public sealed class ShareStateShard(Func<bool> usesKafkaRecords, Func<bool>? knowsDeadLetters = null) : IShard
 {
     private readonly Dictionary<SharePartitionKey, Entry> _entries = [];
     private readonly HashSet<SharePartitionKey> _orphans = [];
+    private bool _hasUpdateTombstones;
+    private bool _hasPlainDeadLetters;
     private bool _hasMarkedDeadLetters;
 
     /// <summary>The share partitions that have state.</summary>
     public IReadOnlyCollection<SharePartitionKey> Keys => _entries.Keys;
 
     /// <summary>Whether the log has records that Kafka cannot use.</summary>
-    public bool HasOwnRecords { get; private set; }
+    public bool HasOwnRecords => _hasUpdateTombstones || (_hasPlainDeadLetters && !KnowsDeadLetters);
 
-    /// <summary>Whether the log has records that only the other level of share.version writes.</summary>
-    public bool IsToMigrate => usesKafkaRecords() ? HasOwnRecords : _hasMarkedDeadLetters;
+    /// <summary>Whether the log has records that only another level of share.version writes.</summary>
+    public bool IsToMigrate => (usesKafkaRecords() && HasOwnRecords) || (_hasMarkedDeadLetters && !MarksDeadLetters);
 
     /// <inheritdoc/>
     public DeadlineQueue Deadlines { get; } = new();
+
+    private bool KnowsDeadLetters => knowsDeadLetters?.Invoke() == true;
+
+    private bool MarksDeadLetters => usesKafkaRecords() && !KnowsDeadLetters;
 
     /// <inheritdoc/>
     public static (IMessage Key, IMessage Value)? NewMessages(short keyVersion) => keyVersion switch
@@ -106,7 +113,7 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         else
         {
             var update = StateBatchSet.Merge(entry.Update, change.Batches, after.StartOffset);
-            var stated = usesKafkaRecords() ? update.Select(batch => batch.ForKafka()) : update;
+            var stated = MarksDeadLetters ? update.Select(batch => batch.ForKafka()) : update;
             turn.Write(ShareStateRecords.Update(key, entry.SnapshotEpoch, after, stated));
         }
 
@@ -122,7 +129,7 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
     };
 
     /// <summary>Forgets which kinds of records the log has, since all of them are going to be pruned.</summary>
-    public void BeginPruning() => (HasOwnRecords, _hasMarkedDeadLetters) = (false, false);
+    public void BeginPruning() => _hasUpdateTombstones = _hasPlainDeadLetters = _hasMarkedDeadLetters = false;
 
     /// <summary>Writes a snapshot, so that no earlier record of the share partition is needed any more.</summary>
     public void Rewrite(Turn turn, SharePartitionKey key)
@@ -190,7 +197,7 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
                 _orphans.Remove(key);
                 break;
             case null:
-                HasOwnRecords = true;
+                _hasUpdateTombstones = true;
                 break;
         }
     }
@@ -229,9 +236,9 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
     {
         if (read.Batches.Any(batch => batch.State == DeliveryState.Archiving))
         {
-            var isOwn = storedStates.Contains((sbyte)DeliveryState.Archiving);
-            HasOwnRecords |= isOwn;
-            _hasMarkedDeadLetters |= !isOwn;
+            var isPlain = storedStates.Contains((sbyte)DeliveryState.Archiving);
+            _hasPlainDeadLetters |= isPlain;
+            _hasMarkedDeadLetters |= !isPlain;
         }
     }
 
@@ -240,7 +247,7 @@ public sealed class ShareStateShard(Func<bool> usesKafkaRecords) : IShard
         var (epoch, createdMs) = _entries.TryGetValue(key, out var entry)
             ? (unchecked(entry.SnapshotEpoch + 1), entry.CreatedMs)
             : (0, turn.WallMs);
-        var stated = usesKafkaRecords() ? state.ForKafka() : state;
+        var stated = MarksDeadLetters ? state.ForKafka() : state;
         turn.Write(ShareStateRecords.Snapshot(key, epoch, stated, createdMs, turn.WallMs));
     }
 

@@ -31,12 +31,11 @@ internal static class StreamsHeartbeatRules
         }
     }
 
-    // The protocol has room for these, and Kafka 4.2 has none of them.
+    // The protocol has room for these, and FastLog has none of them. The offsets of tasks, which Kafka Streams
+    // sends from 4.4 on, are only hints for an assignor, so they are ignored.
     private static string? WhyUnsupported(StreamsGroupHeartbeatRequest request) => request switch
     {
         { InstanceId: not null } => "Static membership is not yet supported.",
-        { TaskOffsets: not null } => "TaskOffsets are not supported yet.",
-        { TaskEndOffsets: not null } => "TaskEndOffsets are not supported yet.",
         { WarmupTasks.Count: > 0 } => "WarmupTasks are not supported yet.",
         { Topology: { } topology } when topology.Subtopologies.Any(part => part.SourceTopicRegex.Count > 0) =>
             "Regular expressions for source topics are not supported yet.",

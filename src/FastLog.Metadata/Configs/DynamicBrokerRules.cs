@@ -38,12 +38,6 @@ internal static class DynamicBrokerRules
                 $"Cannot update these configs at default cluster level, broker id must be specified: Set({name})");
         }
 
-        if (name == BalanceConfig.CordonKey && value.Trim() is not ("" or BalanceConfig.AllDirectories))
-        {
-            return new Refusal(
-                ErrorCode.InvalidConfig, $"{name} must be * or empty: FastLog cordons whole brokers only.");
-        }
-
         return (definition.WhyRefused(value) ?? Protection.WhyRefused(name, value)) is { } reason
             ? new Refusal(ErrorCode.InvalidConfig, reason)
             : null;

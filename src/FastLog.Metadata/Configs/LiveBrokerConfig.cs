@@ -80,6 +80,11 @@ public sealed class LiveBrokerConfig(BrokerConfig atStart)
         return overrides.Count == 0 ? In(image).TopicDefaults : TopicIn(image, overrides).Settings;
     }
 
+    /// <summary>Whether a log directory of this broker gets no new replicas.</summary>
+    public bool IsCordoned(MetadataImage image, string directory) =>
+        Cordons.AreByDirectory(image) && In(image).CordonedLogDirs
+            .Any(entry => entry == BalanceConfig.AllDirectories || Cordons.IsSame(entry, directory));
+
     /// <summary>What a consumer group is told.</summary>
     public GroupSettings GroupSettingsIn(MetadataImage image, string groupId)
     {

@@ -107,6 +107,12 @@ internal sealed class ConfigResourceRules(LiveBrokerConfig config, MetadataImage
                 return refusal;
             }
 
+            var logDirs = resource == config.ThisBroker ? config.Given.LogDirs : null;
+            if (name == BalanceConfig.CordonKey && Cordons.WhyRefused(image, value, logDirs) is { } why)
+            {
+                return new Refusal(ErrorCode.InvalidConfig, why);
+            }
+
             // Else turning it off for the cluster would not count while that node is the active controller.
             if (!isForAll && name.StartsWith(BalanceConfig.Prefix, StringComparison.Ordinal))
             {

@@ -36,12 +36,12 @@ public sealed partial class Controller
     {
         if (changed.Type != ConfigResourceType.Broker
             || !int.TryParse(changed.Name, CultureInfo.InvariantCulture, out var id)
-            || before.IsCordoned(id) == Current.IsCordoned(id))
+            || before.IsCordonedByConfig(id) == Current.IsCordonedByConfig(id))
         {
             return;
         }
 
-        var what = before.IsCordoned(id) ? "uncordoned" : "cordoned";
+        var what = before.IsCordonedByConfig(id) ? "uncordoned" : "cordoned";
         _logger.LogInformation(ClusterEvents.Of($"broker-{what}"), "Broker {BrokerId} {What}", id, what);
     }
 

@@ -57,6 +57,19 @@ public sealed class ControllerApis(Controller controller)
         return outcome.Result ?? new BrokerHeartbeatResponse { ErrorCode = outcome.Error };
     }
 
+    /// <summary>Forgets a controller that has left the quorum.</summary>
+    /// <param name="request">Names it.</param>
+    /// <param name="voters">The controllers of the quorum.</param>
+    public async ValueTask<UnregisterControllerResponse> UnregisterControllerAsync(
+        UnregisterControllerRequest request, IReadOnlyList<int> voters)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var outcome = await Controller.DecideAsync(
+            (image, _) => ControllerState.UnregisterController(image, request.ControllerId, voters),
+            isAtomic: true).ConfigureAwait(false);
+        return outcome.Result ?? request.ErrorResponse(outcome.Error);
+    }
+
     /// <summary>Another controller starts or has other end points.</summary>
     /// <param name="request">What it says of itself.</param>
     public async ValueTask<ControllerRegistrationResponse> RegisterControllerAsync(

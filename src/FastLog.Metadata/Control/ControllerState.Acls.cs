@@ -25,7 +25,7 @@ public sealed partial class ControllerState
         var results = new List<AclCreation>(wanted.Count);
         foreach (var acl in wanted)
         {
-            var refusal = Check(acl);
+            var refusal = Check(acl) ?? CheckHost(image, acl.Host);
             if (refusal is null && !existing.Contains(acl))
             {
                 if (records.Count == AclsPerRequestMax)
@@ -84,6 +84,18 @@ public sealed partial class ControllerState
         return new(
             [.. deleted.Select(id => RecordVersions.Versioned(new RemoveAccessControlEntryRecord { Id = id }))],
             results);
+    }
+
+    // An older node ignores a range, and would let in whom the ACL denies.
+    private static Refusal? CheckHost(MetadataImage image, string host)
+    {
+        const short Needed = FeatureLevels.OldestMetadataVersionWithHostRanges;
+        return !HostRange.IsMeant(host) ? null
+            : LevelOf(image, FeatureLevels.MetadataVersion) < Needed
+                ? new Refusal(ErrorCode.UnsupportedVersion, $"A range of hosts needs metadata.version {Needed}.")
+            : HostRange.Parse(host) is null
+                ? new Refusal(ErrorCode.InvalidRequest, "The host is not a range in CIDR notation, as in 10.0.0.0/8.")
+            : null;
     }
 
     private static Refusal? Check(AclBinding acl)

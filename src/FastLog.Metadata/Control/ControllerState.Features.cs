@@ -73,7 +73,7 @@ public sealed partial class ControllerState
             ?? (update is { Name: FeatureLevels.TieredStorageVersion, Level: 0 } && image.ClusterFolder is not null
                 ? "A topic has been tiered, so the metadata has records that need this level."
                 : null)
-            ?? (update.Name == FeatureLevels.MetadataVersion && update.Level < current && update.Level < FeatureLevels.OldestEqualMetadataVersion
+            ?? (update.Name == FeatureLevels.MetadataVersion && update.Level < FeatureLevels.LowestWithoutLoss(current)
                 ? FindMetadataLoss(update.Type)
                 : null);
     }

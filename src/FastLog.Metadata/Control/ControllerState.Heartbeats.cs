@@ -24,6 +24,12 @@ public sealed partial class ControllerState
         var records = new List<MetadataRecord>();
         sessions.Touch(broker.Id, broker.Epoch, request.CurrentMetadataOffset, nowMs);
         sessions.TakeReports(broker, request.Replicas);
+        if (request.CordonedLogDirs is { } cordoned && Cordons.AreByDirectory(image)
+            && !cordoned.ToHashSet().SetEquals(broker.CordonedDirectoryIds))
+        {
+            records.Add(RecordVersions.Versioned(BrokerRecords.ToCordonsRecord(broker, cordoned)));
+        }
+
         var phase = NextPhase(image, sessions, broker, request);
         switch (phase)
         {

@@ -38,6 +38,8 @@ public sealed partial class ControllerState
             Epoch = isSameRun ? existing!.Epoch : nextOffset + records.Count,
             IsFenced = !isSameRun || existing!.IsFenced,
             IsInControlledShutdown = isSameRun && existing!.IsInControlledShutdown,
+            // They hold until the broker has read its configuration and reports them again.
+            CordonedDirectoryIds = existing?.CordonedDirectoryIds ?? [],
         };
         records.Add(RecordVersions.Versioned(BrokerRecords.ToRecord(broker)));
         if (!isSameRun)

@@ -5,7 +5,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Control;
 
-/// <content>UnregisterBroker (KIP-631).</content>
+/// <content>UnregisterBroker (KIP-631) and UnregisterController (KIP-1312).</content>
 public sealed partial class ControllerState
 {
     /// <summary>Forgets a broker that is gone: it leads nothing and is in sync nowhere any more, and no partition waits
@@ -29,7 +29,7 @@ public sealed partial class ControllerState
 
         var records = new List<MetadataRecord>();
         AddPartitionChanges(records, image, new BrokerMove(brokerId, null) { IsDoubted = true }, HeldBy(brokerId));
-        if (image.IsCordoned(brokerId))
+        if (image.FindConfigs(Cordons.ResourceOf(brokerId)).ContainsKey(BalanceConfig.CordonKey))
         {
             // A broker that comes with this id later is a new one.
             records.Add(RecordVersions.Versioned(Record(Cordons.ResourceOf(brokerId), BalanceConfig.CordonKey, null)));
@@ -38,5 +38,22 @@ public sealed partial class ControllerState
         records.Add(RecordVersions.Versioned(
             new UnregisterBrokerRecord { BrokerId = brokerId, BrokerEpoch = broker.Epoch }));
         return new(records, ErrorCode.None);
+    }
+
+    /// <summary>Forgets a controller. A voter is refused, because its registration tells which feature levels the
+    /// cluster can have.</summary>
+    internal static Decision<UnregisterControllerResponse> UnregisterController(
+        MetadataImage image, int id, IReadOnlyList<int> voters)
+    {
+        const short Needed = FeatureLevels.OldestMetadataVersionWithUnregistering;
+        return LevelOf(image, FeatureLevels.MetadataVersion) < Needed
+                ? Refused(ErrorCode.UnsupportedVersion, $"Unregistering a controller needs metadata.version {Needed}.")
+            : voters.Contains(id) ? Refused(ErrorCode.InvalidRequest, $"Controller {id} is a voter of the quorum.")
+            : image.Controllers.All(controller => controller.Id != id)
+                ? Refused(ErrorCode.ControllerIdNotRegistered, $"Controller {id} is not registered.")
+            : new([RecordVersions.Versioned(new UnregisterControllerRecord { ControllerId = id })], new());
+
+        static Decision<UnregisterControllerResponse> Refused(ErrorCode error, string message) =>
+            new([], new() { ErrorCode = error, ErrorMessage = message });
     }
 }

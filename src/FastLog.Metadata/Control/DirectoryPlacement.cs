@@ -4,7 +4,7 @@ namespace FastLog.Metadata.Control;
 
 /// <summary>
 /// In which log directory of its broker each new replica goes: the one with the fewest, those chosen before in the same
-/// request counted in. A broker's registration names its online directories only.
+/// request counted in. Cordoned ones come last. A broker's registration names its online directories only.
 /// </summary>
 internal sealed class DirectoryPlacement(MetadataImage image)
 {
@@ -13,7 +13,7 @@ internal sealed class DirectoryPlacement(MetadataImage image)
     /// <summary>The directory for one more replica; unassigned when the broker named none.</summary>
     public Guid Place(int brokerId)
     {
-        if (image.FindBroker(brokerId) is not { LogDirectoryIds: { Count: > 0 } directories })
+        if (image.FindBroker(brokerId) is not { LogDirectoryIds: { Count: > 0 } directories } broker)
         {
             return DirectoryIds.Unassigned;
         }
@@ -22,7 +22,8 @@ internal sealed class DirectoryPlacement(MetadataImage image)
             return directories[0];
         }
         _replicasCounts ??= Count();
-        var chosen = directories.MinBy(id => _replicasCounts.GetValueOrDefault(id));
+        var chosen = directories.MinBy(
+            id => (broker.CordonedDirectoryIds.Contains(id), _replicasCounts.GetValueOrDefault(id)));
         _replicasCounts[chosen] = _replicasCounts.GetValueOrDefault(chosen) + 1;
         return chosen;
     }

@@ -80,6 +80,9 @@ public sealed record BrokerImage
     /// <summary>Ids of its log directories that are online.</summary>
     public IReadOnlyList<Guid> LogDirectoryIds { get; init; } = [];
 
+    /// <summary>Ids of the log directories that it reports as cordoned; none below metadata.version 30.</summary>
+    public IReadOnlyList<Guid> CordonedDirectoryIds { get; init; } = [];
+
     /// <summary>Whether a directory is one of its online ones; one that is not known yet counts as such.</summary>
     /// <param name="directory">The directory's id.</param>
     public bool HasOnlineDirectory(Guid directory) =>

@@ -41,6 +41,7 @@ internal static class BrokerRecords
             Rack = broker.Rack,
             Fenced = broker.IsFenced,
             InControlledShutdown = broker.IsInControlledShutdown,
+            CordonedLogDirs = broker.CordonedDirectoryIds.Count == 0 ? null : [.. broker.CordonedDirectoryIds],
         };
         foreach (var endPoint in broker.EndPoints)
         {
@@ -77,6 +78,9 @@ internal static class BrokerRecords
         return record;
     }
 
+    public static BrokerRegistrationChangeRecord ToCordonsRecord(BrokerImage broker, IEnumerable<Guid> cordoned) =>
+        new() { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, CordonedLogDirs = [.. cordoned] };
+
     private static BrokerImage ToImage(RegisterBrokerRecord record) => new()
     {
         Id = record.BrokerId,
@@ -96,6 +100,7 @@ internal static class BrokerRecords
         IsFenced = record.Fenced,
         IsInControlledShutdown = record.InControlledShutdown,
         LogDirectoryIds = [.. record.LogDirs],
+        CordonedDirectoryIds = [.. record.CordonedLogDirs ?? []],
     };
 
     private static BrokerImage Change(BrokerImage broker, BrokerRegistrationChangeRecord record) => broker with
@@ -110,6 +115,7 @@ internal static class BrokerRecords
             ? broker.IsInControlledShutdown
             : record.InControlledShutdown > 0,
         LogDirectoryIds = record.LogDirs.Count == 0 ? broker.LogDirectoryIds : [.. record.LogDirs],
+        CordonedDirectoryIds = record.CordonedLogDirs is { } cordoned ? [.. cordoned] : broker.CordonedDirectoryIds,
     };
 
     private static void Change(MetadataDraft draft, int id, long epoch, Func<BrokerImage, BrokerImage> change)

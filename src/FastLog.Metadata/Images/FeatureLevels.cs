@@ -26,7 +26,8 @@ public static class FeatureLevels
 
     /// <summary>
     /// Name of the feature that stands for share groups. They are served at any level once all brokers support it, and
-    /// only an operator raises it: at 1 they are kept as Kafka 4.2 keeps them, and Kafka 4.0 cannot join.
+    /// only an operator raises it: at 1 they are kept as Kafka 4.2 keeps them, and Kafka 4.0 cannot join. At 2 all
+    /// brokers know the state of a dead letter.
     /// </summary>
     public const string ShareVersion = "share.version";
 
@@ -39,15 +40,23 @@ public static class FeatureLevels
     /// </summary>
     public const string TieredStorageVersion = "fastlog.tiered.storage.version";
 
-    /// <summary>metadata.version 29 is what Kafka calls 4.2-IV1.</summary>
-    public const short NewestMetadataVersion = 29;
+    /// <summary>metadata.version 33 is what Kafka calls 4.4-IV2.</summary>
+    public const short NewestMetadataVersion = 33;
 
     /// <summary>4.0-IV3, where a new cluster begins: Kafka 4.0 and earlier releases of FastLog know no higher level,
     /// and could not join.</summary>
     public const short InitialMetadataVersion = 25;
 
-    /// <summary>From metadata.version 23 (4.0-IV1) on records have the formats that this controller writes, so that a
-    /// downgrade to it loses nothing.</summary>
+    /// <summary>4.4-IV2: from here on a controller can be unregistered.</summary>
+    internal const short OldestMetadataVersionWithUnregistering = 33;
+
+    /// <summary>4.4-IV1: from here on the host of an ACL may be a range of addresses.</summary>
+    internal const short OldestMetadataVersionWithHostRanges = 32;
+
+    /// <summary>4.3-IV0: from here on a broker's registration has its cordoned directories.</summary>
+    internal const short OldestMetadataVersionWithCordons = 30;
+
+    /// <summary>From metadata.version 23 (4.0-IV1) to 29 records have the same formats.</summary>
     internal const short OldestEqualMetadataVersion = 23;
 
     /// <summary>3.9-IV0: from here on kraft.version may be 1.</summary>
@@ -86,7 +95,7 @@ public static class FeatureLevels
         new(TransactionVersion, 0, 2),
         new(EligibleLeaderReplicasVersion, 0, 1),
         new(KRaftVersion, 0, 1),
-        new(ShareVersion, 0, 1),
+        new(ShareVersion, 0, 2),
         new(StreamsVersion, 0, 1),
         new(TieredStorageVersion, 0, 1),
         new(MetadataVersion, OldestMetadataVersion, NewestMetadataVersion),
@@ -133,6 +142,10 @@ public static class FeatureLevels
     public static bool UsesKafkaShareRecords(MetadataImage image) => image.Features.GetValueOrDefault(ShareVersion) > 0
         && CanBrokersReadKafkaShareRecords(image) && !InternalTopics.IsShareStateCompacted(image);
 
+    /// <summary>Whether every broker knows the state of a dead letter, which Kafka does from 4.4 on.</summary>
+    /// <param name="image">The cluster.</param>
+    public static bool KnowsDeadLetters(MetadataImage image) => image.Features.GetValueOrDefault(ShareVersion) > 1;
+
     /// <summary>
     /// False while a broker is registered that reads only FastLog's own records of share groups. That release supports
     /// share.version 1 too, and is known by its metadata.version.
@@ -150,6 +163,14 @@ public static class FeatureLevels
 
         return true;
     }
+
+    /// <summary>The lowest metadata.version that can hold all that a level may have written.</summary>
+    internal static short LowestWithoutLoss(short level) => level switch
+    {
+        >= OldestMetadataVersionWithHostRanges => level,
+        >= OldestMetadataVersionWithCordons => OldestMetadataVersionWithCordons,
+        _ => Math.Min(level, OldestEqualMetadataVersion),
+    };
 
     /// <summary>Whether the metadata has a place for the directories of replicas; older controllers refuse
     /// them.</summary>

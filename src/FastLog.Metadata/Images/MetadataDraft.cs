@@ -95,8 +95,10 @@ public sealed class MetadataDraft
                 _nextProducerId = producerIds.NextProducerId;
                 break;
             case RegisterControllerRecord controller:
-                _controllers ??= new(_before.Controllers.ToDictionary(known => known.Id));
-                _controllers[controller.ControllerId] = ControllerRecords.ToImage(controller);
+                ChangeControllers()[controller.ControllerId] = ControllerRecords.ToImage(controller);
+                break;
+            case UnregisterControllerRecord gone:
+                ChangeControllers().Remove(gone.ControllerId);
                 break;
             case ClearElrRecord cleared:
                 Apply(cleared);
@@ -158,6 +160,9 @@ public sealed class MetadataDraft
         }
         return _brokers;
     }
+
+    private SortedDictionary<int, ControllerImage> ChangeControllers() =>
+        _controllers ??= new(_before.Controllers.ToDictionary(known => known.Id));
 
     private TopicDraft FindTopic(Guid id)
     {

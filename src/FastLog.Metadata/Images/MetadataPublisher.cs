@@ -74,7 +74,8 @@ public sealed class MetadataPublisher : ILogFollower
     public void OnSnapshot(MetadataSnapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        var records = snapshot.Values.Select(MetadataCodec.Decode).ToList();
+        // The records of offset 0 are those of the format tool. They count once a leader has put them into the log.
+        var records = snapshot.EndOffset == 0 ? [] : snapshot.Values.Select(MetadataCodec.Decode).ToList();
         var draft = new MetadataDraft(MetadataImage.Empty(Current.ClusterId));
         draft.ApplySnapshot(records, snapshot.EndOffset, snapshot.Epoch);
         _transaction.Reset();

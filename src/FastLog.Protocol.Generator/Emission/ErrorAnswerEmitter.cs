@@ -56,8 +56,9 @@ internal static class ErrorAnswerEmitter
         || answer.Names.Exists(name => ConditionOf(answer, name.Field) is not null)
         || answer.Lists.Exists(list => list.Entry.Versions != answer.Versions || DependsOnVersion(list.Entry));
 
+    // Encoding drops an ignorable field by itself. An error is still left out, because errors are counted before that.
     private static string? ConditionOf(ErrorAnswer answer, FieldModel field) =>
-        field.Versions.ConditionWithin(answer.Versions);
+        field.IsIgnorable && field != answer.Error ? null : field.Versions.ConditionWithin(answer.Versions);
 
     private static string ItemsOf(string list, FieldModel field) => field.IsNullable ? $"{list} ?? new()" : list;
 

@@ -1,6 +1,6 @@
 namespace FastLog.Protocol;
 
-/// <summary>The APIs and the version ranges that Kafka 4.2 serves.</summary>
+/// <summary>The APIs and the version ranges that Kafka 4.4 serves.</summary>
 public static partial class ApiCatalog
 {
     private static readonly ApiInfo[] Declared = DeclaredApis();

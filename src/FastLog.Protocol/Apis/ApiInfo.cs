@@ -47,6 +47,7 @@ public sealed record ApiInfo(
     {
         ApiKey.Produce => 12,
         ApiKey.OffsetCommit or ApiKey.OffsetFetch => 9,
+        ApiKey.TxnOffsetCommit => 5,
         ApiKey.ListClientMetricsResources => 0,
         _ => MaxVersion,
     };

@@ -407,4 +407,13 @@ public enum ErrorCode : short
 
     /// <summary>The limit of share sessions is reached.</summary>
     ShareSessionLimitReached = 133,
+
+    /// <summary>The group could not be deleted.</summary>
+    GroupDeletionFailed = 134,
+
+    /// <summary>The description was not stored.</summary>
+    StreamsTopologyDescriptionUpdateFailed = 135,
+
+    /// <summary>The controller is not registered.</summary>
+    ControllerIdNotRegistered = 136,
 }

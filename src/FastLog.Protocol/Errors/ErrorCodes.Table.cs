@@ -144,5 +144,8 @@ public static partial class ErrorCodes
         new(131, "STREAMS_INVALID_TOPOLOGY_EPOCH", Outcome.Final, "The streams topology epoch is invalid."),
         new(132, "STREAMS_TOPOLOGY_FENCED", Outcome.Final, "The streams topology epoch is fenced."),
         new(133, "SHARE_SESSION_LIMIT_REACHED", Outcome.Retriable, "The limit of share sessions is reached."),
+        new(134, "GROUP_DELETION_FAILED", Outcome.Final, "The group could not be deleted."),
+        new(135, "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED", Outcome.Final, "The description was not stored."),
+        new(136, "CONTROLLER_ID_NOT_REGISTERED", Outcome.Final, "The controller is not registered."),
     ];
 }

@@ -1,5 +1,6 @@
 using FastLog.Raft.Quorum;
 using FastLog.Storage;
+using FastLog.Storage.Inspection;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Raft.Log;
@@ -23,13 +24,15 @@ public static class InitialSnapshots
             Path.Combine(directory, MetadataSnapshot.BootstrapFileName),
             file => SnapshotWriter.Write(file, default, null, 0, values, nowMs));
 
-    /// <summary>Reads those records from a log directory, and repairs a flipped bit; null without the file.</summary>
+    /// <summary>Reads those records from a log directory, and repairs a flipped bit; null without the file.
+    /// Kafka 4.4 writes them into the snapshot of offset 0 instead (KIP-1170).</summary>
     /// <exception cref="RaftException">The file is damaged.</exception>
     public static IReadOnlyList<ReadOnlyMemory<byte>>? ReadBootstrap(
         IFileSystem files, string directory, ILogger logger)
     {
         ArgumentNullException.ThrowIfNull(files);
-        var path = Path.Combine(directory, MetadataSnapshot.BootstrapFileName);
+        var (own, log) = (Path.Combine(directory, MetadataSnapshot.BootstrapFileName), MetadataLog.FolderIn(directory));
+        var path = files.FileExists(own) ? own : Path.Combine(log, MetadataSnapshot.NameOf(default));
         if (!files.FileExists(path))
         {
             return null;
@@ -39,6 +42,11 @@ public static class InitialSnapshots
         {
             BitSearch.RepairSnapshot(files, path, logger);
             return MetadataSnapshot.Read(files, path).Values;
+        }
+        catch (RaftException) when (path != own && PartitionFiles.List(files, log).BaseOffsets.Count > 0)
+        {
+            // The node has run, so the log deals with this snapshot as with any other.
+            return null;
         }
         catch (RaftException damage) when (damage.IsDamage)
         {

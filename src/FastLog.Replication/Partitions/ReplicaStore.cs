@@ -39,6 +39,9 @@ internal sealed class ReplicaStore(
     /// <summary>The directories that could be opened.</summary>
     public IReadOnlyList<LogDirectory> Directories => directories;
 
+    /// <summary>Which directories get a new replica only when no other is online.</summary>
+    public Func<LogDirectory, bool> IsCordoned { get; set; } = _ => false;
+
     /// <summary>How many logs may be made side by side.</summary>
     public ParallelOptions Parallelism { get; } =
         new() { MaxDegreeOfParallelism = Math.Max(1, directories.Count) * threadsPerDirectory };
@@ -421,16 +424,7 @@ internal sealed class ReplicaStore(
     private LogDirectory? Find(Guid directoryId) =>
         directories.FirstOrDefault(directory => directory.DirectoryId == directoryId);
 
-    private LogDirectory Choose(TopicPartition partition)
-    {
-        LogDirectory? best = null;
-        foreach (var directory in directories)
-        {
-            if (!directory.IsOffline && (best is null || _replicasCounts[directory] < _replicasCounts[best]))
-            {
-                best = directory;
-            }
-        }
-        return best ?? throw new LogUnavailableException(partition);
-    }
+    private LogDirectory Choose(TopicPartition partition) =>
+        directories.Where(home => !home.IsOffline).MinBy(home => (IsCordoned(home), _replicasCounts[home]))
+        ?? throw new LogUnavailableException(partition);
 }

@@ -164,10 +164,14 @@ public sealed record SaslServerMechanism
                 + $"{UnsecuredHandler} to accept unsigned tokens)");
         }
 
+        // Only false changes anything here: without an expected issuer, FastLog believes whoever has a trusted key.
+        _ = AllowsUnverified(find, "sasl.oauthbearer.allow.unverified.issuer", "sasl.oauthbearer.expected.issuer");
         return mechanism with
         {
             Tokens = new TokenRules
             {
+                AllowsUnverifiedAudience = AllowsUnverified(
+                    find, "sasl.oauthbearer.allow.unverified.audience", "sasl.oauthbearer.expected.audience"),
                 Issuer = Given(find, "sasl.oauthbearer.expected.issuer"),
                 Audiences = Words(find, "sasl.oauthbearer.expected.audience"),
                 ClockSkewMs = SaslKeys.Number(find, "sasl.oauthbearer.clock.skew.seconds", 30) * 1000,
@@ -187,5 +191,15 @@ public sealed record SaslServerMechanism
                 RetryMsMax = SaslKeys.Number(find, "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000),
             },
         };
+    }
+
+    /// <exception cref="FormatException">The key demands a check, and there is nothing to check against.</exception>
+    private static bool AllowsUnverified(Func<string, string?> find, string key, string expectedKey)
+    {
+        var given = Given(find, key);
+        var allows = bool.TrueString.Equals(given, StringComparison.OrdinalIgnoreCase);
+        return allows || given is null || Words(find, expectedKey).Length > 0
+            ? allows
+            : throw new FormatException($"{key}: false needs {expectedKey}");
     }
 }

@@ -17,7 +17,8 @@ public static class ClientHost
 
     /// <summary>The host in an ACL, written as <see cref="Of"/> writes it.</summary>
     internal static string Normalize(string host) =>
-        host.Contains(':', StringComparison.Ordinal) && IPAddress.TryParse(host, out var address) ? Of(address) : host;
+        host.Contains(':', StringComparison.Ordinal) && !HostRange.IsMeant(host)
+        && IPAddress.TryParse(host, out var address) ? Of(address) : host;
 
     private static long ScopeIdOrZero(this IPAddress address) =>
         address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? address.ScopeId : 0;

@@ -38,7 +38,7 @@ internal sealed class PatternRights
     {
         foreach (ref readonly var found in all.AsSpan())
         {
-            if (found.Host == AclBinding.Wildcard || found.Host == host)
+            if (found.Host == AclBinding.Wildcard || found.Host == host || found.Range?.Contains(host) == true)
             {
                 rights.Allowed |= found.Allowed;
                 rights.Denied |= found.Denied;
@@ -50,7 +50,7 @@ internal sealed class PatternRights
     private static KafkaPrincipal PrincipalOf(string text) =>
         KafkaPrincipal.Parse(text) ?? new KafkaPrincipal("", text);
 
-    private readonly record struct HostRights(string Host, int Allowed, int Denied)
+    private readonly record struct HostRights(string Host, HostRange? Range, int Allowed, int Denied)
     {
         public static HostRights Of(string host, IEnumerable<AclBinding> acls)
         {
@@ -61,7 +61,7 @@ internal sealed class PatternRights
                 denied |= acl.Permission == AclPermissionType.Deny ? AclOperations.DeniedBy(acl.Operation) : 0;
             }
 
-            return new HostRights(host, allowed, denied);
+            return new HostRights(host, HostRange.Parse(host), allowed, denied);
         }
     }
 }

@@ -195,6 +195,8 @@ internal static class ApiSamples
                 return (StreamsRequests.Join(group, "m", topic), 0);
             case ApiKey.StreamsGroupDescribe:
                 return (new StreamsGroupDescribeRequest { GroupIds = { group } }, 0);
+            case ApiKey.StreamsGroupTopologyDescriptionUpdate:
+                return (new StreamsGroupTopologyDescriptionUpdateRequest { GroupId = group }, 0);
             case ApiKey.DescribeTopicPartitions:
                 var partitions = new DescribeTopicPartitionsRequest();
                 partitions.Topics.Add().Name = topic;

@@ -39,7 +39,9 @@ public sealed class KafkaAnswersTests : IAsyncLifetime
         Assert.Equal(2, rows.Length);
         foreach (var row in rows)
         {
-            Assert.Equal(Hex(row.Response), Hex(Ask(row)));
+            // The refusal ends with the highest version, which was 4 when it was recorded.
+            byte[] expected = row.Version == 99 ? [.. row.Response[..^1], 5] : row.Response;
+            Assert.Equal(Hex(expected), Hex(Ask(row)));
         }
     }
 

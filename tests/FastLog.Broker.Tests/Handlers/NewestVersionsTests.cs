@@ -4,10 +4,11 @@ using FastLog.Broker.Tests.Harness;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Storage;
 
 namespace FastLog.Broker.Tests.Handlers;
 
-/// <summary>What the versions mean that Kafka 4.1 and 4.2 added, or brought back.</summary>
+/// <summary>What the versions mean that Kafka 4.1 to 4.4 added, or brought back.</summary>
 public sealed class NewestVersionsTests(BrokerFixture fixture) : HandlerTests(fixture)
 {
     [Theory]
@@ -146,5 +147,72 @@ public sealed class NewestVersionsTests(BrokerFixture fixture) : HandlerTests(fi
 
         Assert.Equal(ofReassignments, (int?)ForwardedVersions.Choose(reassign, 1, controller));
         Assert.Equal(ofVoters, (int?)ForwardedVersions.Choose(add, 1, controller));
+        Assert.Null(ForwardedVersions.Choose(new UnregisterControllerRequest(), 0, controller));
+    }
+
+    [Fact]
+    public void A_transaction_commits_offsets_by_the_ids_of_topics()
+    {
+        var name = NewName();
+        Guid[] ids = [Client.CreateTopic(name), Guid.NewGuid()];
+        OffsetRequests.Prepare(Client);
+        var producer = new TransactionalClient(Client, name);
+        producer.Init();
+        var request = new TxnOffsetCommitRequest
+        {
+            TransactionalId = name,
+            GroupId = name,
+            ProducerId = producer.ProducerId,
+            ProducerEpoch = producer.Epoch,
+            GenerationId = 3,
+            Topics = { new() { TopicId = ids[0], Partitions = { new() { CommittedOffset = 7 } } } },
+        };
+        Wait.Until(() => Client.Send(request, 6).Topics[0].Partitions[0].ErrorCode == ErrorCode.GroupIdNotFound);
+
+        request.GenerationId = -1;
+        request.Topics.Add(new() { TopicId = ids[1], Partitions = { new() { CommittedOffset = 8 } } });
+
+        Assert.Equal(
+            [(ids[0], ErrorCode.None), (ids[1], ErrorCode.UnknownTopicId)],
+            Client.Send(request, 6).Topics.Select(topic => (topic.TopicId, topic.Partitions[0].ErrorCode)));
+        Assert.Equal(ErrorCode.None, producer.End(isCommit: true, 5));
+        var fetch = new OffsetFetchRequest { GroupId = name };
+        fetch.Topics = [new() { Name = name, PartitionIndexes = { 0 } }];
+        Wait.Until(() => Client.Send(fetch, 7).Topics[0].Partitions[0].CommittedOffset == 7);
+    }
+
+    [Fact]
+    public void No_description_of_a_topology_is_stored() => Assert.Equal(
+        ErrorCode.UnsupportedVersion,
+        Client.Send(new StreamsGroupTopologyDescriptionUpdateRequest { GroupId = "g" }, 0).ErrorCode);
+
+    [Fact]
+    public async Task A_cordoned_directory_gets_no_new_replica()
+    {
+        await using var broker = await TestBroker.StartAsync(
+            new PosixFileSystem(), path => [$"log.dirs={path}/a,{path}/b", "broker.heartbeat.interval.ms=50"]);
+        using var client = broker.Connect();
+        var (a, b) = ($"{broker.DirectoryPath}/a", $"{broker.DirectoryPath}/b");
+        Assert.Contains("need metadata.version 30", Cordon(a), StringComparison.Ordinal);
+        var raise = new UpdateFeaturesRequest();
+        raise.FeatureUpdates.Add(new() { Feature = "metadata.version", MaxVersionLevel = 30 });
+        Assert.Equal(ErrorCode.None, client.Send(raise, 2).ErrorCode);
+        Assert.Contains("directories of log.dirs", Cordon($"{a},/elsewhere"), StringComparison.Ordinal);
+
+        Assert.Null(Cordon(a + "/"));
+        Wait.Until(() => broker.Server.Image.FindBroker(1)!.CordonedDirectoryIds.Count == 1);
+        client.CreateTopic("t", 4);
+
+        Wait.Until(() => Directory.GetDirectories(b, "t-?").Length == 4);
+        Assert.Equal([true, false], client.Send(new DescribeLogDirsRequest(), 5).Results.Select(one => one.IsCordoned));
+        var move = new AlterReplicaLogDirsRequest();
+        move.Dirs.Add(new() { Path = a, Topics = { new() { Name = "t", Partitions = { 0 } } } });
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, client.Send(move, 2).Results[0].Partitions[0].ErrorCode);
+        Assert.Null(Cordon($"{a},{b}"));
+        Wait.Until(() => broker.Server.Image.IsCordoned(1));
+        Assert.Null(Cordon(null));
+        Wait.Until(() => broker.Server.Image.FindBroker(1)!.CordonedDirectoryIds.Count == 0);
+
+        string? Cordon(string? value) => client.Configure(4, "1", ("cordoned.log.dirs", value)).ErrorMessage;
     }
 }

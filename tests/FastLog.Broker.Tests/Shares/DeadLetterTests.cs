@@ -105,6 +105,45 @@ public sealed class DeadLetterTests : QueueTests
         double Now(string name) => look.Now($"fastlog.share.{name}{{group=g,topic=jobs,partition=0}}");
     }
 
+    [Theory]
+    [InlineData("true", "a")]
+    [InlineData("false", null)]
+    public void Kafkas_keys_create_the_topic_and_give_Kafkas_letters(string copies, string? value)
+    {
+        Client.SetShareVersion(2);
+        Client.Configure(4, "", ("errors.deadletterqueue.auto.create.topics.enable", "true"));
+        Configure(DeadLetterQueue.TopicKey, "dlq.jobs");
+        Configure("errors.deadletterqueue.copy.record.enable", copies);
+        Produce("a");
+        RejectFirst();
+        Wait.Until(() => Client.Progress("g") == "1+0");
+
+        var letter = Assert.Single(Letters("dlq.jobs"));
+        Assert.Equal(value, letter.Value);
+        Assert.Equal(
+            "~topic=jobs;~partition=0;~offset=0;~group=g;~delivery.count=1;~message=Offset rejected by client.;",
+            string.Join('~', letter.Headers.Split("__dlq.errors.")));
+    }
+
+    [Theory]
+    [InlineData("dead", "true")]
+    [InlineData("dlq.closed", "false")]
+    public async Task Under_Kafkas_key_letters_wait_for_a_topic_that_is_meant_for_them(string topic, string isEnabled)
+    {
+        Client.CreateTopic(topic, 1, (DeadLetterQueue.EnableKey, isEnabled));
+        Client.CreateTopic("dlq.open", 1, (DeadLetterQueue.EnableKey, "true"));
+        Configure(DeadLetterQueue.TopicKey, topic);
+        Produce("a");
+        RejectFirst();
+        await RestartAsync();
+
+        Configure(DeadLetterQueue.TopicKey, "dlq.open");
+        Assert.Equal("", Show(NewWorker().Poll()));
+
+        Wait.Until(() => Client.Progress("g") == "1+0");
+        Assert.Equal((0, 1), (Client.EndOffset(topic), Client.EndOffset("dlq.open")));
+    }
+
     private void RejectFirst()
     {
         var worker = NewWorker();
@@ -112,5 +151,6 @@ public sealed class DeadLetterTests : QueueTests
         worker.Say(0, Reject);
     }
 
-    private List<FetchedRecord> Letters() => FetchedRecord.AllOf(Client.FetchOne("dead", 0).Records);
+    private List<FetchedRecord> Letters(string topic = "dead") =>
+        FetchedRecord.AllOf(Client.FetchOne(topic, 0).Records);
 }

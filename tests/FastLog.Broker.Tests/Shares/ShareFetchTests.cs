@@ -114,6 +114,17 @@ public sealed class ShareFetchTests : QueueTests
     }
 
     [Fact]
+    public void A_group_can_forbid_renewing()
+    {
+        Configure("share.renew.acknowledge.enable", "false");
+        Produce("a");
+        var worker = NewWorker();
+        worker.Fetch();
+        Assert.Equal(ErrorCode.InvalidRecordState, worker.TrySay(0, Renew));
+        worker.Say(0, Accept);
+    }
+
+    [Fact]
     public void From_share_version_1_on_a_closed_session_uses_up_a_try()
     {
         Client.SetShareVersion(1);

@@ -55,6 +55,20 @@ public sealed class StreamsGroupTests(GuardedBroker guarded) : IClassFixture<Gua
     }
 
     [Fact]
+    public void A_member_of_version_1_may_report_the_offsets_of_its_tasks()
+    {
+        Prepare("new");
+        var join = Join("new", "m", "new-in");
+        (join.TaskOffsets, join.TaskEndOffsets) = ([new() { SubtopologyId = "0", Offset = 5 }], []);
+
+        Wait.Until(() => Admin.Send(join, 1).ErrorCode == ErrorCode.None);
+
+        var describe = new StreamsGroupDescribeRequest { GroupIds = { "new" }, IncludeTopologyDescription = true };
+        var described = Admin.Send(describe, 1).Groups[0];
+        Assert.Equal(("sticky", 1), (described.AssignorName, described.TopologyDescriptionStatus));
+    }
+
+    [Fact]
     public void Internal_topics_are_created_with_the_rights_of_the_member()
     {
         Prepare("own");

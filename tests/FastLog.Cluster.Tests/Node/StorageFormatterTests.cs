@@ -166,6 +166,8 @@ public sealed class StorageFormatterTests
     }
 
     [Theory]
+    [InlineData("4.4", 33)]
+    [InlineData("4.3", 30)]
     [InlineData("4.2", 29)]
     [InlineData("4.2-IV0", 28)]
     [InlineData("4.1", 27)]
@@ -178,7 +180,7 @@ public sealed class StorageFormatterTests
 
     [Theory]
     [InlineData("3.2")]
-    [InlineData("4.3")]
+    [InlineData("4.5")]
     [InlineData("4")]
     [InlineData("4.0-IV9")]
     [InlineData("")]

@@ -143,6 +143,34 @@ public sealed class ShareStateShardTests
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_dead_letter_is_stored_again_when_share_version_moves_between_1_and_2(bool isRaised)
+    {
+        var letter = new StateBatch(3, 3, DeliveryState.Archiving, 2);
+        (_coordinator.UsesKafkaRecords, _coordinator.KnowsDeadLetters) = (true, !isRaised);
+        Initialize(1, 0);
+        Write(new(1, 1, 0, [letter]));
+        Assert.False(IsToMigrate());
+
+        _coordinator.KnowsDeadLetters = isRaised;
+        Assert.True(IsToMigrate());
+        _coordinator.Prune();
+        _world.Time.Advance(100);
+
+        Assert.False(IsToMigrate());
+        _coordinator.Crash();
+        Assert.Equal([letter], Read(1).State.Batches);
+
+        bool IsToMigrate()
+        {
+            var shard = new ShareStateShard(() => true, () => _coordinator.KnowsDeadLetters);
+            ShardLoad.Run(_coordinator.Log, shard, Assert.Fail, CancellationToken.None);
+            return shard.IsToMigrate;
+        }
+    }
+
     [Fact]
     public void The_bytes_of_a_snapshot_stay_as_they_are()
     {

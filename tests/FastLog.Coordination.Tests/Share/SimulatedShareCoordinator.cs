@@ -26,6 +26,8 @@ internal sealed class SimulatedShareCoordinator
     /// <summary>From share.version 1 on, the log is pruned and no longer compacted.</summary>
     public bool UsesKafkaRecords { get; set; }
 
+    public bool KnowsDeadLetters { get; set; }
+
     public SimulatedLog Log => _log;
 
     public void Prune()
@@ -88,7 +90,7 @@ internal sealed class SimulatedShareCoordinator
         log.OnAppended = () => time.After(_world.Random.Next(20), log.Flush);
         log.NextRefusal = () => _world.Happens(0.02) ? ErrorCode.NotEnoughReplicas : ErrorCode.None;
         var runner = new ShardRunner<ShareStateShard>(
-            new(() => UsesKafkaRecords),
+            new(() => UsesKafkaRecords, () => KnowsDeadLetters),
             log,
             new("share partitions", CompressionType.None, new SteadyClock(time), time, _world));
         runner.Load(CancellationToken.None);

@@ -309,7 +309,6 @@ public sealed class StreamsHeartbeatTests : IDisposable
             request => request.Topology = null,
             request => request.StandbyTasks = null,
             request => request.ActiveTasks = [new()],
-            request => request.TaskOffsets = [],
             request => request.MemberEpoch = 2,
             request => request.MemberEpoch = -3,
             request => request.Topology!.Subtopologies[0].SourceTopicRegex.Add("t.*"),

@@ -113,7 +113,7 @@ public sealed class LiveBrokerConfigTests
 
         var told = ConfigDescriber.DescribeGroup(broker, Overrides("consumer.heartbeat.interval.ms", "6000"), null)
             .ToDictionary(entry => entry.Name, entry => (entry.Value, entry.Source));
-        Assert.Equal(17, told.Count);
+        Assert.Equal(31, told.Count);
         Assert.Equal(("46000", ConfigSource.Default), told["consumer.session.timeout.ms"]);
         Assert.Equal(("6000", ConfigSource.Group), told["consumer.heartbeat.interval.ms"]);
     }

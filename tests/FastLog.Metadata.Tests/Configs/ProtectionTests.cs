@@ -17,6 +17,7 @@ public sealed class ProtectionTests
         "sasl.enabled.mechanisms", "sasl.jaas.config", "sasl.login.callback.handler.class",
         "sasl.kerberos.principal.to.local.rules", "sasl.kerberos.service.name",
         "sasl.mechanism.controller.protocol", "sasl.mechanism.inter.broker.protocol",
+        "sasl.oauthbearer.allow.unverified.audience", "sasl.oauthbearer.allow.unverified.issuer",
         "sasl.oauthbearer.assertion.algorithm", "sasl.oauthbearer.assertion.claim.aud",
         "sasl.oauthbearer.assertion.claim.iss", "sasl.oauthbearer.assertion.claim.jti.include",
         "sasl.oauthbearer.assertion.claim.sub", "sasl.oauthbearer.assertion.file",

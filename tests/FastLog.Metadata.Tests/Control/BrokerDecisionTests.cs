@@ -32,9 +32,9 @@ public sealed class BrokerDecisionTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.MetadataVersion, 30)]
+    [InlineData(FeatureLevels.MetadataVersion, 34)]
     [InlineData(FeatureLevels.MetadataVersion, 6)]
-    [InlineData(FeatureLevels.ShareVersion, 2)]
+    [InlineData(FeatureLevels.ShareVersion, 3)]
     [InlineData("streams.version", 2)]
     [InlineData("unknown.version", 1)]
     public void Features_that_cannot_be_used_are_refused(string name, short level)

@@ -1,6 +1,8 @@
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Security.Authorization;
 
 namespace FastLog.Metadata.Tests.Control;
 
@@ -62,7 +64,7 @@ public sealed class FeatureUpdateTests
     [InlineData("group.version", 0, FeatureUpgradeType.Unknown, "The controller does not support the given upgrade type.")]
     [InlineData("group.version", 0, (FeatureUpgradeType)4, "The controller does not support the given upgrade type.")]
     [InlineData("kraft.version", 2, Up, "Local controller 1 only supports versions 0-1")]
-    [InlineData("metadata.version", 0, Safe, "Local controller 1 only supports versions 7-29")]
+    [InlineData("metadata.version", 0, Safe, "Local controller 1 only supports versions 7-33")]
     [InlineData("metadata.version", 22, Safe, "Refusing to perform the requested downgrade")]
     [InlineData("metadata.version", 22, Unsafe, "Unsafe metadata downgrade is not supported in this version.")]
     public void What_cannot_be_is_refused_with_the_reason(string name, short level, FeatureUpgradeType type, string reason)
@@ -205,6 +207,65 @@ public sealed class FeatureUpdateTests
 
         void RegisterController(IReadOnlyList<SupportedFeature> features) => _cluster.Apply([RecordVersions.Versioned(
             ControllerRecords.ToRecord(new(8, Guid.NewGuid(), [], features)))]);
+    }
+
+    [Theory]
+    [InlineData(29, 23)]
+    [InlineData(30, 30)]
+    [InlineData(31, 30)]
+    [InlineData(32, 32)]
+    [InlineData(33, 33)]
+    public void A_level_with_new_records_cannot_be_left_downwards(short level, short lowest)
+    {
+        Assert.Equal(ErrorCode.None, Update(("metadata.version", level, Up)).Error);
+        Assert.Equal(ErrorCode.InvalidUpdateVersion, Update(("metadata.version", (short)(lowest - 1), Safe)).Error);
+        Assert.Equal(ErrorCode.None, Update(("metadata.version", lowest, Safe)).Error);
+    }
+
+    [Theory]
+    [InlineData(31, "10.0.0.0/8", ErrorCode.UnsupportedVersion)]
+    [InlineData(32, "10.0.0.0/8", ErrorCode.None)]
+    [InlineData(32, "10.0.0.0/33", ErrorCode.InvalidRequest)]
+    public void A_range_of_hosts_needs_its_level(short level, string host, ErrorCode error)
+    {
+        Update(("metadata.version", level, Up));
+        AclBinding acl = new(
+            AclResourceType.Topic, "t", AclPatternType.Literal, "User:a", host, AclOperation.All,
+            AclPermissionType.Deny);
+
+        Assert.Equal(error, _cluster.State.CreateAcls(_cluster.Image, [acl]).Result[0].Error);
+    }
+
+    [Theory]
+    [InlineData(32, 8, ErrorCode.UnsupportedVersion)]
+    [InlineData(33, 1, ErrorCode.InvalidRequest)]
+    [InlineData(33, 9, ErrorCode.ControllerIdNotRegistered)]
+    [InlineData(33, 8, ErrorCode.None)]
+    public void A_controller_that_left_the_quorum_is_unregistered_from_its_level(short level, int id, ErrorCode error)
+    {
+        Update(("metadata.version", level, Up));
+        _cluster.Apply([RecordVersions.Versioned(ControllerRecords.ToRecord(new(8, Guid.NewGuid(), [], [])))]);
+
+        var decision = ControllerState.UnregisterController(_cluster.Image, id, voters: [1]);
+        _cluster.Apply(decision.Records);
+
+        Assert.Equal(error, decision.Result.ErrorCode);
+        Assert.Equal(error != ErrorCode.None, _cluster.Image.Controllers.Any());
+    }
+
+    [Theory]
+    [InlineData(0, 3)]
+    [InlineData(1, 4)]
+    public void A_snapshot_has_the_version_with_cordons_only_where_there_are_some(int count, short version)
+    {
+        Guid[] cordoned = [.. Enumerable.Repeat(Guid.NewGuid(), count)];
+        _cluster.Register(TestCluster.Registration(1) with { CordonedDirectoryIds = cordoned });
+
+        var stored = ImageRecords.Of(_cluster.Image).Single(one => one.Record is RegisterBrokerRecord);
+
+        Assert.Equal(version, stored.Version);
+        var read = (RegisterBrokerRecord)MetadataCodec.Decode(MetadataCodec.Encode([stored])[0]);
+        Assert.Equal(cordoned, read.CordonedLogDirs?.ToArray() ?? []);
     }
 
     private UpdateFeaturesResult Update(params (string Name, short Level, FeatureUpgradeType Type)[] updates)

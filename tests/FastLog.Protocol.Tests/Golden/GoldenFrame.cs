@@ -1,6 +1,6 @@
 namespace FastLog.Protocol.Tests.Golden;
 
-/// <summary>A request and its response as Apache Kafka 4.0.0 or 4.2.1 took and gave them,
+/// <summary>A request and its response as Apache Kafka 4.0.0, 4.2.1 or 4.4 took and gave them,
 /// without the 4-byte sizes.</summary>
 /// <param name="Api">The API in the request's header.</param>
 /// <param name="Version">The version in the request's header.</param>
@@ -19,6 +19,7 @@ public sealed record GoldenFrame(ApiKey Api, short Version, string Client, byte[
         .EnumerateFiles(GoldenFile.Folder, "??-*.tsv")
         .Order(StringComparer.Ordinal)
         .Append("kafka-4.2.1.tsv")
+        .Append("kafka-4.4.tsv")
         .SelectMany(Load)
         .ToList();
 

@@ -75,6 +75,22 @@ public sealed class SaslOptionsTests
     public void What_a_client_cannot_honour_is_refused_by_its_key(string key, params string[] properties) =>
         CheckRefused(key, () => Client(properties));
 
+    [Theory]
+    [InlineData("audience")]
+    [InlineData("issuer")]
+    public void A_claim_that_must_be_verified_needs_its_expected_value(string claim)
+    {
+        var key = $"sasl.oauthbearer.allow.unverified.{claim}";
+
+        CheckRefused(key, () => Rules($"{key}=false"));
+        Assert.False(Rules($"{key}=false", $"sasl.oauthbearer.expected.{claim}=a").AllowsUnverifiedAudience);
+        Assert.Equal(claim == "audience", Rules($"{key}=true").AllowsUnverifiedAudience);
+
+        static TokenRules Rules(params string[] more) => Server(
+            ["sasl.enabled.mechanisms=OAUTHBEARER", "sasl.oauthbearer.jwks.endpoint.url=file:///keys.json", .. more])
+            .Mechanisms[0].Tokens;
+    }
+
     private static void CheckRefused(string key, Func<object> read)
     {
         var message = Assert.Throws<FormatException>(read).Message;

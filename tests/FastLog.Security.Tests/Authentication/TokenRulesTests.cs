@@ -82,6 +82,15 @@ public sealed class TokenRulesTests : IDisposable
     }
 
     [Fact]
+    public void An_unverified_audience_is_allowed_only_while_none_is_expected()
+    {
+        var rules = new TokenRules { AllowsUnverifiedAudience = true };
+
+        Assert.Null(rules.Check(Sign(Good, "RS256"), Keys(), NowMs).Refusal);
+        Assert.NotNull((rules with { Audiences = ["nobody"] }).Check(Sign(Good, "RS256"), Keys(), NowMs).Refusal);
+    }
+
+    [Fact]
     public void The_difference_of_clocks_is_forgiven()
     {
         var keys = Keys();

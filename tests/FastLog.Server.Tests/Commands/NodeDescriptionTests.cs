@@ -39,7 +39,7 @@ public sealed class NodeDescriptionTests : IAsyncLifetime
             [
                 "eligible.leader.replicas.version 0-1 1", "fastlog.tiered.storage.version 0-1 0",
                 "group.version 0-1 1", "kraft.version 0-1 0",
-                "metadata.version 7-29 25", "share.version 0-1 0", "streams.version 0-1 0", "transaction.version 0-2 2",
+                "metadata.version 7-33 25", "share.version 0-2 0", "streams.version 0-1 0", "transaction.version 0-2 2",
             ],
             features.Features.Select(f => $"{f.Name} {f.MinSupportedLevel}-{f.MaxSupportedLevel} {f.FinalizedLevel}"));
         Assert.True(features.FinalizedEpoch > 0);

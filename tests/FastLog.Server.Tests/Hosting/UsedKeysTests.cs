@@ -56,7 +56,8 @@ public sealed class UsedKeysTests
         // The names of bounds are put together from min or max and the rest.
         bool IsRead(string name) =>
             readers.Contains($"\"{name}\"", StringComparison.Ordinal)
-            || readers.Contains($"\"{Regex.Replace(name, @"\.(min|max)\.", ".{0}.")}\"", StringComparison.Ordinal);
+            || readers.Contains(
+                $"\"{Regex.Replace(name, @"\.m(?:in|ax)(\..*)", ".{0}$1")}\"", StringComparison.Ordinal);
     }
 
     private static string SourcesOf(string room)

@@ -88,7 +88,7 @@ internal sealed class SocketNetwork : INodeNetwork
         {
             ApiKey.WriteTxnMarkers => _forMarkers,
             >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary => _forShareState,
-            ApiKey.Produce => _forDeadLetters,
+            ApiKey.Produce or ApiKey.CreateTopics => _forDeadLetters,
             _ when request is DescribeClusterRequest call && call.SchemaTopicId != Guid.Empty => _forSchemas,
             _ => _forBrokers,
         };

@@ -11,6 +11,10 @@ public sealed record TokenRules
     /// name no audience.</summary>
     public IReadOnlyList<string> Audiences { get; init; } = [];
 
+    /// <summary>Whether a token may name any audience while none is expected
+    /// (sasl.oauthbearer.allow.unverified.audience).</summary>
+    public bool AllowsUnverifiedAudience { get; init; }
+
     /// <summary>How far clocks may differ (sasl.oauthbearer.clock.skew.seconds).</summary>
     public long ClockSkewMs { get; init; } = 30_000;
 
@@ -67,7 +71,7 @@ public sealed record TokenRules
         }
 
         // An issuer signs tokens for many services, and those of another must not open this one (RFC 7519, 4.1.3).
-        if (Audiences.Count == 0 && isSigned && token.Has("aud"))
+        if (Audiences.Count == 0 && !AllowsUnverifiedAudience && isSigned && token.Has("aud"))
         {
             return "the token names an audience, and sasl.oauthbearer.expected.audience is not set";
         }
