@@ -1,4 +1,3 @@
-using System.Buffers;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -12,13 +11,11 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
 {
     private const int BufferBytesMin = 16 * 1024;
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(bufferBytes, BufferBytesMin));
+    private BatchBuffer _buffer;
     private IReadableFile? _file;
     private int _size;
     private long _offsetMin;
     private long _offsetEnd;
-    private int _filledFrom;
-    private int _filled;
     private int _next;
 
     /// <summary>Bytes of whole batches given so far, over all segments.</summary>
@@ -33,10 +30,8 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
     /// <summary>The file.</summary>
     public string Path => _file?.Path ?? "";
 
-    private int Length { get; set; }
-
     /// <summary>The current batch, valid until the next move.</summary>
-    public RecordBatchView Batch => new(_buffer.AsSpan(Position - _filledFrom, Length));
+    public RecordBatchView Batch => new(_buffer.Batch.Span);
 
     /// <summary>Goes to the start of a segment; the caller holds its file.</summary>
     public void Start(LogSegment segment)
@@ -44,8 +39,7 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
         _file = segment.Log.File;
         (_offsetEnd, _size) = segment.Tail;
         _offsetMin = segment.BaseOffset;
-        _filledFrom = 0;
-        _filled = 0;
+        _buffer.Ahead = default;
         _next = 0;
     }
 
@@ -57,14 +51,11 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
         if (IsAtEnd)
             return false;
         if (!TryFill(RecordBatchHeader.SizeInBytes)
-            || !RecordBatchHeader.TryRead(_buffer.AsSpan(_next - _filledFrom, RecordBatchHeader.SizeInBytes), out RecordBatchHeader header)
-            || !BatchScanner.IsPlausible(header)
-            || header.TotalSizeInBytes > _size - _next
+            || !BatchScanner.TryReadHeader(_buffer.Ahead.Span, _size - _next, out var header)
             || !TryFill((int)header.TotalSizeInBytes))
             throw new LogCorruptException(_file!.Path, _next, "this is not a complete batch");
         Position = _next;
-        Length = (int)header.TotalSizeInBytes;
-        if (!Batch.IsCrcValid)
+        if (!_buffer.TryTake(out _))
             throw new LogCorruptException(_file!.Path, _next, "the CRC is wrong");
         if (header.BaseOffset < _offsetMin || header.NextOffset > _offsetEnd)
             throw new LogCorruptException(
@@ -73,30 +64,25 @@ internal sealed class SegmentBatchReader(int bufferBytes, Action<long> onIo) : I
                 $"offsets {header.BaseOffset} to {header.LastOffset} where {_offsetMin} to {_offsetEnd - 1} were "
                 + "expected");
         _offsetMin = header.NextOffset;
-        _next += Length;
-        BytesRead += Length;
+        _next += _buffer.Batch.Length;
+        BytesRead += _buffer.Batch.Length;
         return true;
     }
 
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
+    public void Dispose() => _buffer.Dispose();
 
     /// <summary>Sees that so many bytes from the next batch on are in the buffer.</summary>
     private bool TryFill(int wantedBytes)
     {
-        int have = _filledFrom + _filled - _next;
-        if (have >= wantedBytes)
-            return true;
-        byte[] target = _buffer;
-        if (wantedBytes > _buffer.Length)
-            target = ArrayPool<byte>.Shared.Rent(wantedBytes);
-        _buffer.AsSpan(_next - _filledFrom, have).CopyTo(target);
-        if (target != _buffer)
-            ArrayPool<byte>.Shared.Return(_buffer);
-        _buffer = target;
-        int read = _file!.Read(_next + have, _buffer.AsSpan(have, Math.Min(_buffer.Length - have, _size - _next - have)));
-        _filledFrom = _next;
-        _filled = have + read;
-        onIo(read);
-        return _filled >= wantedBytes;
+        var have = _buffer.Ahead.Length;
+        if (have < wantedBytes)
+        {
+            var bytes = _buffer.MakeRoom(Math.Max(wantedBytes, Math.Max(bufferBytes, BufferBytesMin)));
+            var read = _file!.Read(_next + have, bytes.Span[have..Math.Min(bytes.Length, _size - _next)]);
+            _buffer.Ahead = bytes[..(have + read)];
+            onIo(read);
+        }
+
+        return _buffer.Ahead.Length >= wantedBytes;
     }
 }

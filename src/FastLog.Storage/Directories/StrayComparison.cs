@@ -75,11 +75,11 @@ internal sealed class StrayComparison(IFileSystem files, string path, PartitionL
         var (batches, bytes, start) = (new byte[read.SizeInBytes], new byte[read.SizeInBytes], _position);
         read.ReadInto(batches);
         var found = bytes.AsSpan(0, file.Read(start, bytes));
-        for (var at = 0; at < found.Length && RecordBatchHeader.TryRead(batches.AsSpan(at), out var header);)
+        var at = 0;
+        while (at < found.Length && BatchScanner.TryReadHeader(batches.AsSpan(at), batches.Length - at, out var header))
         {
             var size = (int)header.TotalSizeInBytes;
-            if (!BatchScanner.IsPlausible(header) || header.TotalSizeInBytes > batches.Length - at
-                || !IsCopyOf(batches.AsSpan(at, size), found[at..Math.Min(at + size, found.Length)]))
+            if (!IsCopyOf(batches.AsSpan(at, size), found[at..Math.Min(at + size, found.Length)]))
             {
                 break;
             }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -16,8 +15,7 @@ public sealed class BatchCursor : IDisposable
     private readonly PartitionLog _log;
     private readonly long _upperBoundOffset;
     private readonly int _readBytesMax;
-    private byte[] _buffer = [];
-    private ReadOnlyMemory<byte> _ahead;
+    private BatchBuffer _buffer;
     private long _readEndOffset;
 
     internal BatchCursor(PartitionLog log, long fromOffset, long upperBoundOffset, int readBytesMax)
@@ -32,7 +30,7 @@ public sealed class BatchCursor : IDisposable
     public RecordBatchHeader Header { get; private set; }
 
     /// <summary>The current batch, valid until the next move. The first one may start before the offset asked for.</summary>
-    public ReadOnlyMemory<byte> Batch { get; private set; }
+    public ReadOnlyMemory<byte> Batch => _buffer.Batch;
 
     /// <summary>All records below it, from the offset asked for on, were given.</summary>
     public long NextOffset { get; private set; }
@@ -44,15 +42,12 @@ public sealed class BatchCursor : IDisposable
     /// <exception cref="DiskException">The disk failed, or a cut took the bytes away meanwhile.</exception>
     public bool MoveNext()
     {
-        if (_ahead.IsEmpty && !TryReadAhead())
+        if (_buffer.Ahead.IsEmpty && !TryReadAhead())
         {
             return false;
         }
 
-        if (!RecordBatchHeader.TryRead(_ahead.Span, out var header)
-            || !BatchScanner.IsPlausible(header)
-            || header.TotalSizeInBytes > _ahead.Length
-            || !new RecordBatchView(_ahead.Span).IsCrcValid)
+        if (!_buffer.TryTake(out var header))
         {
             Status = ReadStatus.Corrupt;
             _log.Damage.Note(NextOffset);
@@ -60,18 +55,12 @@ public sealed class BatchCursor : IDisposable
         }
 
         Header = header;
-        Batch = _ahead[..(int)header.TotalSizeInBytes];
-        _ahead = _ahead[Batch.Length..];
         NextOffset = header.NextOffset;
         return true;
     }
 
     /// <summary>Gives the buffer back.</summary>
-    public void Dispose()
-    {
-        Batch = _ahead = default;
-        ReplaceBuffer([]);
-    }
+    public void Dispose() => _buffer.Dispose();
 
     private bool TryReadAhead()
     {
@@ -84,24 +73,10 @@ public sealed class BatchCursor : IDisposable
             return false;
         }
 
-        if (_buffer.Length < found.SizeInBytes)
-        {
-            ReplaceBuffer(ArrayPool<byte>.Shared.Rent(found.SizeInBytes));
-        }
-
-        found.ReadInto(_buffer);
-        _ahead = _buffer.AsMemory(0, found.SizeInBytes);
+        var bytes = _buffer.MakeRoom(found.SizeInBytes)[..found.SizeInBytes];
+        found.ReadInto(bytes.Span);
+        _buffer.Ahead = bytes;
         _readEndOffset = found.NextOffset;
         return true;
-    }
-
-    private void ReplaceBuffer(byte[] next)
-    {
-        if (_buffer.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(_buffer);
-        }
-
-        _buffer = next;
     }
 }

@@ -90,9 +90,7 @@ internal ref struct BatchScanner
     /// <summary>The header of the batch at <see cref="NextPosition"/>; null when no whole one lies there.</summary>
     public RecordBatchHeader? Peek() =>
         _end - NextPosition >= RecordBatchHeader.SizeInBytes
-        && RecordBatchHeader.TryRead(WindowAt(NextPosition), out RecordBatchHeader header)
-        && IsPlausible(header)
-        && header.TotalSizeInBytes <= _end - NextPosition
+        && TryReadHeader(WindowAt(NextPosition), _end - NextPosition, out var header)
             ? header
             : null;
 
@@ -125,6 +123,10 @@ internal ref struct BatchScanner
             _file.Read(Position, destination);
     }
 
+    /// <summary>The step of every walk: whether the bytes begin a batch that ends within what is left.</summary>
+    public static bool TryReadHeader(ReadOnlySpan<byte> bytes, long leftBytes, out RecordBatchHeader header) =>
+        RecordBatchHeader.TryRead(bytes, out header) && IsPlausible(header) && header.TotalSizeInBytes <= leftBytes;
+
     /// <summary>What every batch of a log satisfies, whatever its records hold.</summary>
     public static bool IsPlausible(in RecordBatchHeader header) =>
         header.Magic == RecordBatchHeader.CurrentMagic
@@ -136,8 +138,7 @@ internal ref struct BatchScanner
     private bool IsAtBatchOf(long offset) =>
         NextPosition >= 0
         && _end - NextPosition >= RecordBatchHeader.SizeInBytes
-        && RecordBatchHeader.TryRead(WindowAt(NextPosition), out RecordBatchHeader header)
-        && IsPlausible(header)
+        && TryReadHeader(WindowAt(NextPosition), leftBytes: long.MaxValue, out var header)
         && header.BaseOffset <= offset;
 
     private ReadOnlySpan<byte> WindowAt(long position, int bytesMin = RecordBatchHeader.SizeInBytes)

@@ -165,9 +165,7 @@ public sealed class SegmentPatch
 
     // One leader wrote an epoch, so two batches of the same epoch and offset are the same.
     private bool IsOwn(ReadOnlySpan<byte> batches, out RecordBatchHeader header) =>
-        RecordBatchHeader.TryRead(batches, out header)
-        && BatchScanner.IsPlausible(header)
-        && header.TotalSizeInBytes <= batches.Length
+        BatchScanner.TryReadHeader(batches, batches.Length, out header)
         && new RecordBatchView(batches[..(int)header.TotalSizeInBytes]).IsCrcValid
         && _log.EpochOf(header.LastOffset) is var epoch
         && (epoch < 0 || epoch == header.PartitionLeaderEpoch);
