@@ -46,18 +46,8 @@ internal sealed class PromisesFile : IDisposable
         ReadBytes(files, directory).AsSpan().SequenceEqual(PromisesFormat.Write(promises));
 
     /// <summary>Makes the file anew: a crash leaves the old one or the new one.</summary>
-    public static void Create(IFileSystem files, string directory, Promises promises)
-    {
-        var temporary = PathIn(directory) + ".tmp";
-        using (var file = files.Open(temporary, FileOpenMode.CreateOrTruncate))
-        {
-            file.Write(0, PromisesFormat.Write(promises));
-            file.FlushData();
-        }
-
-        files.Rename(temporary, PathIn(directory));
-        files.SyncDirectory(directory);
-    }
+    public static void Create(IFileSystem files, string directory, Promises promises) =>
+        new SideFile(files, PathIn(directory)).WriteBytes(PromisesFormat.Write(promises));
 
     /// <summary>Writes what must survive a crash.</summary>
     public void Store(Promises promises)

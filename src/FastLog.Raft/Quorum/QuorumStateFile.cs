@@ -13,10 +13,7 @@ public sealed class QuorumStateFile
 
     private const int SizeBytesMax = 64 * 1024;
 
-    private readonly IFileSystem _files;
-    private readonly string _directory;
-    private readonly string _path;
-    private readonly string _temporaryPath;
+    private readonly SideFile _file;
 
     /// <summary>Names the file; nothing is read or written yet.</summary>
     /// <param name="files">The disk.</param>
@@ -24,35 +21,27 @@ public sealed class QuorumStateFile
     public QuorumStateFile(IFileSystem files, string directory)
     {
         ArgumentNullException.ThrowIfNull(files);
-        _files = files;
-        _directory = directory;
-        _path = Path.Combine(directory, FileName);
-        _temporaryPath = _path + ".tmp";
+        _file = new SideFile(files, Path.Combine(directory, FileName));
     }
 
     /// <summary>The stored state; <see cref="QuorumState.Initial"/> if nothing was ever stored.</summary>
     /// <exception cref="RaftException">The file is there and not readable as a quorum state.</exception>
     public QuorumState Read()
     {
-        if (!_files.FileExists(_path))
-        {
-            return QuorumState.Initial;
-        }
-
         try
         {
-            using var file = _files.Open(_path, FileOpenMode.Read);
-            var length = file.Length;
-            if (length is 0 or > SizeBytesMax)
+            return _file.ReadBytes() switch
             {
-                throw new RaftException($"{_path} has {length} bytes, which no quorum state has") { IsDamage = true };
-            }
-
-            var bytes = new byte[length];
-            var read = file.Read(0, bytes);
-            return QuorumStateFormat.Read(bytes.AsSpan(0, read));
+                null => QuorumState.Initial,
+                { Length: > 0 and <= SizeBytesMax } bytes => QuorumStateFormat.Read(bytes),
+                var bytes => throw new RaftException(
+                    $"{_file.FilePath} has {bytes.Length} bytes, which no quorum state has")
+                {
+                    IsDamage = true,
+                },
+            };
         }
-        catch (DiskException exception) when (exception.IsRefused)
+        catch (Exception exception) when (SideFile.IsDamage(exception))
         {
             throw new RaftException(exception.Message, exception) { IsDamage = true };
         }
@@ -63,14 +52,6 @@ public sealed class QuorumStateFile
     public void Write(QuorumState state)
     {
         ArgumentNullException.ThrowIfNull(state);
-        var bytes = QuorumStateFormat.Write(state);
-        using (var file = _files.Open(_temporaryPath, FileOpenMode.CreateOrTruncate))
-        {
-            file.Write(0, bytes.Span);
-            file.FlushData();
-        }
-
-        _files.Rename(_temporaryPath, _path);
-        _files.SyncDirectory(_directory);
+        _file.WriteBytes(QuorumStateFormat.Write(state).Span);
     }
 }

@@ -8,15 +8,15 @@ namespace FastLog.Storage;
 /// A properties file that ends in a comment with its CRC-32C, by which a flipped bit is put right. Kafka and older
 /// releases pass over the comment. A file without it, or one that was edited, is taken as it is.
 /// </summary>
-internal static class CheckedText
+internal sealed class CheckedText(IFileSystem files, string path) : SideFile(files, path)
 {
     private const string Comment = "# Remove this line when you edit the file. CRC-32C ";
     private const int DigitsCount = 8;
 
     /// <summary>The text without the comment; null when the file does not exist.</summary>
-    public static string? Read(IFileSystem files, string path)
+    public string? Read()
     {
-        if (AtomicFile.ReadBytes(files, path) is not { } bytes)
+        if (ReadBytes() is not { } bytes)
         {
             return null;
         }
@@ -37,15 +37,14 @@ internal static class CheckedText
         return Encoding.UTF8.GetString(bytes, 0, length);
     }
 
-    public static void Write(IFileSystem files, string path, string text) =>
-        AtomicFile.WriteText(files, path, WithComment(text));
+    public void Write(string text) => WriteText(WithComment(text));
 
     /// <summary>Rewrites a file whose comment is missing or does not fit.</summary>
-    public static void Refresh(IFileSystem files, string path)
+    public void Refresh()
     {
-        if (Read(files, path) is { } text && AtomicFile.ReadText(files, path) != WithComment(text))
+        if (Read() is { } text && ReadText() != WithComment(text))
         {
-            Write(files, path, text);
+            Write(text);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace FastLog.Storage;
 
@@ -8,15 +7,8 @@ internal static class CheckpointLines
 {
     private const char Version = '0';
 
-    public static string Format(IReadOnlyCollection<string> entries)
-    {
-        StringBuilder text = new();
-        text.Append(Version).Append('\n');
-        text.Append(entries.Count.ToString(CultureInfo.InvariantCulture)).Append('\n');
-        foreach (string entry in entries)
-            text.Append(entry).Append('\n');
-        return text.ToString();
-    }
+    public static string Format(IReadOnlyCollection<string> entries) =>
+        string.Join('\n', [$"{Version}", $"{entries.Count}", .. entries, ""]);
 
     /// <summary>The entries' fields, split at blanks.</summary>
     public static List<string[]> Parse(string path, string text, int fieldsPerEntry)

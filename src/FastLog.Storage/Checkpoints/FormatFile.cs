@@ -20,7 +20,7 @@ public static class FormatFile
     public static void Check(IFileSystem files, string directory)
     {
         var path = Path.Combine(directory, Name);
-        if (CheckedText.Read(files, path) is not { } text)
+        if (new CheckedText(files, path).Read() is not { } text)
         {
             return;
         }
@@ -47,11 +47,11 @@ public static class FormatFile
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public static void WriteIfMissing(IFileSystem files, string directory)
     {
-        var path = Path.Combine(directory, Name);
-        CheckedText.Refresh(files, path);
-        if (!files.FileExists(path))
+        var file = new CheckedText(files, Path.Combine(directory, Name));
+        file.Refresh();
+        if (!file.Exists)
         {
-            CheckedText.Write(files, path, $"{Key}{CurrentVersion}\n");
+            file.Write($"{Key}{CurrentVersion}\n");
         }
     }
 }

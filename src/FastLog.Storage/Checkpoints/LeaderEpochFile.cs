@@ -1,51 +1,39 @@
 using System.Globalization;
-using System.Text;
 
 namespace FastLog.Storage;
 
 /// <summary>leader-epoch-checkpoint: the epoch table of one log.</summary>
-internal sealed class LeaderEpochFile(IFileSystem files, string logDirectory)
+internal sealed class LeaderEpochFile(IFileSystem files, string logDirectory, string nameEnd = "")
+    : SideFile<IReadOnlyList<EpochEntry>>(files, Path.Combine(logDirectory, Name + nameEnd))
 {
     public const string Name = "leader-epoch-checkpoint";
 
-    private const string StagedSuffix = ".staged" + AtomicFile.TemporarySuffix;
+    protected override IReadOnlyList<EpochEntry> Empty => [];
 
-    private readonly string _path = Path.Combine(logDirectory, Name);
-
-    public List<EpochEntry> Read()
-    {
-        List<EpochEntry> entries = [];
-        string? text = AtomicFile.ReadText(files, _path);
-        // Kafka makes the file with the log, and writes into it with the first record.
-        if (text is null || (text.Length == 0 && !HasRecords()))
-            return entries;
-        foreach (string[] fields in CheckpointLines.Parse(_path, text, fieldsPerEntry: 2))
-        {
-            long epoch = CheckpointLines.ParseNumber(_path, fields[0]);
-            long offset = CheckpointLines.ParseNumber(_path, fields[1]);
-            if (epoch is < 0 or > int.MaxValue || offset < 0)
-                throw new CheckpointFormatException(_path, $"{epoch} {offset} is out of range");
-            entries.Add(new EpochEntry((int)epoch, offset));
-        }
-        return entries;
-    }
-
-    public void Write(IReadOnlyCollection<EpochEntry> entries) => AtomicFile.WriteText(files, _path, TextOf(entries));
+    private LeaderEpochFile Staged => new(Files, Folder, ".staged" + TemporarySuffix);
 
     /// <summary>Writes beside the file. The caller syncs before <see cref="PlaceStaged"/>, and after.</summary>
-    public void Stage(IReadOnlyCollection<EpochEntry> entries) =>
-        UnsyncedFile.Write(files, _path + StagedSuffix, Encoding.UTF8.GetBytes(TextOf(entries)));
+    public void Stage(EpochEntry[] entries) => Staged.WriteUnsynced(entries);
 
-    public void PlaceStaged() => files.Rename(_path + StagedSuffix, _path);
+    public void PlaceStaged() => Files.Rename(Staged.FilePath, FilePath);
 
-    private static string TextOf(IReadOnlyCollection<EpochEntry> entries)
+    // Kafka makes the file with the log, and writes into it with the first record.
+    protected override IReadOnlyList<EpochEntry> Parse(string text) => text.Length == 0 && !HasRecords()
+        ? Empty
+        : CheckpointLines.Parse(FilePath, text, fieldsPerEntry: 2).ConvertAll(EntryOf);
+
+    protected override string Format(IReadOnlyList<EpochEntry> content) => CheckpointLines.Format(
+        [.. content.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Epoch} {one.StartOffset}"))]);
+
+    private EpochEntry EntryOf(string[] fields)
     {
-        List<string> lines = new(entries.Count);
-        foreach (EpochEntry entry in entries)
-            lines.Add(string.Create(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}"));
-        return CheckpointLines.Format(lines);
+        var epoch = CheckpointLines.ParseNumber(FilePath, fields[0]);
+        var offset = CheckpointLines.ParseNumber(FilePath, fields[1]);
+        return epoch is < 0 or > int.MaxValue || offset < 0
+            ? throw Damage($"{epoch} {offset} is out of range")
+            : new EpochEntry((int)epoch, offset);
     }
 
-    private bool HasRecords() => files.ListFiles(logDirectory).Any(name =>
-        SegmentNames.TryParse(name, SegmentNames.Log, out _) && files.FileLength(Path.Combine(logDirectory, name)) > 0);
+    private bool HasRecords() => Files.ListFiles(Folder).Any(name =>
+        SegmentNames.TryParse(name, SegmentNames.Log, out _) && Files.FileLength(Path.Combine(Folder, name)) > 0);
 }

@@ -16,7 +16,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
     public static MetaProperties? Read(IFileSystem files, string directory)
     {
         string path = Path.Combine(directory, Name);
-        string? text = CheckedText.Read(files, path);
+        var text = new CheckedText(files, path).Read();
         if (text is null)
             return null;
         Dictionary<string, string> properties = [];
@@ -47,9 +47,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
 
     /// <summary>Writes the file of a log directory.</summary>
     public void Write(IFileSystem files, string directory) =>
-        CheckedText.Write(
-            files,
-            Path.Combine(directory, Name),
+        new CheckedText(files, Path.Combine(directory, Name)).Write(
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"cluster.id={ClusterId}\ndirectory.id={UuidText.Format(DirectoryId)}\nnode.id={NodeId}\nversion=1\n"));
@@ -57,7 +55,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Guid Directory
     /// <summary>Gives the file a checksum if it has none, and stores the repair of a flipped bit. The caller holds the
     /// directory's lock.</summary>
     public static void Refresh(IFileSystem files, string directory) =>
-        CheckedText.Refresh(files, Path.Combine(directory, Name));
+        new CheckedText(files, Path.Combine(directory, Name)).Refresh();
 
     private static CheckpointFormatException Damage(string path, string problem) => new(
         path,

@@ -7,18 +7,13 @@ namespace FastLog.Storage;
 /// log in both, and this tells which one counts. FastLog's own; Kafka passes it over.
 /// </summary>
 internal sealed class MovedFromFile(IFileSystem files, string logDirectory)
+    : SideFile<Guid?>(files, Path.Combine(logDirectory, Name))
 {
     public const string Name = "moved-from";
 
-    private readonly string _path = Path.Combine(logDirectory, Name);
+    protected override Guid? Empty => null;
 
-    public void Write(Guid directoryId) => AtomicFile.WriteText(files, _path, UuidText.Format(directoryId) + "\n");
+    protected override Guid? Parse(string text) => UuidText.TryParse(text.AsSpan().Trim(), out var id) ? id : null;
 
-    /// <summary>Null when there is none, or it cannot be read.</summary>
-    public Guid? Read() =>
-        AtomicFile.ReadText(files, _path) is { } text && UuidText.TryParse(text.AsSpan().Trim(), out var directoryId)
-            ? directoryId
-            : null;
-
-    public void Delete() => files.DeleteFile(_path);
+    protected override string Format(Guid? content) => UuidText.Format(content!.Value) + "\n";
 }

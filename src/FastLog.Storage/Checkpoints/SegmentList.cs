@@ -16,7 +16,7 @@ internal sealed class SegmentList(SegmentStore store)
 
     private string? _written;
 
-    private string FilePath => Path.Combine(store.Directory, Name);
+    private SideFile File => new(store.Files, Path.Combine(store.Directory, Name));
 
     /// <summary>The segments by their base offsets; none when the file is damaged.</summary>
     /// <param name="cleanedOffset">How far the log is compacted. If the file says otherwise, a broker that does not
@@ -26,15 +26,16 @@ internal sealed class SegmentList(SegmentStore store)
         Dictionary<long, Entry> entries = [];
         try
         {
-            _written = AtomicFile.ReadText(store.Files, FilePath);
-            foreach (var fields in CheckpointLines.Parse(FilePath, _written ?? "", fieldsPerEntry: 4))
+            var file = File;
+            _written = file.ReadText();
+            foreach (var fields in CheckpointLines.Parse(file.FilePath, _written ?? "", fieldsPerEntry: 4))
             {
-                var numbers = Array.ConvertAll(fields, field => CheckpointLines.ParseNumber(FilePath, field));
+                var numbers = Array.ConvertAll(fields, field => CheckpointLines.ParseNumber(file.FilePath, field));
                 var hasSize = numbers[1] != NoSize && numbers[3] == cleanedOffset;
                 entries[numbers[0]] = new Entry(hasSize ? numbers[1] : null, numbers[2]);
             }
         }
-        catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
+        catch (Exception damage) when (SideFile.IsDamage(damage))
         {
             store.Home.Logger.LogWarning("{Problem}. The broker continues without the file", damage.Message);
             entries.Clear();
@@ -66,7 +67,7 @@ internal sealed class SegmentList(SegmentStore store)
 
         try
         {
-            AtomicFile.WriteText(store.Files, FilePath, text);
+            File.WriteText(text);
             _written = text;
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
@@ -79,10 +80,9 @@ internal sealed class SegmentList(SegmentStore store)
     public void Delete()
     {
         _written = null;
-        if (store.Files.FileExists(FilePath))
+        if (File.Exists)
         {
-            store.Files.DeleteFile(FilePath);
-            store.SyncDirectory();
+            File.Delete();
         }
     }
 

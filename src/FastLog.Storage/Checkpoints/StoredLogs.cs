@@ -1,5 +1,3 @@
-using System.Globalization;
-using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -14,9 +12,9 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
     public const string Name = "stored-logs-checkpoint";
 
     private readonly Lock _lock = new();
-    private readonly string _path = Path.Combine(directory, Name);
-    private readonly string _unknownPath = Path.Combine(directory, Name + ".lost");
-    private readonly Dictionary<TopicPartition, Guid> _topicIds = [];
+    private readonly StoredLogsFile _file = new(files, directory);
+    private readonly SideFile _unknown = new(files, Path.Combine(directory, Name + ".lost"));
+    private Dictionary<TopicPartition, Guid> _topicIds = [];
     private bool _isChanged;
 
     /// <summary>The logs, whether they are there or not.</summary>
@@ -32,14 +30,10 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
     }
 
     /// <summary>Whether the file was lost together with all logs, so that only the metadata can name them.</summary>
-    public bool AreUnknown => files.FileExists(_unknownPath);
+    public bool AreUnknown => _unknown.Exists;
 
     /// <summary>Makes <see cref="AreUnknown"/> hold across restarts: the metadata may be long in coming.</summary>
-    public void MarkUnknown()
-    {
-        files.Open(_unknownPath, FileOpenMode.OpenOrCreate).Dispose();
-        files.SyncDirectory(directory);
-    }
+    public void MarkUnknown() => _unknown.Mark();
 
     /// <summary>Notes logs that are not there, and writes.</summary>
     public void Expect(IEnumerable<ExistingPartition> logs)
@@ -54,8 +48,7 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
             TryAdd([]);
             if (!_isChanged && AreUnknown)
             {
-                files.DeleteFile(_unknownPath);
-                files.SyncDirectory(directory);
+                _unknown.Delete();
             }
         }
     }
@@ -67,18 +60,13 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
     {
         lock (_lock)
         {
-            try
-            {
-                Read();
-            }
-            catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
+            if (!_file.TryRead(out _topicIds, out var damage))
             {
                 logger.LogWarning("{Problem}. The broker continues without the file", damage.Message);
-                _topicIds.Clear();
                 _isChanged = true;
             }
 
-            _isChanged |= !files.FileExists(_path);
+            _isChanged |= !_file.Exists;
             foreach (var partition in _isChanged ? checkpointed : [])
             {
                 Note(partition, Guid.Empty);
@@ -101,8 +89,7 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
         lock (_lock)
         {
             _topicIds.Clear();
-            files.DeleteFile(_path);
-            files.SyncDirectory(directory);
+            _file.Delete();
         }
     }
 
@@ -116,18 +103,7 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
                 Note(log.Partition, log.TopicId);
             }
 
-            try
-            {
-                if (_isChanged)
-                {
-                    AtomicFile.WriteText(files, _path, CheckpointLines.Format([.. _topicIds.Select(LineOf)]));
-                    _isChanged = false;
-                }
-            }
-            catch (DiskException failure) when (failure.IsOutOfSpace)
-            {
-                logger.LogDebug(failure, "No space for {Path}", _path);
-            }
+            _isChanged = _isChanged && !_file.TryWrite(_topicIds);
         }
     }
 
@@ -151,27 +127,4 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
     }
 
     private static Guid? KnownOrNull(Guid topicId) => topicId == Guid.Empty ? null : topicId;
-
-    private static string LineOf(KeyValuePair<TopicPartition, Guid> log) => string.Create(
-        CultureInfo.InvariantCulture, $"{log.Key.Topic} {log.Key.Partition} {UuidText.Format(log.Value)}");
-
-    /// <exception cref="CheckpointFormatException">The file is damaged.</exception>
-    public void Read()
-    {
-        if (AtomicFile.ReadText(files, _path) is not { } text)
-        {
-            return;
-        }
-
-        foreach (var fields in CheckpointLines.Parse(_path, text, fieldsPerEntry: 3))
-        {
-            if (!TopicPartition.TryParse($"{fields[0]}-{fields[1]}", out var partition)
-                || !UuidText.TryParse(fields[2], out var topicId))
-            {
-                throw new CheckpointFormatException(_path, $"\"{string.Join(' ', fields)}\" names no log");
-            }
-
-            _topicIds[partition] = topicId;
-        }
-    }
 }

@@ -206,7 +206,7 @@ public sealed partial class LogDirectory
         try
         {
             source.RemoveFolders((partition, null, log.Config.FileDeleteDelayMs));
-            new MovedFromFile(_files, PathOf(partition)).Delete();
+            new MovedFromFile(_files, PathOf(partition)).DeleteUnsynced();
         }
         catch (DiskException failure)
         {

@@ -24,17 +24,7 @@ public sealed partial class LogDirectory
     }
 
     // Damage here is the one partition's: opening it will say so, and the others are served.
-    private Guid? ReadTopicId(string path)
-    {
-        try
-        {
-            return new PartitionMetadataFile(_files, path).Read();
-        }
-        catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
-        {
-            return null;
-        }
-    }
+    private Guid? ReadTopicId(string path) => new PartitionMetadataFile(_files, path).ReadOrEmpty();
 
     /// <summary>The open log of a partition; null when it is not open.</summary>
     public PartitionLog? Find(TopicPartition partition) => _logs.GetValueOrDefault(partition);
@@ -161,7 +151,7 @@ public sealed partial class LogDirectory
         Guid? found = knownId ?? ReadTopicId(metadata);
         if (found is { } id && UuidText.IsMisspelling(id, topicId))
         {
-            _logger.LogWarning("{Path}: one character of the topic id is wrong. It is rewritten", metadata.Path);
+            _logger.LogWarning("{Path}: one character of the topic id is wrong. It is rewritten", metadata.FilePath);
             found = null;
         }
 
@@ -186,7 +176,7 @@ public sealed partial class LogDirectory
         {
             problem = damage.Problem;
         }
-        _logger.LogWarning("{Path}: {Problem}. It is rewritten", metadata.Path, problem);
+        _logger.LogWarning("{Path}: {Problem}. It is rewritten", metadata.FilePath, problem);
         return null;
     }
 

@@ -5,16 +5,14 @@ namespace FastLog.Storage;
 /// <content>Where scrubbing goes on after a restart.</content>
 public sealed partial class LogDirectory
 {
-    private string ScrubCheckpointPath => Path.Combine(DirectoryPath, ScrubCheckpoint.Name);
+    private SideFile ScrubFile => new(_files, Path.Combine(DirectoryPath, ScrubCheckpoint.Name));
 
     /// <summary>Null when the file is missing or damaged: the pass then begins anew.</summary>
     public ScrubCheckpoint? ReadScrubCheckpoint()
     {
         try
         {
-            return AtomicFile.ReadText(_files, ScrubCheckpointPath) is { } text
-                ? ScrubCheckpoint.Parse(ScrubCheckpointPath, text)
-                : null;
+            return ScrubFile.ReadText() is { } text ? ScrubCheckpoint.Parse(ScrubFile.FilePath, text) : null;
         }
         catch (Exception damage) when (damage is CheckpointFormatException or DiskException)
         {
@@ -25,5 +23,5 @@ public sealed partial class LogDirectory
 
     /// <summary>Writes it, unless the disk is full or offline.</summary>
     public void WriteScrubCheckpoint(ScrubCheckpoint checkpoint) =>
-        Guarded(() => AtomicFile.WriteText(_files, ScrubCheckpointPath, checkpoint.Format()));
+        Guarded(() => ScrubFile.WriteText(checkpoint.Format()));
 }

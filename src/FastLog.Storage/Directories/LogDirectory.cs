@@ -275,7 +275,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _journaledEnds.WriteDropped();
         if (WasCleanShutdown)
         {
-            PreviousBrokerEpoch = _recoveryPoints.WasWhole ? _cleanShutdown.ReadBrokerEpoch() : -1;
+            PreviousBrokerEpoch = _recoveryPoints.WasWhole ? _cleanShutdown.ReadOrEmpty() : -1;
             // Gone before anything is changed: from here on only an orderly stop is a clean one.
             _cleanShutdown.Delete();
         }
@@ -333,7 +333,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
         foreach (string name in _files.ListFiles(DirectoryPath))
         {
-            if (name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal))
+            if (name.EndsWith(SideFile.TemporarySuffix, StringComparison.Ordinal))
                 TryRemove(name, _files.DeleteFile);
         }
     }

@@ -88,7 +88,7 @@ internal sealed class OffsetCheckpoints(
                 changed[partition] = Math.Max(offset, changed.GetValueOrDefault(partition));
                 _disputed.Remove(partition);
             }
-            if ((_copy is not null && !TryWrite(_copy, CopyOf(changed))) || !TryWrite(_file, changed))
+            if ((_copy is not null && !_copy.TryWrite(CopyOf(changed))) || !_file.TryWrite(changed))
                 return false;
             _dropped.Clear();
             _offsets = changed;
@@ -105,12 +105,6 @@ internal sealed class OffsetCheckpoints(
             if (raised.Count > 0)
                 SetAll(raised);
         }
-    }
-
-    public Dictionary<TopicPartition, long> ToDictionary()
-    {
-        lock (_lock)
-            return new Dictionary<TopicPartition, long>(_offsets);
     }
 
     /// <summary>Sets one offset and writes; a failed write changes nothing.</summary>
@@ -187,7 +181,7 @@ internal sealed class OffsetCheckpoints(
         {
             Dictionary<TopicPartition, long> offsets = _file.Read();
             WasWhole = _file.Exists;
-            Dictionary<TopicPartition, long>? copied = _copy is null ? null : TryRead(_copy);
+            var copied = ReadCopy();
             if (copied is not null && HaveSameLogs(offsets, copied))
             {
                 foreach ((TopicPartition partition, long offset) in copied.Where(entry => entry.Value < offsets[entry.Key]))
@@ -198,14 +192,14 @@ internal sealed class OffsetCheckpoints(
                 WriteCopy(offsets);
             return offsets;
         }
-        catch (Exception damage) when (IsDamage(damage))
+        catch (Exception damage) when (SideFile.IsDamage(damage))
         {
-            Dictionary<TopicPartition, long>? copied = _copy is null ? null : TryRead(_copy);
+            var copied = ReadCopy();
             // Kafka makes the file empty, and fills it half a minute later.
             if (_copy is not null && copied is null && !isNew)
             {
                 throw new CheckpointFormatException(
-                    _file.Path,
+                    _file.FilePath,
                     $"{(damage as CheckpointFormatException)?.Problem ?? damage.Message}. Without it records that were deleted "
                     + "would be served again: put a copy of it back, or remove it to let every log start at its first segment",
                     damage);
@@ -214,18 +208,21 @@ internal sealed class OffsetCheckpoints(
                 "{Problem}. The broker continues {How}",
                 damage.Message,
                 copied is null ? "without the file" : "with its backup copy");
-            TryWrite(_file, copied ?? []);
+            _file.TryWrite(copied ?? []);
             return copied ?? [];
         }
     }
+
+    private Dictionary<TopicPartition, long>? ReadCopy() =>
+        _copy is { Exists: true } && _copy.TryRead(out var offsets, out _) ? offsets : null;
 
     private void WriteCopy(Dictionary<TopicPartition, long> offsets)
     {
         if (_copy is null)
             return;
         // An old one would bring deleted records back.
-        if (!TryWrite(_copy, CopyOf(offsets)))
-            files.DeleteFile(_copy.Path);
+        if (!_copy.TryWrite(CopyOf(offsets)))
+            _copy.DeleteUnsynced();
     }
 
     private Dictionary<TopicPartition, long> CopyOf(Dictionary<TopicPartition, long> offsets) =>
@@ -233,36 +230,6 @@ internal sealed class OffsetCheckpoints(
 
     private static bool HaveSameLogs(Dictionary<TopicPartition, long> offsets, Dictionary<TopicPartition, long> copy) =>
         offsets.Count == copy.Count && offsets.Keys.All(copy.ContainsKey);
-
-    private static bool IsDamage(Exception exception) =>
-        exception is CheckpointFormatException or DiskException { IsRefused: true };
-
-    // Null when there is none that can be read.
-    private static Dictionary<TopicPartition, long>? TryRead(OffsetCheckpointFile file)
-    {
-        try
-        {
-            return file.Exists ? file.Read() : null;
-        }
-        catch (Exception damage) when (IsDamage(damage))
-        {
-            return null;
-        }
-    }
-
-    // What it says is known all the same, and a full disk must not stop what makes room on it.
-    private static bool TryWrite(OffsetCheckpointFile file, Dictionary<TopicPartition, long> offsets)
-    {
-        try
-        {
-            file.Write(offsets);
-            return true;
-        }
-        catch (DiskException failure) when (failure.IsOutOfSpace)
-        {
-            return false;
-        }
-    }
 
     private static bool IsSame(Dictionary<TopicPartition, long> offsets, Dictionary<TopicPartition, long> copy) =>
         offsets.Count == copy.Count

@@ -268,7 +268,7 @@ internal sealed class JournalReplay(
         }
 
         var path = Path.Combine(directory, $"{KeptPrefix}{NodeEnvironment.Current.NewId():N}");
-        var temporary = path + AtomicFile.TemporarySuffix;
+        var temporary = path + SideFile.TemporarySuffix;
         using (var file = files.Open(temporary, FileOpenMode.CreateOrTruncate))
         {
             var sizeInBytes = 0;
@@ -289,15 +289,6 @@ internal sealed class JournalReplay(
     }
 
     // A damaged one is written again when the log is opened. Until then the newest entry knows the id.
-    private Guid? ReadTopicId(string name)
-    {
-        try
-        {
-            return new PartitionMetadataFile(files, Path.Combine(directory, name)).Read();
-        }
-        catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
-        {
-            return null;
-        }
-    }
+    private Guid? ReadTopicId(string name) =>
+        new PartitionMetadataFile(files, Path.Combine(directory, name)).ReadOrEmpty();
 }

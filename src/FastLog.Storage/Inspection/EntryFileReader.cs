@@ -53,7 +53,7 @@ public static class EntryFileReader
     /// <exception cref="DiskException">The file cannot be read.</exception>
     public static EntryFileContent<ProducerSnapshotEntry> ReadProducerSnapshot(IFileSystem files, string path)
     {
-        byte[] bytes = AtomicFile.ReadBytes(files, path) ?? [];
+        byte[] bytes = new SideFile(files, path).ReadBytes() ?? [];
         if (bytes.Length < SnapshotHeaderBytes)
             return new EntryFileContent<ProducerSnapshotEntry>(
                 [], 0, $"{bytes.Length} bytes are not a producer snapshot", 0);
@@ -93,7 +93,7 @@ public static class EntryFileReader
         IFileSystem files, string path, int entryBytes, bool mayHaveReserve, Decode<TEntry> decode)
     {
         ArgumentNullException.ThrowIfNull(files);
-        byte[] bytes = AtomicFile.ReadBytes(files, path) ?? [];
+        byte[] bytes = new SideFile(files, path).ReadBytes() ?? [];
         int used = bytes.Length;
         if (mayHaveReserve)
         {

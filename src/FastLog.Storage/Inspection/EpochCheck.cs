@@ -10,7 +10,7 @@ internal sealed class EpochCheck(string path, IReadOnlyList<EpochEntry> entries,
 
     public static EpochCheck Open(IFileSystem files, string directory, PartitionFacts facts, FindingSink sink)
     {
-        List<EpochEntry> entries = [];
+        IReadOnlyList<EpochEntry> entries = [];
         try
         {
             entries = new LeaderEpochFile(files, directory).Read();

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
-
 namespace FastLog.Storage.Inspection;
 
 /// <summary>The checkpoints of a log directory, read before its logs, and held against where the logs end.</summary>
@@ -49,7 +47,7 @@ internal sealed class HomeCheckpoints
 
         try
         {
-            new StoredLogs(files, directory, NullLogger.Instance).Read();
+            new StoredLogsFile(files, directory).Read();
         }
         catch (CheckpointFormatException exception)
         {

@@ -25,7 +25,7 @@ internal static class JournalCheck
         }
 
         var names = files.ListFiles(directory)
-            .Where(name => !name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal))
+            .Where(name => !name.EndsWith(SideFile.TemporarySuffix, StringComparison.Ordinal))
             .Where(name => JournalReplay.IsKept(name) || (name == CommitJournal.FileName && isReplayed));
         foreach (var name in names)
         {

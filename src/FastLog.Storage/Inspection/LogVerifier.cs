@@ -58,7 +58,7 @@ public static class LogVerifier
             sink.Note(directory, $"{removedCount} deleted partitions' directories wait to be removed");
         foreach (string name in files.ListFiles(directory))
         {
-            if (name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal))
+            if (name.EndsWith(SideFile.TemporarySuffix, StringComparison.Ordinal))
                 sink.Note(Path.Combine(directory, name), "was not finished, and the next start removes it");
         }
         string bootstrap = Path.Combine(directory, BootstrapSnapshot);

@@ -184,7 +184,7 @@ public sealed partial class PartitionLog
             cleaned.Transactions.Reset();
         // Producers are replayed from the snapshots at the end of the log; these are of no use without their segments.
         foreach (LogSegment segment in replaced.AsSpan(1))
-            _home.Files.DeleteFile(_store.PathOf(segment.BaseOffset, SegmentNames.Snapshot));
+            _store.Snapshot(segment.BaseOffset).DeleteUnsynced();
     }
 
     private int IndexOf(LogSegment[] neighbours)

@@ -94,7 +94,7 @@ public sealed partial class PartitionLog
         foreach (LogSegment segment in removed)
         {
             _store.Remove(segment, Config.FileDeleteDelayMs);
-            _home.Files.DeleteFile(_store.PathOf(segment.BaseOffset, SegmentNames.Snapshot));
+            _store.Snapshot(segment.BaseOffset).DeleteUnsynced();
         }
     }
 
@@ -117,7 +117,7 @@ public sealed partial class PartitionLog
 
     // A roll does not sync it, so a power cut may have torn it or taken it away.
     private byte[]? ReadProducerSnapshot(long offset) =>
-        AtomicFile.ReadBytes(_home.Files, _store.PathOf(offset, SegmentNames.Snapshot)) is { } bytes
+        _store.Snapshot(offset).ReadBytes() is { } bytes
         && ProducerSnapshot.TryDecode(bytes, new ProducerStateTable())
             ? bytes
             : null;
@@ -196,7 +196,7 @@ public sealed partial class PartitionLog
         for (int i = _segments.Length - 1; i > last; i--)
         {
             _store.Remove(_segments[i], Config.FileDeleteDelayMs);
-            _home.Files.DeleteFile(_store.PathOf(_segments[i].BaseOffset, SegmentNames.Snapshot));
+            _store.Snapshot(_segments[i].BaseOffset).DeleteUnsynced();
         }
         _store.SyncDirectory();
     }

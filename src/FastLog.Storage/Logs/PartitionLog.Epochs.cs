@@ -117,7 +117,7 @@ public sealed partial class PartitionLog
 
         try
         {
-            IReadOnlyCollection<EpochEntry> epochs = _epochs.TakeForWriting();
+            var epochs = _epochs.TakeForWriting();
             _home.UseReserve(() => new LeaderEpochFile(_home.Files, _store.Directory).Write(epochs));
         }
         catch (DiskException)

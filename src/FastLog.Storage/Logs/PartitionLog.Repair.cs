@@ -78,7 +78,7 @@ public sealed partial class PartitionLog
             }
 
             using var held = segment.Log;
-            var wasMarked = _store.IsMarkedTruncated(segment.BaseOffset);
+            var wasMarked = _store.TruncationMarker(segment.BaseOffset).Exists;
             var isApplied = TryRewrite(ViewOf(segments, index), patch, cancellation);
 
             // Reads the new segment back.
@@ -86,7 +86,7 @@ public sealed partial class PartitionLog
             if (wasMarked && Damage.Ranges.Any(range => range.SegmentOffset == segment.BaseOffset))
             {
                 // Its transaction index still lacks what was lost.
-                _store.MarkTruncated(segment.BaseOffset);
+                _store.TruncationMarker(segment.BaseOffset).Mark();
             }
 
             return isApplied;

@@ -141,8 +141,7 @@ public sealed partial class PartitionLog
             producer.TransactionFirstOffset = ProducerState.NoTransaction;
         }
 
-        _home.UseReserve(() => AtomicFile.WriteBytes(
-            _home.Files, _store.PathOf(offset, SegmentNames.Snapshot), ProducerSnapshot.Encode(producers)));
+        _home.UseReserve(() => _store.Snapshot(offset).WriteBytes(ProducerSnapshot.Encode(producers)));
     }
 
     // For a segment of an earlier run, its first timestamp stands in, unless the file is older. A time that lies ahead

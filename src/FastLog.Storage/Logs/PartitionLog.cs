@@ -209,11 +209,7 @@ public sealed partial class PartitionLog
             return;
         }
 
-        void Write()
-        {
-            string path = store.PathOf(offset, SegmentNames.Snapshot);
-            UnsyncedFile.Write(store.Files, path, ProducerSnapshot.Encode(producers ?? _producers));
-        }
+        void Write() => store.Snapshot(offset).WriteUnsynced(ProducerSnapshot.Encode(producers ?? _producers));
         try
         {
             if (writing is null)

@@ -30,7 +30,7 @@ internal static class LeftoverFiles
         name.EndsWith(SegmentNames.Deleted, StringComparison.Ordinal)
         || name.EndsWith(SegmentNames.Cleaned, StringComparison.Ordinal)
         || name.EndsWith(SegmentNames.Swap, StringComparison.Ordinal)
-        || name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal);
+        || name.EndsWith(SideFile.TemporarySuffix, StringComparison.Ordinal);
 
     private static bool IsIndexWithoutLog(string name, HashSet<string> names)
     {

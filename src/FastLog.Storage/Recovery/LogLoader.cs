@@ -79,12 +79,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     {
         if (!names.Contains(LeaderEpochFile.Name))
             return;
-        List<EpochEntry> entries;
-        try
-        {
-            entries = new LeaderEpochFile(store.Files, store.Directory).Read();
-        }
-        catch (Exception damage) when (damage is CheckpointFormatException or DiskException { IsRefused: true })
+        if (!new LeaderEpochFile(store.Files, store.Directory).TryRead(out var entries, out var damage))
         {
             home.Logger.LogWarning("{Problem}. It is rebuilt from the log", damage.Message);
             _epochs.MarkDirty();

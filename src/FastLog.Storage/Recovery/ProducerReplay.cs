@@ -132,7 +132,7 @@ internal sealed class ProducerReplay(
         try
         {
             var path = store.PathOf(offset, SegmentNames.Snapshot);
-            return ProducerSnapshot.TryDecode(AtomicFile.ReadBytes(store.Files, path), _table);
+            return ProducerSnapshot.TryDecode(new SideFile(store.Files, path).ReadBytes(), _table);
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {

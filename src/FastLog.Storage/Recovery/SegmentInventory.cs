@@ -96,7 +96,7 @@ internal sealed class SegmentInventory(SegmentStore store, HashSet<string> names
         if (isBroken && Bases[index] == listedOffset)
         {
             // The torn batch fails its check, and so stands for all that was behind it.
-            store.MarkTruncated(listedOffset);
+            store.TruncationMarker(listedOffset).Mark();
             names.Add(SegmentNames.Of(listedOffset, SegmentNames.Truncated));
             return true;
         }

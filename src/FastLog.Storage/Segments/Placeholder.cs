@@ -60,10 +60,8 @@ internal static class Placeholder
     public static long WriteSegment(SegmentStore store, long firstOffset, long endOffset, LeaderEpochCache epochs)
     {
         endOffset = Math.Min(endOffset, firstOffset + 1L + int.MaxValue);
-        store.MarkTruncated(firstOffset);
-        AtomicFile.WriteBytes(
-            store.Files,
-            store.PathOf(firstOffset, SegmentNames.Log),
+        store.TruncationMarker(firstOffset).Mark();
+        new SideFile(store.Files, store.PathOf(firstOffset, SegmentNames.Log)).WriteBytes(
             [.. Between(firstOffset, endOffset, epochs).SelectMany(batch => batch)]);
         return endOffset;
     }

@@ -95,8 +95,7 @@ internal sealed class SegmentStore(ILogHome home, string directory)
     {
         try
         {
-            Files.Open(file.PathOf(SegmentNames.Truncated), FileOpenMode.OpenOrCreate).Dispose();
-            SyncDirectory();
+            new SideFile(Files, file.PathOf(SegmentNames.Truncated)).Mark();
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused || failure.IsNotFound || failure.IsOutOfDescriptors)
         {
@@ -105,14 +104,11 @@ internal sealed class SegmentStore(ILogHome home, string directory)
         OnTruncated?.Invoke(file, foundBytes);
     }
 
-    /// <summary>Leaves the marker that makes every start look for the segment's damage.</summary>
-    public void MarkTruncated(long baseOffset)
-    {
-        Files.Open(PathOf(baseOffset, SegmentNames.Truncated), FileOpenMode.OpenOrCreate).Dispose();
-        SyncDirectory();
-    }
+    /// <summary>The marker that makes every start look for a segment's damage.</summary>
+    public SideFile TruncationMarker(long baseOffset) => new(Files, PathOf(baseOffset, SegmentNames.Truncated));
 
-    public bool IsMarkedTruncated(long baseOffset) => Files.FileExists(PathOf(baseOffset, SegmentNames.Truncated));
+    /// <summary>The snapshot of the producers below an offset.</summary>
+    public SideFile Snapshot(long offset) => new(Files, PathOf(offset, SegmentNames.Snapshot));
 
     public void SyncDirectory() => Files.SyncDirectory(_directory);
 

@@ -147,7 +147,7 @@ internal sealed class MarkerSearch(PartitionLog log, ProducerReplay replay, Dama
 
     // A segment that is lost takes its index along, and a hole at the end of the one before may hide that.
     private bool HasWholeIndex(LogSegment segment) => segment.Holes is not [.., var last]
-        || (!log.Store.IsMarkedTruncated(segment.BaseOffset)
+        || (!log.Store.TruncationMarker(segment.BaseOffset).Exists
             && (last.Range.EndOffset < segment.NextOffset
                 || last.Range.EndOffset == last.Range.FirstOffset + 1
                 || segment == _segments[^1]));

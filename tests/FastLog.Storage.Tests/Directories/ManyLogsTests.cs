@@ -158,7 +158,7 @@ public sealed class ManyLogsTests
         }
     }
 
-    private static List<EpochEntry> StoredEpochs(LogStand stand, PartitionLog log) =>
+    private static IReadOnlyList<EpochEntry> StoredEpochs(LogStand stand, PartitionLog log) =>
         new LeaderEpochFile(stand.Files, log.DirectoryPath).Read();
 
     private static void AppendToAll(LogStand stand, int epoch)

@@ -64,7 +64,7 @@ public sealed class JournalGuardTests
     public void A_marker_of_an_earlier_clean_stop_does_not_prevent_the_replay()
     {
         Commit();
-        new CleanShutdownFile(Disk, _stand.RootPath).Write(brokerEpoch: 7);
+        new CleanShutdownFile(Disk, _stand.RootPath).Write(7);
 
         _stand.CutPower(survival: 0);
         Assert.Equal((1, -1), (_stand.Log.LogEndOffset, _stand.Directory.PreviousBrokerEpoch));
