@@ -282,12 +282,11 @@ internal sealed class LeaderReplication : ILogListener
     }
 
     /// <summary>Whether throttled followers have had their share for now.</summary>
-    public bool IsQuotaExceeded() => _context.Options is var options && _context.LeaderQuota.IsExceeded(
-        options.LeaderThrottledBytesPerSecond, options.QuotaWindowsCount, options.QuotaWindowMs, _context.NowMs);
+    public bool IsQuotaExceeded() =>
+        _context.LeaderQuota.IsExceeded(_context.Options.LeaderThrottledBytesPerSecond, _context.NowMs);
 
     /// <summary>A throttled follower is sent records.</summary>
-    public void CountThrottled(int sizeInBytes) =>
-        _context.LeaderQuota.Record(sizeInBytes, _context.Options.QuotaWindowMs, _context.NowMs);
+    public void CountThrottled(int sizeInBytes) => _context.LeaderQuota.Add(sizeInBytes, _context.NowMs);
 
     public void OnAppended(PartitionLog log, long logEndOffset) => _endWaiters.Advance(logEndOffset);
 

@@ -188,8 +188,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         var nowMs = _context.NowMs;
         var options = _context.Options;
-        var isOverQuota = _context.FollowerQuota.IsExceeded(
-            options.FollowerThrottledBytesPerSecond, options.QuotaWindowsCount, options.QuotaWindowMs, nowMs);
+        var isOverQuota = _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs);
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _session.Begin(_request);
         foreach (var follower in _followers)
@@ -318,8 +317,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                     Volatile.Write(ref _fetchedBytes, _fetchedBytes + data.Records.SizeInBytes);
                     if (follower.IsThrottled)
                     {
-                        _context.FollowerQuota.Record(
-                            data.Records.SizeInBytes, _context.Options.QuotaWindowMs, _context.NowMs);
+                        _context.FollowerQuota.Add(data.Records.SizeInBytes, _context.NowMs);
                     }
 
                     barrier.Add(follower.Partition, follower.Replica.Log.LogEndOffset);

@@ -1,6 +1,7 @@
 using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Records;
+using FastLog.Security.Quotas;
 
 namespace FastLog.Replication;
 
@@ -39,10 +40,10 @@ internal sealed class ReplicationContext(
     public ReplicationConfig Options => options();
 
     /// <summary>What throttled leaders here sent.</summary>
-    public ReplicationQuota LeaderQuota { get; } = new();
+    public SampledRate LeaderQuota { get; } = new(options().QuotaWindowsCount, options().QuotaWindowMs);
 
     /// <summary>What throttled followers here fetched.</summary>
-    public ReplicationQuota FollowerQuota { get; } = new();
+    public SampledRate FollowerQuota { get; } = new(options().QuotaWindowsCount, options().QuotaWindowMs);
 
     public Func<int, BrokerStanding> StandingOf { get; } = standingOf;
 

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Tiering;
@@ -14,15 +15,17 @@ public sealed class UploadQuota(Func<long> bytesPerSecond, TimeProvider time, Ba
     // So soon a rate that was raised takes effect.
     private const double PauseMsMax = 1000;
 
-    private readonly ByteRate _rate = new(bytesPerSecond, time);
+    private readonly TokenBucket _quota = new(fillMs: 1000);
     private Task _lastTurn = Task.CompletedTask;
+
+    private double NowMs => time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>Waits until an upload may begin, and counts its bytes.</summary>
     public Task TakeAsync(long bytes, CancellationToken cancellation) =>
         TakeInTurnAsync(bytes, cancellation).WaitAsync(cancellation);
 
     /// <summary>Takes back bytes that a failed upload has not sent.</summary>
-    public void Refund(long bytes) => _rate.Add(-bytes);
+    public void Refund(long bytes) => _quota.Take(-bytes, bytesPerSecond(), NowMs);
 
     private async Task TakeInTurnAsync(long bytes, CancellationToken cancellation)
     {
@@ -30,14 +33,14 @@ public sealed class UploadQuota(Func<long> bytesPerSecond, TimeProvider time, Ba
         try
         {
             await Interlocked.Exchange(ref _lastTurn, turn.Task).ConfigureAwait(false);
-            while (_rate.Add(0) is > 0 and var ms)
+            while (_quota.WaitMs(bytesPerSecond(), NowMs) is > 0 and var ms)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(ms), PauseMsMax)), time, cancellation)
                     .ConfigureAwait(false);
             }
 
             cancellation.ThrowIfCancellationRequested();
-            _rate.Add(bytes);
+            _quota.Take(bytes, bytesPerSecond(), NowMs);
         }
         finally
         {

@@ -2,6 +2,7 @@ using FastLog.Broker.Requests;
 using FastLog.Configs;
 using FastLog.Configs.Catalogue;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Security.Quotas;
 
@@ -23,7 +24,7 @@ internal sealed class PartitionQuotas
         _image = image;
         _time = time;
         var fillMs = config.ControllerWindowsCount * config.ControllerWindowMs;
-        _buckets = new(() => new TokenBucket(fillMs), IsIdle);
+        _buckets = new(() => new TokenBucket(fillMs), bucket => bucket.IsFull(NowMs));
     }
 
     private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;
@@ -48,14 +49,6 @@ internal sealed class PartitionQuotas
             ? new PartitionAllowance(_buckets.Of(found), found.PerSecond, isStrict, () => NowMs)
             : null;
     }
-
-    private bool IsIdle(TokenBucket bucket)
-    {
-        lock (bucket)
-        {
-            return bucket.IsFull(NowMs);
-        }
-    }
 }
 
 /// <summary>What one request may still change of partitions.</summary>
@@ -64,16 +57,8 @@ internal sealed class PartitionAllowance(TokenBucket bucket, double perSecond, b
     private bool _isExceeded;
 
     /// <summary>How long the client is to wait, in milliseconds; 0 when it has kept its quota.</summary>
-    public int WaitMs
-    {
-        get
-        {
-            lock (bucket)
-            {
-                return _isExceeded ? (int)Math.Min(int.MaxValue, Math.Ceiling(bucket.WaitMs(perSecond, nowMs()))) : 0;
-            }
-        }
-    }
+    public int WaitMs =>
+        _isExceeded ? (int)Math.Min(int.MaxValue, Math.Ceiling(bucket.WaitMs(perSecond, nowMs()))) : 0;
 
     /// <summary>Asks whether so many partitions may be changed, and counts them if so.</summary>
     public bool MayChange(int partitionsCount)

@@ -2,6 +2,7 @@ using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Security.Quotas;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -28,7 +29,7 @@ internal sealed class ReplicaMoves : IAsyncDisposable
     private readonly long _startTimestamp;
     private readonly Lock _lock = new();
     private readonly List<Move> _moves = [];
-    private readonly ReplicationQuota _quota = new();
+    private readonly SampledRate _quota;
     private readonly CancellationTokenSource _stopping = new();
     private TaskCompletionSource _news = BackgroundWork.OnPool.NewSignal();
     private Task _loop = Task.CompletedTask;
@@ -50,6 +51,7 @@ internal sealed class ReplicaMoves : IAsyncDisposable
         _replicas = replicas;
         _store = store;
         _options = options;
+        _quota = new SampledRate(options().MoveQuotaWindowsCount, options().MoveQuotaWindowMs);
         _time = time;
         _logger = logger;
         _startTimestamp = time.GetTimestamp();
@@ -235,15 +237,13 @@ internal sealed class ReplicaMoves : IAsyncDisposable
                 return true;
             }
 
-            var options = _options();
-            if (_quota.IsExceeded(
-                options.MovedBytesPerSecond, options.MoveQuotaWindowsCount, options.MoveQuotaWindowMs, NowMs))
+            if (_quota.IsExceeded(_options().MovedBytesPerSecond, NowMs))
             {
                 return false;
             }
 
             var copied = move.Log.Copy(RunBytesMax);
-            _quota.Record(copied ?? 0, options.MoveQuotaWindowMs, NowMs);
+            _quota.Add(copied ?? 0, NowMs);
             return (move.Log.IsNear && TryFinish(move)) || copied > 0;
         }
         catch (LogCorruptException damage)

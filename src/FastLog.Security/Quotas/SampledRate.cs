@@ -5,9 +5,10 @@ namespace FastLog.Security.Quotas;
 /// <c>quota.window.size.seconds</c> long. The newest sample is still growing, and time before the first one counts as
 /// time without anything, so that a client that begins may begin with a burst.
 /// </summary>
-/// <remarks>Not thread-safe. The clock is the caller's and does not go back.</remarks>
-public sealed class SampledRate
+/// <remarks>Thread-safe. The clock is the caller's and does not go back.</remarks>
+public class SampledRate
 {
+    private readonly Lock _lock = new();
     private readonly double[] _sums;
     private readonly long _sampleMs;
     private long _newest;
@@ -26,21 +27,46 @@ public sealed class SampledRate
     /// <summary>Adds something that was done now; less than nothing takes back what was added.</summary>
     public void Add(double value, long nowMs)
     {
-        MoveTo(nowMs);
-        _sums[_newest % _sums.Length] += value;
+        lock (_lock)
+        {
+            MoveTo(nowMs);
+            _sums[_newest % _sums.Length] += value;
+        }
+    }
+
+    /// <summary>Counts what is about to be done, unless it is too much now.</summary>
+    /// <returns>0 when it was counted, else how long to wait. What is more than a whole window may hold gets through
+    /// when nothing else is in it, as it never would otherwise.</returns>
+    public double TryAdd(double value, double perSecond, long nowMs)
+    {
+        lock (_lock)
+        {
+            var isFirst = Sum(nowMs) <= 0;
+            Add(value, nowMs);
+            var waitMs = isFirst ? 0 : WaitMs(perSecond, nowMs);
+            if (waitMs > 0)
+            {
+                Add(-value, nowMs);
+            }
+
+            return waitMs;
+        }
     }
 
     /// <summary>All that the samples hold.</summary>
     public double Sum(long nowMs)
     {
-        MoveTo(nowMs);
-        double sum = 0;
-        foreach (var sample in _sums)
+        lock (_lock)
         {
-            sum += sample;
-        }
+            MoveTo(nowMs);
+            double sum = 0;
+            foreach (var sample in _sums)
+            {
+                sum += sample;
+            }
 
-        return sum;
+            return sum;
+        }
     }
 
     /// <summary>How much there was a second.</summary>
@@ -55,6 +81,10 @@ public sealed class SampledRate
         var rate = PerSecond(nowMs);
         return rate > limitPerSecond ? (rate - limitPerSecond) / limitPerSecond * WindowMs(nowMs) : 0;
     }
+
+    /// <summary>Whether there was more than a limit allows in the samples that are over (KIP-73).</summary>
+    public bool IsExceeded(double limitPerSecond, long nowMs) =>
+        Sum(nowMs) > limitPerSecond * Math.Max(1, _sums.Length - 1) * _sampleMs / 1000;
 
     // The samples that are over, and what has passed of the newest. A window of one sample is never shorter than that.
     private long WindowMs(long nowMs) =>

@@ -10,8 +10,12 @@ public sealed partial class LogCleaner
     [SuppressMessage("Design", "CA1001", Justification = "The next crew may still wait for this one; the collector frees its event.")]
     private sealed class Crew
     {
+        // After a rest, so much may be read and written at once.
+        private const long BurstMs = 300;
+        private const double PauseMsMax = 3_600_000;
+
         private readonly LogCleaner _owner;
-        private readonly CleanerThrottle _throttle;
+        private readonly TokenBucket _quota = new(BurstMs);
         private readonly CancellationTokenSource _stop = new();
         private readonly List<IWorker> _workers = [];
 
@@ -22,7 +26,6 @@ public sealed partial class LogCleaner
         {
             _owner = owner;
             Options = options;
-            _throttle = new CleanerThrottle(options.IoBytesPerSecondMax, owner._time);
             Before = before;
             for (int i = 0; options.IsEnabled && i < options.ThreadsCount; i++)
             {
@@ -52,7 +55,7 @@ public sealed partial class LogCleaner
             try
             {
                 // Made again for every turn, so that an idle cleaner holds no memory.
-                using LogCleaning cleaning = new(Options, _throttle);
+                using LogCleaning cleaning = new(Options, Throttle);
                 while (!_stop.IsCancellationRequested && _owner.CleanNext(cleaning, _stop.Token))
                 {
                 }
@@ -63,6 +66,14 @@ public sealed partial class LogCleaner
             return _stop.IsCancellationRequested
                 ? Timeout.Infinite
                 : (int)Math.Clamp(Options.BackoffMs, 1, int.MaxValue);
+        }
+
+        // log.cleaner.io.max.bytes.per.second holds for all threads together.
+        private TimeSpan Throttle(long bytes)
+        {
+            var (perSecond, nowMs) = (Options.IoBytesPerSecondMax, _owner._time.GetElapsedTime(0).TotalMilliseconds);
+            _quota.Take(bytes, perSecond, nowMs);
+            return TimeSpan.FromMilliseconds(Math.Min(_quota.WaitMs(perSecond, nowMs), PauseMsMax));
         }
     }
 }

@@ -11,7 +11,7 @@ namespace FastLog.Storage;
 internal sealed class LogCleaning : IDisposable
 {
     private readonly CleanerOptions _options;
-    private readonly CleanerThrottle? _throttle;
+    private readonly Func<long, TimeSpan>? _throttle;
     private readonly int _bufferBytes;
     private readonly KeyOffsetMap _keys = new();
     private readonly BatchCleaner _batches = new();
@@ -21,7 +21,7 @@ internal sealed class LogCleaning : IDisposable
 
     /// <param name="options">Memory is shared by so many threads as they say.</param>
     /// <param name="throttle">Bounds the I/O of all threads; null for none.</param>
-    public LogCleaning(CleanerOptions options, CleanerThrottle? throttle)
+    public LogCleaning(CleanerOptions options, Func<long, TimeSpan>? throttle)
     {
         _options = options;
         _throttle = throttle;
@@ -278,7 +278,7 @@ internal sealed class LogCleaning : IDisposable
     private void OnIo(long bytes)
     {
         _cancellation.ThrowIfCancellationRequested();
-        if (_throttle?.Take(bytes) is { Ticks: > 0 } wait && NodeEnvironment.Current.Sleep(wait, _cancellation))
+        if (_throttle?.Invoke(bytes) is { Ticks: > 0 } wait && NodeEnvironment.Current.Sleep(wait, _cancellation))
             _cancellation.ThrowIfCancellationRequested();
     }
 }

@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage;
 using FastLog.Tiering.Objects;
@@ -24,10 +25,12 @@ public sealed class RemoteReader(
     private const int DecompressedBytesMax = 100 * 1024 * 1024;
 
     private readonly DownloadCache _cache = new(store, config, background, time, onFailed);
-    private readonly ByteRate _rate = new(() => config().FetchBytesPerSecondMax, time);
+    private readonly TokenBucket _quota = new(fillMs: 1000);
 
     /// <summary>Memory that downloads take.</summary>
     public long CachedBytes => _cache.SizeInBytes;
+
+    private double NowMs => time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>Finds whole batches within one chunk, from the one that has an offset on.</summary>
     /// <param name="source">What is read.</param>
@@ -42,7 +45,7 @@ public sealed class RemoteReader(
             return new RemoteRead(RemoteStatus.Found, NextOffset: offset);
         }
 
-        if (_rate.Add(0) > 0)
+        if (_quota.WaitMs(config().FetchBytesPerSecondMax, NowMs) > 0)
         {
             _cache.WakeSoon(source.Waiter);
             return new RemoteRead(RemoteStatus.Pending, NextOffset: offset);
@@ -84,7 +87,7 @@ public sealed class RemoteReader(
 
                 if (read.SizeInBytes > 0)
                 {
-                    _rate.Add(read.SizeInBytes);
+                    _quota.Take(read.SizeInBytes, config().FetchBytesPerSecondMax, NowMs);
                     ReadAhead(source, index, number + 1);
                     return read with { Chunk = chunk, Aborted = AbortedIn(indexes, offset, read.NextOffset) };
                 }

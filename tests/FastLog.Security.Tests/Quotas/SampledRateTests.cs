@@ -59,4 +59,17 @@ public sealed class SampledRateTests
             }
         }
     }
+
+    [Fact]
+    public void A_limit_is_exceeded_until_the_sample_has_left_the_window()
+    {
+        var rate = new SampledRate(samplesCount: 3, sampleMs: 1000);
+        rate.Add(200, nowMs: 0);
+        Assert.False(rate.IsExceeded(100, nowMs: 0));
+
+        rate.Add(1, nowMs: 500);
+        Assert.True(rate.IsExceeded(100, nowMs: 2999));
+        Assert.False(rate.IsExceeded(long.MaxValue, nowMs: 2999));
+        Assert.False(rate.IsExceeded(100, nowMs: 3000));
+    }
 }

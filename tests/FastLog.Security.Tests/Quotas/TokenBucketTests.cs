@@ -1,4 +1,4 @@
-using FastLog.Security.Quotas;
+using FastLog.Platform;
 
 namespace FastLog.Security.Tests.Quotas;
 
@@ -52,5 +52,34 @@ public sealed class TokenBucketTests
 
             Assert.True(taken > 0);
         }
+    }
+
+    [Fact]
+    public void It_asks_for_the_time_that_the_bytes_take()
+    {
+        var bucket = new TokenBucket(fillMs: 300);
+        (long NowMs, long Bytes, double WaitMs)[] steps =
+            [(0, 300, 0), (0, 500, 500), (200, 100, 400), (3_600_000, 300, 0), (3_600_000, 1000, 1000)];
+        foreach (var (nowMs, bytes, waitMs) in steps)
+        {
+            bucket.Take(bytes, perSecond: 1000, nowMs);
+            Assert.Equal(waitMs, bucket.WaitMs(1000, nowMs));
+        }
+    }
+
+    [Fact]
+    public void The_largest_rate_is_no_bound()
+    {
+        var bucket = new TokenBucket(fillMs: 300);
+        bucket.Take(long.MaxValue, double.MaxValue, nowMs: 5);
+        Assert.Equal((0, 0), (bucket.WaitMs(double.MaxValue, 5), bucket.WaitMs(double.MaxValue, 5000)));
+    }
+
+    [Fact]
+    public void A_time_that_comes_late_neither_fills_nor_drains()
+    {
+        var bucket = new TokenBucket(fillMs: 1000);
+        bucket.Take(1500, perSecond: 1000, nowMs: 100);
+        Assert.Equal((-500, -500), (bucket.Tokens(1000, nowMs: 0), bucket.Tokens(1000, nowMs: 100)));
     }
 }

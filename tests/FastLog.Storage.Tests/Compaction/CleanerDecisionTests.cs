@@ -108,19 +108,4 @@ public sealed class CleanerDecisionTests
         Assert.False(map.TryPut("b"u8, 6));
         Assert.Equal((5, -1), (map.Get("a"u8), map.Get("b"u8)));
     }
-
-    [Fact]
-    public void The_throttle_asks_for_the_time_that_the_bytes_take()
-    {
-        ManualClock clock = new();
-        CleanerThrottle throttle = new(1000, clock);
-        Assert.Equal(TimeSpan.Zero, throttle.Take(300));
-        Assert.Equal(TimeSpan.FromSeconds(0.5), throttle.Take(500));
-        clock.Advance(TimeSpan.FromSeconds(0.2));
-        Assert.Equal(TimeSpan.FromSeconds(0.4), throttle.Take(100));
-        clock.Advance(TimeSpan.FromHours(1));
-        Assert.Equal(TimeSpan.Zero, throttle.Take(300));
-        Assert.Equal(TimeSpan.FromSeconds(1), throttle.Take(1000));
-        Assert.Equal(TimeSpan.Zero, new CleanerThrottle(double.MaxValue, clock).Take(long.MaxValue));
-    }
 }
