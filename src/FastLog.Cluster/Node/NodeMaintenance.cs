@@ -130,7 +130,7 @@ internal sealed class NodeMaintenance(
     {
         foreach (var directory in directories)
         {
-            directory.KeepReserve();
+            directory.Space.KeepReserve();
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class SegmentList(SegmentStore store)
         }
         catch (Exception damage) when (SideFile.IsDamage(damage))
         {
-            store.Home.Logger.LogWarning("{Problem}. The broker continues without the file", damage.Message);
+            store.Logger.LogWarning("{Problem}. The broker continues without the file", damage.Message);
             entries.Clear();
         }
 

@@ -64,7 +64,7 @@ internal sealed class LogCleaning : IDisposable
 
     private CleanerRun Run(PartitionLog log, long upperBoundOffset)
     {
-        long started = log.Home.Time.GetTimestamp();
+        long started = log.Store.Resources.Time.GetTimestamp();
         long cutsCount = log.CutsCount;
         LogSegment[] segments = log.CurrentSegments;
         CleanableRange range = log.CleanableRange(upperBoundOffset);
@@ -108,13 +108,13 @@ internal sealed class LogCleaning : IDisposable
         CleaningContext context = new(
             _keys,
             log.LastOfProducers(),
-            log.Home.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+            log.Store.Resources.NowMs,
             log.Config.DeleteRetentionMs,
             log.Compaction.TombstonesKeptFrom,
             cleanable.LastOrDefault(segment => segment.SizeInBytes > 0));
         run = run with { Outcome = CleanerOutcome.Cleaned, EndOffset = endOffset, KeysCount = _keys.Count };
         // Holes in the offsets are compaction's work if it is known to have been here, also to have begun.
-        if (log.Home.CleanedOffset(log.Partition) == 0 && !log.TryPersistCleanedOffset(0, at.CutsCount))
+        if (log.NotedCleanedOffset == 0 && !log.TryPersistCleanedOffset(0, at.CutsCount))
             return run with { Outcome = CleanerOutcome.LogChanged };
         if (!log.TryPersistTombstoneOffset(at.CutsCount))
             return run with { Outcome = CleanerOutcome.LogChanged };
@@ -130,7 +130,7 @@ internal sealed class LogCleaning : IDisposable
         return run with
         {
             BytesRead = reader.BytesRead,
-            DurationMs = (long)log.Home.Time.GetElapsedTime(at.Started).TotalMilliseconds,
+            DurationMs = (long)log.Store.Resources.Time.GetElapsedTime(at.Started).TotalMilliseconds,
         };
     }
 

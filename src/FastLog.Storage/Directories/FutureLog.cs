@@ -1,7 +1,6 @@
 using System.Buffers;
 using FastLog.Platform;
 using FastLog.Records;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
 
@@ -175,7 +174,7 @@ public sealed class FutureLog
         }
 
         writeAids(_store);
-        Destination.TakeOffsets(Current);
+        Destination.Checkpoints.Adopt(Current);
         Rename();
         return (Destination, _store, _copy.HandOver());
     }
@@ -306,27 +305,9 @@ public sealed class FutureLog
     /// </summary>
     private sealed class FutureHome(ILogHome directory) : ILogHome
     {
-        public IFileSystem Files => directory.Files;
-
-        public OpenSegmentFiles OpenFiles => directory.OpenFiles;
-
-        public IndexCache IndexCache => directory.IndexCache;
-
-        public Gathering.AppendBuffer? AppendBuffer => null;
-
-        public Flushing.Writeback Writeback => directory.Writeback;
-
-        public TimeProvider Time => directory.Time;
-
-        public ILogger Logger => directory.Logger;
+        public DirectoryCheckpoints? Checkpoints => null;
 
         public bool IsOffline => directory.IsOffline;
-
-        public long ProducerIdExpirationMs => directory.ProducerIdExpirationMs;
-
-        public int CachedTailBytes => directory.CachedTailBytes;
-
-        public DiskException LackOfSpace => directory.LackOfSpace;
 
         public void MarkDirty(PartitionLog log)
         {
@@ -339,42 +320,8 @@ public sealed class FutureLog
         // Perhaps under the lock of the log that moves.
         public void Fail(Exception failure) => NodeEnvironment.Current.Queue(directory.Fail, failure);
 
-        public bool TryKeepSpace() => directory.TryKeepSpace();
-
-        public void UseReserve(Action write) => directory.UseReserve(write);
-
-        public bool TryMakeRoom() => directory.TryMakeRoom();
-
-        public void ReportNoSpace(DiskException failure) => directory.ReportNoSpace(failure);
-
-        public void PersistLogStart(TopicPartition partition, long logStartOffset)
-        {
-        }
-
-        public void NoteStored(PartitionLog log)
-        {
-        }
-
-        public void LowerRecoveryPoint(TopicPartition partition, long recoveryPoint)
-        {
-        }
-
         public void ForgetJournaled(PartitionLog log)
         {
         }
-
-        public long CleanedOffset(TopicPartition partition) => 0;
-
-        public void PersistCleanedOffset(TopicPartition partition, long offset)
-        {
-        }
-
-        public long TombstoneOffset(TopicPartition partition) => 0;
-
-        public void PersistTombstoneOffset(TopicPartition partition, long offset)
-        {
-        }
-
-        public void RemoveLater(string path, long delayMs) => directory.RemoveLater(path, delayMs);
     }
 }

@@ -70,15 +70,7 @@ public sealed partial class LogDirectory
         }
         catch (DiskException failure)
         {
-            if (failure.IsOutOfSpace)
-            {
-                ReportNoSpace(failure);
-            }
-            else if (!failure.IsRefused)
-            {
-                Fail(failure);
-            }
-
+            Report(failure);
             throw;
         }
     }
@@ -96,7 +88,7 @@ public sealed partial class LogDirectory
         try
         {
             // Whatever it is by now, this much is committed.
-            _highWatermarks.Set(partition, source.CheckpointedHighWatermark(partition));
+            Checkpoints.HighWatermarks.Set(partition, source.CheckpointedHighWatermark(partition));
             lock (MoveLock)
             {
                 lock (source.LockOf(partition))
@@ -129,26 +121,9 @@ public sealed partial class LogDirectory
         }
     }
 
-    /// <summary>Takes over what is noted of a log beside it. The caller holds the log's locks.</summary>
-    internal void TakeOffsets(PartitionLog log)
-    {
-        var partition = log.Partition;
-        if (_logStarts[partition] != log.LogStartOffset)
-        {
-            _logStarts.Set(partition, log.LogStartOffset);
-        }
-
-        if (log.Home.CleanedOffset(partition) is > 0 and var cleaned)
-        {
-            _cleanedOffsets.Set(partition, cleaned);
-        }
-
-        _tombstoneOffsets.RaiseAll([KeyValuePair.Create(partition, log.Compaction.TombstonesGoneBelow)]);
-    }
-
     internal void RenameDurably(string from, string to)
     {
-        UseReserve(() => _files.Rename(from, to));
+        Space.UseReserve(() => _files.Rename(from, to));
         _files.SyncDirectory(DirectoryPath);
     }
 
@@ -164,21 +139,17 @@ public sealed partial class LogDirectory
 
     private FutureLog MakeFuture(PartitionLog log)
     {
-        if (!_reserve.IsWhole)
-        {
-            throw _reserve.Lack;
-        }
-
+        Space.Reserve.ThrowUnlessWhole();
         var partition = log.Partition;
-        ForgetOffsets(partition);
+        Checkpoints.Remove(partition);
         var path = Path.Combine(DirectoryPath, FutureDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
         _files.CreateDirectory(path);
         new PartitionMetadataFile(_files, path).Write(log.TopicId);
         new MovedFromFile(_files, path).Write(((LogDirectory)log.Home).DirectoryId);
         _files.SyncDirectory(DirectoryPath);
-        SegmentStore store = new(this, path);
+        var store = new SegmentStore(_resources, path);
         LoadRequest request = new(RecoveryPoint: 0, log.LogStartOffset, IsClean: false);
-        return new FutureLog(log, this, store, new LogLoader(this, store, partition, log.Config, request).Load());
+        return new FutureLog(log, this, store, new LogLoader(store, partition, log.Config, request).Load());
     }
 
     private void MoveHere(FutureLog future, LogDirectory source)
@@ -222,6 +193,6 @@ public sealed partial class LogDirectory
     {
         var deleted = Path.Combine(DirectoryPath, DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
         RenameDurably(path, deleted);
-        _removal.Add(deleted, 0);
+        Space.Removal.Add(deleted, 0);
     }
 }

@@ -56,10 +56,7 @@ public sealed partial class LogDirectory
         }
         catch (DiskException failure)
         {
-            if (failure.IsOutOfSpace)
-                ReportNoSpace(failure);
-            else if (!failure.IsRefused)
-                Fail(failure);
+            Report(failure);
             throw;
         }
     }
@@ -96,7 +93,7 @@ public sealed partial class LogDirectory
     }
 
     /// <summary>Closes the files of segments that were not used since the last call. For the broker's scheduler.</summary>
-    public void CloseIdleFiles() => _openFiles.CloseIdle();
+    public void CloseIdleFiles() => _resources.OpenFiles.CloseIdle();
 
     private PartitionLog Load(TopicPartition partition, Guid topicId, LogConfig config, bool acceptsShortEnd)
     {
@@ -106,40 +103,36 @@ public sealed partial class LogDirectory
         bool isExisting = _unopened.TryGetValue(partition, out Guid? knownId) || _files.DirectoryExists(path);
         if (!isExisting)
         {
-            if (!_reserve.IsWhole)
-                throw _reserve.Lack;
-            ForgetOffsets(partition);
+            Space.Reserve.ThrowUnlessWhole();
+            Checkpoints.Remove(partition);
             _files.CreateDirectory(path);
             lock (_rootLock)
                 _rootIsDirty = true;
         }
         Guid id = ClaimTopicId(path, knownId, topicId);
         bool isClean = WasCleanShutdown && _unopened.ContainsKey(partition);
-        // A clean stop noted the very end. A log that is not synced with each write may lose committed records in a crash.
-        var usesHighWatermark = isClean ? _recoveryPoints[partition] == 0 : config.FlushMessages <= 1;
-        long highWatermark = usesHighWatermark ? _highWatermarks[partition] : 0;
-        highWatermark = Math.Max(highWatermark, _journaledEnds[partition]);
-        // Kafka and earlier releases do not note the start of every log each time it moves.
-        long? notedStart = _storedLogs.Contains(partition, id) ? _logStarts.FindLowest(partition) : null;
-        LoadRequest request = new(_recoveryPoints[partition], _logStarts[partition], isClean, HighWatermark: highWatermark);
-        SegmentStore store = new(this, path);
-        request = request with { NotedStart = notedStart, AcceptsShortEnd = acceptsShortEnd };
+        var request = Checkpoints.RequestFor(partition, id, config, isClean) with { AcceptsShortEnd = acceptsShortEnd };
+        var store = new SegmentStore(_resources, path);
         LoadedLog? loaded = null;
         // Only the first attempt finds it synced: one that met a full disk may have changed it.
-        Action load = () => loaded = new LogLoader(
-            this, store, partition, config, request with { IsSynced = _foundSynced.TryRemove(partition, out _) && isExisting }).Load();
+        void Attempt()
+        {
+            var isSynced = _foundSynced.TryRemove(partition, out _) && isExisting;
+            loaded = new LogLoader(store, partition, config, request with { IsSynced = isSynced }).Load();
+        }
+
         if (isExisting)
-            UseReserve(load);
+            Space.UseReserve(Attempt);
         else
-            load();
+            Attempt();
         if (acceptsShortEnd)
         {
-            LowerOffsets(partition, loaded!.LogEndOffset);
+            Checkpoints.Lower(partition, loaded!.LogEndOffset);
         }
 
         PartitionLog log = new(this, partition, id, store, config, loaded!);
-        if (log.LogStartOffset > notedStart)
-            log.Damage.ReportLostStart(notedStart.Value, log.LogStartOffset);
+        if (log.LogStartOffset > request.NotedStart)
+            log.Damage.ReportLostStart(request.NotedStart.Value, log.LogStartOffset);
         _unopened.TryRemove(partition, out _);
         _logs[partition] = log;
         return log;
@@ -208,14 +201,14 @@ public sealed partial class LogDirectory
         foreach ((TopicPartition partition, PartitionLog? log, long delayMs) in folders)
         {
             _unopened.TryRemove(partition, out _);
-            _storedLogs.Forget(partition);
+            Checkpoints.StoredLogs.Forget(partition);
             _foundSynced.TryRemove(partition, out _);
             string path = PathOf(partition);
             if (IsOffline || !_files.DirectoryExists(path))
                 continue;
             string deleted = Path.Combine(
                 DirectoryPath, DeletedDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));
-            UseReserve(() => _files.Rename(path, deleted));
+            Space.UseReserve(() => _files.Rename(path, deleted));
             renamed.Add((deleted, log, delayMs));
         }
         if (renamed.Count == 0)
@@ -226,17 +219,9 @@ public sealed partial class LogDirectory
         foreach ((string path, _, long delayMs) in renamed)
         {
             // Before anything else is written: a full disk finds its room here.
-            _removal.Add(path, delayMs);
+            Space.Removal.Add(path, delayMs);
         }
-        foreach (OffsetCheckpoints checkpoints in Checkpoints)
-            checkpoints.Drop(folders.Select(folder => folder.Partition));
-    }
-
-    // Before a log gets its folder: it must not start from the offsets of an earlier one of its name.
-    private void ForgetOffsets(TopicPartition partition)
-    {
-        foreach (OffsetCheckpoints checkpoints in Checkpoints)
-            checkpoints.Remove(partition);
+        Checkpoints.Drop(folders.Select(folder => folder.Partition));
     }
 
     private Lock LockOf(TopicPartition partition) => _partitionLocks[(uint)partition.GetHashCode() % PartitionLocksCount];

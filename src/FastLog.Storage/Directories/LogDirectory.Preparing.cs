@@ -16,7 +16,7 @@ public sealed partial class LogDirectory
     public void Prepare(IReadOnlyCollection<NewLog> logs)
     {
         ArgumentNullException.ThrowIfNull(logs);
-        if (logs.Count < SyncAllLogsMin || IsOffline || !_reserve.IsWhole)
+        if (logs.Count < SyncAllLogsMin || IsOffline || !Space.Reserve.IsWhole)
         {
             return;
         }
@@ -59,14 +59,14 @@ public sealed partial class LogDirectory
     private PreparedLog Make(in NewLog log)
     {
         var path = PathOf(log.Partition);
-        ForgetOffsets(log.Partition);
+        Checkpoints.Remove(log.Partition);
         _files.CreateDirectory(path);
         try
         {
             new PartitionMetadataFile(_files, path).WriteUnsynced(log.TopicId);
-            SegmentStore store = new(this, path);
+            var store = new SegmentStore(_resources, path);
             var segment = store.Create(0, log.Config.Preallocate ? log.Config.SegmentBytes : 0);
-            _openFiles.Close(segment.Log);
+            _resources.OpenFiles.Close(segment.Log);
             return new PreparedLog(log.Partition, log.TopicId, store, segment);
         }
         catch (DiskException)

@@ -1,3 +1,5 @@
+using FastLog.Records;
+using FastLog.Storage.Inspection;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -7,26 +9,31 @@ namespace FastLog.Storage;
 public sealed partial class LogDirectory
 {
     /// <summary>Whether it has lost its logs and kept its id, until <see cref="ExpectStored"/> names them.</summary>
-    public bool WasEmptied => _storedLogs.AreUnknown;
+    public bool WasEmptied => Checkpoints.StoredLogs.AreUnknown;
+
+    /// <summary>What was set aside here.</summary>
+    public StrayFolders Strays => field ??= new StrayFolders(_files, DirectoryPath, _logger);
+
+    private SideFile ScrubFile => new(_files, Path.Combine(DirectoryPath, ScrubCheckpoint.Name));
 
     /// <summary>Notes logs that have had records here, although their folders are gone.</summary>
-    public void ExpectStored(IEnumerable<ExistingPartition> logs) => Guarded(() => _storedLogs.Expect(logs));
+    public void ExpectStored(IEnumerable<ExistingPartition> logs) => Guarded(() => Checkpoints.StoredLogs.Expect(logs));
 
     /// <summary>The logs that have had records here, whether their folders are there or not.</summary>
-    public List<ExistingPartition> StoredPartitions() => _storedLogs.All;
+    public List<ExistingPartition> StoredPartitions() => Checkpoints.StoredLogs.All;
 
     /// <summary>Such a log is not missed: it was deleted, lies elsewhere, or is made anew.</summary>
-    public void ForgetStored(TopicPartition partition) => _storedLogs.Forget(partition);
+    public void ForgetStored(TopicPartition partition) => Checkpoints.StoredLogs.Forget(partition);
 
     /// <summary>The same, and on the disk at once: for logs that may come back under the same topic id.</summary>
     public void ForgetStoredDurably(IEnumerable<TopicPartition> partitions) => Guarded(() =>
     {
         foreach (var partition in partitions)
         {
-            _storedLogs.Forget(partition);
+            Checkpoints.StoredLogs.Forget(partition);
         }
 
-        _storedLogs.TryAdd([]);
+        Checkpoints.StoredLogs.TryAdd([]);
     });
 
     /// <summary>
@@ -54,7 +61,7 @@ public sealed partial class LogDirectory
 
                 // Of two starts the lower one loses nothing, and the leader tells the right one.
                 Mend(partition, log.Damage.HasLostStart
-                    ? () => _logStarts.Set(partition, offset)
+                    ? () => Checkpoints.LogStarts.Set(partition, offset)
                     : () => SetAsideFrom(partition, topicId, offset));
             }
         }
@@ -65,6 +72,76 @@ public sealed partial class LogDirectory
             return CreateOrOpen(partition, topicId, config);
         }
     }
+
+    /// <summary>What the checkpoints say of a log; 0 where they say nothing.</summary>
+    public (long StartOffset, long RecoveryPoint) CheckpointsOf(TopicPartition partition) =>
+        (Checkpoints.LogStarts[partition], Checkpoints.RecoveryPoints[partition]);
+
+    /// <summary>
+    /// Closes a log and drops its checkpoints, indexes and other derived files. Opening it then builds them from the
+    /// segments, and cuts at the first unsound batch, so the caller must have checked those.
+    /// </summary>
+    /// <param name="partition">The log, whose folder exists.</param>
+    /// <param name="startOffset">Where it starts from now on.</param>
+    public void DropDerivedFiles(TopicPartition partition, long startOffset) => Mend(partition, () =>
+    {
+        Checkpoints.LogStarts.Set(partition, startOffset);
+        Checkpoints.Lower(partition, 0);
+        var found = PartitionFiles.List(_files, PathOf(partition));
+        foreach (var name in found.Indexes.Concat([LeaderEpochFile.Name, SegmentList.Name, PartitionMetadataFile.Name]))
+        {
+            _files.DeleteFile(Path.Combine(found.Directory, name));
+        }
+
+        _files.SyncDirectory(found.Directory);
+    });
+
+    /// <summary>
+    /// Renames the directory of a partition that is not open to <c>topic-partition.uuidhex-stray</c>: it is served no
+    /// more and nothing of it is lost.
+    /// </summary>
+    /// <returns>The directory's new name.</returns>
+    /// <exception cref="DiskException">The directory failed and is offline.</exception>
+    public string SetAside(TopicPartition partition)
+    {
+        string stray = StrayFolder.NewName(partition);
+        try
+        {
+            lock (LockOf(partition))
+                lock (_changeLock)
+                {
+                    Invariant.Check(!_logs.ContainsKey(partition), "an open log is not set aside");
+                    Space.UseReserve(() => _files.Rename(PathOf(partition), Path.Combine(DirectoryPath, stray)));
+                    _files.SyncDirectory(DirectoryPath);
+                    _unopened.TryRemove(partition, out _);
+                    Checkpoints.Remove(partition);
+                }
+        }
+        catch (DiskException failure) when (!failure.IsOutOfSpace)
+        {
+            Fail(failure);
+            throw;
+        }
+        return stray;
+    }
+
+    /// <summary>Null when the file is missing or damaged: the pass then begins anew.</summary>
+    public ScrubCheckpoint? ReadScrubCheckpoint()
+    {
+        try
+        {
+            return ScrubFile.ReadText() is { } text ? ScrubCheckpoint.Parse(ScrubFile.FilePath, text) : null;
+        }
+        catch (Exception damage) when (damage is CheckpointFormatException or DiskException)
+        {
+            _logger.LogWarning("{Problem}. Scrubbing begins anew", damage.Message);
+            return null;
+        }
+    }
+
+    /// <summary>Writes it, unless the disk is full or offline.</summary>
+    public void WriteScrubCheckpoint(ScrubCheckpoint checkpoint) =>
+        Guarded(() => ScrubFile.WriteText(checkpoint.Format()));
 
     // Afterwards the log is closed, and is opened as after a crash.
     private void Mend(TopicPartition partition, Action change)
@@ -104,9 +181,9 @@ public sealed partial class LogDirectory
     // Newest first, so that a crash leaves no hole.
     private void SetAsideFrom(TopicPartition partition, Guid topicId, long offset)
     {
-        var store = new SegmentStore(this, PathOf(partition));
+        var store = new SegmentStore(_resources, PathOf(partition));
         var stray = new StrayFolder(_files, store.Directory, partition);
-        UseReserve(() => new PartitionMetadataFile(_files, stray.FolderPath).Write(topicId));
+        Space.UseReserve(() => new PartitionMetadataFile(_files, stray.FolderPath).Write(topicId));
         _logger.LogWarning(
             "{Partition}: the data removed from its damaged log is kept in {Stray}", partition, stray.FolderPath);
         foreach (var baseOffset in SegmentInventory.BasesOf(_files.ListFiles(store.Directory)).OrderDescending())

@@ -1,6 +1,6 @@
 namespace FastLog.Storage;
 
-/// <content>Retention over all logs.</content>
+/// <content>Letting records go: retention over all logs, and compaction.</content>
 public sealed partial class LogDirectory
 {
     /// <summary>
@@ -19,6 +19,30 @@ public sealed partial class LogDirectory
         return removed;
     }
 
+    /// <summary>
+    /// Compacts a log of this directory now, on the caller's thread, whether it is worth it or not. Everything else goes on
+    /// meanwhile. Does nothing to a log that is being cleaned already.
+    /// </summary>
+    /// <param name="log">The log; its cleanup.policy is not asked for.</param>
+    /// <param name="upperBoundOffset">The last stable offset: nothing at or beyond it is touched.</param>
+    /// <param name="options">Memory and speed; null takes the defaults.</param>
+    /// <exception cref="LogCorruptException">The log holds bytes that are no sound batches; it is as it was.</exception>
+    /// <exception cref="DiskException">The disk is full, and the log is as it was; or the directory failed and is offline.</exception>
+    public CleanerRun Clean(PartitionLog log, long upperBoundOffset, CleanerOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(log);
+        using LogCleaning cleaning = new(options ?? new CleanerOptions(), throttle: null);
+        try
+        {
+            return cleaning.Run(log, upperBoundOffset, CancellationToken.None);
+        }
+        catch (DiskException failure) when (!failure.IsOutOfSpace)
+        {
+            Fail(failure);
+            throw;
+        }
+    }
+
     private int DeleteOld(IEnumerable<KeyValuePair<TopicPartition, long>> highWatermarks)
     {
         List<(PartitionLog Log, RetentionPlan Plan)> found = [];
@@ -35,27 +59,11 @@ public sealed partial class LogDirectory
         lock (_changeLock)
         {
             found.RemoveAll(entry => Find(entry.Log.Partition) != entry.Log);
-            isRemembered = TryRemember(found.Where(entry => entry.Log.CutsCount == entry.Plan.CutsCount).Select(entry => KeyValuePair.Create(
-                entry.Log.Partition, Math.Max(entry.Plan.LogStartOffset, entry.Log.LogStartOffset))));
+            isRemembered = Checkpoints.TryWriteLogStarts(found
+                .Where(entry => entry.Log.CutsCount == entry.Plan.CutsCount)
+                .Select(entry => (entry.Log, entry.Plan.LogStartOffset)));
         }
         return found.Sum(entry => Try(() => (int?)entry.Log.RemoveOldSegments(entry.Plan, isRemembered)) ?? 0);
-    }
-
-    // Not even the reserve had room for the checkpoint: the names of the segments that stay will tell where the logs start.
-    private bool TryRemember(IEnumerable<KeyValuePair<TopicPartition, long>> logStarts)
-    {
-        try
-        {
-            _logStarts.SetAll(logStarts);
-            return true;
-        }
-        catch (DiskException failure) when (failure.IsOutOfSpace)
-        {
-            ReportNoSpace(failure);
-            // Else the next start would miss the segments that go now.
-            _storedLogs.Delete();
-            return false;
-        }
     }
 
     // A log that goes away while retention looks at it is no failure, and one that has no room, or a file that may not be
@@ -72,7 +80,7 @@ public sealed partial class LogDirectory
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
-            ReportNoSpace(failure);
+            Space.ReportRefusal(failure);
             return null;
         }
     }

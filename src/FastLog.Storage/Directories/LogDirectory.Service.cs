@@ -24,12 +24,12 @@ public sealed partial class LogDirectory
         Guarded(() => WriteHighWatermarks([.. highWatermarks]));
 
     /// <summary>The high watermark that was last checkpointed for a partition, 0 for none.</summary>
-    public long CheckpointedHighWatermark(TopicPartition partition) => _highWatermarks[partition];
+    public long CheckpointedHighWatermark(TopicPartition partition) => Checkpoints.HighWatermarks[partition];
 
     /// <summary>Starts a flush of the logs whose flush.ms has passed. For the broker's scheduler.</summary>
     public void FlushOverdue()
     {
-        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        var nowMs = _resources.NowMs;
         foreach (KeyValuePair<TopicPartition, PartitionLog> entry in _logs)
         {
             if (entry.Value.IsFlushOverdue(nowMs))
@@ -62,9 +62,6 @@ public sealed partial class LogDirectory
         _flusher.WaitUntilIdle();
     }
 
-    /// <summary>Deletes the files whose delay has passed; a timer does the same.</summary>
-    public void RemoveDueFiles() => _removal.RemoveDue();
-
     /// <summary>
     /// Closes all logs. If everything was synced and nothing failed, the clean-shutdown marker is left and the next start
     /// reads no records.
@@ -93,30 +90,9 @@ public sealed partial class LogDirectory
             Fail(failure);
     }
 
-    void ILogHome.PersistLogStart(TopicPartition partition, long logStartOffset) => _logStarts.Set(partition, logStartOffset);
-
-    void ILogHome.NoteStored(PartitionLog log)
-    {
-        if (!_storedLogs.Contains(log.Partition, log.TopicId))
-            NoteStored([log]);
-    }
-
-    void ILogHome.LowerRecoveryPoint(TopicPartition partition, long recoveryPoint) => LowerOffsets(partition, recoveryPoint);
-
     void ILogHome.SyncNames() => SyncRootIfDirty();
 
     void ILogHome.ForgetJournaled(PartitionLog log) => _journal?.Forget(log);
-
-    void ILogHome.RemoveLater(string path, long delayMs) => _removal.Add(path, delayMs);
-
-    private void LowerOffsets(TopicPartition partition, long offset)
-    {
-        foreach (OffsetCheckpoints checkpoints in Checkpoints)
-        {
-            if (checkpoints != _logStarts)
-                checkpoints.Lower(partition, offset);
-        }
-    }
 
     private void Fail(Exception failure)
     {
@@ -154,6 +130,19 @@ public sealed partial class LogDirectory
         OnOffline?.Invoke(failure);
     }
 
+    // For a failure that is thrown on. A refused file is the business of whoever asked for it.
+    private void Report(DiskException failure)
+    {
+        if (failure.IsOutOfSpace)
+        {
+            Space.ReportRefusal(failure);
+        }
+        else if (!failure.IsRefused)
+        {
+            Fail(failure);
+        }
+    }
+
     private void Guarded(Action action)
     {
         if (IsOffline)
@@ -165,7 +154,7 @@ public sealed partial class LogDirectory
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
             // The checkpoint before stays.
-            ReportNoSpace(failure);
+            Space.ReportRefusal(failure);
         }
         catch (DiskException refusal) when (refusal.IsRefused)
         {
@@ -196,7 +185,7 @@ public sealed partial class LogDirectory
         {
             threads.Stop();
         }
-        _openFiles.KeepBound();
+        _resources.OpenFiles.KeepBound();
     }
 
     // One that moved away was synced before.
@@ -220,23 +209,11 @@ public sealed partial class LogDirectory
             if (Find(partition) is { } log)
                 logs.Add((log, highWatermark));
         }
-        // As with recovery points, the logs are looked at under the checkpoints' locks: one may be deleted or cut meanwhile.
         lock (_changeLock)
         {
             logs.RemoveAll(entry => Find(entry.Log.Partition) != entry.Log);
-            _highWatermarks.SetAll(logs.Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.HighWatermark, entry.Log.UncutEnd))));
-            _tombstoneOffsets.RaiseAll(logs.Select(entry => KeyValuePair.Create(entry.Log.Partition, entry.Log.Compaction.TombstonesGoneBelow)));
-            NoteStored([.. logs.Select(entry => entry.Log).Where(log => log.DurableEndOffset > 0)]);
+            Checkpoints.WriteHighWatermarks(logs);
         }
-    }
-
-    // A start holds a log against its noted start only if it is among the stored ones, so that is written second.
-    private void NoteStored(List<PartitionLog> logs)
-    {
-        // A start that is in doubt is not noted, or the next run would take it for right.
-        var settled = logs.Where(log => !log.IsBeingCut && !log.Damage.HasLostStart);
-        if (_logStarts.TryCatchUp(settled.Select(log => KeyValuePair.Create(log.Partition, log.LogStartOffset))))
-            _storedLogs.TryAdd(logs);
     }
 
     private void WriteRecoveryPoints()
@@ -252,28 +229,20 @@ public sealed partial class LogDirectory
             log.StoreRecoveryAids();
             log.ListSegments();
         }
-        // A log deleted meanwhile must not leave its point to one of the same name, nor a cut one keep what it had: the
-        // points are looked at again under the checkpoint's lock, which a cut that lowers its point asks for afterwards.
         lock (_changeLock)
         {
-            // Without that list, a start takes the point of a deleted log for a sign of a lost folder.
-            if (points.Exists(entry => entry.Point > 0 && !entry.Log.Partition.IsMetadata))
-                _storedLogs.TryAdd([]);
-            _recoveryPoints.SetAll(points
-                .Where(entry => Find(entry.Log.Partition) == entry.Log)
-                .Select(entry => KeyValuePair.Create(entry.Log.Partition, Math.Min(entry.Point, entry.Log.RecoveryPoint))));
-            _journaledEnds.Drop([.. _logs.Keys.Where(log => _recoveryPoints[log] >= _journaledEnds[log])]);
+            // A log that was deleted meanwhile must not leave its point to one of the same name.
+            points.RemoveAll(entry => Find(entry.Log.Partition) != entry.Log);
+            Checkpoints.WriteRecoveryPoints(points, _logs.Keys);
         }
-        foreach (OffsetCheckpoints checkpoints in Checkpoints)
-            checkpoints.WriteDropped();
+
+        Checkpoints.WriteDropped();
     }
 
     private void Close()
     {
-        _flusher.Stop();
-        _catchUp.Stop();
-        _writeback.Stop();
-        _removal.Dispose();
+        StopFlusher();
+        Space.Removal.Dispose();
         foreach (FutureLog future in _futures.Values)
             future.Leave();
         Guarded(WriteEpochsTogether);
@@ -293,7 +262,7 @@ public sealed partial class LogDirectory
         }
 
         // What the next start may need on a disk that is still full.
-        KeepReserve();
+        Space.KeepReserve();
         _journal?.Dispose();
         _directoryLock.Dispose();
     }
@@ -327,7 +296,7 @@ public sealed partial class LogDirectory
             WriteRecoveryPoints();
             // Whoever opens the directory next, and stops uncleanly, must not find old entries.
             _journal?.Clear();
-            UseReserve(() => _cleanShutdown.Write(BrokerEpoch));
+            Space.UseReserve(() => Checkpoints.CleanShutdown.Write(BrokerEpoch));
         }
         catch (DiskException failure)
         {

@@ -44,7 +44,7 @@ public sealed partial class LogDirectory
         lock (_stagingLock)
         {
             var logs = _logs.Values.Where(log => log.HasEpochsToWrite).ToList();
-            if (logs.Count < SyncAllLogsMin || IsFull)
+            if (logs.Count < SyncAllLogsMin || Space.IsFull)
             {
                 return;
             }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Platform;
 using FastLog.Storage.Flushing;
-using FastLog.Storage.Gathering;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -26,29 +25,14 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private const int PartitionLocksCount = 64;
 
     private readonly IFileSystem _files;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly DirectoryResources _resources;
     private readonly LogDirectoryOptions _options;
-    private long _producerIdExpirationMs;
     private readonly IDisposable _directoryLock;
     private readonly CommitJournal? _journal;
     private readonly int _syncThreadsMax;
     private readonly SegmentCatchUp _catchUp;
-    private readonly Writeback _writeback;
     private readonly GroupCommitFlusher _flusher;
-    private readonly DelayedRemoval _removal;
-    private readonly SpaceReserve _reserve;
-    private readonly OpenSegmentFiles _openFiles;
-    private readonly IndexCache _indexCache;
-    private readonly AppendBuffer? _appendBuffer;
-    private readonly OffsetCheckpoints _recoveryPoints;
-    private readonly OffsetCheckpoints _logStarts;
-    private readonly OffsetCheckpoints _highWatermarks;
-    private readonly OffsetCheckpoints _cleanedOffsets;
-    private readonly OffsetCheckpoints _tombstoneOffsets;
-    private readonly OffsetCheckpoints _journaledEnds;
-    private readonly StoredLogs _storedLogs;
-    private readonly CleanShutdownFile _cleanShutdown;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, Guid?> _unopened = new();
     private readonly ConcurrentDictionary<string, int> _refusedFiles = new();
@@ -71,32 +55,26 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     {
         DirectoryPath = path;
         _options = options;
-        _producerIdExpirationMs = options.ProducerIdExpirationMs;
-        _openFiles = new OpenSegmentFiles(
+        var openFiles = new OpenSegmentFiles(
             options.OpenFilesMax > 0 ? options.OpenFilesMax : OpenFilesLimit.ForSegments(), CatchUpSoon, FailAnywhere);
-        _indexCache = new IndexCache(options.IndexCacheBytes);
-        _appendBuffer = options.AppendBufferBytes >= AppendBuffer.ChunkBytes ? new AppendBuffer(options) : null;
-        _files = files = new RoomMakingFileSystem(files, _openFiles.MakeRoom);
-        _time = time;
+        _files = files = new RoomMakingFileSystem(files, openFiles.MakeRoom);
         _logger = logger;
+        _resources = new DirectoryResources(path, options, files, time, logger, () => IsOffline)
+        {
+            OpenFiles = openFiles,
+            Writeback = new Writeback(path, options.WritebackStepBytes, Fail) { StartsThreads = startsThreads },
+        };
+        Checkpoints = new DirectoryCheckpoints(path, _resources);
         _directoryLock = directoryLock;
         _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
         _syncThreadsMax = startsThreads ? options.SyncThreadsMax : 1;
         _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
         if (_journal is not null)
             (_journal.OnHalfFull, _catchUp.FilledShare) = (_catchUp.Enqueue, () => _journal.FilledShare);
-        _writeback = new Writeback(path, options.WritebackStepBytes, Fail) { StartsThreads = startsThreads };
-        _flusher = new GroupCommitFlusher(path, this, _journal, _syncThreadsMax, SyncRootIfDirty, Fail) { BackoffMs = options.FlushBackoffMs };
-        _removal = new DelayedRemoval(files, time, logger, () => IsFull);
-        _reserve = new SpaceReserve(files, path, options.SpaceReserveBytes, logger);
-        _recoveryPoints = new OffsetCheckpoints(files, path, OffsetCheckpointFile.RecoveryPoint, UseReserve, logger);
-        _logStarts = new OffsetCheckpoints(files, path, OffsetCheckpointFile.LogStart, UseReserve, logger);
-        _highWatermarks = new OffsetCheckpoints(files, path, OffsetCheckpointFile.HighWatermark, UseReserve, logger);
-        _cleanedOffsets = new OffsetCheckpoints(files, path, OffsetCheckpointFile.Cleaner, UseReserve, logger);
-        _tombstoneOffsets = new OffsetCheckpoints(files, path, OffsetCheckpointFile.Tombstone, UseReserve, logger);
-        _journaledEnds = new OffsetCheckpoints(files, path, OffsetCheckpointFile.JournaledEnd, UseReserve, logger);
-        _storedLogs = new StoredLogs(files, path, logger);
-        _cleanShutdown = new CleanShutdownFile(files, path);
+        _flusher = new GroupCommitFlusher(path, this, time, _journal, _syncThreadsMax, SyncRootIfDirty, Fail)
+        {
+            BackoffMs = options.FlushBackoffMs,
+        };
     }
 
     /// <summary>Raised once, on the thread that met the failure, after all logs' listeners were told.</summary>
@@ -109,7 +87,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     public Guid DirectoryId { get; private set; }
 
     /// <summary>Whether the last stop left the clean-shutdown marker: then opening logs reads no records.</summary>
-    public bool WasCleanShutdown { get; private set; }
+    public bool WasCleanShutdown => Checkpoints.WasCleanShutdown;
 
     /// <summary>
     /// The broker epoch that the last clean stop noted; -1 when it did not, or when the logs cannot be held against what
@@ -125,8 +103,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// </summary>
     public long ProducerIdExpirationMs
     {
-        get => Volatile.Read(ref _producerIdExpirationMs);
-        set => Volatile.Write(ref _producerIdExpirationMs, value);
+        get => _resources.ProducerIdExpirationMs;
+        set => _resources.ProducerIdExpirationMs = value;
     }
 
     /// <summary>Whether a failure has taken the directory out of service.</summary>
@@ -145,38 +123,29 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     internal GroupCommitFlusher Flusher => _flusher;
 
     /// <summary>The clock, for metrics.</summary>
-    internal TimeProvider Time => _time;
+    internal TimeProvider Time => _resources.Time;
 
     /// <summary>Segments that retention has let go since the directory was opened.</summary>
     public long DeletedSegmentsCount => Volatile.Read(ref _deletedSegmentsCount);
 
     /// <summary>Open files of segments; see <see cref="LogDirectoryOptions.OpenFilesMax"/>.</summary>
-    public int OpenFilesCount => _openFiles.Count;
+    public int OpenFilesCount => _resources.OpenFiles.Count;
 
     /// <summary>Memory that gathered appends take; see <see cref="LogDirectoryOptions.AppendBufferBytes"/>.</summary>
-    public long AppendBufferUsedBytes => _appendBuffer?.UsedBytes ?? 0;
+    public long AppendBufferUsedBytes => _resources.AppendBuffer?.UsedBytes ?? 0;
 
-    private OffsetCheckpoints[] Checkpoints =>
-        [_recoveryPoints, _logStarts, _highWatermarks, _cleanedOffsets, _tombstoneOffsets, _journaledEnds];
+    /// <summary>How full the disk is.</summary>
+    public DirectorySpace Space => _resources.Space;
 
-    IFileSystem ILogHome.Files => _files;
+    /// <summary>How often a write was refused for lack of space.</summary>
+    public long NoSpaceCount => Space.RefusalsCount;
 
-    OpenSegmentFiles ILogHome.OpenFiles => _openFiles;
+    /// <summary>Size and free space of the file system that the directory lies in.</summary>
+    public DiskSpace MeasureSpace() => Space.Measure();
 
-    IndexCache ILogHome.IndexCache => _indexCache;
+    internal DirectoryCheckpoints Checkpoints { get; }
 
-    // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
-    AppendBuffer? ILogHome.AppendBuffer => _reserve.IsWhole ? _appendBuffer : null;
-
-    Writeback ILogHome.Writeback => _writeback;
-
-    TimeProvider ILogHome.Time => _time;
-
-    ILogger ILogHome.Logger => _logger;
-
-    long ILogHome.ProducerIdExpirationMs => ProducerIdExpirationMs;
-
-    int ILogHome.CachedTailBytes => _options.CachedTailBytes;
+    DirectoryCheckpoints ILogHome.Checkpoints => Checkpoints;
 
     /// <summary>Takes the directory: lock, identity, checkpoints; made when missing. Logs are not opened yet.</summary>
     /// <exception cref="LogDirectoryException">In use by another process, or of another node or cluster.</exception>
@@ -212,7 +181,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
         catch
         {
-            directory?._removal.Dispose();
+            directory?.Space.Removal.Dispose();
             directory?._journal?.Dispose();
             directoryLock.Dispose();
             throw;
@@ -231,7 +200,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     {
         _flusher.Stop();
         _catchUp.Stop();
-        _writeback.Stop();
+        _resources.Writeback.Stop();
     }
 
     /// <summary>Where the commit journal goes on.</summary>
@@ -239,14 +208,14 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     internal void RunCatchUp() => _catchUp.RunWaiting();
 
-    internal void RunWriteback() => _writeback.RunWaiting();
+    internal void RunWriteback() => _resources.Writeback.RunWaiting();
 
     private void Load()
     {
         Identify();
         if (_options.WasEmptied)
         {
-            _storedLogs.MarkUnknown();
+            Checkpoints.StoredLogs.MarkUnknown();
         }
 
         foreach (string path in _files.HideSecrets(DirectoryPath))
@@ -256,28 +225,18 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
 
         RemoveLeftovers();
-        _reserve.Fill();
+        Space.Reserve.Fill();
         foreach (string name in _files.ListDirectories(DirectoryPath))
         {
             if (TopicPartition.TryParse(name, out TopicPartition partition))
                 _unopened[partition] = null;
         }
-        _recoveryPoints.Load(_unopened.ContainsKey);
-        _logStarts.Load(_unopened.ContainsKey, isNew: _recoveryPoints.IsEmpty);
-        _highWatermarks.Load(_unopened.ContainsKey);
-        _cleanedOffsets.Load(_unopened.ContainsKey);
-        _tombstoneOffsets.Load(_unopened.ContainsKey);
-        _storedLogs.Load(_recoveryPoints.Absent.Union(_highWatermarks.Absent).Where(log => !log.IsMetadata));
-        // A clean stop removes the guard first, so a marker beside it is from another time.
-        WasCleanShutdown = _cleanShutdown.Exists && !new JournalGuard(_files, DirectoryPath).Exists;
-        // After a clean stop the recovery points say as much, and another broker may have cut the logs.
-        _journaledEnds.Load(partition => !WasCleanShutdown && _unopened.ContainsKey(partition));
-        _journaledEnds.WriteDropped();
+        Checkpoints.Load(_unopened.ContainsKey);
         if (WasCleanShutdown)
         {
-            PreviousBrokerEpoch = _recoveryPoints.WasWhole ? _cleanShutdown.ReadOrEmpty() : -1;
+            PreviousBrokerEpoch = Checkpoints.RecoveryPoints.WasWhole ? Checkpoints.CleanShutdown.ReadOrEmpty() : -1;
             // Gone before anything is changed: from here on only an orderly stop is a clean one.
-            _cleanShutdown.Delete();
+            Checkpoints.CleanShutdown.Delete();
         }
         else
         {
@@ -288,20 +247,18 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             foreach (var partition in _unopened.Keys.OrderBy(PathOf, StringComparer.Ordinal))
             {
                 var isSynced = _foundSynced.ContainsKey(partition);
-                CachedPages.ReconcileLog(_files, PathOf(partition), _recoveryPoints[partition], isSynced);
+                CachedPages.ReconcileLog(_files, PathOf(partition), Checkpoints.RecoveryPoints[partition], isSynced);
             }
 
             // Also when this directory keeps no journal any more: the one before it may have.
-            UseReserve(() =>
-                new JournalReplay(_files, DirectoryPath, _recoveryPoints, _journaledEnds, _storedLogs, _logger)
-                    .Run(_unopened.Keys));
+            Space.UseReserve(() => new JournalReplay(_files, DirectoryPath, Checkpoints, _logger).Run(_unopened.Keys));
         }
-        if (_journal is null || (!_reserve.IsWhole && _reserve.IsEmpty))
+        if (_journal is null || (!Space.Reserve.IsWhole && Space.Reserve.IsEmpty))
         {
             // The journal is switched off, or the disk is full from before there was a reserve. Nothing in it counts any
             // more, and it is made anew when it is wanted and there is room.
             CommitJournal.Delete(_files, DirectoryPath);
-            _reserve.Fill();
+            Space.Reserve.Fill();
         }
         _journal?.Open();
     }

@@ -25,10 +25,16 @@ internal sealed class SpaceReserve(IFileSystem files, string directory, long siz
     /// <summary>Whether there is nothing left to give up.</summary>
     public bool IsEmpty => Volatile.Read(ref _heldBytes) == 0;
 
-    /// <summary>Why producers are refused.</summary>
-    public DiskException Lack => new("fallocate", _path, DiskException.OutOfSpace);
-
     private long SliceBytes => Math.Max(1, _sizeBytes / SlicesCount);
+
+    /// <summary>Refuses a write that would take the room that was given up.</summary>
+    public void ThrowUnlessWhole()
+    {
+        if (!IsWhole)
+        {
+            throw new DiskException("fallocate", _path, DiskException.OutOfSpace);
+        }
+    }
 
     /// <summary>Takes as much of what is missing as the disk gives.</summary>
     public void Fill()

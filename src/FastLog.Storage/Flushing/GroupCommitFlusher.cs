@@ -16,6 +16,7 @@ internal sealed class GroupCommitFlusher
 {
     private readonly object _gate = new();
     private readonly ILogHome _home;
+    private readonly TimeProvider _time;
     private readonly Action _beforeRound;
     private readonly SyncThreads _syncThreads;
     private readonly CommitRound _round;
@@ -34,9 +35,10 @@ internal sealed class GroupCommitFlusher
     private long? _backoffStartedAt;
 
     public GroupCommitFlusher(
-        string name, ILogHome home, CommitJournal? journal, int threadsMax, Action beforeRound, Action<Exception> onFailure)
+        string name, ILogHome home, TimeProvider time, CommitJournal? journal, int threadsMax,
+        Action beforeRound, Action<Exception> onFailure)
     {
-        _home = home;
+        (_home, _time) = (home, time);
         _beforeRound = beforeRound;
         _syncThreads = new SyncThreads("sync " + name, threadsMax);
         _round = new CommitRound(home, journal, _syncThreads);
@@ -55,7 +57,7 @@ internal sealed class GroupCommitFlusher
 
     /// <summary>For how long the running round has lasted; 0 while none runs.</summary>
     public long RoundMs => Volatile.Read(ref _roundStartedAt) is not 0 and var startedAt
-        ? (long)_home.Time.GetElapsedTime(startedAt).TotalMilliseconds
+        ? (long)_time.GetElapsedTime(startedAt).TotalMilliseconds
         : _worker.HeldMs;
 
     /// <summary>Whether a log waits for the next round.</summary>
@@ -169,13 +171,13 @@ internal sealed class GroupCommitFlusher
     private int Turn()
     {
         // After a round and not before it, so that an append on a quiet disk is still committed at once.
-        if (_backoffStartedAt is { } since && _home.Time.GetElapsedTime(since).TotalMilliseconds < BackoffMs)
+        if (_backoffStartedAt is { } since && _time.GetElapsedTime(since).TotalMilliseconds < BackoffMs)
             return 1;
         if (!TakeRound(heedsHolds: true))
             return Timeout.Infinite;
         try
         {
-            long startedAt = _home.Time.GetTimestamp();
+            long startedAt = _time.GetTimestamp();
             Volatile.Write(ref _roundStartedAt, startedAt);
             FlushRound();
             Volatile.Write(ref _roundStartedAt, 0);

@@ -10,12 +10,7 @@ namespace FastLog.Storage;
 /// journal of their own, until a start can open it.
 /// </summary>
 internal sealed class JournalReplay(
-    IFileSystem files,
-    string directory,
-    OffsetCheckpoints recoveryPoints,
-    OffsetCheckpoints journaledEnds,
-    StoredLogs storedLogs,
-    ILogger logger)
+    IFileSystem files, string directory, DirectoryCheckpoints checkpoints, ILogger logger)
 {
     private const string KeptPrefix = CommitJournal.FileName + "-";
 
@@ -69,13 +64,13 @@ internal sealed class JournalReplay(
     // A loss is on the disk before its evidence goes, and the guard goes before the journals that explain it.
     private void Finish(List<string> spent)
     {
-        var ends = _ends.Where(end => end.Value > recoveryPoints[end.Key]).ToList();
-        if (!journaledEnds.TryCatchUp(ends) && (_hasLoss || _hasKept))
+        var ends = _ends.Where(end => end.Value > checkpoints.RecoveryPoints[end.Key]).ToList();
+        if (!checkpoints.JournaledEnds.TryCatchUp(ends) && (_hasLoss || _hasKept))
         {
-            journaledEnds.RaiseAll(ends);
+            checkpoints.JournaledEnds.RaiseAll(ends);
         }
 
-        storedLogs.TryAdd([]);
+        checkpoints.StoredLogs.TryAdd([]);
         if (new CleanShutdownFile(files, directory) is { Exists: true } outdated)
         {
             outdated.Delete();
@@ -156,14 +151,14 @@ internal sealed class JournalReplay(
                 continue;
             }
 
-            if (journaledEnds[partition] == 0 && journal.Header.IsRandom)
+            if (checkpoints.JournaledEnds[partition] == 0 && journal.Header.IsRandom)
             {
                 // The log was deleted or set aside, and this is another one.
                 continue;
             }
 
             var log = JournaledLog.Of(ReadTopicId(found.Key), found, lost: [], unknown: []);
-            if (journaledEnds[partition] == 0)
+            if (checkpoints.JournaledEnds[partition] == 0)
             {
                 _ends[partition] = journal.IsFull ? log.EndOffset : JournaledLog.UnknownEnd;
             }
@@ -193,7 +188,7 @@ internal sealed class JournalReplay(
                 && !partition.IsMetadata
                 && !files.DirectoryExists(Path.Combine(directory, last.Name)))
             {
-                storedLogs.Note(partition, last.Head.TopicId);
+                checkpoints.StoredLogs.Note(partition, last.Head.TopicId);
             }
         }
     }

@@ -105,8 +105,12 @@ public sealed partial class PartitionLog
         ILogListener? listener;
         try
         {
-            if (!mayUseReserve && !_home.TryKeepSpace())
-                throw _home.LackOfSpace;
+            if (!mayUseReserve)
+            {
+                _store.Space.KeepReserve();
+                _store.Space.Reserve.ThrowUnlessWhole();
+            }
+
             lock (_lock)
             {
                 long durableBefore = DurableEndOffset;
@@ -117,9 +121,9 @@ public sealed partial class PartitionLog
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
-            if (mayUseReserve && _home.TryMakeRoom())
+            if (mayUseReserve && _store.Space.TryMakeRoom())
                 return AppendAdmitted(records, admission, origin, leaderEpoch, config, nowMs, mayUseReserve);
-            _home.ReportNoSpace(failure);
+            _store.Space.ReportRefusal(failure);
             return AppendResult.Failed(AppendError.NoSpace, "No space left on the log directory's device.");
         }
         catch (DiskException failure)

@@ -36,7 +36,7 @@ public sealed partial class PartitionLog
                     return;
                 LogSegment active = _segments[^1];
                 using SegmentFile held = active.Log.Acquire();
-                _home.UseReserve(() => active.Appender.StoreIndexes());
+                _store.Space.UseReserve(() => active.Appender.StoreIndexes());
                 active.Appender.Settle();
                 if (Config.Preallocate)
                     active.Appender.Trim();
@@ -45,7 +45,7 @@ public sealed partial class PartitionLog
                     active.Transactions.Flush();
                 else
                     active.Appender.SyncIndexes();
-                WriteProducerSnapshot(_store, LogEndOffset, _home.UseReserve);
+                WriteProducerSnapshot(_store, LogEndOffset, _store.Space.UseReserve);
                 WriteEpochs();
                 if (!isOneOfMany || _directoryIsDirty)
                     _store.SyncDirectory();

@@ -11,6 +11,9 @@ public sealed partial class PartitionLog
 
     internal SegmentStore Store => _store;
 
+    /// <summary>Where the last cleaning ended by the checkpoint; 0 when that knows of none.</summary>
+    internal long NotedCleanedOffset => _home.Checkpoints?.CleanedOffsets[Partition] ?? 0;
+
     internal bool IsClosed => Volatile.Read(ref _isClosed);
 
     /// <summary>The leader's log has offsets without records, and so has this copy of it.</summary>
@@ -18,7 +21,7 @@ public sealed partial class PartitionLog
     public void NoteLeaderCompacted()
     {
         // The checkpoint decides, because a truncation may have reset it.
-        if (_home.CleanedOffset(Partition) > 0 || TryPersistCleanedOffset(1, CutsCount))
+        if (NotedCleanedOffset > 0 || TryPersistCleanedOffset(1, CutsCount))
         {
             Compaction.HasRun = true;
         }
@@ -35,7 +38,7 @@ public sealed partial class PartitionLog
                 return false;
             }
 
-            _home.PersistTombstoneOffset(Partition, Compaction.TombstonesGoneBelow);
+            _home.Checkpoints?.RaiseTombstoneOffsets([this]);
             return true;
         }
     }
@@ -47,7 +50,7 @@ public sealed partial class PartitionLog
         long bound = Math.Min(upperBoundOffset, DurableEndOffset);
         bound = Math.Min(bound, LastStableOffset(bound));
         LogConfig config = Config;
-        long cleanedOffset = _home.CleanedOffset(Partition);
+        long cleanedOffset = NotedCleanedOffset;
         bool needsTimes = config.MinCompactionLagMs > 0 || config.MaxCompactionLagMs < long.MaxValue;
         LogSegment[] segments = Segments;
         SegmentSummary[] summaries = new SegmentSummary[segments.Length];
@@ -156,7 +159,7 @@ public sealed partial class PartitionLog
         {
             if (!IsUsable || cutsCount != _cutsCount)
                 return false;
-            _home.PersistCleanedOffset(Partition, offset);
+            _home.Checkpoints?.CleanedOffsets.Set(Partition, offset);
             Compaction.CleanedOffset = offset;
             ListSegments();
             return true;

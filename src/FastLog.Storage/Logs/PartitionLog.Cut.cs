@@ -64,9 +64,12 @@ public sealed partial class PartitionLog
         }
 
         KeepProducers(FloorIndex(_segments, offset));
-        _home.PersistLogStart(Partition, offset);
+        PersistLogStart(offset);
         StartAt(offset);
     });
+
+    /// <summary>Returns once a crash cannot bring back a start below the offset.</summary>
+    internal void PersistLogStart(long offset) => _home.Checkpoints?.LogStarts.Set(Partition, offset);
 
     /// <summary>Moves the log's start, which the caller makes durable, and removes whole segments below it.</summary>
     /// <returns>How many segments went.</returns>
@@ -108,9 +111,9 @@ public sealed partial class PartitionLog
         if (ReadProducerSnapshot(startOffset) is null)
             WriteProducerSnapshot(_store, startOffset, producers: _producers.Before(startOffset));
         string snapshot = _store.PathOf(startOffset, SegmentNames.Snapshot);
-        if (!_home.Files.FileExists(snapshot))
+        if (!_store.Files.FileExists(snapshot))
             return;
-        using (IFile file = _home.Files.Open(snapshot, FileOpenMode.ReadWrite))
+        using (IFile file = _store.Files.Open(snapshot, FileOpenMode.ReadWrite))
             file.FlushData();
         _store.SyncDirectory();
     }
@@ -155,7 +158,7 @@ public sealed partial class PartitionLog
             RemoveSnapshots();
             RemoveSegmentsBehind(-1);
             PlaceProducerSnapshot(offset, producerSnapshot.Span);
-            _home.PersistLogStart(Partition, offset);
+            PersistLogStart(offset);
             Volatile.Write(ref _segments, [_store.Create(offset, Config.Preallocate ? Config.SegmentBytes : 0)]);
             _offsets.RestartAt(offset);
             // The last epoch that was known need not have lasted up to the new start.
@@ -184,7 +187,7 @@ public sealed partial class PartitionLog
         _offsets.LowerRecoveryPoint(offset);
         Compaction.CutTo(offset);
         Volatile.Write(ref _cutOffset, offset);
-        _home.LowerRecoveryPoint(Partition, offset);
+        _home.Checkpoints?.Lower(Partition, offset);
         _cutsCount++;
         _home.ForgetJournaled(this);
         _offsets.LowerDurableEnd(offset);
@@ -204,10 +207,10 @@ public sealed partial class PartitionLog
     // Snapshots tell what producers wrote, and all of that is gone.
     private void RemoveSnapshots()
     {
-        foreach (string name in _home.Files.ListFiles(_store.Directory))
+        foreach (string name in _store.Files.ListFiles(_store.Directory))
         {
             if (SegmentNames.TryParse(name, SegmentNames.Snapshot, out _))
-                _home.Files.DeleteFile(Path.Combine(_store.Directory, name));
+                _store.Files.DeleteFile(Path.Combine(_store.Directory, name));
         }
     }
 

@@ -61,7 +61,7 @@ public sealed partial class PartitionLog
         var path = "";
         RunLocked(() =>
         {
-            var stray = new StrayFolder(_home.Files, _store.Directory, Partition);
+            var stray = new StrayFolder(_store.Files, _store.Directory, Partition);
             foreach (var segment in _segments[FloorIndex(_segments, offset)..])
             {
                 using var held = segment.Log.Acquire();
@@ -88,7 +88,7 @@ public sealed partial class PartitionLog
             // Of a damaged log the list from before is the true one.
             if (isNeeded && IsUsable && Damage.Offset is null)
             {
-                _store.List.TryWrite(segments, _home.CleanedOffset(Partition));
+                _store.List.TryWrite(segments, NotedCleanedOffset);
             }
         }
     }

@@ -118,7 +118,7 @@ public sealed partial class PartitionLog
         try
         {
             var epochs = _epochs.TakeForWriting();
-            _home.UseReserve(() => new LeaderEpochFile(_home.Files, _store.Directory).Write(epochs));
+            _store.Space.UseReserve(() => new LeaderEpochFile(_store.Files, _store.Directory).Write(epochs));
         }
         catch (DiskException)
         {

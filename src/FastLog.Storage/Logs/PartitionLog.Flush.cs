@@ -132,7 +132,10 @@ public sealed partial class PartitionLog
         Volatile.Write(ref _lastFlushMs, NowMs);
         listener?.OnDurableEndAdvanced(this, flush.TargetOffset);
         if (isInFile)
-            flush.Segments[^1].Appender.Uncache(flush.ToPosition - Math.Min(CachedTailBytes, _home.CachedTailBytes));
+        {
+            var cachedBytes = Math.Min(CachedTailBytes, _store.Resources.Options.CachedTailBytes);
+            flush.Segments[^1].Appender.Uncache(flush.ToPosition - cachedBytes);
+        }
     }
 
     /// <summary>Whether something durable is not yet synced in its own file.</summary>
@@ -216,7 +219,7 @@ public sealed partial class PartitionLog
             if (!active.Index.HasBuffer && !active.TimeIndex.HasBuffer)
                 return;
             using SegmentFile held = active.Log.Acquire();
-            _home.UseReserve(() =>
+            _store.Space.UseReserve(() =>
             {
                 active.Index.Store(releaseBuffer: true);
                 active.TimeIndex.Store(releaseBuffer: true);

@@ -43,7 +43,9 @@ public sealed partial class PartitionLog
         // What is acknowledged without a sync must survive the death of the process, so the kernel gets it at once.
         if (config.SyncsBeforeAck
             && config.MayGather
-            && _home.AppendBuffer is { } buffer
+            // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
+            && _store.Space.Reserve.IsWhole
+            && _store.Resources.AppendBuffer is { } buffer
             && _gatherRule.Choose(head.Length + payload.Length, nowMs, buffer.Options) is var way
             && way != AppendWay.Through)
         {
@@ -62,7 +64,7 @@ public sealed partial class PartitionLog
         var position = active.Appender.Write(head, payload);
         if (!config.SyncsBeforeAck)
         {
-            _home.Writeback.NoteWritten(active.Appender, position, head.Length + payload.Length);
+            _store.Resources.Writeback.NoteWritten(active.Appender, position, head.Length + payload.Length);
         }
 
         return position;

@@ -134,7 +134,7 @@ public sealed partial class PartitionLog
         if (survey.Holes.Length == 0)
         {
             // The journal, the memory or an operator has put the records back.
-            _home.Files.DeleteFile(segment.Log.PathOf(SegmentNames.Truncated));
+            _store.Files.DeleteFile(segment.Log.PathOf(SegmentNames.Truncated));
         }
     }
 
@@ -256,5 +256,5 @@ public sealed partial class PartitionLog
     });
 
     private ProducerReplay NewReplay(LogSegment[] segments) =>
-        new(_store, _home.Files.ListFiles(_store.Directory), segments, LogStartOffset, MayHaveGaps, MakeReady);
+        new(_store, _store.Files.ListFiles(_store.Directory), segments, LogStartOffset, MayHaveGaps, MakeReady);
 }

@@ -114,7 +114,7 @@ public sealed partial class PartitionLog
     {
         if (segment.IsReady)
             return;
-        SegmentReadying.MakeReady(segment, Config.IndexIntervalBytes, _home.Logger);
+        SegmentReadying.MakeReady(segment, Config.IndexIntervalBytes, _store.Logger);
         if (segment.IsDamaged)
             Damage.Note(segment.BaseOffset);
     }

@@ -117,10 +117,10 @@ public sealed partial class PartitionLog
 
         using var held = segment.Log;
         var path = _store.PathOf(segment.BaseOffset, SegmentNames.Log);
-        if (held.IsOpen && !_home.Files.FileExists(path) && _home.Files.DirectoryExists(_store.Directory)
+        if (held.IsOpen && !_store.Files.FileExists(path) && _store.Files.DirectoryExists(_store.Directory)
             && TryApply(new SegmentPatch(this, segment.BaseOffset), cancellation))
         {
-            _home.Logger.LogWarning(
+            _store.Logger.LogWarning(
                 ClusterEvents.Of("records-repaired"),
                 "{Log} was deleted while it was open, and is written anew. Delete records by retention instead",
                 path);
@@ -133,7 +133,7 @@ public sealed partial class PartitionLog
     public void AcceptDoubted() => RunLocked(() =>
     {
         _store.List.Delete();
-        _home.PersistLogStart(Partition, LogStartOffset);
+        PersistLogStart(LogStartOffset);
         Damage.EndDoubt();
     });
 
@@ -149,7 +149,7 @@ public sealed partial class PartitionLog
         {
             var spareBytes = Math.Min(SpareBytesMax, Config.SegmentBytes);
             var neededBytes = ((isKept ? 2L : 1L) * segment.SizeInBytes) + patch.SizeInBytes + spareBytes;
-            return _home.Files.SpaceOf(_store.Directory).UsableBytes >= neededBytes;
+            return _store.Files.SpaceOf(_store.Directory).UsableBytes >= neededBytes;
         }
         catch (DiskException)
         {
@@ -224,7 +224,7 @@ public sealed partial class PartitionLog
         // The other replica may have compacted less. Its older values must go again before their tombstones do.
         // No key has a value before offset 0, and a start takes 0 for a log that was never compacted.
         var firstOffset = patch.IsEmpty ? long.MaxValue : Math.Max(1, patch.Pieces[0].FirstOffset);
-        return _home.CleanedOffset(Partition) > firstOffset
+        return NotedCleanedOffset > firstOffset
             ? TryPersistCleanedOffset(firstOffset, patch.CutsCount)
             : patch.CutsCount == CutsCount;
     }
@@ -235,17 +235,17 @@ public sealed partial class PartitionLog
         try
         {
             var path = _store.PathOf(damaged.BaseOffset, SegmentNames.Log);
-            if (_home.Files.FileExists(path))
+            if (_store.Files.FileExists(path))
             {
-                var stray = new StrayFolder(_home.Files, _store.Directory, Partition);
+                var stray = new StrayFolder(_store.Files, _store.Directory, Partition);
                 stray.Copy(path, 0);
-                _home.Logger.LogWarning(
+                _store.Logger.LogWarning(
                     "{Partition}: the damaged segment is kept in {Stray}", Partition, stray.FolderPath);
             }
         }
         catch (DiskException failure) when (failure.IsUnreadable)
         {
-            _home.Logger.LogWarning(
+            _store.Logger.LogWarning(
                 "{Partition}: only a part of the damaged segment is kept: {Problem}", Partition, failure.Message);
         }
     }

@@ -24,7 +24,7 @@ public sealed partial class PartitionLog
     {
         if (FindOldSegments(highWatermark) is not { } plan)
             return 0;
-        RunLocked(() => _home.PersistLogStart(Partition, Math.Max(plan.LogStartOffset, LogStartOffset)));
+        RunLocked(() => PersistLogStart(Math.Max(plan.LogStartOffset, LogStartOffset)));
         return RemoveOldSegments(plan, isRemembered: true);
     }
 
@@ -55,12 +55,12 @@ public sealed partial class PartitionLog
     {
         try
         {
-            _home.UseReserve(() => RollAt(LogEndOffset, Config));
+            _store.Space.UseReserve(() => RollAt(LogEndOffset, Config));
             return true;
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
-            _home.ReportNoSpace(failure);
+            _store.Space.ReportRefusal(failure);
             return false;
         }
     }
@@ -80,7 +80,7 @@ public sealed partial class PartitionLog
             if (plan.CutsCount != _cutsCount)
             {
                 // The log was cut meanwhile and may end before the start that was written: what holds is written again.
-                _home.PersistLogStart(Partition, LogStartOffset);
+                PersistLogStart(LogStartOffset);
                 return;
             }
             removed = StartAt(plan.LogStartOffset);
@@ -153,7 +153,7 @@ public sealed partial class PartitionLog
         // A look at every old segment's times shall not leave its files open.
         if (!wasReady)
             _store.OpenFiles.Close(segment.Log);
-        return timestampMs >= 0 ? timestampMs : _home.Files.FileModifiedMs(segment.Log.File.Path);
+        return timestampMs >= 0 ? timestampMs : _store.Files.FileModifiedMs(segment.Log.File.Path);
     }
 
     // Compaction has emptied it, or it only stands for records that are lost.
@@ -197,7 +197,7 @@ public sealed partial class PartitionLog
         long sizeInBytes = 0;
         foreach (LogSegment segment in _segments.AsSpan(from, to - from))
             sizeInBytes += segment.SizeInBytes;
-        _home.Logger.LogInformation(
+        _store.Logger.LogInformation(
             "Deleting {Count} segment(s) of {Partition}, offsets {Start} to {End}, {Bytes} bytes: {Reason}",
             to - from, Partition, _segments[from].BaseOffset, end, sizeInBytes, reason);
     }

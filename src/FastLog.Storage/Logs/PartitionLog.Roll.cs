@@ -37,7 +37,7 @@ public sealed partial class PartitionLog
         Invariant.Check(baseOffset >= active.NextOffset && baseOffset > active.BaseOffset, "a new segment starts behind the last one");
         // With one segment, a log that lost it is empty and shows that. With more, only this tells that the first is gone.
         if (_segments.Length == 1)
-            _home.NoteStored(this);
+            _home.Checkpoints?.NoteStored(this);
         // Sync first: if a crash kept the next segment's name and lost this one's last batches, the log would have a
         // hole that looks as if compaction had left it.
         active.Appender.Trim();

@@ -141,7 +141,7 @@ public sealed partial class PartitionLog
             producer.TransactionFirstOffset = ProducerState.NoTransaction;
         }
 
-        _home.UseReserve(() => _store.Snapshot(offset).WriteBytes(ProducerSnapshot.Encode(producers)));
+        _store.Space.UseReserve(() => _store.Snapshot(offset).WriteBytes(ProducerSnapshot.Encode(producers)));
     }
 
     // For a segment of an earlier run, its first timestamp stands in, unless the file is older. A time that lies ahead
@@ -150,7 +150,7 @@ public sealed partial class PartitionLog
     {
         segment.FirstAppendMs = Math.Min(NowMs, segment.FirstAppendMs ?? Math.Min(
             FirstTimestampOf(segment) is >= 0 and var timestampMs ? timestampMs : long.MaxValue,
-            _home.Files.FileModifiedMs(segment.Log.File.Path)));
+            _store.Files.FileModifiedMs(segment.Log.File.Path)));
         return segment.FirstAppendMs.Value;
     }
 

@@ -40,8 +40,9 @@ public sealed partial class PartitionLog
         _producers = loaded.Producers;
         _offsets = new LogOffsets(loaded.LogStartOffset, loaded.LogEndOffset);
         CommitAll();
-        Compaction = new CompactionState(_offsets, home.CleanedOffset(partition), home.TombstoneOffset(partition));
-        Damage = new LogDamage(partition, home.Logger) { UnreplayedOffset = loaded.UnreplayedOffset };
+        Compaction = new CompactionState(
+            _offsets, NotedCleanedOffset, home.Checkpoints?.TombstoneOffsets[partition] ?? 0);
+        Damage = new LogDamage(partition, store.Logger) { UnreplayedOffset = loaded.UnreplayedOffset };
         Array.ForEach(Array.FindAll(_segments, segment => segment.IsDamaged), Damage.NoteFoundAtStart);
         store.OnTruncated = ReportTruncated;
         _uncheckedBelow = _segments[^1].BaseOffset;
@@ -133,7 +134,7 @@ public sealed partial class PartitionLog
 
     private bool IsUsable => !Volatile.Read(ref _isClosed) && !_home.IsOffline;
 
-    private long NowMs => _home.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => _store.Resources.NowMs;
 
     /// <summary>The producers that the log knows, for DescribeProducers.</summary>
     public List<ActiveProducer> ActiveProducers()
@@ -172,7 +173,7 @@ public sealed partial class PartitionLog
     public void WriteBeside(Action write)
     {
         ArgumentNullException.ThrowIfNull(write);
-        _home.UseReserve(write);
+        _store.Space.UseReserve(write);
         _home.SyncNames();
     }
 
@@ -219,7 +220,7 @@ public sealed partial class PartitionLog
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
-            _home.Logger.LogWarning(
+            _store.Logger.LogWarning(
                 failure,
                 "The disk has no space for the producer snapshot of {Partition}: a start will read the records instead",
                 Partition);

@@ -12,6 +12,9 @@ internal readonly record struct LoadRequest(
     /// <summary>No crash can have taken what lies below.</summary>
     public long PromisedEnd => Math.Max(RecoveryPoint, HighWatermark);
 
+    /// <summary>Where the last cleaning ended; 0 when none is known of.</summary>
+    public long CleanedOffset { get; init; }
+
     /// <summary>The lower of the start's checkpoint and its copy; null where they need not be up to date.</summary>
     public long? NotedStart { get; init; }
 

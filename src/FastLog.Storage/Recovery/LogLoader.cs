@@ -9,7 +9,7 @@ namespace FastLog.Storage;
 /// indexes, epochs and producer state are rebuilt, and the result is synced before anybody relies on it. Damage in
 /// what was promised is never cut: it stays a hole of the open log, unless it is the log's end.
 /// </summary>
-internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartition partition, LogConfig config, LoadRequest request)
+internal sealed class LogLoader(SegmentStore store, TopicPartition partition, LogConfig config, LoadRequest request)
 {
     private readonly LeaderEpochCache _epochs = new();
     private readonly List<LogSegment> _segments = [];
@@ -22,7 +22,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     private SegmentScanResult _lastScan;
     private EpochEntry? _witness;
 
-    private bool MayHaveGaps => config.IsCompacted || home.CleanedOffset(partition) > 0;
+    private bool MayHaveGaps => config.IsCompacted || request.CleanedOffset > 0;
 
     public LoadedLog Load()
     {
@@ -42,7 +42,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         HashSet<string> names = LeftoverFiles.PutRight(store, out _isChanged);
         LoadEpochs(names);
         if (names.Contains(SegmentList.Name))
-            _listed = store.List.Read(home.CleanedOffset(partition));
+            _listed = store.List.Read(request.CleanedOffset);
         var inventory = FindSegments(names);
         var bases = inventory.Bases;
         for (int i = 0; i < bases.Count; i++)
@@ -81,7 +81,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             return;
         if (!new LeaderEpochFile(store.Files, store.Directory).TryRead(out var entries, out var damage))
         {
-            home.Logger.LogWarning("{Problem}. It is rebuilt from the log", damage.Message);
+            store.Logger.LogWarning("{Problem}. It is rebuilt from the log", damage.Message);
             _epochs.MarkDirty();
             _isChanged = true;
             return;
@@ -89,7 +89,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         _isEpochFileSound = entries.Zip(entries.Skip(1)).All(pair => pair.First.Epoch < pair.Second.Epoch && pair.First.StartOffset <= pair.Second.StartOffset);
         if (!_isEpochFileSound)
         {
-            home.Logger.LogWarning(
+            store.Logger.LogWarning(
                 "The leader epochs of {Partition} are out of order. They are rebuilt from the log", partition);
             return;
         }
@@ -132,7 +132,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         using SegmentFile held = segment.Log.Acquire();
         if (isTrusted && !(hasIndexes && IndexChecks.HaveSaneTails(segment, limit, size)))
         {
-            home.Logger.LogWarning(
+            store.Logger.LogWarning(
                 "Rebuilding the indexes of {Log}: they are missing or do not match the log", segment.Log.File.Path);
             segment.Index.Clear();
             segment.TimeIndex.Clear();
@@ -152,7 +152,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         if (isSound && (!_listed.TryGetValue(segment.BaseOffset, out SegmentList.Entry listed) || listed.TransactionsChecksum == segment.Transactions.Checksum))
             return;
         if (isTrusted)
-            home.Logger.LogWarning(
+            store.Logger.LogWarning(
                 "Rebuilding the transaction index of {Log}: it does not match the log", segment.Log.File.Path);
         if (exists)
             segment.Transactions.Reset();
@@ -273,7 +273,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
             return false;
         }
 
-        home.Logger.LogError(
+        store.Logger.LogError(
             "Damage in {Log} at position {Position}, offset {Offset}: the records behind it are kept",
             segment.Log.File.Path,
             first.Position,
@@ -299,7 +299,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         {
             var stray = new StrayFolder(store.Files, store.Directory, partition);
             stray.Copy(file.Path, found.SizeInBytes);
-            home.Logger.LogWarning("{Partition}: its damaged end is kept in {Stray}", partition, stray.FolderPath);
+            store.Logger.LogWarning("{Partition}: its damaged end is kept in {Stray}", partition, stray.FolderPath);
         }
     }
 
@@ -334,7 +334,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     /// </summary>
     private void KeepDamaged(LogSegment segment, long limit, long size, in SegmentScanResult found)
     {
-        home.Logger.LogError(
+        store.Logger.LogError(
             "Damage in {Log} at position {Position}, offset {Offset}: {Problem}",
             segment.Log.File.Path, found.SizeInBytes, found.NextOffset, ProblemOf(found));
         segment.IsNewDamage((int)found.SizeInBytes);
@@ -350,14 +350,14 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
     {
         if (segment.Log.File.IsZeroFrom(found.SizeInBytes, size))
         {
-            home.Logger.LogInformation(
+            store.Logger.LogInformation(
                 "Removing {Bytes} preallocated bytes from {Log} that were never written",
                 size - found.SizeInBytes,
                 segment.Log.File.Path);
         }
         else
         {
-            home.Logger.LogWarning(
+            store.Logger.LogWarning(
                 "Truncating {Log} at position {Position}, offset {Offset}, {Bytes} bytes: {Problem}",
                 segment.Log.File.Path,
                 found.SizeInBytes,
@@ -414,7 +414,7 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         if (_scannedBytes + _cutBytes > 0)
         {
             // One line for each log that lost bytes; of thousands that did not, the directory tells how many they are.
-            home.Logger.Log(
+            store.Logger.Log(
                 _cutBytes > 0 ? LogLevel.Information : LogLevel.Debug,
                 "Recovered {Partition}: offsets {Start} to {End}, {Scanned} bytes scanned, {Cut} bytes cut",
                 partition, start, end, _scannedBytes, _cutBytes);
@@ -464,14 +464,14 @@ internal sealed class LogLoader(ILogHome home, SegmentStore store, TopicPartitio
         if (_isEpochFileSound && !before.SequenceEqual(_epochs.ToArray()))
         {
             // No checksum covers either, so nobody knows which of the two is right.
-            home.Logger.LogWarning(
+            store.Logger.LogWarning(
                 "The leader epochs of {Partition} do not match its last batches. They are rebuilt from the log",
                 partition);
             _segments.FindLast(segment => segment.SizeInBytes > 0)?.MarkDamaged();
         }
     }
 
-    private void MakeReady(LogSegment segment) => SegmentReadying.MakeReady(segment, config.IndexIntervalBytes, home.Logger);
+    private void MakeReady(LogSegment segment) => SegmentReadying.MakeReady(segment, config.IndexIntervalBytes, store.Logger);
 
     // Also when all that was left of the log was deleted by DeleteRecords before it was ever synced.
     private void StartEmptyAt(long offset)

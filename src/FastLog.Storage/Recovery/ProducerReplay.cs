@@ -116,7 +116,7 @@ internal sealed class ProducerReplay(
             if (TryLoad(offset))
             {
                 // A log that nobody writes to would keep its idle producers for ever.
-                _table.Expire(store.Home.Time.GetUtcNow().ToUnixTimeMilliseconds(), store.Home.ProducerIdExpirationMs);
+                _table.Expire(store.Resources.NowMs, store.Resources.ProducerIdExpirationMs);
                 return offset;
             }
 

@@ -50,7 +50,7 @@ internal sealed class SegmentInventory(SegmentStore store, HashSet<string> names
     {
         if (Bases.Count > 0 && Bases[0] > logStartOffset)
         {
-            store.Home.Logger.LogError(
+            store.Logger.LogError(
                 "{Folder} starts at offset {Start} and not at {Noted}: its oldest segments are gone",
                 store.Directory,
                 Bases[0],
@@ -77,7 +77,7 @@ internal sealed class SegmentInventory(SegmentStore store, HashSet<string> names
                 continue;
             }
 
-            store.Home.Logger.LogError(
+            store.Logger.LogError(
                 "Damage in {Log}: it had {Listed} bytes, and {Found} are found",
                 store.PathOf(baseOffset, SegmentNames.Log),
                 listedBytes,

@@ -34,8 +34,8 @@ public sealed class SegmentFile : IDisposable
         _records = new GatheringFile(_log);
         _index = new LazyFile(this, SegmentNames.Index);
         _timeIndex = new LazyFile(this, SegmentNames.TimeIndex);
-        Index = new OffsetIndex(_index, store.Home.IndexCache, baseOffset);
-        TimeIndex = new TimeIndex(_timeIndex, store.Home.IndexCache, baseOffset);
+        Index = new OffsetIndex(_index, store.Resources.IndexCache, baseOffset);
+        TimeIndex = new TimeIndex(_timeIndex, store.Resources.IndexCache, baseOffset);
         Transactions = new TransactionIndex(this, store);
     }
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Storage;
 
 /// <summary>Makes, finds and removes the files of one log's segments; knows names, not contents.</summary>
-internal sealed class SegmentStore(ILogHome home, string directory)
+internal sealed class SegmentStore(DirectoryResources resources, string directory)
 {
     private volatile string _directory = directory;
 
@@ -17,11 +17,15 @@ internal sealed class SegmentStore(ILogHome home, string directory)
 
     public SegmentList List => field ??= new SegmentList(this);
 
-    public ILogHome Home => home;
+    public DirectoryResources Resources => resources;
 
-    public IFileSystem Files => home.Files;
+    public DirectorySpace Space => resources.Space;
 
-    public OpenSegmentFiles OpenFiles => home.OpenFiles;
+    public ILogger Logger => resources.Logger;
+
+    public IFileSystem Files => resources.Files;
+
+    public OpenSegmentFiles OpenFiles => resources.OpenFiles;
 
     /// <summary>Tells the open log of a file that another program has truncated, and to which length.</summary>
     public Action<SegmentFile, int>? OnTruncated { get; set; }
@@ -79,8 +83,8 @@ internal sealed class SegmentStore(ILogHome home, string directory)
             if (!Files.FileExists(path))
                 continue;
             string deleted = path + SegmentNames.Deleted;
-            home.UseReserve(() => Files.Rename(path, deleted));
-            home.RemoveLater(deleted, delayMs);
+            Space.UseReserve(() => Files.Rename(path, deleted));
+            Space.Removal.Add(deleted, delayMs);
         }
     }
 
@@ -136,11 +140,11 @@ internal sealed class SegmentStore(ILogHome home, string directory)
         }
         // A directory that lay there is somebody's, and stays.
         if (Files.FileExists(deleted))
-            home.RemoveLater(deleted, 0);
-        home.Logger.LogWarning("{Problem}. The index is rebuilt", refusal.Message);
+            Space.Removal.Add(deleted, 0);
+        Logger.LogWarning("{Problem}. The index is rebuilt", refusal.Message);
         return Files.Open(path, FileOpenMode.CreateOrTruncate);
     }
 
     private LogSegment Make(long baseOffset, string nameEnd) =>
-        new(baseOffset, new SegmentFile(this, baseOffset, nameEnd), home.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        new(baseOffset, new SegmentFile(this, baseOffset, nameEnd), resources.NowMs);
 }

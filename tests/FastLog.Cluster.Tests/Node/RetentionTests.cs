@@ -81,7 +81,7 @@ public sealed class RetentionTests
         test.Node.LogDirectories[0].CreateOrOpen(new TopicPartition("t", 0), id, new LogConfig());
 
         await test.Restart();
-        test.Node.LogDirectories[0].RemoveDueFiles();
+        test.Node.LogDirectories[0].Space.Removal.RemoveDue();
 
         Assert.Empty(TestNode.PartitionDirectories(_files, test.Directories));
         await test.Stop();

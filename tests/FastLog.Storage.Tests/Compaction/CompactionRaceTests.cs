@@ -17,7 +17,7 @@ public sealed class CompactionRaceTests
 
     private static CleanerRun Clean(LogStand stand) => stand.Directory.Clean(stand.Log, long.MaxValue);
 
-    private static long CleanedOffset(LogStand stand) => ((ILogHome)stand.Directory).CleanedOffset(LogStand.Partition);
+    private static long CleanedOffset(LogStand stand) => stand.Directory.Checkpoints.CleanedOffsets[LogStand.Partition];
 
     private static string[] Names(LogStand stand) => [.. stand.Files.ListFiles(Path.GetDirectoryName(stand.LogPath(0, ""))!)];
 

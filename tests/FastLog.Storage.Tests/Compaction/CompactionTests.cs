@@ -207,7 +207,7 @@ public sealed class CompactionTests
         Assert.Equal("4:a=4", Text(stand));
         Assert.Equal(before, LogStand.Take(read));
         stand.Clock.NowMs += 100_000;
-        stand.Directory.RemoveDueFiles();
+        stand.Directory.Space.Removal.RemoveDue();
         int open = stand.Simulation!.OpenFilesCount;
         for (int i = 0; i < 5; i++)
         {

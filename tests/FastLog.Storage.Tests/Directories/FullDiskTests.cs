@@ -23,8 +23,8 @@ public sealed class FullDiskTests
         var stand = Full(reserveBytes, errno);
         var usedBytes = stand.Simulation!.UsedBytes();
         Assert.InRange(stand.Directory.DeleteOldSegments([new(LogStand.Partition, RecordsCount)]), 5, 100);
-        stand.Directory.RemoveDueFiles();
-        stand.Directory.KeepReserve();
+        stand.Directory.Space.Removal.RemoveDue();
+        stand.Directory.Space.KeepReserve();
         Assert.InRange(usedBytes - stand.Simulation.UsedBytes(), 5 * 1500, long.MaxValue);
         Assert.Equal(RecordsCount, stand.MustAppend(TestBatches.Make(1)).BaseOffset);
 
@@ -47,7 +47,7 @@ public sealed class FullDiskTests
             try
             {
                 stand.Directory.DeleteOldSegments([new(LogStand.Partition, RecordsCount)]);
-                stand.Directory.RemoveDueFiles();
+                stand.Directory.Space.Removal.RemoveDue();
                 isDone = true;
             }
             catch (SimulatedCrashException)
@@ -68,7 +68,7 @@ public sealed class FullDiskTests
         var stand = Full(ReserveBytes);
         var usedBytes = stand.Simulation!.UsedBytes();
         stand.Log.AdvanceLogStart(RecordsCount - 1);
-        stand.Directory.RemoveDueFiles();
+        stand.Directory.Space.Removal.RemoveDue();
         Assert.InRange(usedBytes - stand.Simulation.UsedBytes(), 5 * 1500, long.MaxValue);
         stand.CutPower(survival: 0);
         Assert.Equal((RecordsCount - 1, RecordsCount), (stand.Log.LogStartOffset, stand.Log.LogEndOffset));
@@ -81,8 +81,8 @@ public sealed class FullDiskTests
     {
         var stand = Full(reserveBytes);
         stand.Delete();
-        stand.Directory.RemoveDueFiles();
-        stand.Directory.KeepReserve();
+        stand.Directory.Space.Removal.RemoveDue();
+        stand.Directory.Space.KeepReserve();
         Assert.Empty(stand.Files.ListDirectories(stand.RootPath));
         var anew = stand.Directory.CreateOrOpen(LogStand.Partition, Guid.NewGuid(), Small);
         Assert.Equal((0, 0), (anew.LogStartOffset, anew.LogEndOffset));
@@ -102,7 +102,7 @@ public sealed class FullDiskTests
         Assert.True(refused.IsOutOfSpace);
 
         stand.Simulation!.CapacityBytes = long.MaxValue;
-        stand.Directory.KeepReserve();
+        stand.Directory.Space.KeepReserve();
         Assert.Equal(AppendError.None, stand.Log.Append(batch, AppendOrigin.Client, 0).Error);
         Assert.Equal(ReserveBytes, stand.Files.FileLength(Path.Combine(stand.RootPath, SpaceReserve.FileName)));
     }

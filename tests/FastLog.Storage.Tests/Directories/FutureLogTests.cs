@@ -98,7 +98,7 @@ public sealed class FutureLogTests : IAsyncDisposable
         Assert.Equal("/a/orders-0", log.DirectoryPath);
         Append(log, 1, "v");
         Assert.Equal(4, log.LogEndOffset);
-        _b.RemoveDueFiles();
+        _b.Space.Removal.RemoveDue();
         Assert.Empty(_files.ListDirectories("/b"));
     }
 

@@ -110,7 +110,7 @@ public sealed class LogDirectoryTests
         PartitionLog next = directory.CreateOrOpen(log.Partition, Guid.NewGuid(), new LogConfig());
         Assert.Equal(0, next.LogEndOffset);
         _clock.NowMs += 60000;
-        directory.RemoveDueFiles();
+        directory.Space.Removal.RemoveDue();
         Assert.Equal(["orders-0"], LogFolders);
         _disk.Kill();
         await using LogDirectory again = Open();

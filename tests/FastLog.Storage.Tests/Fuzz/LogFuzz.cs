@@ -203,7 +203,7 @@ internal sealed class LogFuzz
     private void RemoveFiles()
     {
         _stand.Clock.NowMs += 200;
-        _stand.Directory.RemoveDueFiles();
+        _stand.Directory.Space.Removal.RemoveDue();
     }
 
     private void WriteBehind(int afterMs)
@@ -224,7 +224,7 @@ internal sealed class LogFuzz
             log.AdvanceStart();
         Disk.CapacityBytes = long.MaxValue;
         Assert.False(_stand.Directory.IsOffline);
-        _stand.Directory.KeepReserve();
+        _stand.Directory.Space.KeepReserve();
         log.Append();
     }
 

@@ -90,7 +90,7 @@ public sealed class ReadTests
         ReadResult read = stand.Log.Read(0, 1, long.MaxValue, atLeastOneBatch: true);
         stand.Log.AdvanceLogStart(80);
         stand.Clock.NowMs += 100;
-        stand.Directory.RemoveDueFiles();
+        stand.Directory.Space.Removal.RemoveDue();
         Assert.False(stand.Simulation.FileExists(stand.LogPath(0, SegmentNames.Log) + SegmentNames.Deleted));
         Assert.Equal(expected, LogStand.Take(read));
         Assert.Equal(3 * stand.Log.SegmentCount, stand.Simulation.OpenFilesCount);

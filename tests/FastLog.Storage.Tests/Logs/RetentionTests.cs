@@ -112,10 +112,10 @@ public sealed class RetentionTests
         string deleted = stand.LogPath(0, SegmentNames.Log) + SegmentNames.Deleted;
         Assert.True(stand.Simulation!.FileExists(deleted));
         Assert.False(stand.Simulation.FileExists(stand.LogPath(0, SegmentNames.Log)));
-        stand.Directory.RemoveDueFiles();
+        stand.Directory.Space.Removal.RemoveDue();
         Assert.True(stand.Simulation.FileExists(deleted));
         stand.Clock.NowMs += 500;
-        stand.Directory.RemoveDueFiles();
+        stand.Directory.Space.Removal.RemoveDue();
         Assert.False(stand.Simulation.FileExists(deleted));
         Assert.Equal(expected, LogStand.Take(read));
     }

@@ -8,15 +8,15 @@ namespace FastLog.Storage;
 /// damaged file said can be done without, but for the logs' starts, of which a copy is kept: without them records that were
 /// deleted would be served again.
 /// </summary>
-internal sealed class OffsetCheckpoints(
-    IFileSystem files, string directory, string name, Action<Action> useReserve, ILogger logger)
+internal sealed class OffsetCheckpoints(DirectoryResources resources, string directory, string name)
 {
     public const string CopySuffix = ".copy";
 
     private readonly Lock _lock = new();
-    private readonly OffsetCheckpointFile _file = new(files, Path.Combine(directory, name));
-    private readonly OffsetCheckpointFile? _copy =
-        name == OffsetCheckpointFile.LogStart ? new(files, Path.Combine(directory, name + CopySuffix)) : null;
+    private readonly OffsetCheckpointFile _file = new(resources.Files, Path.Combine(directory, name));
+    private readonly OffsetCheckpointFile? _copy = name == OffsetCheckpointFile.LogStart
+        ? new(resources.Files, Path.Combine(directory, name + CopySuffix))
+        : null;
 
     private readonly HashSet<TopicPartition> _dropped = [];
 
@@ -169,7 +169,7 @@ internal sealed class OffsetCheckpoints(
             change(changed);
             // The copy first: offsets rise, and a crash between the two must not look like a damaged file.
             WriteCopy(changed);
-            useReserve(() => _file.Write(changed));
+            resources.Space.UseReserve(() => _file.Write(changed));
             _dropped.Clear();
             _offsets = changed;
         }
@@ -204,7 +204,7 @@ internal sealed class OffsetCheckpoints(
                     + "would be served again: put a copy of it back, or remove it to let every log start at its first segment",
                     damage);
             }
-            logger.LogWarning(
+            resources.Logger.LogWarning(
                 "{Problem}. The broker continues {How}",
                 damage.Message,
                 copied is null ? "without the file" : "with its backup copy");

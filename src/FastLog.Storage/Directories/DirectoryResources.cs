@@ -1,0 +1,52 @@
+using FastLog.Storage.Flushing;
+using FastLog.Storage.Gathering;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Storage;
+
+/// <summary>What the segments of one directory share: its disk, descriptors and memory, each with a bound.</summary>
+internal sealed class DirectoryResources
+{
+    public DirectoryResources(
+        string path,
+        LogDirectoryOptions options,
+        IFileSystem files,
+        TimeProvider time,
+        ILogger logger,
+        Func<bool> isOffline)
+    {
+        (Options, Files, Time, Logger) = (options, files, time, logger);
+        ProducerIdExpirationMs = options.ProducerIdExpirationMs;
+        IndexCache = new IndexCache(options.IndexCacheBytes);
+        AppendBuffer = options.AppendBufferBytes >= AppendBuffer.ChunkBytes ? new AppendBuffer(options) : null;
+        Space = new DirectorySpace(path, this, isOffline);
+    }
+
+    public LogDirectoryOptions Options { get; }
+
+    public IFileSystem Files { get; }
+
+    public TimeProvider Time { get; }
+
+    public ILogger Logger { get; }
+
+    public DirectorySpace Space { get; }
+
+    public IndexCache IndexCache { get; }
+
+    /// <summary>Where appends may be gathered; null when they must be written at once.</summary>
+    public AppendBuffer? AppendBuffer { get; }
+
+    public required OpenSegmentFiles OpenFiles { get; init; }
+
+    public required Writeback Writeback { get; init; }
+
+    /// <summary>The one option that changes while the directory is open.</summary>
+    public long ProducerIdExpirationMs
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+}
