@@ -396,7 +396,7 @@ internal sealed class FollowerReplica : ILogListener
             }
 
             string? folder = null;
-            Guarded(() => folder = Log.KeepAside(offset));
+            Guarded(() => folder = Log.Repair.KeepAside(offset));
             if (folder is null)
             {
                 return;

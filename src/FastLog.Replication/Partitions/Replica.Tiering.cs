@@ -40,7 +40,7 @@ public sealed partial class Replica
     {
         try
         {
-            return Log.RangesFrom(_remote?.EndOffset ?? 0).Sum(range => (long)range.SizeInBytes);
+            return Log.Ranges.From(_remote?.EndOffset ?? 0).Sum(range => (long)range.SizeInBytes);
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)
         {

@@ -59,7 +59,7 @@ public sealed partial class ReplicaRegistry
         var checksLeft = SegmentEndsPerLookMax;
         foreach (var replica in Replicas)
         {
-            while (checksLeft > 0 && replica.Log.CheckNextSegmentEnd())
+            while (checksLeft > 0 && replica.Log.Scrub.CheckNextSegmentEnd())
             {
                 checksLeft--;
             }
@@ -125,8 +125,8 @@ public sealed partial class ReplicaRegistry
             }
 
             var log = _store.Open(partition, replica.Topic.Id, replica.Config, image.DirectoryOf(_nodeId));
-            log.CheckEpochs(image.LeaderEpoch);
-            if (!log.Config.IsTiered && log.IsAheadOf(image.LeaderEpoch))
+            log.Scrub.CheckEpochs(image.LeaderEpoch);
+            if (!log.Config.IsTiered && log.Scrub.IsAheadOf(image.LeaderEpoch))
             {
                 log.Damage.Doubt(log.EndOffsetForEpoch(image.LeaderEpoch).EndOffset);
             }
@@ -140,7 +140,7 @@ public sealed partial class ReplicaRegistry
             }
 
             // Readers need to know where the holes end, and which transactions they leave undecided.
-            log.FindDamage();
+            log.Repair.FindDamage();
             return log;
         }
         catch (Exception damage) when (damage is LogCorruptException or DiskException { IsRefused: true })
@@ -175,7 +175,7 @@ public sealed partial class ReplicaRegistry
 
         var log = _store.PlaceAnew(partition)
             .OpenWhatIsLeft(partition, replica.Topic.Id, replica.Config, keepsDoubted: isSalvaged);
-        log.FindDamage();
+        log.Repair.FindDamage();
         _logger.Log(
             isSalvaged ? LogLevel.Error : LogLevel.Information,
             "{Partition} continues from offset {End}, and {Rest}",

@@ -55,7 +55,7 @@ public static class CopyService
     {
         var (log, offset) = (partition.Log, asked.FetchOffset);
         data.LogStartOffset = log.LogStartOffset;
-        if (log.DoubtedRange is { } doubted && offset >= doubted.FirstOffset && offset < doubted.EndOffset)
+        if (log.Repair.DoubtedRange is { } doubted && offset >= doubted.FirstOffset && offset < doubted.EndOffset)
         {
             data.DamagedEndOffset = doubted.EndOffset;
             return ErrorCode.CorruptMessage;
@@ -71,7 +71,7 @@ public static class CopyService
             // A follower that passed the hole would have records acknowledged for which a producer still waits.
             var isSettled = data.DamagedEndOffset <= partition.HighWatermark
                 || log.EpochOf(offset) < partition.LeaderEpoch;
-            if (isSettled && log.PlaceholderAt(offset) is { } placeholder)
+            if (isSettled && log.Repair.PlaceholderAt(offset) is { } placeholder)
             {
                 data.Records = new RecordsField(placeholder);
             }
@@ -102,7 +102,7 @@ public static class CopyService
         long? digest = endOffset <= partition.HighWatermark ? 0 : null;
         for (var i = 0; i < DigestStepsMax && digest is not null && offset < endOffset; i++)
         {
-            var step = partition.Log.Scrub(offset, endOffset, BytesMax);
+            var step = partition.Log.Scrub.Step(offset, endOffset, BytesMax);
             (offset, digest) = (step.NextOffset, digest + step.Digest);
         }
 

@@ -85,7 +85,7 @@ internal sealed class RangeSearch(
 
             if (answer.Kind == CopyKind.Records && firstOffset == segmentOffset
                 && RecordBatchHeader.TryRead(answer.Batches, out var first)
-                && replica.Log.TryWidenFirstHole(first.BaseOffset))
+                && replica.Log.Repair.TryWidenFirstHole(first.BaseOffset))
             {
                 NoteMissing(firstOffset, endOffset, [brokerId]);
                 return endOffset;

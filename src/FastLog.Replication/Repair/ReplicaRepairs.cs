@@ -161,7 +161,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         long? refetchOffset = null;
         try
         {
-            ranges = log.FindDamage(cancellation);
+            ranges = log.Repair.FindDamage(cancellation);
             TellFound(replica, known, ranges);
             foreach (var ofSegment in ranges.GroupBy(range => range.SegmentOffset))
             {
@@ -171,7 +171,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
                     await search.SearchAsync(range, cancellation).ConfigureAwait(false);
                 }
 
-                if (!search.Patch.IsEmpty && log.TryApply(search.Patch, cancellation))
+                if (!search.Patch.IsEmpty && log.Repair.TryApply(search.Patch, cancellation))
                 {
                     known.NoteProgress();
                     TellApplied(replica, search);
@@ -205,14 +205,14 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     // With another holder the registry gives such a replica up.
     private List<DamageReport> ReportDoubt(Replica replica, RepairCase known)
     {
-        if (replica.Log.DoubtedRange is not { } range)
+        if (replica.Log.Repair.DoubtedRange is not { } range)
         {
             return [];
         }
 
         if (known.Skipped.Any(given => given.FirstOffset == range.FirstOffset))
         {
-            replica.Log.AcceptDoubted();
+            replica.Log.Repair.AcceptDoubted();
             TellSkipped(replica, range.FirstOffset, range.EndOffset);
             return [];
         }

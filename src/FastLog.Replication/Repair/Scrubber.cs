@@ -235,9 +235,9 @@ public sealed class Scrubber : IAsyncDisposable
         ScrubPass pass, Replica replica, long endOffset, long bytesPerSecond, CancellationToken cancellation)
     {
         var offset = pass.Offset;
-        replica.Log.RestoreIfDeleted(offset, cancellation);
+        replica.Log.Repair.RestoreIfDeleted(offset, cancellation);
         var committedEnd = Math.Min(endOffset, replica.HighWatermark);
-        var step = replica.Log.Scrub(
+        var step = replica.Log.Scrub.Step(
             offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));
         if (step.NextOffset <= committedEnd)
         {

@@ -225,7 +225,7 @@ internal sealed class StoreComparison
         foreach (var segment in _led.Faults.Lacking.Where(one => !one.IsGap && one.EndOffset > _led.Log.LogStartOffset))
         {
             List<SegmentRange> ranges = [];
-            await _led.Tiering.OffSocketAsync(() => ranges = _led.Log.RangesFrom(segment.FirstOffset))
+            await _led.Tiering.OffSocketAsync(() => ranges = _led.Log.Ranges.From(segment.FirstOffset))
                 .ConfigureAwait(false);
             if (ranges is [{ IsActive: false } range, ..]
                 && (range.EndOffset, range.SizeInBytes) == (segment.EndOffset, segment.SizeInBytes))

@@ -58,7 +58,7 @@ internal sealed class TieredLeader
     public void Look(RemoteLog remote)
     {
         Comparison.Look();
-        var waiting = _partition.Log.RangesFrom(remote.EndOffset);
+        var waiting = _partition.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
         _tiering.Trimmers.Offer(
@@ -92,7 +92,7 @@ internal sealed class TieredLeader
     private async Task<bool> TrimAsync()
     {
         if (Remote is { } remote
-            && StartAfterRetention(remote, _partition.Log.RangesFrom(remote.EndOffset, ExpiredBeforeMs)) is var start
+            && StartAfterRetention(remote, _partition.Log.Ranges.From(remote.EndOffset, ExpiredBeforeMs)) is var start
             && start > remote.StartOffset)
         {
             await _led.AppendAsync([], [], start).ConfigureAwait(false);
@@ -123,7 +123,7 @@ internal sealed class TieredLeader
             await _tiering.Store.ListAsync(_led.Names.OfStart(long.MaxValue), null, _led.End).ConfigureAwait(false);
         }
 
-        var ranges = Uploadable(_partition.Log.RangesFrom(remote.EndOffset))
+        var ranges = Uploadable(_partition.Log.Ranges.From(remote.EndOffset))
             .Take(_upload.BackoffMs > 0 ? 1 : SegmentsAtOnce)
             .ToList();
         List<Task<SegmentManifest>> uploads = [.. ranges.Select((range, index) => UploadAsync(

@@ -20,14 +20,14 @@ public sealed partial class LogDirectory
     }
 
     /// <summary>
-    /// Compacts a log of this directory now, on the caller's thread, whether it is worth it or not. Everything else goes on
-    /// meanwhile. Does nothing to a log that is being cleaned already.
+    /// Compacts a log of this directory now, on the caller's thread, whether it is worth it or not. Everything
+    /// else goes on meanwhile. Does nothing to a log that is being cleaned already.
     /// </summary>
     /// <param name="log">The log; its cleanup.policy is not asked for.</param>
     /// <param name="upperBoundOffset">The last stable offset: nothing at or beyond it is touched.</param>
     /// <param name="options">Memory and speed; null takes the defaults.</param>
-    /// <exception cref="LogCorruptException">The log holds bytes that are no sound batches; it is as it was.</exception>
-    /// <exception cref="DiskException">The disk is full, and the log is as it was; or the directory failed and is offline.</exception>
+    /// <exception cref="LogCorruptException">The log has damaged batches; it is as it was.</exception>
+    /// <exception cref="DiskException">The disk is full, and the log is as it was; or the directory failed.</exception>
     public CleanerRun Clean(PartitionLog log, long upperBoundOffset, CleanerOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(log);

@@ -168,8 +168,9 @@ public sealed partial class PartitionLog
             return AppendResult.Failed(AppendError.StorageError, "The log is being repaired.");
         }
 
+        var stored = new RetryLookup(this);
         if (origin == AppendOrigin.Client && _producers.FindForgetful(header) is { } producer)
-            RecallEarlierBatches(producer);
+            stored.RecallEarlierBatches(producer);
         ProducerBatch duplicate = default;
         SequenceCheck check = origin == AppendOrigin.Client
             ? _producers.Check(header, out duplicate)
@@ -184,7 +185,7 @@ public sealed partial class PartitionLog
         {
             case SequenceCheck.Accepted:
                 return null;
-            case SequenceCheck.Duplicate when !HasBatchAt(duplicate.FirstOffset, out var isSkipped):
+            case SequenceCheck.Duplicate when !stored.HasBatchAt(duplicate.FirstOffset, out var isSkipped):
                 // Only a producer's last batch can be appended again without breaking its order.
                 return isSkipped && duplicate == _producers.Find(header.ProducerId)!.Batches.Newest
                     ? null

@@ -5,16 +5,8 @@ namespace FastLog.Storage;
 /// <content>The log's side of compaction: what can be cleaned, and putting cleaned segments in place of others.</content>
 public sealed partial class PartitionLog
 {
-    internal LogSegment[] CurrentSegments => Segments;
-
-    internal ILogHome Home => _home;
-
-    internal SegmentStore Store => _store;
-
     /// <summary>Where the last cleaning ended by the checkpoint; 0 when that knows of none.</summary>
     internal long NotedCleanedOffset => _home.Checkpoints?.CleanedOffsets[Partition] ?? 0;
-
-    internal bool IsClosed => Volatile.Read(ref _isClosed);
 
     /// <summary>The leader's log has offsets without records, and so has this copy of it.</summary>
     /// <exception cref="DiskException">The disk is full or failed.</exception>
@@ -206,22 +198,9 @@ public sealed partial class PartitionLog
         if (withTimes)
         {
             (maxTimestampMs, _) = MaxTimestampOf(segment);
-            firstTimestampMs = FirstTimestampOf(segment);
+            firstTimestampMs = segment.ReadFirstTimestampMs();
         }
         (long nextOffset, int size) = segment.Tail;
         return new SegmentSummary(segment.BaseOffset, nextOffset, size, 0, maxTimestampMs, firstTimestampMs);
-    }
-
-    private static long FirstTimestampOf(LogSegment segment)
-    {
-        if (segment.FirstTimestampMs >= 0 || !segment.Log.TryAcquire())
-            return segment.FirstTimestampMs;
-        using (segment.Log)
-        {
-            BatchScanner scanner = new(segment.Log.File, stackalloc byte[RecordBatchHeader.SizeInBytes], 0, segment.SizeInBytes);
-            if (scanner.MoveNext())
-                segment.FirstTimestampMs = scanner.Header.MaxTimestamp;
-        }
-        return segment.FirstTimestampMs;
     }
 }

@@ -63,7 +63,7 @@ public sealed partial class PartitionLog
             SyncSegments(_segments, RecoveryPoint, LogEndOffset);
         }
 
-        KeepProducers(FloorIndex(_segments, offset));
+        KeepProducers(_segments.FloorIndex(offset));
         PersistLogStart(offset);
         StartAt(offset);
     });
@@ -101,34 +101,10 @@ public sealed partial class PartitionLog
         }
     }
 
-    // Once their records are gone, only the snapshot tells who wrote them: without it a batch that is sent again after a
-    // power cut would be stored twice. So it is durable before the new start is.
-    private void KeepProducers(int removedCount)
-    {
-        if (removedCount <= 0 || _producers.Count == 0)
-            return;
-        long startOffset = _segments[removedCount].BaseOffset;
-        if (ReadProducerSnapshot(startOffset) is null)
-            WriteProducerSnapshot(_store, startOffset, producers: _producers.Before(startOffset));
-        string snapshot = _store.PathOf(startOffset, SegmentNames.Snapshot);
-        if (!_store.Files.FileExists(snapshot))
-            return;
-        using (IFile file = _store.Files.Open(snapshot, FileOpenMode.ReadWrite))
-            file.FlushData();
-        _store.SyncDirectory();
-    }
-
-    // A roll does not sync it, so a power cut may have torn it or taken it away.
-    private byte[]? ReadProducerSnapshot(long offset) =>
-        _store.Snapshot(offset).ReadBytes() is { } bytes
-        && ProducerSnapshot.TryDecode(bytes, new ProducerStateTable())
-            ? bytes
-            : null;
-
     /// <summary>Cuts within the log; false, and nothing is changed, when it would end before its start.</summary>
     private bool CutAt(long offset)
     {
-        int keep = FloorIndex(_segments, offset);
+        int keep = _segments.FloorIndex(offset);
         LogSegment floor = _segments[keep];
         using SegmentFile held = floor.Log.Acquire();
         MakeReady(floor);
@@ -204,21 +180,11 @@ public sealed partial class PartitionLog
         _store.SyncDirectory();
     }
 
-    // Snapshots tell what producers wrote, and all of that is gone.
-    private void RemoveSnapshots()
-    {
-        foreach (string name in _store.Files.ListFiles(_store.Directory))
-        {
-            if (SegmentNames.TryParse(name, SegmentNames.Snapshot, out _))
-                _store.Files.DeleteFile(Path.Combine(_store.Directory, name));
-        }
-    }
-
     /// <summary>
     /// The offset behind the last batch that stays, and the position of the first one that goes. If the asked offset
     /// lies in a gap, the log ends below it, as it would when opened anew.
     /// </summary>
-    private (long End, long Position) FindCut(LogSegment segment, long offset)
+    internal (long End, long Position) FindCut(LogSegment segment, long offset)
     {
         long end = segment.BaseOffset;
         BatchScanner scanner = BatchScanner.From(

@@ -44,7 +44,7 @@ public sealed partial class PartitionLog
         LogSegment[] segments = Segments;
         if (offset >= segments[^1].NextOffset || offset < LogStartOffset)
             return false;
-        int index = FloorIndex(segments, offset);
+        int index = segments.FloorIndex(offset);
         return !segments[index].IsReady || !SegmentReader.IsAtHand(ViewOf(segments, index), offset, maxBytes);
     }
 
@@ -55,7 +55,7 @@ public sealed partial class PartitionLog
         if (offset >= limit || (maxBytes <= 0 && !atLeastOneBatch))
             return ReadStatus.Ok;
         // Compaction can leave nothing at or behind the offset in its own segment: then the next one has it.
-        for (int i = FloorIndex(segments, offset); i < segments.Length && segments[i].BaseOffset < limit; i++)
+        for (int i = segments.FloorIndex(offset); i < segments.Length && segments[i].BaseOffset < limit; i++)
         {
             LogSegment segment = segments[i];
             if (segment.SizeInBytes == 0)
@@ -105,33 +105,18 @@ public sealed partial class PartitionLog
     }
 
     // A cut shortens the file before readers see the new segments: what they met meanwhile is no damage.
-    private bool IsUncutSince(LogSegment[] segments) => !IsBeingCut && segments == Segments;
+    internal bool IsUncutSince(LogSegment[] segments) => !IsBeingCut && segments == Segments;
 
-    private SegmentView ViewOf(LogSegment[] segments, int index) =>
+    internal SegmentView ViewOf(LogSegment[] segments, int index) =>
         new(segments[index], isSealed: index < segments.Length - 1, _epochs, Damage.HasOtherCopies, NowMs);
 
-    private void MakeReady(LogSegment segment)
+    /// <summary>Checks the indexes of a segment before its first use. The caller holds its file.</summary>
+    internal void MakeReady(LogSegment segment)
     {
         if (segment.IsReady)
             return;
         SegmentReadying.MakeReady(segment, Config.IndexIntervalBytes, _store.Logger);
         if (segment.IsDamaged)
             Damage.Note(segment.BaseOffset);
-    }
-
-    /// <summary>The last segment whose base is at or below the offset; the first one for offsets below all.</summary>
-    private static int FloorIndex(LogSegment[] segments, long offset)
-    {
-        int low = 0;
-        int high = segments.Length - 1;
-        while (low < high)
-        {
-            int middle = low + (high - low + 1) / 2;
-            if (segments[middle].BaseOffset <= offset)
-                low = middle;
-            else
-                high = middle - 1;
-        }
-        return low;
     }
 }

@@ -14,6 +14,13 @@ internal readonly record struct RetentionPlan(long LogStartOffset, long CutsCoun
 /// </content>
 public sealed partial class PartitionLog
 {
+    /// <summary>With <see cref="LogConfig.IsTiered"/>, retention takes nothing at or beyond this offset.</summary>
+    public long TieredEndOffset
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// Deletes the oldest segments that retention.ms, retention.bytes or the log's start let go, whole ones and only below
     /// the high watermark; of a log that is only compacted, those below its start. Also the active one, after a roll.
@@ -26,6 +33,29 @@ public sealed partial class PartitionLog
             return 0;
         RunLocked(() => PersistLogStart(Math.Max(plan.LogStartOffset, LogStartOffset)));
         return RemoveOldSegments(plan, isRemembered: true);
+    }
+
+    /// <summary>How far into a range retention would delete now if <see cref="TieredEndOffset"/> let it.</summary>
+    /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    /// <exception cref="IOException">A segment cannot be read.</exception>
+    public long FindExpiredEnd(long firstOffset, long endOffset)
+    {
+        var reached = firstOffset;
+        RunLocked(() =>
+        {
+            var sizeInBytes = SizeInBytes;
+            for (var i = 0; i < _segments.Length && reached < endOffset; sizeInBytes -= _segments[i++].SizeInBytes)
+            {
+                var end = i + 1 < _segments.Length ? _segments[i + 1].BaseOffset : LogEndOffset;
+                if (end > reached && ReasonToGo(_segments[i], end, sizeInBytes, NowMs, Config) is null)
+                {
+                    break;
+                }
+
+                reached = Math.Max(reached, end);
+            }
+        });
+        return Math.Min(reached, endOffset);
     }
 
     /// <summary>What is to go; null for nothing. The active segment rolls here if it is to go.</summary>
@@ -142,7 +172,7 @@ public sealed partial class PartitionLog
 
     // Records without timestamps age from the last time that the file was written. A segment without records is as
     // old as what follows it.
-    private long AgeFromMs(LogSegment segment, long expiredBeforeMs)
+    internal long AgeFromMs(LogSegment segment, long expiredBeforeMs)
     {
         if (IsBlank(segment))
             segment = Array.Find(_segments, one => one.BaseOffset > segment.BaseOffset && !IsBlank(one)) ?? segment;

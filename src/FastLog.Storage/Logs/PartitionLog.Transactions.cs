@@ -1,5 +1,6 @@
 using System.Buffers;
 using FastLog.Records;
+using FastLog.Storage.Transactions;
 
 namespace FastLog.Storage;
 
@@ -105,12 +106,30 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>The aborted transactions that reach into a range of offsets.</summary>
+    /// <exception cref="DiskException">Their index cannot be read.</exception>
+    public List<AbortedTransaction> AbortedBetween(long firstOffset, long endOffset)
+    {
+        List<AbortedTransactionEntry> entries = [];
+        FindAborted(firstOffset, endOffset, entries);
+        return entries.ConvertAll(entry => new AbortedTransaction(entry.ProducerId, entry.FirstOffset));
+    }
+
+    /// <summary>The aborted transactions that reach into a range below the last stable offset.</summary>
+    /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
+    public AbortedRange[] AbortedRanges(long firstOffset, long endOffset)
+    {
+        List<AbortedTransactionEntry> found = [];
+        FindAborted(firstOffset, endOffset, found);
+        return [.. found.Select(entry => new AbortedRange(entry.ProducerId, entry.FirstOffset, entry.LastOffset))];
+    }
+
     /// <summary>The entries of the aborted transactions that reach into a range; the list is cleared first.</summary>
     internal void FindAborted(long fromOffset, long upperBoundOffset, List<AbortedTransactionEntry> found)
     {
         found.Clear();
         LogSegment[] segments = Segments;
-        for (int i = FloorIndex(segments, fromOffset); i < segments.Length; i++)
+        for (int i = segments.FloorIndex(fromOffset); i < segments.Length; i++)
         {
             if (TryCollect(segments[i], fromOffset, upperBoundOffset, found) is { } isComplete)
             {
@@ -123,7 +142,7 @@ public sealed partial class PartitionLog
             // Replaced or removed meanwhile: look again at what is there now.
             found.Clear();
             segments = Segments;
-            i = FloorIndex(segments, fromOffset) - 1;
+            i = segments.FloorIndex(fromOffset) - 1;
         }
     }
 

@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging;
+using FastLog.Records;
 
 namespace FastLog.Storage;
 
@@ -45,7 +45,7 @@ public sealed partial class PartitionLog
         Damage = new LogDamage(partition, store.Logger) { UnreplayedOffset = loaded.UnreplayedOffset };
         Array.ForEach(Array.FindAll(_segments, segment => segment.IsDamaged), Damage.NoteFoundAtStart);
         store.OnTruncated = ReportTruncated;
-        _uncheckedBelow = _segments[^1].BaseOffset;
+        (Scrub, Repair, Ranges) = (new LogScrub(this), new PartitionRepair(this), new SegmentRanges(this));
         _wasStored = loaded.IsStored;
         Recovered = (loaded.ScannedBytes, loaded.CutBytes);
     }
@@ -98,6 +98,18 @@ public sealed partial class PartitionLog
     /// <summary>What the log knows of records that it lacks.</summary>
     public LogDamage Damage { get; }
 
+    /// <summary>Looks for damage before a reader meets it.</summary>
+    public LogScrub Scrub { get; }
+
+    /// <summary>Replaces damaged records.</summary>
+    public PartitionRepair Repair { get; }
+
+    /// <summary>The segments as tiered storage uploads them.</summary>
+    public SegmentRanges Ranges { get; }
+
+    /// <summary>Whether offsets may be without records although nothing is damaged.</summary>
+    public bool MayHaveGaps => Config.IsCompacted || Compaction.HasRun;
+
     /// <summary>How far the log is compacted.</summary>
     public CompactionState Compaction { get; }
 
@@ -130,40 +142,30 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Replaced as a whole, and only within <see cref="RunLocked"/>.</summary>
+    internal LogSegment[] CurrentSegments
+    {
+        get => Segments;
+        set
+        {
+            Invariant.Check(_lock.IsHeldByCurrentThread, "segments are replaced under the log's lock");
+            Volatile.Write(ref _segments, value);
+        }
+    }
+
+    internal ILogHome Home => _home;
+
+    internal SegmentStore Store => _store;
+
+    internal bool IsClosed => Volatile.Read(ref _isClosed);
+
+    internal LeaderEpochCache Epochs => _epochs;
+
     private LogSegment[] Segments => Volatile.Read(ref _segments);
 
-    private bool IsUsable => !Volatile.Read(ref _isClosed) && !_home.IsOffline;
+    internal bool IsUsable => !Volatile.Read(ref _isClosed) && !_home.IsOffline;
 
-    private long NowMs => _store.Resources.NowMs;
-
-    /// <summary>The producers that the log knows, for DescribeProducers.</summary>
-    public List<ActiveProducer> ActiveProducers()
-    {
-        List<ActiveProducer> producers = [];
-        lock (_lock)
-        {
-            foreach (ProducerState producer in _producers.Producers)
-            {
-                int lastSequence = producer.Batches.Count > 0 ? producer.Batches.Newest.LastSequence : -1;
-                producers.Add(new ActiveProducer(
-                    producer.ProducerId,
-                    producer.Epoch,
-                    lastSequence,
-                    producer.LastTimestampMs,
-                    producer.CoordinatorEpoch,
-                    producer.TransactionFirstOffset));
-            }
-        }
-        return producers;
-    }
-
-    /// <summary>Forgets idempotent producers that wrote nothing for so many ms (producer.id.expiration.ms).</summary>
-    /// <returns>How many were forgotten.</returns>
-    public int ExpireProducers(long expirationMs)
-    {
-        lock (_lock)
-            return _producers.Expire(NowMs, expirationMs);
-    }
+    internal long NowMs => _store.Resources.NowMs;
 
     /// <summary>
     /// Does a small write to a file beside the log that a full disk must not stop. It may be begun again, so it must leave
@@ -181,7 +183,7 @@ public sealed partial class PartitionLog
 
     // Runs what touches the disk under the log's locks. A failure takes the directory offline once the locks are free.
     // A full disk does not: an action takes the space it needs before it changes anything, so the caller may try again.
-    private void RunLocked(Action action)
+    internal void RunLocked(Action action)
     {
         try
         {
@@ -199,31 +201,6 @@ public sealed partial class PartitionLog
         {
             _home.Fail(failure);
             throw;
-        }
-    }
-
-    private void WriteProducerSnapshot(
-        SegmentStore store, long offset, Action<Action>? writing = null, ProducerStateTable? producers = null)
-    {
-        if (producers is null && Damage.UnreplayedOffset is not null)
-        {
-            return;
-        }
-
-        void Write() => store.Snapshot(offset).WriteUnsynced(ProducerSnapshot.Encode(producers ?? _producers));
-        try
-        {
-            if (writing is null)
-                Write();
-            else
-                writing(Write);
-        }
-        catch (DiskException failure) when (failure.IsOutOfSpace)
-        {
-            _store.Logger.LogWarning(
-                failure,
-                "The disk has no space for the producer snapshot of {Partition}: a start will read the records instead",
-                Partition);
         }
     }
 }

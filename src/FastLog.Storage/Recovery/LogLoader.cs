@@ -471,7 +471,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         }
     }
 
-    private void MakeReady(LogSegment segment) => SegmentReadying.MakeReady(segment, config.IndexIntervalBytes, store.Logger);
+    private void MakeReady(LogSegment segment) =>
+        SegmentReadying.MakeReady(segment, config.IndexIntervalBytes, store.Logger);
 
     // Also when all that was left of the log was deleted by DeleteRecords before it was ever synced.
     private void StartEmptyAt(long offset)

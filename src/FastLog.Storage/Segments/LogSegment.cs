@@ -129,6 +129,22 @@ internal sealed class LogSegment
     /// <summary>Whether the offset lies in the range that positions of this segment are kept for.</summary>
     public bool Contains(long offset) => offset >= BaseOffset && offset - BaseOffset <= int.MaxValue;
 
+    /// <summary><see cref="FirstTimestampMs"/>, read from the file if it is not known yet.</summary>
+    public long ReadFirstTimestampMs()
+    {
+        if (FirstTimestampMs < 0 && Log.TryAcquire())
+        {
+            using var held = Log;
+            var scanner = new BatchScanner(held.File, stackalloc byte[RecordBatchHeader.SizeInBytes], 0, SizeInBytes);
+            if (scanner.MoveNext())
+            {
+                FirstTimestampMs = scanner.Header.MaxTimestamp;
+            }
+        }
+
+        return FirstTimestampMs;
+    }
+
     private VerifiedBytes MakeVerified()
     {
         VerifiedBytes made = new(CreatedMs, SoundFrom);

@@ -52,7 +52,8 @@ public sealed class SegmentCopy : IDisposable
                 (_position, _nextOffset) = (batches.NextPosition, batches.Header.NextOffset);
             }
 
-            if (_position == start || (_position == _view.SizeInBytes && _log.IsShort(_view.Segment, _nextOffset)))
+            if (_position == start
+            || (_position == _view.SizeInBytes && _log.IsRefusedAtEndOf(_view.Segment, _nextOffset)))
             {
                 _log.ReportDamage(_view.Segment, _position, _nextOffset);
                 throw new IOException($"{_log.Partition} is damaged at offset {_nextOffset}");

@@ -72,7 +72,7 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
 
     private async Task IndexAsync(CancellationToken cancellation)
     {
-        using var copy = log.OpenCopy(range);
+        using var copy = log.Ranges.OpenCopy(range);
         while (_position < range.SizeInBytes)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -82,7 +82,7 @@ public sealed class SegmentUpload(PartitionLog log, SegmentRange range, int chun
 
     private async Task SendAsync(IObjectStore store, string name, CancellationToken cancellation)
     {
-        using var copy = log.OpenCopy(range);
+        using var copy = log.Ranges.OpenCopy(range);
         await store.PutAsync(name, range.SizeInBytes, _crc, NextPartAsync, cancellation).ConfigureAwait(false);
 
         async Task<ReadOnlyMemory<byte>> NextPartAsync()

@@ -120,10 +120,10 @@ public sealed class TieredRetentionTests : TieredTests
             RandomAccess.Write(file, "rot"u8, fileOffset: 140);
         }
 
-        log.Scrub(0, 4, int.MaxValue);
+        log.Scrub.Step(0, 4, int.MaxValue);
         await Wait.UntilAsync(() => log.LogStartOffset == 4);
         Assert.Equal(Values(0, 4), Client.Consume());
-        Assert.Empty(log.FindDamage(CancellationToken.None));
+        Assert.Empty(log.Repair.FindDamage(CancellationToken.None));
         Assert.Null(log.Damage.Offset);
     }
 }

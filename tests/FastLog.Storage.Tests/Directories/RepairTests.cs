@@ -98,7 +98,7 @@ public sealed class RepairTests
         _stand.Start();
         _stand.Log.Damage.HasOtherCopies = hasOtherCopies;
 
-        Assert.True(_stand.Log.CheckNextSegmentEnd());
+        Assert.True(_stand.Log.Scrub.CheckNextSegmentEnd());
 
         Assert.Equal(0, _stand.Log.Damage.Offset);
         var read = _stand.Log.Read(2, int.MaxValue, long.MaxValue, atLeastOneBatch: true);
@@ -111,7 +111,7 @@ public sealed class RepairTests
     {
         await _stand.RestartCleanly();
 
-        Assert.Equal([true, true, false], Enumerable.Range(0, 3).Select(_ => _stand.Log.CheckNextSegmentEnd()));
+        Assert.Equal([true, true, false], Enumerable.Range(0, 3).Select(_ => _stand.Log.Scrub.CheckNextSegmentEnd()));
         Assert.Null(_stand.Log.Damage.Offset);
     }
 
@@ -161,7 +161,7 @@ public sealed class RepairTests
         Disk.FlipBit(Segment(4), BatchBytes + position, 0);
 
         _stand.Start();
-        _stand.Log.CheckEpochs(leaderEpoch: 2);
+        _stand.Log.Scrub.CheckEpochs(leaderEpoch: 2);
 
         Assert.InRange(_stand.Log.Damage.Offset!.Value, 4, 5);
     }
@@ -228,7 +228,7 @@ public sealed class RepairTests
         _stand.Start();
         await _stand.RestartCleanly();
 
-        Assert.Equal([new(damagedOffset, damagedOffset, 4)], _stand.Log.FindDamage());
+        Assert.Equal([new(damagedOffset, damagedOffset, 4)], _stand.Log.Repair.FindDamage());
         Assert.Equal((6, null), (_stand.Log.LogEndOffset, _stand.Log.Damage.DoubtedOffset));
     }
 

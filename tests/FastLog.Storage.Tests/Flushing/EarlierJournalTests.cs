@@ -43,7 +43,7 @@ public sealed class EarlierJournalTests
 
         var logs = Open();
 
-        Assert.Equal([new DamagedRange(0, 5, 6)], logs[0].FindDamage());
+        Assert.Equal([new DamagedRange(0, 5, 6)], logs[0].Repair.FindDamage());
         Assert.Equal((24, 30), (LogStand.ReadAll(logs[0], 6).Count, LogStand.ReadAll(logs[1]).Count));
     }
 

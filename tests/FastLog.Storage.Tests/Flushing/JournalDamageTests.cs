@@ -63,9 +63,9 @@ public sealed class JournalDamageTests
         {
             Restart();
             Assert.Equal([Count, 6, 0], Ends());
-            Assert.Equal([new DamagedRange(0, 20, 21)], Open(0).FindDamage());
+            Assert.Equal([new DamagedRange(0, 20, 21)], Open(0).Repair.FindDamage());
             Assert.Equal(Count - 21, LogStand.ReadAll(Open(0), 21).Count);
-            Assert.Empty(Open(1).FindDamage());
+            Assert.Empty(Open(1).Repair.FindDamage());
             if (start == 1)
             {
                 await _directory.DisposeAsync();
@@ -313,7 +313,7 @@ public sealed class JournalDamageTests
         Restart();
 
         Assert.Equal([Count + 2, 6, 0], Ends());
-        Assert.Equal([new DamagedRange(0, Count, Count + 1)], Open(0).FindDamage());
+        Assert.Equal([new DamagedRange(0, Count, Count + 1)], Open(0).Repair.FindDamage());
     }
 
     [Fact]
@@ -326,7 +326,7 @@ public sealed class JournalDamageTests
         Restart();
 
         Assert.Equal([Count, 6, 0], Ends());
-        Assert.Equal([new DamagedRange(0, 20, 21)], Open(0).FindDamage());
+        Assert.Equal([new DamagedRange(0, 20, 21)], Open(0).Repair.FindDamage());
     }
 
     private void Commit(params int[] numbers)

@@ -81,7 +81,8 @@ public sealed class RecoveryTests
             // The CRC covers it, and it is neither the last offset nor the count of records.
             var keepsExtent = position - lastStart is (>= 17 and < 23) or (>= 27 and < 57) or >= 61;
             if (!isEpoch && !isLowOffset)
-                Assert.Equal(keepsExtent ? (6, 1) : (4, 0), (stand.Log.LogEndOffset, stand.Log.FindDamage().Count));
+                Assert.Equal(
+                    keepsExtent ? (6, 1) : (4, 0), (stand.Log.LogEndOffset, stand.Log.Repair.FindDamage().Count));
             else
                 Assert.True(stand.Log.LogEndOffset >= 4);
             Assert.Equal(whole[..lastStart], LogStand.Take(stand.Log.Read(0, lastStart, long.MaxValue, true)));

@@ -159,7 +159,7 @@ public sealed class ProducerReplayTests
                 else
                     stand.Kill();
 
-                Assert.Equal([new(0, damaged, damaged + 1)], stand.Log.FindDamage());
+                Assert.Equal([new(0, damaged, damaged + 1)], stand.Log.Repair.FindDamage());
                 Assert.Equal((damaged, null), (stand.Log.Damage.UnreplayedOffset, stand.Log.Damage.DoubtedOffset));
             }
         }

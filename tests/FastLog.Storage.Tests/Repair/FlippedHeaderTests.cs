@@ -21,7 +21,7 @@ public sealed class FlippedHeaderTests
             stand.CutPower(survival: 0);
 
             Assert.Equal((bit, 8), (bit, stand.Log.LogEndOffset));
-            Assert.Equal([new(0, 3, 4)], stand.Log.FindDamage());
+            Assert.Equal([new(0, 3, 4)], stand.Log.Repair.FindDamage());
             Assert.Equal(4, stand.ReadAll(4).Count);
         }
     }

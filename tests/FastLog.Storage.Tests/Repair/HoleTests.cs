@@ -31,7 +31,7 @@ public sealed class HoleTests
         FindAll();
         _stand.CutPower(survival: 0);
 
-        Assert.Equal([new(offset, offset, offset + 4)], Log.FindDamage());
+        Assert.Equal([new(offset, offset, offset + 4)], Log.Repair.FindDamage());
         Assert.Equal(Enumerable.Range(offset, 4), Unreadable());
         RepairAll();
         Assert.Equal(0, _stand.Directory.Strays.MeasureBytes());
@@ -151,7 +151,7 @@ public sealed class HoleTests
         }
 
         _stand.Start();
-        Log.FindDamage();
+        Log.Repair.FindDamage();
 
         var read = Log.ReadCommitted(0, int.MaxValue, 12, atLeastOneBatch: true, []);
         LogStand.Take(read);
@@ -185,15 +185,15 @@ public sealed class HoleTests
         await WriteAndStopAsync();
         LoseSegment(0);
         _stand.Start();
-        Log.FindDamage();
+        Log.Repair.FindDamage();
         var follower = new LogStand();
 
-        follower.Log.AppendHole(Log.PlaceholderAt(0)!);
+        follower.Log.AppendHole(Log.Repair.PlaceholderAt(0)!);
         follower.MustAppend(_stand.ReadAll(4)[0], AppendOrigin.Replication);
         follower.Flush();
         follower.CutPower(survival: 0);
 
-        Assert.Equal([new(0, 0, 4)], follower.Log.FindDamage());
+        Assert.Equal([new(0, 0, 4)], follower.Log.Repair.FindDamage());
         Assert.Single(follower.ReadAll(4));
     }
 
@@ -208,14 +208,14 @@ public sealed class HoleTests
         await _stand.Directory.DisposeAsync();
         LoseSegment(0);
         _stand.Start();
-        Assert.Equal([new(3, 3, 5)], Log.FindDamage());
+        Assert.Equal([new(3, 3, 5)], Log.Repair.FindDamage());
 
-        Assert.True(Log.TryWidenFirstHole(0));
+        Assert.True(Log.Repair.TryWidenFirstHole(0));
 
-        Assert.Equal([new(0, 0, 5)], Log.FindDamage());
+        Assert.Equal([new(0, 0, 5)], Log.Repair.FindDamage());
         var patch = new SegmentPatch(Log, 0);
         Assert.Equal(5, patch.Add(0, 5, batches[0], []));
-        Assert.True(Log.TryApply(patch));
+        Assert.True(Log.Repair.TryApply(patch));
         _stand.CutPower(survival: 0);
         Assert.Equal((3, null), (Log.LogStartOffset, Log.Damage.Offset));
         Assert.Equal(batches, _stand.ReadAll());
@@ -230,7 +230,7 @@ public sealed class HoleTests
         _stand.Start();
 
         Assert.Equal(3, Log.DeleteOldSegments(12));
-        Assert.Empty(Log.FindDamage());
+        Assert.Empty(Log.Repair.FindDamage());
     }
 
     [Theory]
@@ -263,7 +263,7 @@ public sealed class HoleTests
         Assert.Equal([4], Unreadable());
         var patch = new SegmentPatch(Log, Assert.Single(FindAll()).SegmentOffset);
         patch.Skip(4, 5);
-        Assert.True(Log.TryApply(patch));
+        Assert.True(Log.Repair.TryApply(patch));
         Assert.Empty(FindAll());
 
         Assert.Equal(4 * BatchBytes, Reclaim());
@@ -286,7 +286,7 @@ public sealed class HoleTests
 
         var patch = new SegmentPatch(Log, 8);
         patch.Skip(sequence, sequence + 1);
-        Assert.True(Log.TryApply(patch));
+        Assert.True(Log.Repair.TryApply(patch));
 
         Assert.Equal(afterSkip, _stand.Append(Batch(sequence)).Error);
         Assert.True(_stand.Append(Batch(11)).IsDuplicate);
@@ -346,16 +346,16 @@ public sealed class HoleTests
 
     private List<DamagedRange> FindAll()
     {
-        while (Log.CheckNextSegmentEnd())
+        while (Log.Scrub.CheckNextSegmentEnd())
         {
         }
 
-        return Log.FindDamage();
+        return Log.Repair.FindDamage();
     }
 
     private List<int> Unreadable()
     {
-        Log.FindDamage();
+        Log.Repair.FindDamage();
         return [.. Enumerable.Range(0, (int)Log.LogEndOffset).Where(offset =>
         {
             var read = Log.Read(offset, 1, long.MaxValue, atLeastOneBatch: true);
@@ -376,7 +376,7 @@ public sealed class HoleTests
                 Assert.Equal(next + 1, patch.Add(next, range.EndOffset, batches[next], aborted));
             }
 
-            Assert.True(Log.TryApply(patch));
+            Assert.True(Log.Repair.TryApply(patch));
         }
 
         Assert.Null(Log.Damage.Offset);

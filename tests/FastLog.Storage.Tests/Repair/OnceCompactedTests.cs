@@ -25,7 +25,7 @@ public sealed class OnceCompactedTests
 
         _stand.Start();
 
-        Assert.Empty(Log.FindDamage());
+        Assert.Empty(Log.Repair.FindDamage());
         Assert.Equal(5, _stand.ReadAll().Count);
         Assert.Null(Log.Damage.Offset);
     }
@@ -42,7 +42,7 @@ public sealed class OnceCompactedTests
         _stand.Start();
 
         Assert.Equal(ReadStatus.Corrupt, Log.Read(9, 1, long.MaxValue, atLeastOneBatch: true).Status);
-        Assert.Contains(Log.FindDamage(), range => range.EndOffset == 10);
+        Assert.Contains(Log.Repair.FindDamage(), range => range.EndOffset == 10);
     }
 
     [Fact]

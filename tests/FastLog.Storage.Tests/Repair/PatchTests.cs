@@ -36,10 +36,10 @@ public sealed class PatchTests
                 Write();
                 Flip(offset, place, bit);
                 ScrubAll();
-                var range = Assert.Single(Log.FindDamage());
+                var range = Assert.Single(Log.Repair.FindDamage());
                 Assert.InRange(offset, range.FirstOffset, range.EndOffset - 1);
-                Assert.True(Log.TryApply(PatchOf(range)));
-                Assert.Empty(Log.FindDamage());
+                Assert.True(Log.Repair.TryApply(PatchOf(range)));
+                Assert.Empty(Log.Repair.FindDamage());
                 Assert.Equal(_whole, _stand.ReadAll());
             }
         }
@@ -56,9 +56,9 @@ public sealed class PatchTests
 
         AssertNothingWrongIsServed();
 
-        var range = Assert.Single(Log.FindDamage());
+        var range = Assert.Single(Log.Repair.FindDamage());
         Assert.Equal(new DamagedRange(segment, segment + 4, segment + 10), range);
-        Assert.True(Log.TryApply(PatchOf(range)));
+        Assert.True(Log.Repair.TryApply(PatchOf(range)));
         Assert.Equal(_whole, _stand.ReadAll());
         Assert.Equal(30, _stand.MustAppend(TestBatches.Make(1), leaderEpoch: 4).BaseOffset);
     }
@@ -71,7 +71,7 @@ public sealed class PatchTests
     {
         Disk.DeleteFile(Segment(segment));
 
-        Log.RestoreIfDeleted(segment + 3);
+        Log.Repair.RestoreIfDeleted(segment + 3);
 
         Assert.Equal(10 * BatchBytes, Disk.FileLength(Segment(segment)));
         Assert.Equal(_whole, _stand.ReadAll());
@@ -85,9 +85,9 @@ public sealed class PatchTests
 
         Assert.Equal(ReadStatus.StorageError, StatusAt(12));
 
-        var range = Assert.Single(Log.FindDamage());
+        var range = Assert.Single(Log.Repair.FindDamage());
         Assert.Equal(new DamagedRange(10, 10, 20), range);
-        Assert.True(Log.TryApply(PatchOf(range)));
+        Assert.True(Log.Repair.TryApply(PatchOf(range)));
         Assert.Equal(_whole, _stand.ReadAll());
     }
 
@@ -102,9 +102,9 @@ public sealed class PatchTests
                 Write();
                 Flip(25);
                 ScrubAll();
-                var patch = PatchOf(Assert.Single(Log.FindDamage()));
+                var patch = PatchOf(Assert.Single(Log.Repair.FindDamage()));
                 Disk.StepsToCrash = step;
-                isThrough = Record.Exception(() => Log.TryApply(patch)) is null;
+                isThrough = Record.Exception(() => Log.Repair.TryApply(patch)) is null;
                 Disk.StepsToCrash = -1;
                 _stand.CutPower(survival);
 
@@ -124,20 +124,20 @@ public sealed class PatchTests
     {
         Array.ForEach([11, 14, 15], offset => Flip(offset));
         ScrubAll();
-        Assert.Equal([new(10, 11, 12), new(10, 14, 16)], Log.FindDamage());
+        Assert.Equal([new(10, 11, 12), new(10, 14, 16)], Log.Repair.FindDamage());
 
         var damaged = Disk.ReadAll(Segment(10));
-        Assert.True(Log.TryApply(PatchOf(new DamagedRange(10, 11, 12))));
+        Assert.True(Log.Repair.TryApply(PatchOf(new DamagedRange(10, 11, 12))));
         var kept = Path.Combine(_stand.RootPath, Assert.Single(Strays()), Path.GetFileName(Segment(10)));
         Assert.Equal(damaged, Disk.ReadAll(kept));
         await _stand.RestartCleanly();
 
         Assert.Equal((ReadStatus.Ok, ReadStatus.Corrupt, ReadStatus.Ok), (StatusAt(11), StatusAt(15), StatusAt(16)));
-        Assert.Equal([new(10, 14, 16)], Log.FindDamage());
+        Assert.Equal([new(10, 14, 16)], Log.Repair.FindDamage());
         var patch = new SegmentPatch(Log, 10);
         patch.Skip(14, 16);
-        Assert.True(Log.TryApply(patch));
-        Assert.Empty(Log.FindDamage());
+        Assert.True(Log.Repair.TryApply(patch));
+        Assert.Empty(Log.Repair.FindDamage());
         var standIns = _stand.ReadAll()[14..16].ConvertAll(batch => new RecordBatchView(batch).Header);
         Assert.Equal([(0, 2), (0, 4)], standIns.Select(header => (header.RecordsCount, header.PartitionLeaderEpoch)));
         Assert.Equal(_whole[16], LogStand.Take(Log.ReadRecords(14, 1, long.MaxValue, atLeastOneBatch: true)));
@@ -149,16 +149,16 @@ public sealed class PatchTests
     {
         Flip(25);
         ScrubAll();
-        var patch = PatchOf(Assert.Single(Log.FindDamage()));
+        var patch = PatchOf(Assert.Single(Log.Repair.FindDamage()));
         Disk.CapacityBytes = 1L << 40;
         Disk.CapacityBytes -= Disk.SpaceOf(_stand.RootPath).UsableBytes - (1 << 20);
 
-        Assert.True(Assert.Throws<DiskException>(() => Log.TryApply(patch)).IsOutOfSpace);
+        Assert.True(Assert.Throws<DiskException>(() => Log.Repair.TryApply(patch)).IsOutOfSpace);
 
         Assert.False(Disk.FileExists(Segment(30)));
         Assert.Equal(30, _stand.MustAppend(TestBatches.Make(1), leaderEpoch: 4).BaseOffset);
         Disk.CapacityBytes = long.MaxValue;
-        Assert.True(Log.TryApply(patch));
+        Assert.True(Log.Repair.TryApply(patch));
         Assert.Empty(Strays());
     }
 
@@ -187,7 +187,7 @@ public sealed class PatchTests
 
         Assert.Equal(12, patch.Add(11, 12, _whole[11], []));
         Log.TruncateTo(28);
-        Assert.False(Log.TryApply(patch));
+        Assert.False(Log.Repair.TryApply(patch));
     }
 
     [Fact]
@@ -205,9 +205,9 @@ public sealed class PatchTests
         Flip(1);
         ScrubAll();
 
-        var range = Assert.Single(Log.FindDamage());
+        var range = Assert.Single(Log.Repair.FindDamage());
         Assert.Equal(new DamagedRange(0, 1, 3), range);
-        Assert.True(Log.TryApply(PatchOf(range)));
+        Assert.True(Log.Repair.TryApply(PatchOf(range)));
         Assert.Equal(5, _stand.ReadAll().Count);
         _stand.Clock.Advance(1000);
         _stand.MustAppend(CompactionRecords.Batch("d", "1"));
@@ -248,11 +248,12 @@ public sealed class PatchTests
     [Fact]
     public void Digests_add_up_and_tell_another_epoch()
     {
-        var digest = Log.Scrub(10, 20, int.MaxValue).Digest;
+        var digest = Log.Scrub.Step(10, 20, int.MaxValue).Digest;
 
-        Assert.Equal(Assert.NotNull(digest), Log.Scrub(10, 13, int.MaxValue).Digest + Log.Scrub(13, 20, 9999).Digest);
+        Assert.Equal(
+            Assert.NotNull(digest), Log.Scrub.Step(10, 13, int.MaxValue).Digest + Log.Scrub.Step(13, 20, 9999).Digest);
         Write(epochFrom: 16);
-        Assert.NotEqual(digest, Assert.NotNull(Log.Scrub(10, 20, int.MaxValue).Digest));
+        Assert.NotEqual(digest, Assert.NotNull(Log.Scrub.Step(10, 20, int.MaxValue).Digest));
     }
 
     [Fact]
@@ -277,7 +278,7 @@ public sealed class PatchTests
             }
 
             ScrubAll();
-            Assert.Equal([new(0, 105, 112)], Log.FindDamage());
+            Assert.Equal([new(0, 105, 112)], Log.Repair.FindDamage());
         }
         finally
         {
@@ -323,7 +324,7 @@ public sealed class PatchTests
         var sizeInBytes = 0L;
         for (var offset = 0L; offset < Log.LogEndOffset;)
         {
-            var step = Log.Scrub(offset, Log.LogEndOffset, bytesMax: 200);
+            var step = Log.Scrub.Step(offset, Log.LogEndOffset, bytesMax: 200);
             (offset, sizeInBytes) = (step.NextOffset, sizeInBytes + step.SizeInBytes);
         }
 

@@ -124,11 +124,11 @@ public sealed class SkippedMarkerTests
         _stand.Start();
         _stand.Log.Damage.Note(0);
         List<AbortedTransaction> unknown = [];
-        foreach (var range in _stand.Log.FindDamage())
+        foreach (var range in _stand.Log.Repair.FindDamage())
         {
             var patch = new SegmentPatch(_stand.Log, range.SegmentOffset);
             patch.Skip(range.FirstOffset, range.EndOffset);
-            Assert.True(_stand.Log.TryApply(patch));
+            Assert.True(_stand.Log.Repair.TryApply(patch));
             unknown.AddRange(patch.UnknownOutcomes);
         }
 

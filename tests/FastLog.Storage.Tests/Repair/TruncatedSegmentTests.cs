@@ -48,7 +48,7 @@ public sealed class TruncatedSegmentTests
         _stand.CutPower(survival: 0);
 
         Assert.Equal(6 * _whole[0].Length, _stand.Files.FileLength(SegmentPath));
-        Assert.Equal([new(0, 4, 5)], _stand.Log.FindDamage());
+        Assert.Equal([new(0, 4, 5)], _stand.Log.Repair.FindDamage());
         Assert.Single(_stand.ReadAll(5));
     }
 
@@ -61,7 +61,7 @@ public sealed class TruncatedSegmentTests
             _stand.Simulation!.Shorten(SegmentPath, 0);
             Append(1);
 
-            Assert.Equal(new DamagedRange(0, 0, end), Assert.Single(_stand.Log.FindDamage()));
+            Assert.Equal(new DamagedRange(0, 0, end), Assert.Single(_stand.Log.Repair.FindDamage()));
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class TruncatedSegmentTests
             }
         };
 
-        Assert.Throws<LogCorruptException>(() => _stand.Log.TryApply(new SegmentPatch(_stand.Log, 0)));
+        Assert.Throws<LogCorruptException>(() => _stand.Log.Repair.TryApply(new SegmentPatch(_stand.Log, 0)));
 
         AssertWhole();
     }
@@ -115,7 +115,7 @@ public sealed class TruncatedSegmentTests
         Append(1);
 
         Assert.True(IsMarked);
-        Assert.Empty(_stand.Log.FindDamage());
+        Assert.Empty(_stand.Log.Repair.FindDamage());
         Assert.False(IsMarked);
         _stand.CutPower(survival: 0);
         AssertWhole();
@@ -146,12 +146,12 @@ public sealed class TruncatedSegmentTests
 
     private void Repair(int firstOffset)
     {
-        Assert.Equal(new DamagedRange(0, firstOffset, 4), Assert.Single(_stand.Log.FindDamage()));
+        Assert.Equal(new DamagedRange(0, firstOffset, 4), Assert.Single(_stand.Log.Repair.FindDamage()));
         var patch = new SegmentPatch(_stand.Log, 0);
         patch.Add(firstOffset, 4, _whole.Skip(firstOffset).SelectMany(batch => batch).ToArray(), []);
-        Assert.True(_stand.Log.TryApply(patch));
+        Assert.True(_stand.Log.Repair.TryApply(patch));
         Assert.False(IsMarked);
-        Assert.Empty(_stand.Log.FindDamage());
+        Assert.Empty(_stand.Log.Repair.FindDamage());
         AssertWhole();
     }
 

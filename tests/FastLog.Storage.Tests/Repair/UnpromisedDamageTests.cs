@@ -36,7 +36,7 @@ public sealed class UnpromisedDamageTests
         AssertDamaged(1);
         var patch = new SegmentPatch(_stand.Log, 0);
         patch.Skip(1, 2);
-        Assert.True(_stand.Log.TryApply(patch));
+        Assert.True(_stand.Log.Repair.TryApply(patch));
         Assert.Equal(3, _stand.ReadAll().Count);
     }
 
@@ -50,7 +50,7 @@ public sealed class UnpromisedDamageTests
 
         _stand.Start();
 
-        Assert.Equal(isPromised ? (3, 1) : (2, 0), (_stand.Log.LogEndOffset, _stand.Log.FindDamage().Count));
+        Assert.Equal(isPromised ? (3, 1) : (2, 0), (_stand.Log.LogEndOffset, _stand.Log.Repair.FindDamage().Count));
     }
 
     [Fact]
@@ -113,6 +113,6 @@ public sealed class UnpromisedDamageTests
         _stand.Start();
         _stand.CutPower(survival: 0);
         Assert.Equal(3, _stand.Log.LogEndOffset);
-        Assert.Equal([new(0, offset, offset + 1)], _stand.Log.FindDamage());
+        Assert.Equal([new(0, offset, offset + 1)], _stand.Log.Repair.FindDamage());
     }
 }

@@ -4,7 +4,7 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// What an open log knows of records that it lacks. Whoever meets damage names its segment here, and
-/// <see cref="PartitionLog.FindDamage"/> finds the offsets later. Each damaged place is logged once.
+/// <see cref="PartitionRepair.FindDamage"/> finds the offsets later. Each damaged place is logged once.
 /// </summary>
 public sealed class LogDamage
 {
@@ -58,7 +58,7 @@ public sealed class LogDamage
         set => _isStalled = value;
     }
 
-    /// <summary>Whether damage was met that <see cref="PartitionLog.FindDamage"/> has not looked at.</summary>
+    /// <summary>Whether damage was met that <see cref="PartitionRepair.FindDamage"/> has not looked at.</summary>
     public bool HasNews => Array.Exists(Segments, entry => entry.Value is null);
 
     /// <summary>
@@ -87,7 +87,7 @@ public sealed class LogDamage
         }
     }
 
-    /// <summary>Has <see cref="PartitionLog.FindDamage"/> look at the segment of an offset.</summary>
+    /// <summary>Has <see cref="PartitionRepair.FindDamage"/> look at the segment of an offset.</summary>
     public void Note(long offset) => Change(segments => segments[offset] = null);
 
     /// <summary>The log is whole in itself from an offset on, and yet wrong.</summary>

@@ -4,7 +4,7 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// What is to take the place of a segment's damaged ranges: batches of other replicas, gathered in the order of their
-/// offsets. <see cref="PartitionLog.TryApply"/> puts them in.
+/// offsets. <see cref="PartitionRepair.TryApply"/> puts them in.
 /// </summary>
 public sealed class SegmentPatch
 {

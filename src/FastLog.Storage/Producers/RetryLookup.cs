@@ -1,23 +1,24 @@
 namespace FastLog.Storage;
 
-/// <content>
-/// A snapshot holds one batch of each producer, but one that has lost its answers sends five again. Refused as out of
-/// order, it would write them a second time under a new epoch. So the log reads the others when one of them comes.
-/// </content>
-public sealed partial class PartitionLog
+/// <summary>Looks in a log's segments for batches that a producer sends again. Used under the log's lock.</summary>
+internal readonly struct RetryLookup(PartitionLog log)
 {
     // Batches that were in flight together lie close to each other, and appends wait while they are looked for.
     private const long RecalledBytesMax = 64 << 20;
     private const int RecalledOffsetsMin = 64;
 
-    private void RecallEarlierBatches(ProducerState producer)
+    /// <summary>
+    /// A snapshot holds one batch of each producer, but one that has lost its answers sends five again. Refused as
+    /// out of order, it would write them a second time under a new epoch. So the others are read when one comes.
+    /// </summary>
+    public void RecallEarlierBatches(ProducerState producer)
     {
         var (end, count, bytes) = (producer.Batches.Oldest.FirstOffset, (long)RecalledOffsetsMin, 0L);
-        while (end > _segments[0].BaseOffset
+        while (end > log.CurrentSegments[0].BaseOffset
             && bytes < RecalledBytesMax
             && producer.Batches is { Count: < ProducerBatches.Capacity, Oldest.FirstSequence: not 0 })
         {
-            var segment = _segments[FloorIndex(_segments, end - 1)];
+            var segment = log.CurrentSegments.Floor(end - 1);
             var start = Math.Max(segment.BaseOffset, end - count);
             try
             {
@@ -26,7 +27,7 @@ public sealed partial class PartitionLog
             catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
             {
                 // One old segment is no reason to take the directory offline.
-                ReportIfUnreadable(_segments, segment, failure);
+                log.ReportIfUnreadable(log.CurrentSegments, segment, failure);
                 break;
             }
 
@@ -37,22 +38,22 @@ public sealed partial class PartitionLog
     }
 
     // The producers' state outlives a batch that is damaged or skipped, so it cannot vouch for a retry on its own.
-    private bool HasBatchAt(long offset, out bool isSkipped)
+    public bool HasBatchAt(long offset, out bool isSkipped)
     {
         isSkipped = false;
-        if (offset < LogStartOffset || (Damage.Offset is null && !MayHaveGaps))
+        if (offset < log.LogStartOffset || (log.Damage.Offset is null && !log.MayHaveGaps))
         {
             return true;
         }
 
-        var segment = _segments[FloorIndex(_segments, offset)];
+        var segment = log.CurrentSegments.Floor(offset);
         try
         {
-            return Damage.EndOfRangeAt(offset) is null && HasBatchIn(segment, offset, out isSkipped);
+            return log.Damage.EndOfRangeAt(offset) is null && HasBatchIn(segment, offset, out isSkipped);
         }
         catch (DiskException failure) when (failure.IsUnreadable || failure.IsRefused)
         {
-            ReportIfUnreadable(_segments, segment, failure);
+            log.ReportIfUnreadable(log.CurrentSegments, segment, failure);
             return false;
         }
     }
@@ -60,7 +61,7 @@ public sealed partial class PartitionLog
     private bool HasBatchIn(LogSegment segment, long offset, out bool isSkipped)
     {
         using var held = segment.Log.Acquire();
-        MakeReady(segment);
+        log.MakeReady(segment);
         var scanner = BatchScanner.From(
             segment, stackalloc byte[BatchScanner.WindowBytes], offset, segment.SizeInBytes);
         while (scanner.MoveNext(segment.Holes) && scanner.Header is var header && header.BaseOffset <= offset)
@@ -75,14 +76,14 @@ public sealed partial class PartitionLog
         }
 
         isSkipped = false;
-        return MayHaveGaps && !scanner.IsBroken;
+        return log.MayHaveGaps && !scanner.IsBroken;
     }
 
     // Returns the bytes that were walked over.
     private long RecallBetween(LogSegment segment, long start, long end, ProducerState producer)
     {
         using var held = segment.Log.Acquire();
-        MakeReady(segment);
+        log.MakeReady(segment);
         var scanner = BatchScanner.From(segment, stackalloc byte[BatchScanner.WindowBytes], start, segment.SizeInBytes);
         var startPosition = scanner.NextPosition;
         var found = new Stack<ProducerBatch>();

@@ -2,31 +2,39 @@ using FastLog.Records;
 
 namespace FastLog.Storage;
 
-/// <content>Reading what the disk has, so that damage is found before a reader needs the records.</content>
-public sealed partial class PartitionLog
+/// <summary>
+/// Reads what the disk has of one log, so that damage is found before a reader needs the records. It takes no lock,
+/// and only notes what it meets in <see cref="LogDamage"/>.
+/// </summary>
+public sealed class LogScrub
 {
-    /// <summary>Checks some batches of one segment. Damage is noted in <see cref="Damage"/>, and the step then ends
-    /// with the segment, all of which <see cref="FindDamage"/> reads.</summary>
+    private readonly PartitionLog _log;
+    private long _uncheckedBelow;
+
+    internal LogScrub(PartitionLog log) => (_log, _uncheckedBelow) = (log, log.ActiveSegmentBaseOffset);
+
+    /// <summary>Checks some batches of one segment. A step that meets damage ends with the segment, all of which
+    /// <see cref="PartitionRepair.FindDamage"/> reads.</summary>
     /// <param name="offset">Where to begin.</param>
     /// <param name="endOffset">The step ends with the batch that reaches it.</param>
     /// <param name="bytesMax">It also ends with the batch that makes it this long.</param>
     /// <exception cref="LogUnavailableException">The log is closed or its directory is offline.</exception>
     /// <exception cref="DiskException">A file may not be opened.</exception>
-    public ScrubStep Scrub(long offset, long endOffset, int bytesMax)
+    public ScrubStep Step(long offset, long endOffset, int bytesMax)
     {
-        if (!IsUsable)
+        if (!_log.IsUsable)
         {
-            throw new LogUnavailableException(Partition);
+            throw new LogUnavailableException(_log.Partition);
         }
 
-        var (segments, startOffset) = (Segments, LogStartOffset);
+        var (segments, startOffset) = (_log.CurrentSegments, _log.LogStartOffset);
         if (offset < startOffset)
         {
             return new ScrubStep(startOffset, 0, null);
         }
 
-        var index = FloorIndex(segments, offset);
-        var view = ViewOf(segments, index);
+        var index = segments.FloorIndex(offset);
+        var view = _log.ViewOf(segments, index);
         var segment = view.Segment;
         var passed = new ScrubStep(view.IsSealed ? segments[index + 1].BaseOffset : endOffset, 0, null);
         if (offset >= view.NextOffset)
@@ -42,9 +50,9 @@ public sealed partial class PartitionLog
         using var held = segment.Log;
         try
         {
-            MakeReady(segment);
+            _log.MakeReady(segment);
             // The newest records may be in memory and in the journal only.
-            var syncedEnd = view.IsSealed ? long.MaxValue : RecoveryPoint;
+            var syncedEnd = view.IsSealed ? long.MaxValue : _log.RecoveryPoint;
             using var disk = offset < syncedEnd ? DirectReader.TryOpen(segment.Log.File) : null;
             if (disk is not null)
             {
@@ -62,18 +70,64 @@ public sealed partial class PartitionLog
                 return Ended(step, segments, view);
             }
 
-            if (IsUncutSince(segments))
+            if (_log.IsUncutSince(segments))
             {
-                Damage.ReportBatch(segment, position, offset);
+                _log.Damage.ReportBatch(segment, position, offset);
             }
         }
         catch (DiskException failure) when (failure.IsUnreadable)
         {
-            ReportIfUnreadable(segments, segment, failure);
+            _log.ReportIfUnreadable(segments, segment, failure);
         }
 
         // What was met in a log that changed meanwhile is looked at again.
-        return IsUncutSince(segments) ? passed : passed with { NextOffset = offset };
+        return _log.IsUncutSince(segments) ? passed : passed with { NextOffset = offset };
+    }
+
+    /// <summary>
+    /// Reads the last batch of one more of the older segments that the start found, the newest first. The start opens
+    /// none of them, so only this notices one that is short or gone before a reader needs it.
+    /// </summary>
+    /// <returns>False when all were looked at.</returns>
+    public bool CheckNextSegmentEnd()
+    {
+        var offset = _uncheckedBelow - 1;
+        if (offset < _log.LogStartOffset)
+        {
+            return false;
+        }
+
+        var segments = _log.CurrentSegments;
+        _uncheckedBelow = segments.Floor(offset).BaseOffset is var from && from <= offset ? from : 0;
+        _log.Read(offset, maxBytes: 1, upperBoundOffset: offset + 1, atLeastOneBatch: true).Lease?.Dispose();
+        return true;
+    }
+
+    /// <summary>Takes a lone batch of a leader epoch that has not begun for damage: no CRC covers that field.</summary>
+    /// <param name="leaderEpoch">The partition's present epoch.</param>
+    public void CheckEpochs(int leaderEpoch)
+    {
+        if (_log.LatestEpoch > leaderEpoch && !IsAheadOf(leaderEpoch))
+        {
+            _log.Damage.Doubt(StartOfEpochAfter(leaderEpoch));
+        }
+    }
+
+    /// <summary>
+    /// Whether the metadata is from an older copy. Two batches of a later epoch show that: a flipped bit changes one.
+    /// </summary>
+    /// <param name="leaderEpoch">The partition's present epoch.</param>
+    public bool IsAheadOf(int leaderEpoch)
+    {
+        if (_log.LatestEpoch <= leaderEpoch || _log.LatestEpoch >= int.MaxValue / 2)
+        {
+            return false;
+        }
+
+        var offset = Math.Max(StartOfEpochAfter(leaderEpoch), _log.LogStartOffset);
+        using var batches = _log.ReadBatches(offset, _log.LogEndOffset, readBytesMax: 0);
+        return offset >= _log.LogEndOffset
+            || Enumerable.Range(0, 2).All(_ => batches.MoveNext() && batches.Header.PartitionLeaderEpoch > leaderEpoch);
     }
 
     private static ScrubStep? TryScrubDisk(
@@ -141,11 +195,13 @@ public sealed partial class PartitionLog
             return step;
         }
 
-        if (view.IsSealed && IsUncutSince(segments))
+        if (view.IsSealed && _log.IsUncutSince(segments))
         {
-            IsRefusedAtEndOf(view.Segment, step.NextOffset);
+            _log.IsRefusedAtEndOf(view.Segment, step.NextOffset);
         }
 
         return new ScrubStep(view.NextOffset, 0, null);
     }
+
+    private long StartOfEpochAfter(int epoch) => _log.EpochEntries().First(entry => entry.Epoch > epoch).StartOffset;
 }

@@ -1,0 +1,20 @@
+namespace FastLog.Storage;
+
+/// <summary>Finds the segment of an offset among those of a log.</summary>
+internal static class SegmentArrayExtensions
+{
+    /// <summary>The last segment whose base is at or below the offset; the first one for offsets below all.</summary>
+    public static LogSegment Floor(this LogSegment[] segments, long offset) => segments[segments.FloorIndex(offset)];
+
+    public static int FloorIndex(this LogSegment[] segments, long offset)
+    {
+        var (low, high) = (0, segments.Length - 1);
+        while (low < high)
+        {
+            var middle = low + ((high - low + 1) / 2);
+            (low, high) = segments[middle].BaseOffset <= offset ? (middle, high) : (low, middle - 1);
+        }
+
+        return low;
+    }
+}
