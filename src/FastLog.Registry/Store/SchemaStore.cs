@@ -211,7 +211,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
 
             if (state.EndOffset > 0 && (read.TopicId != state.TopicId || read.EndOffset < state.EndOffset))
             {
-                logger.LogWarning("The topic _schemas was created anew or has lost records; it is read again");
+                logger.LogWarning("The topic _schemas was recreated or has lost records; it is read again");
                 state = RegistryState.Empty;
                 continue;
             }
