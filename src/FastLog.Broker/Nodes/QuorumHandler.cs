@@ -37,8 +37,9 @@ internal sealed class QuorumHandler<TRequest, TResponse>(ClusterNode node) : Req
     // An answer has room for one address of the leader, and the caller speaks only the protocol of its listener.
     private RaftResponse ForListener(RaftResponse answer, RequestContext context)
     {
-        // With one listener and one address there is nothing to choose.
-        if (node.Config.ControllerListeners.Count < 2 && answer.LeaderEndPoints.Length < 2)
+        // A forwarded request has no listener. With one listener and one address there is nothing to choose.
+        if (context.Connection is null
+            || (node.Config.ControllerListeners.Count < 2 && answer.LeaderEndPoints.Length < 2))
         {
             return answer;
         }

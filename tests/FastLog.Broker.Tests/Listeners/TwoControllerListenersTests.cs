@@ -51,5 +51,14 @@ public sealed class TwoControllerListenersTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task A_forwarded_request_is_answered_although_it_has_no_listener()
+    {
+        using var client = new TestClient(_cluster[1].EndPoints[0].EndPoint);
+        var removal = new RemoveRaftVoterRequest { ClusterId = null, VoterId = 2, VoterDirectoryId = Guid.NewGuid() };
+
+        await Wait.UntilAsync(() => client.Send(removal, 0).ErrorCode == ErrorCode.UnsupportedVersion);
+    }
+
     private IPEndPoint At(int id, bool isNew) => new(IPAddress.Loopback, _ports[id - 1 + (isNew ? 3 : 0)]);
 }
