@@ -19,6 +19,11 @@ missing_packages() {
   [[ $libraries == *libverto-libev.so.1* ]] || echo libverto-libev1 kdb5_util
   has node || echo nodejs node npm
   has npm || echo npm node npm
+  [ -x /usr/bin/go ] || echo golang-go go
+  has gcc || echo gcc go
+  [ -d /usr/share/gocode/src/github.com/Shopify/sarama ] || echo golang-github-shopify-sarama-dev go
+  [[ $libraries == *libestr.so.0* ]] || echo libestr0 rsyslogd
+  [[ $libraries == *libfastjson.so.4* ]] || echo libfastjson4 rsyslogd
   has strace || echo strace strace
   /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || echo python3-confluent-kafka python3
   [[ $libraries == *libzstd.so.1* ]] || echo libzstd1
@@ -57,7 +62,7 @@ unpack() {
   local package=$1 folder="$PWD/artifacts/$1"
   shift
   export PATH="$folder/usr/bin:$folder/usr/sbin:$PATH"
-  has "$@" && return
+  { [ -d "$folder/usr" ] || has "$@"; } && return
   say "unpacking $package"
   mkdir -p "$folder"
   (cd "$folder" && { apt-get download -qq "$package" || { as_root apt-get update -qq && apt-get download -qq "$package"; }; } \
@@ -99,4 +104,7 @@ install_programs() {
   unpack prometheus prometheus promtool
   unpack krb5-kdc krb5kdc kdb5_util
   unpack krb5-admin-server kadmin.local
+  unpack rsyslog rsyslogd
+  unpack rsyslog-kafka omkafka.so
+  tools/unpack-kafka-go.sh </dev/null 2>/dev/null || echo "kafka-go is not tested: tools/unpack-kafka-go.sh says why."
 }
