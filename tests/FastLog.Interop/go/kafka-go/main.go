@@ -16,7 +16,9 @@ import (
 
 const pause = 200 * time.Millisecond
 
-var codecs = map[string]kafka.Compression{"gzip": kafka.Gzip, "snappy": kafka.Snappy, "lz4": kafka.Lz4, "zstd": kafka.Zstd}
+var codecs = map[string]kafka.Compression{
+	"gzip": kafka.Gzip, "snappy": kafka.Snappy, "lz4": kafka.Lz4, "zstd": kafka.Zstd,
+}
 
 func main() {
 	run := map[string]func([]string, string, string){"produce": produce, "consume": consume}

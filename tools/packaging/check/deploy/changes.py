@@ -44,7 +44,8 @@ def check_volumes():
     [template] = api.get(STATEFUL_SET)["spec"]["volumeClaimTemplates"]
     expect("new claims get the new size", template["spec"]["resources"]["requests"]["storage"], "50Gi")
     expect("no pod has restarted", [pod.name for pod in before if pod.is_deleted], [])
-    expect("the ServiceAccount is annotated", api.get("serviceaccounts/fastlog")["metadata"]["annotations"]["role"], "a")
+    expect("the ServiceAccount is annotated",
+           api.get("serviceaccounts/fastlog")["metadata"]["annotations"]["role"], "a")
 
 
 def check_tls():
@@ -63,7 +64,8 @@ def check_tls():
     release.apply("they speak only TLS", tls=tls | {"migration": "done", "http": True},
                   sasl={"mechanisms": ["SCRAM-SHA-512"]}, serviceMonitor={"enabled": True})
 
-    trust, pod, host = f"ssl.ca.location={SCRATCH}/ca.crt", release.pods["fastlog-0"], f"fastlog-0.fastlog-nodes.{DOMAIN}"
+    trust = f"ssl.ca.location={SCRATCH}/ca.crt"
+    pod, host = release.pods["fastlog-0"], f"fastlog-0.fastlog-nodes.{DOMAIN}"
     client = Kcat(SERVICE, "security.protocol=SASL_SSL", "sasl.mechanism=SCRAM-SHA-512", "sasl.username=alice",
                   "sasl.password=made-up", trust)
     expect("a client that logs in reads all records", client.consume(), records)
