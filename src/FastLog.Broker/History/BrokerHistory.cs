@@ -115,7 +115,7 @@ public sealed class BrokerHistory
         {
             if (!directory.IsOffline)
             {
-                (disk.TotalBytes, disk.FreeBytes) = directory.MeasureSpace();
+                (disk.TotalBytes, disk.FreeBytes) = directory.Space.Measure();
                 disk.LogBytes = directory.Logs.Sum(log => log.SizeInBytes);
             }
         }

@@ -129,7 +129,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
 
         try
         {
-            (entry.TotalBytes, entry.UsableBytes) = directory.MeasureSpace();
+            (entry.TotalBytes, entry.UsableBytes) = directory.Space.Measure();
             entry.StrayBytes = directory.Strays.MeasureBytes();
         }
         catch (DiskException)

@@ -30,7 +30,7 @@ internal static class BrokerLoadReport
         {
             try
             {
-                var (totalBytes, freeBytes) = directory.MeasureSpace();
+                var (totalBytes, freeBytes) = directory.Space.Measure();
                 disks.Add(new(totalBytes, freeBytes, [.. directory.Logs.Select(LoadOf)]));
             }
             catch (DiskException)

@@ -91,5 +91,5 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
     }
 
     private bool HasRoom() =>
-        directory.MeasureSpace() is var space && space.UsableBytes >= Math.Min(RoomBytesMin, space.TotalBytes / 20);
+        directory.Space.Measure() is var space && space.UsableBytes >= Math.Min(RoomBytesMin, space.TotalBytes / 20);
 }

@@ -117,7 +117,7 @@ public sealed record NodeFacts(
 
         try
         {
-            var (totalBytes, freeBytes) = directory.MeasureSpace();
+            var (totalBytes, freeBytes) = directory.Space.Measure();
             return new DirectoryHealth(directory.DirectoryPath, Online: true, totalBytes, freeBytes)
             {
                 StrayBytes = directory.Strays.MeasureBytes(),

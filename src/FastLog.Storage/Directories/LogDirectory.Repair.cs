@@ -125,7 +125,7 @@ public sealed partial class LogDirectory
         return stray;
     }
 
-    /// <summary>Null when the file is missing or damaged: the pass then begins anew.</summary>
+    /// <summary>Null when the file is missing or damaged: the pass then begins again.</summary>
     public ScrubCheckpoint? ReadScrubCheckpoint()
     {
         try
@@ -134,7 +134,7 @@ public sealed partial class LogDirectory
         }
         catch (Exception damage) when (damage is CheckpointFormatException or DiskException)
         {
-            _logger.LogWarning("{Problem}. Scrubbing begins anew", damage.Message);
+            _logger.LogWarning("{Problem}. Scrubbing begins again", damage.Message);
             return null;
         }
     }

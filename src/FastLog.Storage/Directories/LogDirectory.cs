@@ -140,9 +140,6 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>How often a write was refused for lack of space.</summary>
     public long NoSpaceCount => Space.RefusalsCount;
 
-    /// <summary>Size and free space of the file system that the directory lies in.</summary>
-    public DiskSpace MeasureSpace() => Space.Measure();
-
     internal DirectoryCheckpoints Checkpoints { get; }
 
     DirectoryCheckpoints ILogHome.Checkpoints => Checkpoints;

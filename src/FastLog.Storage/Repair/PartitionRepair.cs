@@ -165,7 +165,7 @@ public sealed class PartitionRepair
         {
             Store.Logger.LogWarning(
                 ClusterEvents.Of("records-repaired"),
-                "{Log} was deleted while it was open, and is written anew. Delete records by retention instead",
+                "{Log} was deleted while it was open, and is written again. Delete records by retention instead",
                 path);
         }
     }
