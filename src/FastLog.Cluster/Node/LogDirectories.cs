@@ -11,7 +11,7 @@ namespace FastLog.Cluster;
 /// <summary>
 /// Opens the log directories of a node, and gives new ones their identity. One that the disk does not give, or whose
 /// meta.properties is damaged, is left out and what it holds stays offline until a restart finds it well; the one that
-/// has the metadata must be well, and so one is always left.
+/// has the metadata must be well, and so must one for partitions.
 /// </summary>
 internal sealed class LogDirectories
 {
@@ -151,6 +151,10 @@ internal sealed class LogDirectories
         return others.All(name => name == MetadataSnapshot.BootstrapFileName && names.Contains(".lock"));
     }
 
+    // The controller would refuse a broker without a directory, and its answer names no cause.
+    private bool IsLastChance(string path, BrokerConfig config) =>
+        _opened.Count == 0 && path == config.LogDirs.Select(FullPath).Distinct().Last();
+
     private void Open(
         string path,
         bool hasMetadata,
@@ -204,7 +208,7 @@ internal sealed class LogDirectories
 
             RecordFormat(path, files, logger);
         }
-        catch (Exception exception) when (!hasMetadata && IsDamage(exception))
+        catch (Exception exception) when (!hasMetadata && !IsLastChance(path, config) && IsDamage(exception))
         {
             AreAllOpen = false;
             logger.LogError(

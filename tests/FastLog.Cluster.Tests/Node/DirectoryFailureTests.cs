@@ -127,6 +127,22 @@ public sealed class DirectoryFailureTests : IDisposable
     }
 
     [Fact]
+    public async Task Without_any_directory_for_partitions_a_start_names_the_damaged_file()
+    {
+        var test = await new TestNode(_files, "/b") { Properties = ["metadata.log.dir=/a"] }.Start();
+        await test.Stop();
+        var identity = _files.ReadAll("/b/meta.properties");
+        Overwrite("/b/meta.properties", []);
+
+        var refusal = await Assert.ThrowsAsync<CheckpointFormatException>(test.Start);
+
+        Assert.Contains("/b/meta.properties", refusal.Message, StringComparison.Ordinal);
+        Overwrite("/b/meta.properties", identity);
+        await test.Start();
+        await test.Stop();
+    }
+
+    [Fact]
     public async Task A_directory_that_another_process_uses_is_no_damage()
     {
         var test = await StartWithTopic();
