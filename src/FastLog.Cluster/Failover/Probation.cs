@@ -39,7 +39,8 @@ internal sealed class Probation
                 : Math.Clamp(_durationMs * 2, FirstMs, LongestMs);
         }
 
-        _beganMs = IsAiling ? _beganMs : nowMs;
+        // A node that is first cut off and then silent seems well in between, and that is still one fault.
+        _beganMs = IsAiling || (Ailment is not null && nowMs - _ailedMs < FirstMs) ? _beganMs : nowMs;
         var isBrief = found.Kind != AilmentKind.FullDisk && nowMs - _beganMs < BriefMs;
         (Ailment, _ailedMs) = (found with { IsBrief = isBrief }, nowMs);
     }

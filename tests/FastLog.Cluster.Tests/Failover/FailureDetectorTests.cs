@@ -1,4 +1,5 @@
 using FastLog.Cluster.Failover;
+using FastLog.Metadata.Control;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -29,6 +30,21 @@ public sealed class FailureDetectorTests
         RunUntil(() => Seen(by: 2) == "1 Silent");
 
         Assert.Equal(5_000, RunUntil(() => !At(2).Verdict.Ailments.Lasting.Single().IsBrief));
+    }
+
+    [Theory]
+    [InlineData(600, false)]
+    [InlineData(1_500, true)]
+    public void A_fault_that_changes_its_kind_is_no_new_pause(int wellMs, bool isBrief)
+    {
+        var probation = new Probation();
+        probation.Follow(new(1, AilmentKind.Unreachable), 0);
+        probation.Follow(new(1, AilmentKind.Unreachable), 2_000);
+        probation.Follow(null, 2_000 + wellMs);
+        probation.Follow(new(1, AilmentKind.Silent), 2_100 + wellMs);
+        probation.Follow(new(1, AilmentKind.Silent), 5_000);
+
+        Assert.Equal(isBrief, probation.Ailment!.IsBrief);
     }
 
     [Fact]
