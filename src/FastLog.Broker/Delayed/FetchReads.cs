@@ -305,6 +305,13 @@ internal sealed class FetchReads
         }
 
         var end = read.Partition!.EndOffsetForEpoch(read.Target.LastFetchedEpoch);
+        var differs = end.Epoch < read.Target.LastFetchedEpoch || end.EndOffset < read.Target.FetchOffset;
+        if (differs && read.Partition.MayAdoptEpochs())
+        {
+            read.Error = ErrorCode.NotLeaderOrFollower;
+            return true;
+        }
+
         if (end.Epoch < 0 || read.Target.FetchOffset < read.LogStartOffset)
         {
             var isMoved = isFollower && read.Target.FetchOffset < read.Partition.Replica.Remote?.EndOffset;
@@ -312,7 +319,7 @@ internal sealed class FetchReads
             return true;
         }
 
-        if (end.Epoch < read.Target.LastFetchedEpoch || end.EndOffset < read.Target.FetchOffset)
+        if (differs)
         {
             read.DivergingEpoch = (end.Epoch, end.EndOffset);
             return true;

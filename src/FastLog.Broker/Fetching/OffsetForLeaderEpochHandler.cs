@@ -43,6 +43,7 @@ internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas)
         var partition = replicas.Find(topic, asked.Partition);
         var error = refusal != ErrorCode.None ? refusal
             : partition is null ? replicas.WhyMissing(topic, asked.Partition)
+            : partition.MayAdoptEpochs() ? ErrorCode.NotLeaderOrFollower
             : partition.CheckLeaderEpoch(asked.CurrentLeaderEpoch);
         entry.ErrorCode = error;
         if (error == ErrorCode.None)

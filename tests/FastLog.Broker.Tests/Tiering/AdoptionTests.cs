@@ -1,6 +1,7 @@
 using FastLog.Broker.Tests.Harness;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Restore;
 using FastLog.Tiering.Stores;
@@ -60,6 +61,26 @@ public sealed class AdoptionTests : TieredTests
         held.SetResult();
         await AdoptedAsync();
         Assert.Equal(12, Client.Produce("t", TestBatch.Of("v012")));
+    }
+
+    [Fact]
+    public async Task No_reader_diverges_in_an_epoch_that_only_the_store_knows()
+    {
+        await WritePastBackupAsync();
+        var epoch = Remote.EpochOf(5);
+        var question = new OffsetForLeaderEpochRequest { ReplicaId = -1 };
+        question.Topics.Add(new() { Topic = "t", Partitions = { new() { LeaderEpoch = epoch } } });
+        var fetch = new FetchRequest();
+        fetch.Topics.Add(new() { Topic = "t", Partitions = { new() { FetchOffset = 6, LastFetchedEpoch = epoch } } });
+        await PutBackAsync(withDisk: false);
+        var held = Store.Hold(StoreRequest.List);
+        Lead();
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Client.Send(fetch, 12).Responses[0].Partitions[0].ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Client.Send(question, 4).Topics[0].Partitions[0].ErrorCode);
+        held.SetResult();
+        await AdoptedAsync();
+        Assert.Equal((epoch, 6), Client.EndOfEpoch(epoch));
     }
 
     [Fact]
