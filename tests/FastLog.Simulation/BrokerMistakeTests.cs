@@ -8,8 +8,6 @@ namespace FastLog.Simulation;
 [Trait("Speed", "Slow")]
 public sealed class BrokerMistakeTests(ITestOutputHelper output)
 {
-    private const int HistoriesMax = 400;
-
     [Fact]
     public void A_log_cut_at_the_high_watermark_is_noticed() => AssertNoticed<CutAtHighWatermark>();
 
@@ -47,11 +45,6 @@ public sealed class BrokerMistakeTests(ITestOutputHelper output)
     public void A_coordinator_that_does_not_wait_is_noticed() => AssertNoticed<CommitNotAwaited>();
 
     private void AssertNoticed<TMistake>()
-        where TMistake : BrokerMistake, new()
-    {
-        // Always the same seeds: a test that fails says that a check went blind, not that luck was bad.
-        var failures = BrokerHistories.Run(1, HistoriesMax, static () => new TMistake(), wanted: BrokerCluster.Topic);
-        Assert.True(failures.Count > 0, $"{HistoriesMax} histories, and nothing was noticed in any of them");
-        output.WriteLine($"seed {failures.First().Key}: {failures.First().Value}");
-    }
+        where TMistake : BrokerMistake, new() =>
+        output.WriteLine(MistakeSearch.AssertNoticed<TMistake>(BrokerHistory.FindFailure, BrokerCluster.Topic));
 }

@@ -1,5 +1,4 @@
 using FastLog.Simulation.Disks;
-using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 using Xunit.Abstractions;
 
@@ -10,7 +9,6 @@ namespace FastLog.Simulation;
 [Trait("Speed", "Slow")]
 public sealed class DiskMistakeTests(ITestOutputHelper output)
 {
-    private const int HistoriesMax = 1_000;
     private const string Loss = "a healthy disk lost";
     private const string Silence = "health is ok, and the committed record";
 
@@ -41,13 +39,6 @@ public sealed class DiskMistakeTests(ITestOutputHelper output)
         AssertNoticed<LossSkippedUnasked>(Silence);
 
     private void AssertNoticed<TMistake>(string wanted)
-        where TMistake : BrokerMistake, new()
-    {
-        // Always the same seeds: a test that fails says that a check went blind, not that luck was bad.
-        var found = HistoryRuns
-            .Run(1, HistoriesMax, static seed => DiskHistory.FindFailure(seed, new TMistake()), wanted)
-            .FirstOrDefault(failure => failure.Value.Contains(wanted, StringComparison.Ordinal));
-        Assert.True(found.Value is not null, $"{HistoriesMax} histories, and none told \"{wanted}\"");
-        output.WriteLine($"seed {found.Key}: {found.Value}");
-    }
+        where TMistake : BrokerMistake, new() =>
+        output.WriteLine(MistakeSearch.AssertNoticed<TMistake>(DiskHistory.FindFailure, wanted));
 }

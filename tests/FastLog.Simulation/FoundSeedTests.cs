@@ -1,6 +1,6 @@
+using System.Globalization;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Quorum;
-using FastLog.Simulation.Tiering;
 
 namespace FastLog.Simulation;
 
@@ -36,21 +36,17 @@ public sealed class FoundSeedTests
     [Fact]
     public void Voters_that_never_caught_up_do_not_stand_in_for_lost_disks() => AssertHolds(730102803);
 
+    public static IEnumerable<object[]> FailedSeeds() =>
+        from line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, "failed-seeds.txt"))
+        where line is [not '#', ..]
+        let words = line.Split(' ')
+        select new object[] { words[0], int.Parse(words[1], CultureInfo.InvariantCulture) };
+
     [Theory]
-    [InlineData(30)]
-    [InlineData(38)]
-    public void A_log_that_goes_on_behind_the_store_forgets_its_epochs(int seed) => AssertTieredHolds(seed);
-
-    [Fact]
-    public void A_follower_skips_no_records_between_the_store_and_its_disk() => AssertTieredHolds(66);
-
-    [Fact]
-    public void Producers_outlive_a_power_cut_that_takes_a_snapshot_before_retention() => AssertTieredHolds(70);
-
-    [Fact]
-    public void An_empty_follower_knows_the_epochs_of_the_store() => AssertTieredHolds(207);
-
-    private static void AssertTieredHolds(int seed) => Assert.Null(TieredHistory.FindFailure(seed, BrokerMistake.None));
+    [MemberData(nameof(FailedSeeds))]
+    [Trait("Speed", "Slow")]
+    public void A_seed_that_once_failed_holds(string profile, int seed) =>
+        Assert.Null(Profile.Find(profile)!.FindFailure(seed, null));
 
     private static void AssertHolds(int seed) => Assert.Null(Histories.FindFailure(seed, Mistake.None));
 }

@@ -1,77 +1,62 @@
-using System.Diagnostics;
 using System.Globalization;
-using FastLog.Simulation.Brokers;
-using FastLog.Simulation.Disks;
-using FastLog.Simulation.Healing;
-using FastLog.Simulation.Machines;
-using FastLog.Simulation.Mistakes;
-using FastLog.Simulation.Quorum;
-using FastLog.Simulation.Tiering;
-using FastLog.Simulation.Transactions;
-using FastLog.Simulation.Transactions.World;
 
 namespace FastLog.Simulation;
 
 /// <summary>Runs histories by the thousand, or one with all its events: see <c>tools/simulate.sh</c>.</summary>
 internal static class Program
 {
-    private const int SliceCount = 5_000;
-
-    private static readonly Dictionary<string, Func<int, Action<string>?, string?>> Kinds = new()
-    {
-        ["quorum"] = static (seed, tell) => Histories.FindFailure(seed, Mistake.None, tell),
-        ["brokers"] = static (seed, tell) => BrokerHistories.FindFailure(seed, BrokerMistake.None, tell),
-        ["disks"] = static (seed, tell) => DiskHistory.FindFailure(seed, BrokerMistake.None, tell),
-        ["healing"] = static (seed, tell) => HealingHistory.FindFailure(seed, tell),
-        ["rot"] = static (seed, tell) => RotHistory.FindFailure(seed, tell),
-        ["tiered"] = static (seed, tell) => TieredHistory.FindFailure(seed, BrokerMistake.None, tell),
-        ["disasters"] = static (seed, tell) => DisasterHistory.FindFailure(seed, tell),
-        ["transactions"] = static (seed, tell) =>
-            TransactionHistories.FindFailure(seed, PlantedMistake.None, tell),
-    };
+    private const int MinutesMax = 30 * 24 * 60;
 
     private static int Main(string[] arguments)
     {
-        if (arguments.Length != 3
-            || !Kinds.TryGetValue(arguments[0], out var findFailure)
-            || !int.TryParse(arguments[1], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-            || !int.TryParse(arguments[2], NumberStyles.None, CultureInfo.InvariantCulture, out var firstSeed))
+        var named = arguments is [var name, ..] ? Profile.Find(name) : null;
+        var profiles = named is null ? Profile.All : [named];
+        var newSeed = Random.Shared.Next(int.MaxValue / 2);
+        bool? holds = arguments[(named is null ? 0 : 1)..] switch
         {
-            Console.Error.WriteLine(
-                $"usage: simulate {string.Join('|', Kinds.Keys)} COUNT FIRST-SEED, both whole numbers from 0 on");
+            ["--minutes", var text] when Parse(text) is > 0 and <= MinutesMax and var minutes =>
+                Search(profiles, newSeed, minutes),
+            [] => Run(named, 100_000, newSeed),
+            [var count] => Run(named, Parse(count), newSeed),
+            [var count, var seed] => Run(named, Parse(count), Parse(seed)),
+            _ => null,
+        };
+        if (holds is null)
+        {
+            Console.Error.WriteLine("usage: simulate.sh [PROFILE] --minutes N | [PROFILE] [COUNT [FIRST-SEED]]");
+            Console.Error.WriteLine($"profiles: {string.Join(' ', Profile.All.Select(profile => profile.Name))}");
             return 2;
         }
 
-        return count == 1 ? RunOne(findFailure, firstSeed) : RunMany(arguments[0], findFailure, count, firstSeed);
+        return holds.Value ? 0 : 1;
     }
 
-    private static int RunOne(Func<int, Action<string>?, string?> findFailure, int seed)
+    private static int Parse(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
+
+    private static bool Search(IReadOnlyList<Profile> profiles, int firstSeed, int minutes)
     {
-        var failure = findFailure(seed, Console.Out.WriteLine);
-        Console.WriteLine(failure ?? $"seed {seed}: nothing failed");
-        return failure is null ? 0 : 1;
+        using var timeUp = new CancellationTokenSource(TimeSpan.FromMinutes(minutes));
+        return new SeedSearch(profiles, Console.Out, Environment.GetEnvironmentVariable("FASTLOG_FAILED_SEEDS"))
+            .Run(firstSeed, int.MaxValue / 2, timeUp.Token);
     }
 
-    private static int RunMany(
-        string kind, Func<int, Action<string>?, string?> findFailure, int count, int firstSeed)
+    /// <returns>Whether all held; null when the numbers make no sense.</returns>
+    private static bool? Run(Profile? profile, int count, int firstSeed)
     {
-        var started = Stopwatch.GetTimestamp();
-        var failuresCount = 0;
-        for (var done = 0; done < count;)
+        profile ??= Profile.Find("quorum")!;
+        if (count < 0 || firstSeed < 0 || count - 1 > int.MaxValue - firstSeed)
         {
-            var slice = Math.Min(SliceCount, count - done);
-            foreach (var (seed, failure) in HistoryRuns.Run(firstSeed + done, slice, seed => findFailure(seed, null)))
-            {
-                failuresCount++;
-                Console.WriteLine($"seed {seed}: {failure.Split('\n')[0]}");
-                Console.WriteLine($"  with all its events: ./tools/simulate.sh {kind} 1 {seed}");
-            }
-
-            done += slice;
-            Console.WriteLine(
-                $"{done} histories in {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s, {failuresCount} failed");
+            return null;
         }
 
-        return failuresCount == 0 ? 0 : 1;
+        if (count != 1)
+        {
+            return new SeedSearch([profile], Console.Out, null).Run(firstSeed, count, CancellationToken.None);
+        }
+
+        var failure = profile.FindFailure(firstSeed, Console.Out.WriteLine);
+        Console.WriteLine(failure ?? $"seed {firstSeed}: nothing failed");
+        return failure is null;
     }
 }

@@ -64,8 +64,8 @@ public sealed record NodeFacts(
         return facts.WithReplicas(node.Image, node.Replicas, node.Scrubber);
     }
 
-    /// <summary>Adds all that a broker knows of its replicas. Simulated brokers are judged by this too.</summary>
-    internal NodeFacts WithReplicas(MetadataImage image, ReplicaRegistry replicas, Scrubber? scrubber)
+    /// <summary>Adds all that a broker knows of its replicas.</summary>
+    private NodeFacts WithReplicas(MetadataImage image, ReplicaRegistry replicas, Scrubber? scrubber)
     {
         List<TopicPartition> leaderless = [], outOfSync = [];
         foreach (var (topic, index, partition) in image.AllPartitions())

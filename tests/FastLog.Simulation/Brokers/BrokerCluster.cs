@@ -1,13 +1,11 @@
-using System.Globalization;
 using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Raft;
 using FastLog.Simulation.Checks;
 using FastLog.Simulation.Clients;
-using FastLog.Simulation.Controllers;
 using FastLog.Simulation.Disks;
-using FastLog.Simulation.Healing;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Tiering;
@@ -20,10 +18,10 @@ namespace FastLog.Simulation.Brokers;
 /// </summary>
 internal sealed class BrokerCluster
 {
-    public const string ClusterId = "simulated-cluster";
+    public const string ClusterId = "simulated-cluster-001g";
     public const string Topic = "t";
+    public const string FailoverNote = "takes over from controller";
 
-    private const int FirstControllerId = 101;
     private const int FirstClientId = 201;
     private const int SetUpMsMax = 60_000;
     private const int QuietMsMax = 120_000;
@@ -33,15 +31,7 @@ internal sealed class BrokerCluster
     private readonly List<IdempotentProducer> _producers = [];
     private readonly Dictionary<(string Topic, int Partition), PartitionRecordsCheck> _checks = [];
     private readonly Dictionary<(string Topic, int Partition), PartitionImage> _noted = [];
-    private long _producersCount;
-
-    /// <param name="seed">Decides everything.</param>
-    /// <param name="mistake">What is planted; <see cref="BrokerMistake.None"/> for nothing.</param>
-    /// <param name="tell">Gets the events as lines; null when nobody reads them.</param>
-    public BrokerCluster(int seed, BrokerMistake mistake, Action<string>? tell = null)
-        : this(seed, new SimulatedWorld(seed, tell), world => BrokerPlan.Draw(world).Vary(world), mistake)
-    {
-    }
+    private LeaderAndEpoch? _elected;
 
     /// <param name="seed">What the world was made with.</param>
     /// <param name="world">Time and chance.</param>
@@ -53,21 +43,20 @@ internal sealed class BrokerCluster
         Mistake = mistake;
         _world = world;
         Network = new SimulatedNetwork(_world);
-        Wire = new KafkaWire(Network, mistake);
-        Plan = drawPlan(_world);
-        Pulses = Plan.HasPulses ? new PulseWire(_world, this) : null;
-        _world.History.Note($"seed {seed}: {Plan}");
-        Controllers = [.. Enumerable.Range(FirstControllerId, Plan.ControllersCount)
-            .Select(id => new ControllerMachine(_world, this, id))];
-        Brokers = [.. Enumerable.Range(1, Plan.BrokersCount).Select(id => new BrokerMachine(_world, this, id))];
-        if (Plan.IsCombined)
+        Plan = mistake.Suit(drawPlan(_world));
+        if (History.IsTold)
         {
-            foreach (var (controller, broker) in Controllers.Zip(Brokers))
-            {
-                (controller.Twin, broker.Twin) = (broker, controller);
-            }
+            History.Note($"seed {seed}: {Plan}");
         }
+
+        Nodes = [.. Enumerable.Range(1, Plan.BrokersCount).Union(Plan.ControllerIds())
+            .Select(id => new NodeMachine(_world, this, id))];
+        Brokers = [.. Nodes.Where(node => node.Config.IsBroker)];
+        Controllers = [.. Nodes.Where(node => node.Config.IsController)];
     }
+
+    /// <summary>Tells of the caller's end of each new connection.</summary>
+    public event Action<SimulatedConnection>? Connecting;
 
     public BrokerPlan Plan { get; }
 
@@ -75,24 +64,24 @@ internal sealed class BrokerCluster
 
     public SimulatedNetwork Network { get; }
 
-    public KafkaWire Wire { get; }
-
-    public MetadataJournal Journal { get; } = new(ClusterId);
+    /// <summary>The newest metadata that any node has known to be committed.</summary>
+    public MetadataImage Image { get; private set; } = MetadataImage.Empty(ClusterId);
 
     public SyncedRecordsCheck Synced { get; } = new();
 
-    public IReadOnlyList<ControllerMachine> Controllers { get; }
+    public IReadOnlyList<SimulatedClient> Clients => _clients;
 
-    public IReadOnlyList<BrokerMachine> Brokers { get; }
+    public IReadOnlyList<NodeMachine> Nodes { get; }
+
+    public IReadOnlyList<NodeMachine> Controllers { get; }
+
+    public IReadOnlyList<NodeMachine> Brokers { get; }
 
     /// <summary>Who knows what lies on the disks; null where none is damaged.</summary>
     public DiskWatch? Disks { get; set; }
 
     /// <summary>Who knows what lies in the object store; null where no topic is tiered.</summary>
     public TierWatch? Tiers { get; set; }
-
-    /// <summary>Carries the nodes' pulses; null where they send none.</summary>
-    public PulseWire? Pulses { get; }
 
     /// <summary>How many batches of each producer are acknowledged.</summary>
     public List<int> AcknowledgedCounts => _producers.ConvertAll(producer => producer.AcknowledgedCount);
@@ -103,8 +92,9 @@ internal sealed class BrokerCluster
     public bool IsEnding { get; set; }
 
     /// <summary>The controller that decides now; null when there is none.</summary>
-    public ControllerMachine? ActiveController => Controllers.FirstOrDefault(controller =>
-        controller.Id == Journal.Leader.LeaderId && controller.Controller is { IsActive: true });
+    public NodeMachine? ActiveController => Controllers
+        .Where(machine => machine.Controller is { IsActive: true })
+        .MaxBy(machine => machine.Node!.Quorum.Leader.Epoch);
 
     /// <summary>A partition in words.</summary>
     public static string Describe(PartitionImage partition) =>
@@ -116,7 +106,7 @@ internal sealed class BrokerCluster
 
     /// <summary>Who leads a partition, and in which epoch, whoever knows it yet.</summary>
     public (int Leader, int Epoch)? LeaderOf(string topic, int partition) =>
-        Journal.Image.FindTopic(topic)?.FindPartition(partition) is { Leader: >= 0 } found
+        Image.FindTopic(topic)?.FindPartition(partition) is { Leader: >= 0 } found
             ? (found.Leader, found.LeaderEpoch)
             : null;
 
@@ -133,41 +123,67 @@ internal sealed class BrokerCluster
     }
 
     public IEnumerable<PartitionImage> PartitionsOn(int brokerId) =>
-        Journal.Image.Topics.SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
+        Image.Topics.SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
 
     /// <summary>Whether each partition of a broker has another replica that serves and is in sync.</summary>
     public bool CanDoWithout(int brokerId) =>
         PartitionsOn(brokerId).All(partition => partition.Isr.Any(id => id != brokerId && Brokers[id - 1].IsServing));
 
-    public long NewProducerId() => ++_producersCount;
-
-    /// <summary>Whom a broker takes for the active controller: most often it is.</summary>
-    public ControllerMachine AnyController() =>
-        !_world.Happens(0.1) && Controllers.FirstOrDefault(one => one.Id == Journal.Leader.LeaderId) is { } leader
-            ? leader
-            : _world.Pick(Controllers);
-
-    /// <summary>Controllers read what is new in the journal, each in its time.</summary>
-    public void TellJournal()
+    /// <summary>A node knows that metadata is committed.</summary>
+    public void OnCommitted(MetadataImage image)
     {
-        NotePartitions();
-        Disks?.OnMetadata();
-        Tiers?.OnMetadata();
-        foreach (var controller in Controllers)
+        if (image.LastOffset > Image.LastOffset)
         {
-            controller.After(_world.Random.Next(10), controller.CatchUp);
+            Image = image;
+            NotePartitions();
+            Disks?.OnMetadata();
+            Tiers?.OnMetadata();
         }
     }
 
-    /// <summary>Asks a broker.</summary>
-    /// <returns>The answer; null when none came.</returns>
-    public Task<TResponse?> AskAsync<TResponse>(
-        SimulatedMachine caller, int brokerId, IRequest<TResponse> request, int timeoutMs)
-        where TResponse : class, IResponse, new()
+    /// <summary>A node has heard who leads the quorum.</summary>
+    public void OnElected(LeaderAndEpoch leader)
     {
-        var broker = Brokers[brokerId - 1];
-        return Wire.AskAsync(caller, broker, broker.OnAsked, request, timeoutMs);
+        if (leader.LeaderId < 0 || leader.Epoch < _elected?.Epoch)
+        {
+            return;
+        }
+
+        if (_elected is { } before && before.LeaderId != leader.LeaderId)
+        {
+            History.Note($"controller {leader.LeaderId} {FailoverNote} {before.LeaderId}");
+            if (before.Epoch == leader.Epoch)
+            {
+                _world.Fail($"two controllers lead epoch {leader.Epoch}");
+            }
+        }
+
+        _elected = leader;
     }
+
+    /// <summary>Begins to connect to a node.</summary>
+    public SimulatedConnection Connect(SimulatedMachine caller, int nodeId, int port, Action? onConnected = null)
+    {
+        var callee = Nodes.First(node => node.Id == nodeId);
+        var connection = SimulatedConnection.Open(_world, Network, caller, callee, port, onConnected);
+        var tap = new WireTap(this, caller, callee, port);
+        (connection.Tap, connection.Peer.Tap) = (tap.OnRequest, tap.OnResponse);
+        Connecting?.Invoke(connection);
+        return connection;
+    }
+
+    /// <summary>Asks the active controller for something, if there is one.</summary>
+    public void Decide(Func<Controller, Task> decide)
+    {
+        if (ActiveController is { } machine)
+        {
+            machine.Begin(() => decide(machine.Controller!));
+        }
+    }
+
+    /// <summary>What goes wrong with the nodes and their network; the seed says which of it is on.</summary>
+    public Misfortune NewMisfortune(params IReadOnlyList<Action> others) =>
+        new(_world, Network, Nodes, Plan.CalmMsMax) { Others = others, DrawsFaults = true };
 
     /// <summary>Has one more client; to be called before <see cref="Run"/>.</summary>
     /// <param name="create">Makes it; gets the number of its machine too.</param>
@@ -194,18 +210,13 @@ internal sealed class BrokerCluster
     /// <summary>The time in which things go wrong.</summary>
     public void RunNoise(IReadOnlyList<Action> deeds, Action endDeeds)
     {
-        var machines = Brokers.Concat<SimulatedMachine>(Controllers).ToList();
         var operations = new BrokerOperator(_world, this);
-        var misfortune = new Misfortune(_world, Network, machines, Plan.CalmMsMax)
-        {
-            Others = [.. operations.Deeds, .. deeds],
-        };
+        var misfortune = NewMisfortune([.. operations.Deeds, .. deeds]);
         operations.Watch();
         misfortune.Begin();
-        _world.RunUntil(_world.NowMs + Plan.NoiseMs, static () => false);
+        _world.Wait(Plan.NoiseMs);
         endDeeds();
         misfortune.End();
-        operations.End();
     }
 
     /// <summary>Nothing goes wrong any more: everybody must be served, and all replicas must become equal.</summary>
@@ -218,38 +229,52 @@ internal sealed class BrokerCluster
         CheckLogs();
     }
 
+    /// <summary>Formats the nodes, starts them, and waits until they serve.</summary>
+    public void StartNodes()
+    {
+        foreach (var node in Nodes)
+        {
+            node.Format();
+            node.Start();
+        }
+
+        RunUntilNothingLacks(() => Nodes.All(node => node.IsServing) ? null : "not all nodes serve", SetUpMsMax);
+    }
+
+    /// <summary>Makes a topic as the plan has it, and waits until that is committed.</summary>
+    public void CreateTopic(string name, int partitionsCount, params KeyValuePair<string, string?>[] configs)
+    {
+        Decide(async controller =>
+        {
+            var results = await controller.CreateTopicsAsync([Plan.NewTopic(name, partitionsCount, configs)], false);
+            if (results is [{ Error: not ErrorCode.None } refused])
+            {
+                throw new SimulationFailure($"topic {name} cannot be made: {refused.Error} {refused.Message}");
+            }
+        });
+        RunUntilNothingLacks(() => LeaderOf(name, 0) is null ? $"topic {name} is not made" : null);
+    }
+
     /// <summary>Starts all machines, makes the topics, and lets the clients begin.</summary>
     public void SetUp()
     {
-        Journal.Elect(FirstControllerId);
-        foreach (var machine in Controllers.Concat<SimulatedMachine>(Brokers))
-        {
-            machine.Start();
-        }
-
-        RunUntilNothingLacks(
-            () => Brokers.All(broker => broker.IsServing) ? null : "not all brokers serve", SetUpMsMax);
-        List<NewTopic> topics = [NewTopic(Topic, Plan.PartitionsCount)];
+        StartNodes();
+        CreateTopic(Topic, Plan.PartitionsCount);
         if (Plan.HasGroup)
         {
-            topics.Add(NewTopic(InternalTopics.ConsumerOffsets, 1));
+            CreateTopic(InternalTopics.ConsumerOffsets, 1);
         }
 
-        var controller = ActiveController!;
-        controller.Begin(async () =>
-        {
-            var results = await controller.Controller!.CreateTopicsAsync(topics, validateOnly: false);
-            foreach (var result in results.Where(result => result.Error != ErrorCode.None))
-            {
-                throw new SimulationFailure($"topic {result.Name} cannot be made: {result.Error} {result.Message}");
-            }
-        });
-        RunUntilNothingLacks(() => LeaderOf(topics[^1].Name, 0) is null ? "no topics are made" : null);
         for (var partition = 0; partition < Plan.PartitionsCount; partition++)
         {
             var index = partition;
             AddProducer(index, isAcksAll: true);
             AddProducer(index, isAcksAll: _world.Happens(0.5));
+            if (Plan.HasPipelines)
+            {
+                AddClient((world, id) => new PipeliningProducer(world, this, id, Topic, index));
+            }
+
             if (Tiers is null)
             {
                 AddClient((world, id) => new LogReader(world, this, id, Topic, index));
@@ -262,6 +287,7 @@ internal sealed class BrokerCluster
         }
 
         _clients.ForEach(client => client.Start());
+        Mistake.Provoke(new Provocations(_world, this));
     }
 
     /// <summary>Lets time pass until nothing lacks, and fails when that takes too long.</summary>
@@ -316,7 +342,7 @@ internal sealed class BrokerCluster
 
     private void NotePartitions()
     {
-        foreach (var topic in Journal.Image.Topics)
+        foreach (var topic in Image.Topics)
         {
             for (var index = 0; index < topic.PartitionsCount; index++)
             {
@@ -332,25 +358,6 @@ internal sealed class BrokerCluster
 
     private void AddProducer(int partition, bool isAcksAll) => _producers.Add(
         AddClient((world, id) => new IdempotentProducer(world, this, id, Topic, partition, isAcksAll)));
-
-    private NewTopic NewTopic(string name, int partitionsCount) => new()
-    {
-        Name = name,
-        Assignments =
-        [
-            .. Enumerable.Range(0, partitionsCount).Select(index => new NewPartition(
-                index,
-                [.. Enumerable.Range(0, Plan.ReplicasCount).Select(n => ((index + n) % Plan.BrokersCount) + 1)])),
-        ],
-        Configs =
-        [
-            new("min.insync.replicas", Plan.InsyncReplicasMin.ToString(CultureInfo.InvariantCulture)),
-            new("segment.bytes", Plan.SegmentBytes.ToString(CultureInfo.InvariantCulture)),
-            .. Plan.HasDenseIndexes ? [new("index.interval.bytes", "200")] : (KeyValuePair<string, string?>[])[],
-            new("flush.messages", Plan.IsSynced ? "1" : $"{long.MaxValue}"),
-            .. Plan.Tiering?.TopicConfigs() ?? [],
-        ],
-    };
 
     private string? FindLack(List<int> acknowledgedCounts)
     {

@@ -10,26 +10,22 @@ namespace FastLog.Simulation.Brokers;
 /// </summary>
 internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster)
 {
-    private const int ElectionMsMax = 1_000;
+    private const int LookMsMax = 1_000;
 
     private readonly HashSet<int> _emptied = [];
-    private bool _hasEnded;
 
     /// <summary>What it does, as often as it is to be done.</summary>
     public IReadOnlyList<Action> Deeds =>
     [
         TroubleLeader, TroubleLeader, TroubleLeader, StopBroker, StopBroker, Reassign, Reassign, ElectPreferred,
         ElectController, LoseDisk, LoseDisk,
+        .. Enumerable.Repeat(MoveReplica, cluster.Plan.HasTwoDirectories ? 6 : 0),
     ];
 
     /// <summary>What it does on purpose to a cluster that is well.</summary>
     public IReadOnlyList<Action> PlannedDeeds => [StopBroker, Reassign, ElectPreferred];
 
-    /// <summary>From here on controllers change only when one is missing.</summary>
-    public void End() => _hasEnded = true;
-
-    /// <summary>Looks now and then whether a controller leads, and whether a broker has to be started once
-    /// more.</summary>
+    /// <summary>Looks now and then whether a broker has to be started once more.</summary>
     public void Watch()
     {
         foreach (var broker in cluster.Brokers.Where(HasLostReplica))
@@ -38,17 +34,11 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
             broker.Leave();
         }
 
-        if (cluster.Controllers.FirstOrDefault(one => one.Id == cluster.Journal.Leader.LeaderId)
-            is not { IsUp: true, IsPaused: false })
-        {
-            ElectController();
-        }
-
-        world.After(world.Random.Next(ElectionMsMax), Watch);
+        world.After(world.Random.Next(LookMsMax), Watch);
     }
 
     // What a replaced disk had is made anew at a start that finds it led elsewhere, and only then.
-    private static bool HasLostReplica(BrokerMachine broker) => broker.IsServing && broker.Image.Topics.Any(topic =>
+    private static bool HasLostReplica(NodeMachine broker) => broker.IsServing && broker.Image.Topics.Any(topic =>
     {
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
@@ -65,15 +55,19 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
 
     private void ElectController()
     {
-        var others = cluster.Controllers
-            .Where(one => one is { IsUp: true, IsPaused: false } && one.Id != cluster.Journal.Leader.LeaderId)
-            .ToList();
-        if (others.Count > 0)
+        if (cluster is { Controllers.Count: > 1, ActiveController: { Node.Quorum: var quorum } machine })
         {
-            cluster.Journal.Elect(world.Pick(others).Id);
-            var (leaderId, epoch) = cluster.Journal.Leader;
-            world.History.Note($"controller {leaderId} leads epoch {epoch}");
-            cluster.TellJournal();
+            world.History.Note($"controller {machine.Id} resigns");
+            machine.After(0, () => quorum.Resign(quorum.Leader.Epoch));
+        }
+    }
+
+    private void MoveReplica()
+    {
+        if (FindPartition() is ({ } index, { } partition)
+            && cluster.Brokers[world.Pick(partition.Replicas) - 1] is { IsServing: true, Node: { } node } broker)
+        {
+            broker.After(0, () => node.MoveReplica(new(BrokerCluster.Topic, index), world.Pick(node.LogDirectories)));
         }
     }
 
@@ -126,12 +120,12 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         world.Random.Shuffle(brokers);
         var target = brokers[..partition.Replicas.Length];
         world.History.Note($"{BrokerCluster.Topic}-{index} is to be on {string.Join(' ', target)}");
-        Decide(controller => controller.AlterReassignmentsAsync(
+        cluster.Decide(controller => controller.AlterReassignmentsAsync(
             [new PartitionReassignment(BrokerCluster.Topic, index, world.Happens(0.1) ? null : target)]).AsTask());
     }
 
     private void ElectPreferred() =>
-        Decide(controller => controller.ElectLeadersAsync(ElectionType.Preferred, null).AsTask());
+        cluster.Decide(controller => controller.ElectLeadersAsync(ElectionType.Preferred, null).AsTask());
 
     // The disk is lost with the machine, and the controller is told at once, as by the connection that it holds. A
     // replica that others can do without is all that may be lost, until it is whole again.
@@ -139,7 +133,8 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
     {
         _emptied.RemoveWhere(IsWhole);
         var broker = world.Pick(cluster.Brokers);
-        if (!cluster.Plan.HasEligibleLeaders || _emptied.Contains(broker.Id)
+        if (broker.Config.IsController
+            || !cluster.Plan.HasEligibleLeaders || _emptied.Contains(broker.Id)
             || _emptied.Count + 1 >= cluster.Plan.InsyncReplicasMin
             || cluster.ActiveController is not { } machine || !cluster.CanDoWithout(broker.Id))
         {
@@ -170,16 +165,8 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
     private (int Index, PartitionImage Partition)? FindPartition()
     {
         var index = world.Random.Next(cluster.Plan.PartitionsCount);
-        return cluster.Journal.Image.FindTopic(BrokerCluster.Topic)?.FindPartition(index) is { } partition
+        return cluster.Image.FindTopic(BrokerCluster.Topic)?.FindPartition(index) is { } partition
             ? (index, partition)
             : null;
-    }
-
-    private void Decide(Func<Controller, Task> decide)
-    {
-        if (!_hasEnded && cluster.ActiveController is { } machine)
-        {
-            machine.Begin(() => decide(machine.Controller!));
-        }
     }
 }

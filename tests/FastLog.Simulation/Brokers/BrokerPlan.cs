@@ -1,7 +1,5 @@
 using FastLog.Configs;
-using FastLog.Metadata.Images;
-using FastLog.Protocol;
-using FastLog.Protocol.Messages;
+using FastLog.Metadata.Control;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Tiering;
 
@@ -13,26 +11,38 @@ internal sealed record BrokerPlan
     /// <summary>broker.session.timeout.ms, with heartbeats that go with it.</summary>
     public const int SessionTimeoutMs = 2_000;
 
-    private static readonly BrokerConfig Config = BrokerConfig.Parse(
-        ServerProperties.Parse(
-            $"broker.session.timeout.ms={SessionTimeoutMs}\nleader.imbalance.check.interval.seconds=5"),
-        "localhost").Config;
+    private const int FirstControllerId = 101;
 
     public required int BrokersCount { get; init; }
 
-    public int ControllersCount { get; init; } = 2;
+    public int ControllersCount { get; init; } = 1;
 
     /// <summary>Whether each controller is one process with a broker.</summary>
     public bool IsCombined { get; init; }
 
-    /// <summary>Whether the nodes exchange pulses; sessions then last as long as by default.</summary>
-    public bool HasPulses { get; init; }
+    /// <summary>Whether no timeouts are set, so that the nodes find faults by their pulses.</summary>
+    public bool HasDefaultTimeouts { get; init; }
+
+    /// <summary>Whether the metadata log has a directory of its own.</summary>
+    public bool HasMetadataApart { get; init; } = true;
+
+    /// <summary>Whether each broker has a second log directory, to which replicas move.</summary>
+    public bool HasTwoDirectories { get; init; }
+
+    /// <summary>Whether each partition has a producer with several batches in flight.</summary>
+    public bool HasPipelines { get; init; }
+
+    /// <summary>The feature transaction.version.</summary>
+    public short TransactionVersion { get; init; } = 2;
+
+    /// <summary>More lines of server.properties, for all nodes.</summary>
+    public string Properties { get; init; } = "";
 
     /// <summary>Whether a group commits offsets.</summary>
     public bool HasGroup { get; init; } = true;
 
-    /// <summary>The longest time between two checkpoints of the high watermarks.</summary>
-    public int CheckpointMsMax { get; init; } = 10_000;
+    /// <summary>The time between two checkpoints of the high watermarks.</summary>
+    public int CheckpointMs { get; init; } = 10_000;
 
     /// <summary>Whether recovery points are written down with them, and not only at a stop.</summary>
     public bool CheckpointsRecoveryPoints { get; init; }
@@ -81,27 +91,40 @@ internal sealed record BrokerPlan
 
     public required ReplicationConfig Replication { get; init; }
 
-    /// <summary>What controllers are configured with.</summary>
-    public BrokerConfig ControllerConfig => HasPulses ? Config with { BrokerSessionTimeoutMs = 9_000 } : Config;
+    public IEnumerable<int> ControllerIds() => Enumerable.Range(IsCombined ? 1 : FirstControllerId, ControllersCount);
 
-    /// <summary>What the cluster is formatted with.</summary>
-    public IReadOnlyList<IMetadataRecord> Features =>
-    [
-        .. FeatureLevels.Bootstrap
-            .Where(feature => feature.Key != FeatureLevels.EligibleLeaderReplicasVersion)
-            .Select(feature =>
-            new FeatureLevelRecord { Name = feature.Key, FeatureLevel = feature.Value }),
-        .. HasEligibleLeaders
-            ? [new FeatureLevelRecord { Name = FeatureLevels.EligibleLeaderReplicasVersion, FeatureLevel = 1 }]
-            : (FeatureLevelRecord[])[],
-    ];
+    /// <summary>A topic as this plan has it, but for some configs.</summary>
+    public NewTopic NewTopic(string name, int partitionsCount, IEnumerable<KeyValuePair<string, string?>> configs)
+    {
+        KeyValuePair<string, string?>[] usual =
+        [
+            new("min.insync.replicas", $"{InsyncReplicasMin}"),
+            new("segment.bytes", $"{SegmentBytes}"),
+            new("index.interval.bytes", HasDenseIndexes ? "200" : "4096"),
+            new("flush.messages", IsSynced ? "1" : $"{long.MaxValue}"),
+            .. Tiering?.TopicConfigs() ?? [],
+        ];
+        return new()
+        {
+            Name = name,
+            Assignments =
+            [
+                .. Enumerable.Range(0, partitionsCount).Select(index => new NewPartition(
+                    index, [.. Enumerable.Range(index, ReplicasCount).Select(n => (n % BrokersCount) + 1)])),
+            ],
+            Configs = [.. configs.UnionBy(usual, config => config.Key)],
+        };
+    }
 
     public static BrokerPlan Draw(SimulatedWorld world)
     {
         var brokersCount = world.Pick([3, 3, 3, 4, 5]);
         var replicasCount = world.Random.Next(3, brokersCount + 1);
+        var (controllersCount, isCombined) = world.Pick([(1, false), (1, false), (3, true), (3, false)]);
         return new BrokerPlan
         {
+            ControllersCount = controllersCount,
+            IsCombined = isCombined,
             BrokersCount = brokersCount,
             ReplicasCount = replicasCount,
             InsyncReplicasMin = world.Pick([1, 2, 2, 2, replicasCount - 1]),
@@ -131,6 +154,8 @@ internal sealed record BrokerPlan
         {
             ReplicasCount = replicasCount,
             InsyncReplicasMin = Math.Min(replicasCount, world.Pick([1, 3, InsyncReplicasMin, InsyncReplicasMin])),
+            HasMetadataApart = world.Happens(0.5),
+            HasPipelines = world.Happens(0.5),
             IsSynced = world.Happens(0.75),
             AppendBufferBytes = world.Pick([0, 32, 64, 64]) * 1024,
         };

@@ -14,7 +14,7 @@ internal sealed class SyncedRecordsCheck
     private readonly Dictionary<(int BrokerId, Guid TopicId, int Index), long> _durableEnds = [];
 
     /// <summary>A follower sends a fetch.</summary>
-    public void OnFetchSent(BrokerMachine follower)
+    public void OnFetchSent(NodeMachine follower)
     {
         foreach (var replica in follower.Replicas?.Replicas ?? [])
         {
@@ -23,17 +23,26 @@ internal sealed class SyncedRecordsCheck
         }
     }
 
-    /// <summary>A leader has taken note of a follower's fetch.</summary>
-    public void OnFetchHeard(ReplicaRegistry leader, int followerId)
+    /// <summary>A broker has done something.</summary>
+    public void Look(ReplicaRegistry broker)
     {
-        foreach (var replica in leader.Replicas)
+        foreach (var replica in broker.Replicas)
         {
-            var durableEnd = _durableEnds.GetValueOrDefault((followerId, replica.TopicId, replica.Index));
-            if (replica.Leading?.Followers?.DurableEndOf(followerId) is { } counted && counted > durableEnd)
+            if (replica.Leading?.Followers is not { } followers)
             {
-                throw new SimulationFailure(
-                    $"{replica}: the leader counts {counted} records for broker {followerId}, which has synced "
-                    + $"{durableEnd}");
+                continue;
+            }
+
+            foreach (var followerId in replica.Image.Replicas)
+            {
+                var counted = followers.DurableEndOf(followerId);
+                var durableEnd = _durableEnds.GetValueOrDefault((followerId, replica.TopicId, replica.Index));
+                if (counted > durableEnd)
+                {
+                    throw new SimulationFailure(
+                        $"{replica}: the leader counts {counted} records for broker {followerId}, which has synced "
+                        + $"{durableEnd}");
+                }
             }
         }
     }

@@ -15,7 +15,7 @@ internal sealed class IdempotentProducer(
     private const int TimeoutMs = 1_000;
 
     private PartitionPlace? _place;
-    private long _producerId = cluster.NewProducerId();
+    private long _producerId;
     private int _sequence;
     private int _written;
     private long _timestampMs = ManualClock.StartMs;
@@ -28,6 +28,7 @@ internal sealed class IdempotentProducer(
 
     protected override async Task RunAsync()
     {
+        _producerId = NewProducerId();
         while (!Cluster.IsEnding)
         {
             await PauseAsync(World.Random.Next(Cluster.Plan.ProduceMsMax + 1));
@@ -64,7 +65,7 @@ internal sealed class IdempotentProducer(
                     when !isAcksAll || Cluster.CheckOf(topic, partition).MayDiverge:
                     // What only the leader had is gone with it. Another producer goes on, with other records: that
                     // leader may come back with these, and no broker knows them again under a new producer id.
-                    (_producerId, _sequence) = (Cluster.NewProducerId(), 0);
+                    (_producerId, _sequence) = (NewProducerId(), 0);
                     text = $"{Id}:{++_written}";
                     break;
                 case ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidProducerEpoch:

@@ -15,6 +15,8 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
     private const int AnswerMsMax = 1_500;
 
     private readonly Dictionary<(string Topic, int Partition), int> _leaderEpochs = [];
+    private readonly Dictionary<int, ClientConnection> _connections = [];
+    private int _producersCount;
     private int? _silentBrokerId;
 
     /// <summary>Whether it has done all, as <see cref="BrokerCluster.IsEnding"/> asks for.</summary>
@@ -28,23 +30,31 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
         IsDone = true;
     });
 
-    protected sealed override void OnStop()
-    {
-    }
-
     protected sealed override void OnEnd()
     {
+        IsDone = false;
+        _connections.Clear();
     }
+
+    /// <summary>An id far above those that brokers give out.</summary>
+    protected long NewProducerId() => (Id * 1_000_000L) + ++_producersCount;
 
     /// <summary>What the client does, until <see cref="BrokerCluster.IsEnding"/>.</summary>
     protected abstract Task RunAsync();
 
     /// <summary>Asks a broker.</summary>
     /// <returns>The answer; null when none came, and nobody knows what became of the request.</returns>
-    protected async Task<TResponse?> AskAsync<TResponse>(int brokerId, IRequest<TResponse> request)
+    protected async Task<TResponse?> AskAsync<TResponse>(
+        int brokerId, IRequest<TResponse> request, short? version = null, int timeoutMs = AnswerMsMax)
         where TResponse : class, IResponse, new()
     {
-        var response = await cluster.AskAsync(this, brokerId, request, AnswerMsMax);
+        if (_connections.GetValueOrDefault(brokerId) is not { IsOpen: true } connection)
+        {
+            _connections[brokerId] = connection = new(cluster.Connect(this, brokerId, NodeMachine.BrokerPort));
+        }
+
+        var response = await connection.AskAsync(
+            request, version ?? ApiCatalog.Get(request.ApiKey).MaxSentVersion, timeoutMs);
         _silentBrokerId = response is null ? brokerId : _silentBrokerId;
         return response;
     }
@@ -71,6 +81,6 @@ internal abstract class SimulatedClient(SimulatedWorld world, BrokerCluster clus
     }
 
     // Where a silent broker is got round in seconds, a client that asks it again and again would hide that.
-    private int PickBrokerId() =>
-        World.Pick(cluster.Brokers.Where(one => one.Id != _silentBrokerId || !cluster.Plan.HasPulses).ToList()).Id;
+    private int PickBrokerId() => World.Pick(
+        cluster.Brokers.Where(one => one.Id != _silentBrokerId || !cluster.Plan.HasDefaultTimeouts).ToList()).Id;
 }

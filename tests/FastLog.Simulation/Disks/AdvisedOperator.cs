@@ -33,7 +33,7 @@ internal sealed class AdvisedOperator(SimulatedWorld world, BrokerCluster cluste
         world.After(LookMs, Begin);
     }
 
-    private void Follow(BrokerMachine broker, PartitionCopies partition)
+    private void Follow(NodeMachine broker, PartitionCopies partition)
     {
         var facts = broker.ReadFacts();
         var damage = facts.Damage.Where(fact => fact.Partition == partition.Folder.Name).ToList();
@@ -70,9 +70,8 @@ internal sealed class AdvisedOperator(SimulatedWorld world, BrokerCluster cluste
         world.History.Note($"the operator asks for an unclean election in {partition.Folder.Name}");
         partition.IsUncleanAsked = true;
         _ledMs[partition] = world.NowMs;
-        var machine = cluster.ActiveController;
-        machine?.Begin(
-            () => machine.Controller!.ElectLeadersAsync(ElectionType.Unclean, [partition.Folder.Partition]).AsTask());
+        cluster.Decide(
+            controller => controller.ElectLeadersAsync(ElectionType.Unclean, [partition.Folder.Partition]).AsTask());
     }
 
     private void Skip(PartitionCopies partition, DamageFact lost)
@@ -85,11 +84,13 @@ internal sealed class AdvisedOperator(SimulatedWorld world, BrokerCluster cluste
     // A dump of both replicas shows which one has an epoch that does not fit.
     private void RemoveWrongFolder(PartitionCopies partition)
     {
-        if (partition.HasWrongEpoch && disks.Damage is { Flipped: not null, Broker: var wrong })
+        if (partition.HasWrongEpoch && disks.Damage is { Flipped: not null, Broker: { IsServing: true } wrong })
         {
-            wrong.Stop();
-            disks.Strike(wrong, broker => DiskVandal.LoseFolder(broker, partition), "by the operator");
-            wrong.Start();
+            wrong.Stop(whenDown: () =>
+            {
+                disks.Strike(wrong, broker => DiskVandal.LoseFolder(broker, partition), "by the operator");
+                wrong.Start();
+            });
         }
     }
 }

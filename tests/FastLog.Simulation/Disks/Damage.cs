@@ -6,7 +6,7 @@ namespace FastLog.Simulation.Disks;
 /// <param name="Broker">Whose disk.</param>
 /// <param name="Kind">A few words that are the same for all damage of its kind.</param>
 /// <param name="Detail">Where exactly.</param>
-internal sealed record Damage(BrokerMachine Broker, string Kind, string Detail)
+internal sealed record Damage(NodeMachine Broker, string Kind, string Detail)
 {
     /// <summary>The run of the broker in which it was done, or the last one before.</summary>
     public int Boot { get; } = Broker.BootsCount;

@@ -39,7 +39,7 @@ internal sealed class DiskHistory
 
     private static BrokerPlan DrawPlan(SimulatedWorld world)
     {
-        var (controllersCount, isCombined) = world.Pick([(1, true), (3, true), (3, false)]);
+        var (controllersCount, isCombined) = world.Pick([(1, true), (1, false), (3, true), (3, false)]);
         var replicasCount = world.Pick([1, 2, 3, 3]);
         var plan = BrokerPlan.Draw(world);
         return plan with
@@ -59,7 +59,7 @@ internal sealed class DiskHistory
             NoiseMs = world.Pick([3_000, 6_000, 12_000]),
             CalmMsMax = world.Pick([1_000, 4_000, 30_000]),
             ProduceMsMax = world.Pick([50, 150, 500]),
-            CheckpointMsMax = world.Pick([500, 10_000]),
+            CheckpointMs = world.Pick([500, 10_000]),
             CheckpointsRecoveryPoints = world.Happens(0.7),
         };
     }
@@ -73,13 +73,11 @@ internal sealed class DiskHistory
     private void Run()
     {
         _cluster.SetUp();
-        var machines = _cluster.Brokers.Concat<SimulatedMachine>(_cluster.Controllers).ToList();
-        var misfortune = new Misfortune(_world, _cluster.Network, machines, _cluster.Plan.CalmMsMax);
+        var misfortune = _cluster.NewMisfortune();
         var damage = new DiskMisfortune(_world, _cluster, _disks);
-        new ControllerMajority(_world, _cluster).Begin();
         misfortune.Begin();
         damage.Begin();
-        _world.RunUntil(_world.NowMs + _cluster.Plan.NoiseMs, static () => false);
+        _world.Wait(_cluster.Plan.NoiseMs);
         damage.End();
         _world.RunUntil(_world.NowMs + EpisodeMsMax, () => damage.IsOver);
         misfortune.End();

@@ -12,7 +12,7 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
 {
     private const int CalmMsMax = 2_500;
     private const int LookMs = 50;
-    private const int HandOverMsMax = 3_000;
+    private const int StopMsMax = 10_000;
 
     private bool _hasEnded;
     private Task _episodes = Task.CompletedTask;
@@ -108,12 +108,10 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
 
     // Takes one machine down or all, does something meanwhile, and brings them back in any order.
     private async Task InterruptAsync(
-        BrokerMachine victim, bool isOutage, Way? chosen = null, Action<Way>? whileDown = null)
+        NodeMachine victim, bool isOutage, Way? chosen = null, Action<Way>? whileDown = null)
     {
         var way = chosen ?? world.Pick([Way.Kill, Way.Kill, Way.PowerCut, Way.PowerCut, Way.Stop, Way.HandOver]);
-        SimulatedMachine[] machines = isOutage
-            ? [.. cluster.Brokers, .. cluster.Controllers.Where(one => one.Twin is null)]
-            : [victim];
+        NodeMachine[] machines = isOutage ? [.. cluster.Nodes] : [victim];
         world.Random.Shuffle(machines);
         var spreadMs = world.Pick([0, 0, 300]);
         await AllAsync(machines, machine => TakeDownAsync(machine, way, world.Random.Next(spreadMs + 1)));
@@ -122,36 +120,34 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
         var delayMsMax = world.Pick([100, 1_000, 3 * BrokerPlan.SessionTimeoutMs]);
         await AllAsync(machines, async machine =>
         {
-            var isFirst = isVictimFirst && (machine == victim || machine is not BrokerMachine);
+            var isFirst = isVictimFirst && (machine == victim || !machine.Config.IsBroker);
             await PauseAsync(isFirst ? 0 : world.Random.Next(delayMsMax));
             machine.IsKeptDown = false;
             machine.Start();
         });
     }
 
-    private async Task TakeDownAsync(SimulatedMachine machine, Way way, int delayMs)
+    private async Task TakeDownAsync(NodeMachine machine, Way way, int delayMs)
     {
         await PauseAsync(delayMs);
         machine.IsKeptDown = true;
-        if (way == Way.HandOver && machine is BrokerMachine broker)
-        {
-            broker.Leave();
-            for (var waitedMs = 0; broker.IsUp && waitedMs < HandOverMsMax; waitedMs += LookMs)
-            {
-                await PauseAsync(LookMs);
-            }
-        }
-
         Action end = way switch
         {
             Way.Kill => machine.Kill,
             Way.PowerCut => machine.LosePower,
+            Way.HandOver => machine.Leave,
             _ => machine.Stop,
         };
         end();
+        for (var waitedMs = 0; machine.IsUp && waitedMs < StopMsMax; waitedMs += LookMs)
+        {
+            await PauseAsync(LookMs);
+        }
+
+        machine.Kill();
     }
 
-    private static async Task AllAsync(SimulatedMachine[] machines, Func<SimulatedMachine, Task> work)
+    private static async Task AllAsync(NodeMachine[] machines, Func<NodeMachine, Task> work)
     {
         foreach (var begun in Array.ConvertAll(machines, machine => work(machine)))
         {
@@ -159,7 +155,7 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
         }
     }
 
-    private void Copy(BrokerMachine broker)
+    private void Copy(NodeMachine broker)
     {
         if (disks.Damage?.Broker != broker)
         {
@@ -167,7 +163,7 @@ internal sealed class DiskMisfortune(SimulatedWorld world, BrokerCluster cluster
         }
     }
 
-    private void Strike(BrokerMachine victim, string circumstances) =>
+    private void Strike(NodeMachine victim, string circumstances) =>
         disks.Strike(victim, disks.Vandal.Strike, circumstances);
 
     private Task PauseAsync(int delayMs)

@@ -8,21 +8,21 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
 {
     public const string Identity = "meta.properties";
 
-    private const string Root = BrokerMachine.Root;
+    private const string Root = NodeMachine.Root;
     private const string Journal = "commit-journal";
     private const string JournalPath = $"{Root}/{Journal}";
     private const int EpochPosition = 12;
 
-    private readonly List<(BrokerMachine Broker, SimulatedFileSystem Disk, string Taken)> _copies = [];
+    private readonly List<(NodeMachine Broker, SimulatedFileSystem Disk, string Taken)> _copies = [];
 
-    public static Damage LoseFolder(BrokerMachine broker, PartitionCopies partition)
+    public static Damage LoseFolder(NodeMachine broker, PartitionCopies partition)
     {
         broker.Disk.Lose(partition.Folder.Path);
         return new Damage(broker, "lost folder", partition.Folder.Path) { Hit = [partition] };
     }
 
     /// <summary>Takes a copy of a broker's directory, whatever the broker is doing.</summary>
-    public void Copy(BrokerMachine broker)
+    public void Copy(NodeMachine broker)
     {
         var state = broker.IsUp ? "while it ran"
             : broker.Disk.FileExists($"{Root}/.kafka_cleanshutdown") ? "after a clean stop"
@@ -34,7 +34,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
 
     /// <summary>Does some damage.</summary>
     /// <returns>Null when the disk has nothing to damage.</returns>
-    public Damage? Strike(BrokerMachine broker)
+    public Damage? Strike(NodeMachine broker)
     {
         var own = partitions.Where(partition => partition.Image.HasReplica(broker.Id)).ToList();
         for (var attempt = 0; attempt < 20 && own.Count > 0 && broker.Disk.DirectoryExists(Root); attempt++)
@@ -48,7 +48,9 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return null;
     }
 
-    private Damage Empty(BrokerMachine broker, bool keepsIdentity)
+    public Damage? PutDirectoryBack(NodeMachine broker) => PutBack(broker, "directory put back", Root, partitions);
+
+    private Damage Empty(NodeMachine broker, bool keepsIdentity)
     {
         var disk = broker.Disk;
         foreach (var name in disk.ListFiles(Root).Concat(disk.ListDirectories(Root)))
@@ -83,7 +85,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return positions.FindAll(position => position < segment.Length);
     }
 
-    private Damage? TryStrike(BrokerMachine broker, PartitionCopies partition)
+    private Damage? TryStrike(NodeMachine broker, PartitionCopies partition)
     {
         var (disk, folder) = (broker.Disk, partition.Folder);
         var files = folder.Files(disk).Concat(disk.ListFiles(Root).Order(StringComparer.Ordinal)
@@ -102,7 +104,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
             12 or 13 when segment is not null => LoseSegment(broker, partition, segment),
             14 when disk.DirectoryExists(folder.Path) => LoseFolder(broker, partition),
             15 or 16 => Empty(broker, keepsIdentity: world.Happens(0.5)),
-            17 or 18 => PutBack(broker, "directory put back", Root, partitions),
+            17 or 18 => PutDirectoryBack(broker),
             19 => PutBack(broker, "folder put back", folder.Path, [partition]),
             20 or 21 when files.Contains(JournalPath) => FlipInOther(broker, JournalPath),
             22 when files.Contains(JournalPath) => LoseJournal(broker),
@@ -110,7 +112,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         };
     }
 
-    private Damage FlipInSegment(BrokerMachine broker, PartitionCopies partition, string path)
+    private Damage FlipInSegment(NodeMachine broker, PartitionCopies partition, string path)
     {
         var bytes = broker.Disk.ReadAll(path);
         // A busy log's file may end in the zeros of a direct write.
@@ -126,7 +128,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return damage with { Hit = [partition], Detail = $"{damage.Detail}, byte {inBatch} of its batch" };
     }
 
-    private Damage FlipInOther(BrokerMachine broker, string path)
+    private Damage FlipInOther(NodeMachine broker, string path)
     {
         var bytes = broker.Disk.ReadAll(path);
         if (KindOf(path) != Journal)
@@ -140,7 +142,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return Flip(broker, path, bytes, position) with { Hit = partitions, IsInJournal = true, Flipped = null };
     }
 
-    private Damage Flip(BrokerMachine broker, string path, byte[] bytes, int position)
+    private Damage Flip(NodeMachine broker, string path, byte[] bytes, int position)
     {
         var bits = world.Happens(0.3) ? 0xFF : 1 << world.Random.Next(8);
         var flipped = new FlippedByte(path, position, bytes[position], (byte)(bytes[position] ^ bits));
@@ -149,7 +151,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return new Damage(broker, $"flipped byte in {KindOf(path)}", detail) { Flipped = flipped };
     }
 
-    private Damage ShortenSegment(BrokerMachine broker, PartitionCopies partition, string path)
+    private Damage ShortenSegment(NodeMachine broker, PartitionCopies partition, string path)
     {
         var bytes = broker.Disk.ReadAll(path);
         var positions = BatchPositions(bytes);
@@ -159,27 +161,27 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return Shorten(broker, kind, path, length) with { Hit = [partition] };
     }
 
-    private Damage ShortenOther(BrokerMachine broker, string path)
+    private Damage ShortenOther(NodeMachine broker, string path)
     {
         var length = world.Happens(0.3) ? 0 : world.Random.Next((int)broker.Disk.FileLength(path));
         var damage = Shorten(broker, $"short {KindOf(path)}", path, length);
         return KindOf(path) == Journal ? damage with { Hit = partitions, IsInJournal = true } : damage;
     }
 
-    private static Damage Shorten(BrokerMachine broker, string kind, string path, int length)
+    private static Damage Shorten(NodeMachine broker, string kind, string path, int length)
     {
         var detail = $"{path}, {length} of {broker.Disk.FileLength(path)} bytes left";
         broker.Disk.Shorten(path, length);
         return new Damage(broker, kind, detail);
     }
 
-    private Damage LoseJournal(BrokerMachine broker)
+    private Damage LoseJournal(NodeMachine broker)
     {
         broker.Disk.Lose(JournalPath);
         return new Damage(broker, "lost journal", JournalPath) { Hit = partitions, IsInJournal = true };
     }
 
-    private Damage LoseSegment(BrokerMachine broker, PartitionCopies partition, string path)
+    private Damage LoseSegment(NodeMachine broker, PartitionCopies partition, string path)
     {
         var segments = partition.Folder.Files(broker.Disk).Where(partition.Folder.IsSegment).ToList();
         var detail = $"{path}, number {segments.IndexOf(path) + 1} of {segments.Count}";
@@ -194,7 +196,7 @@ internal sealed class DiskVandal(SimulatedWorld world, IReadOnlyList<PartitionCo
         return new Damage(broker, "lost segment", detail) { Hit = [partition] };
     }
 
-    private Damage? PutBack(BrokerMachine broker, string kind, string path, IReadOnlyList<PartitionCopies> hit)
+    private Damage? PutBack(NodeMachine broker, string kind, string path, IReadOnlyList<PartitionCopies> hit)
     {
         var copies = _copies.FindAll(copy => copy.Broker == broker && copy.Disk.DirectoryExists(path));
         if (copies.Count == 0)

@@ -1,7 +1,6 @@
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
 using FastLog.Storage;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Simulation.Disks;
 
@@ -52,12 +51,11 @@ internal sealed class DiskWatch
         && damage.Broker.Id == brokerId
         && damage.Hit.Contains(Partitions[partition]);
 
-    /// <summary>Who reads a machine's log. A controller calls it an error when it loses its epoch.</summary>
-    public ILogger LogReaderOf(SimulatedMachine machine) => new LogLines(
-        _world, machine, () => _story.Count > 0 || !_cluster.Plan.IsSynced || machine is not BrokerMachine);
+    /// <summary>Whether brokers have a reason to log errors.</summary>
+    public bool ExplainsErrors => _story.Count > 0 || !_cluster.Plan.IsSynced;
 
     /// <summary>A broker has done something.</summary>
-    public void Look(BrokerMachine broker)
+    public void Look(NodeMachine broker)
     {
         foreach (var partition in Partitions)
         {
@@ -65,24 +63,24 @@ internal sealed class DiskWatch
         }
     }
 
-    /// <summary>The metadata has changed, and no broker knows it yet.</summary>
+    /// <summary>The metadata has changed.</summary>
     public void OnMetadata() => Array.ForEach(Partitions, partition => partition.OnMetadata());
 
     /// <summary>A broker is about to open its directory.</summary>
-    public void OnStarting(BrokerMachine broker) =>
+    public void OnStarting(NodeMachine broker) =>
         Array.ForEach(Partitions, partition => partition.OnStarting(broker));
 
     /// <summary>The power has failed under a broker whose topic is not synced.</summary>
-    public void OnMemoryLost(BrokerMachine broker) =>
+    public void OnMemoryLost(NodeMachine broker) =>
         Array.ForEach(Partitions, partition => partition.OnMemoryLost(broker));
 
     /// <summary>Damages a disk.</summary>
     /// <param name="broker">Whose.</param>
     /// <param name="strike">Does it, or returns null.</param>
     /// <param name="circumstances">What else goes on.</param>
-    public void Strike(BrokerMachine broker, Func<BrokerMachine, Damage?> strike, string circumstances)
+    public void Strike(NodeMachine broker, Func<NodeMachine, Damage?> strike, string circumstances)
     {
-        _undamaged = broker.Disk.Copy(BrokerMachine.Root, isSyncedOnly: true);
+        _undamaged = broker.Disk.Copy(NodeMachine.Root, isSyncedOnly: true);
         if (strike(broker) is not { } damage)
         {
             return;
@@ -103,7 +101,7 @@ internal sealed class DiskWatch
 
     /// <summary>A broker's process ends over its directory, and is started again. If it has refused to start, the
     /// operator first writes the small file again that the refusal names.</summary>
-    public void OnProcessFailed(BrokerMachine broker, Exception cause)
+    public void OnProcessFailed(NodeMachine broker, Exception cause)
     {
         if (Damage is not { } damage || damage.Broker != broker)
         {
@@ -115,9 +113,9 @@ internal sealed class DiskWatch
         broker.Kill();
         if (isRefused)
         {
-            var path = _undamaged!.ListFiles(BrokerMachine.Root).Select(name => $"{BrokerMachine.Root}/{name}")
+            var path = _undamaged!.ListFiles(NodeMachine.Root).Select(name => $"{NodeMachine.Root}/{name}")
                 .FirstOrDefault(path => !damage.IsInJournal && cause.Message.Contains(path, StringComparison.Ordinal))
-                ?? (cause is LogDirectoryException ? $"{BrokerMachine.Root}/{DiskVandal.Identity}" : null)
+                ?? (cause is LogDirectoryException ? $"{NodeMachine.Root}/{DiskVandal.Identity}" : null)
                 ?? throw _world.Fail($"broker {broker.Id} does not start, and names no file to put right: {cause}");
             _world.History.Note($"the operator writes {path} again");
             broker.Disk.WriteAll(path, _undamaged.ReadAll(path));
@@ -146,7 +144,7 @@ internal sealed class DiskWatch
     }
 
     // A leader may still count on what the run before had reported, until this run has taken part in a commit.
-    private static bool IsWhole(BrokerMachine broker, PartitionCopies partition) =>
+    private static bool IsWhole(NodeMachine broker, PartitionCopies partition) =>
         !partition.Image.HasReplica(broker.Id)
         || (partition.Image.Isr.Contains(broker.Id)
             && partition.Replicas[broker.Id - 1].FirstWrittenOffset < partition.CommittedEnd
@@ -162,7 +160,7 @@ internal sealed class DiskWatch
         WatchHealth();
     });
 
-    private void OnEnded(BrokerMachine broker)
+    private void OnEnded(NodeMachine broker)
     {
         foreach (var partition in Partitions)
         {
@@ -171,7 +169,7 @@ internal sealed class DiskWatch
         }
     }
 
-    private int OnStep(BrokerMachine broker, string call, string path)
+    private int OnStep(NodeMachine broker, string call, string path)
     {
         if (call is "ftruncate" or "unlink" or "rename" or "rmdir"
             && Array.Find(Partitions, one => one.Folder.IsSegment(path) || one.Folder.Path == path) is { } partition)

@@ -50,7 +50,7 @@ internal sealed class PartitionCopies
     /// <summary>How many batches were committed.</summary>
     public int CommitsCount { get; private set; }
 
-    public PartitionImage Image => _cluster.Journal.Image.FindTopic(BrokerCluster.Topic)!.Partitions[Index];
+    public PartitionImage Image => _cluster.Image.FindTopic(BrokerCluster.Topic)!.Partitions[Index];
 
     /// <summary>Whether committed records may have no copy left, and nobody has accepted that.</summary>
     public bool HasLoss => _lost.Count > 0;
@@ -64,7 +64,7 @@ internal sealed class PartitionCopies
     private DiskWatch Disks => _cluster.Disks!;
 
     /// <summary>A broker has done something.</summary>
-    public void Look(BrokerMachine broker)
+    public void Look(NodeMachine broker)
     {
         var (replica, isGarbled) = (Replicas[broker.Id - 1], Disks.IsGarbled(broker.Id, Index));
         var open = broker.Replicas?.FindReplica(Folder.Partition);
@@ -116,7 +116,7 @@ internal sealed class PartitionCopies
     }
 
     /// <summary>The power has failed under a replica that does not sync: its log ends at the first gap.</summary>
-    public void OnMemoryLost(BrokerMachine broker)
+    public void OnMemoryLost(NodeMachine broker)
     {
         var replica = Replicas[broker.Id - 1];
         var gapOffset = replica.Held.Except(Folder.ReadSound(broker.Disk)).Min(batch => (long?)batch.Offset);
@@ -124,7 +124,7 @@ internal sealed class PartitionCopies
     }
 
     /// <summary>A broker is about to open its directory: notes which losses it can know of.</summary>
-    public void OnStarting(BrokerMachine broker)
+    public void OnStarting(NodeMachine broker)
     {
         var replica = Replicas[broker.Id - 1];
         if (replica.Harmed.Count == 0)

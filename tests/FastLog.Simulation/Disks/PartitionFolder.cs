@@ -13,7 +13,7 @@ internal sealed class PartitionFolder(int index)
 
     public string Name { get; } = $"{BrokerCluster.Topic}-{index}";
 
-    public string Path { get; } = $"{BrokerMachine.Root}/{BrokerCluster.Topic}-{index}";
+    public string Path { get; } = $"{NodeMachine.Root}/{BrokerCluster.Topic}-{index}";
 
     public bool IsSegment(string path) => path.Length == Path.Length + 1 + SegmentNameLength
         && path.EndsWith(".log", StringComparison.Ordinal)
@@ -27,7 +27,7 @@ internal sealed class PartitionFolder(int index)
     /// <summary>What one of the directory's checkpoints says of the partition; 0 for nothing.</summary>
     public long ReadCheckpoint(SimulatedFileSystem disk, string name)
     {
-        var path = $"{BrokerMachine.Root}/{name}";
+        var path = $"{NodeMachine.Root}/{name}";
         try
         {
             return !disk.FileExists(path) ? 0

@@ -32,7 +32,7 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
         var untilMs = world.NowMs + QuietMsMax;
         for (var wellCount = 0; wellCount < 2;)
         {
-            world.RunUntil(world.NowMs + LookMs, static () => false);
+            world.Wait(LookMs);
             var lack = FindLack(partition =>
                 FindLeaderless(partition) ?? FindBehind(partition) ?? cluster.FindComplaint() ?? FindFlaw(partition));
             wellCount = lack is null ? wellCount + 1 : world.NowMs < untilMs ? 0 : throw lack;
@@ -41,10 +41,10 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
         Array.ForEach(disks.Partitions, CheckRecords);
     }
 
-    private static Partition? Find(BrokerMachine broker, PartitionCopies partition) =>
+    private static Partition? Find(NodeMachine broker, PartitionCopies partition) =>
         broker.Replicas?.FindReadable(BrokerCluster.Topic, partition.Index);
 
-    private IEnumerable<BrokerMachine> BrokersOf(PartitionCopies partition) =>
+    private IEnumerable<NodeMachine> BrokersOf(PartitionCopies partition) =>
         partition.Image.Replicas.Select(id => cluster.Brokers[id - 1]);
 
     private void Await(Func<PartitionCopies, string?> findLack)

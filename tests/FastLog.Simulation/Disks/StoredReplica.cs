@@ -4,7 +4,7 @@ using FastLog.Storage;
 namespace FastLog.Simulation.Disks;
 
 /// <summary>What one broker has of one partition: in its files, and gathered in its memory.</summary>
-internal sealed class StoredReplica(BrokerMachine broker, PartitionFolder folder)
+internal sealed class StoredReplica(NodeMachine broker, PartitionFolder folder)
 {
     private readonly HashSet<StoredBatch> _held = [];
     private List<StoredBatch> _batches = [];
@@ -12,7 +12,7 @@ internal sealed class StoredReplica(BrokerMachine broker, PartitionFolder folder
     private int _durableCount;
     private int _committedCount;
 
-    public BrokerMachine Broker => broker;
+    public NodeMachine Broker => broker;
 
     /// <summary>Null while the broker does not serve the replica.</summary>
     public PartitionLog? Log => broker.Replicas?.FindReplica(folder.Partition)?.Log;

@@ -39,7 +39,7 @@ internal sealed class HealingHistory
     }
 
     private IEnumerable<PartitionImage> Partitions =>
-        _cluster.Journal.Image.FindTopic(BrokerCluster.Topic)!.Partitions.ToArray();
+        _cluster.Image.FindTopic(BrokerCluster.Topic)!.Partitions.ToArray();
 
     /// <summary>Runs one history and tells what failed in it; null when nothing did.</summary>
     public static string? FindFailure(int seed, Action<string>? tell = null) =>
@@ -47,8 +47,7 @@ internal sealed class HealingHistory
 
     private BrokerPlan DrawPlan(SimulatedWorld world)
     {
-        var plan = BrokerPlan.Draw(world).Vary(world) with { HasPulses = true };
-        plan = plan with { Replication = plan.Replication with { LagMsMax = 30_000 } };
+        var plan = BrokerPlan.Draw(world).Vary(world) with { HasDefaultTimeouts = true };
         if (_story == Story.OneFault)
         {
             // The others must be enough to go on.
@@ -69,7 +68,7 @@ internal sealed class HealingHistory
         }
 
         _cluster.SetUp();
-        Wait(WarmUpMs);
+        _world.Wait(WarmUpMs);
         foreach (var index in Enumerable.Range(0, _cluster.Plan.PartitionsCount))
         {
             _cluster.CheckOf(BrokerCluster.Topic, index).LoneAcksMsMax = _story == Story.OneFault ? LoneAcksMsMax : 0;
@@ -113,11 +112,14 @@ internal sealed class HealingHistory
         var isPartial = fault.What.EndsWith("broker 1", StringComparison.Ordinal);
         var victim = _cluster.Brokers[_world.Random.Next(isPartial ? 1 : 0, _cluster.Plan.ReplicasCount)];
         Strike(fault, victim);
-        Wait(fault.WithinMs + (_cluster.Plan.ReplicasCount == 2 ? LastFollowerGraceMs : 0));
+
+        // Of two that do not reach each other the active controller stays, since the other gets no metadata.
+        victim = isPartial && victim == _cluster.ActiveController ? _cluster.Brokers[0] : victim;
+        _world.Wait(fault.WithinMs + (_cluster.Plan.ReplicasCount == 2 ? LastFollowerGraceMs : 0));
         CheckWithout(victim, fault);
 
         var before = _cluster.AcknowledgedCounts;
-        Wait(StaysOutMs);
+        _world.Wait(StaysOutMs);
         CheckWithout(victim, fault);
         _world.RunUntil(_world.NowMs + ServedWithinMs, AreAllServed);
         if (!AreAllServed())
@@ -128,7 +130,7 @@ internal sealed class HealingHistory
         bool AreAllServed() => before.Zip(_cluster.AcknowledgedCounts).All(counts => counts.Second > counts.First);
     }
 
-    private void CheckWithout(BrokerMachine victim, Fault fault)
+    private void CheckWithout(NodeMachine victim, Fault fault)
     {
         foreach (var partition in Partitions.Where(one => !fault.MayBeHarmless || one.Isr.Length < one.Replicas.Length))
         {
@@ -145,7 +147,6 @@ internal sealed class HealingHistory
     private void Overload()
     {
         var before = Partitions.ToList();
-        var machines = _cluster.Brokers.Concat<SimulatedMachine>(_cluster.Controllers).ToList();
         for (var round = 0; round < 15; round++)
         {
             var syncMs = _world.Pick([0, 0, 300, 2_500]);
@@ -155,12 +156,12 @@ internal sealed class HealingHistory
             }
 
             var togetherMs = _world.Happens(0.15) ? _world.Random.Next(3_000) : 0;
-            foreach (var machine in machines.Where(_ => togetherMs > 0 || _world.Happens(0.4)))
+            foreach (var machine in _cluster.Nodes.Where(_ => togetherMs > 0 || _world.Happens(0.4)))
             {
                 machine.Pause(togetherMs + _world.Random.Next(700));
             }
 
-            Wait(togetherMs + 1_000 + syncMs);
+            _world.Wait(togetherMs + 1_000 + syncMs);
         }
 
         if (Partitions.Zip(before).FirstOrDefault(pair => pair.First.PartitionEpoch != pair.Second.PartitionEpoch).First
@@ -177,12 +178,12 @@ internal sealed class HealingHistory
         for (var step = 0; step < HandoversCount; step++)
         {
             _world.Pick(deeds)();
-            Wait(_world.Random.Next(500, 1_500));
+            _world.Wait(_world.Random.Next(500, 1_500));
             _cluster.RunUntilNothingLacks(_cluster.FindComplaint);
         }
     }
 
-    private void Strike(Fault fault, BrokerMachine broker)
+    private void Strike(Fault fault, NodeMachine broker)
     {
         if (broker.IsServing)
         {
@@ -201,10 +202,10 @@ internal sealed class HealingHistory
         }
     }
 
-    private BrokerMachine AnyBroker() => _world.Pick(_cluster.Brokers);
+    private NodeMachine AnyBroker() => _world.Pick(_cluster.Brokers);
 
     private List<SimulatedMachine> Others(SimulatedMachine machine) =>
-        [.. _cluster.Brokers.Concat<SimulatedMachine>(_cluster.Controllers).Where(other => other != machine)];
+        [.. _cluster.Nodes.Where(other => other != machine)];
 
     private void Cut(SimulatedMachine from, SimulatedMachine to) => _cluster.Network.Cut(from.Id, to.Id);
 
@@ -213,8 +214,6 @@ internal sealed class HealingHistory
         Cut(one, other);
         Cut(other, one);
     }
-
-    private void Wait(int durationMs) => _world.RunUntil(_world.NowMs + durationMs, static () => false);
 
     private enum Story
     {
@@ -225,7 +224,7 @@ internal sealed class HealingHistory
     }
 
     /// <summary>Something that happens to a broker, and how soon it has to step back.</summary>
-    private sealed record Fault(string What, int WithinMs, Action<BrokerMachine> Strike)
+    private sealed record Fault(string What, int WithinMs, Action<NodeMachine> Strike)
     {
         /// <summary>Whether writes may not meet it. The broker may then stay, as long as they are served.</summary>
         public bool MayBeHarmless { get; init; }

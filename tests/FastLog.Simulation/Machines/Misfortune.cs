@@ -5,12 +5,28 @@ namespace FastLog.Simulation.Machines;
 internal sealed class Misfortune(
     SimulatedWorld world, SimulatedNetwork network, IReadOnlyList<SimulatedMachine> machines, int pauseMsMax)
 {
+    private const int OwnFaultsCount = 14;
+
+    private int[] _faults = [];
     private bool _hasEnded;
 
     /// <summary>More that may go wrong, beside what can happen to every machine.</summary>
     public IReadOnlyList<Action> Others { get; init; } = [];
 
-    public void Begin() => world.After(world.Random.Next(pauseMsMax), Strike);
+    /// <summary>Whether the seed switches some faults off, so that the others meet each other more often.</summary>
+    public bool DrawsFaults { get; init; }
+
+    public void Begin()
+    {
+        _faults = [.. Enumerable.Range(0, OwnFaultsCount + Others.Count)];
+        if (DrawsFaults)
+        {
+            world.Random.Shuffle(_faults);
+            _faults = _faults[..(_faults.Length / world.Pick([1, 2, 3]))];
+        }
+
+        PlanStrike();
+    }
 
     /// <summary>All machines run and reach each other from here on.</summary>
     public void End()
@@ -26,6 +42,8 @@ internal sealed class Misfortune(
         }
     }
 
+    private void PlanStrike() => world.After(world.Random.Next(pauseMsMax), Strike);
+
     private void Strike()
     {
         if (_hasEnded)
@@ -35,7 +53,7 @@ internal sealed class Misfortune(
 
         StartSome();
         var machine = world.Pick(machines);
-        switch (world.Random.Next(14 + Others.Count))
+        switch (world.Pick(_faults))
         {
             case 0 or 1:
                 Separate();
@@ -70,11 +88,11 @@ internal sealed class Misfortune(
                 LoseAllPower();
                 break;
             case var other:
-                Others[other - 14]();
+                Others[other - OwnFaultsCount]();
                 break;
         }
 
-        Begin();
+        PlanStrike();
     }
 
     private void StartSome()

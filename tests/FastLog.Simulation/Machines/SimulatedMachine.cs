@@ -21,10 +21,7 @@ internal abstract class SimulatedMachine
 
     public int Id { get; }
 
-    /// <summary>Another role of the same process: the two start, stand still and end together.</summary>
-    public SimulatedMachine? Twin { get; set; }
-
-    /// <summary>Whether nobody can start it, nor its twin.</summary>
+    /// <summary>Whether nobody can start it.</summary>
     public bool IsKeptDown { get; set; }
 
     /// <summary>How far its time of day is off.</summary>
@@ -35,27 +32,31 @@ internal abstract class SimulatedMachine
 
     public bool IsUp { get; private set; }
 
+    /// <summary>Whether its kernel runs, and so refuses connections when the process does not.</summary>
+    public bool HasPower { get; private set; } = true;
+
     public bool IsPaused { get; private set; }
 
     public SimulatedFileSystem Disk { get; private set; }
+
+    protected bool HasLostDisk { get; private set; }
 
     protected SimulatedWorld World { get; }
 
     /// <summary>Time as the process that runs sees it.</summary>
     public MachineClock Clock { get; private set; }
 
-    public void Start()
+    public virtual void Start()
     {
-        if (IsUp || IsKeptDown || Twin is { IsKeptDown: true })
+        if (IsUp || IsKeptDown)
         {
             return;
         }
 
         BootsCount++;
-        IsUp = true;
+        (IsUp, HasPower) = (true, true);
         Clock = new MachineClock(World, this, World.Random.Next(1, 1_000_000));
         World.History.Note($"machine {Id} starts");
-        Twin?.Start();
         Do(BootsCount, OnStart);
     }
 
@@ -77,7 +78,7 @@ internal abstract class SimulatedMachine
 
         try
         {
-            action();
+            Run(action);
         }
         catch (SimulatedCrashException)
         {
@@ -125,7 +126,6 @@ internal abstract class SimulatedMachine
         IsPaused = true;
         var boot = BootsCount;
         World.After(durationMs, () => Resume(boot));
-        Twin?.Pause(durationMs);
     }
 
     /// <summary>The power fails: what is unsynced survives by chance.</summary>
@@ -137,9 +137,9 @@ internal abstract class SimulatedMachine
         }
 
         World.History.Note($"machine {Id} loses power");
+        HasPower = false;
         End();
         OnPowerLost();
-        Twin?.LosePower();
     }
 
     /// <summary>The process dies; the kernel keeps what was written.</summary>
@@ -153,11 +153,10 @@ internal abstract class SimulatedMachine
         World.History.Note($"machine {Id} is killed");
         End();
         Disk.Kill();
-        Twin?.Kill();
     }
 
     /// <summary>The process ends in order.</summary>
-    public void Stop()
+    public virtual void Stop()
     {
         if (!IsUp)
         {
@@ -171,7 +170,6 @@ internal abstract class SimulatedMachine
         {
             End();
             Disk.Kill();
-            Twin?.Stop();
         }
     }
 
@@ -179,14 +177,20 @@ internal abstract class SimulatedMachine
     public void ReplaceDisk()
     {
         World.History.Note($"machine {Id} gets an empty disk");
+        HasLostDisk = true;
         Disk = new SimulatedFileSystem(World.Random.Next());
     }
+
+    /// <summary>Runs code of the process.</summary>
+    protected virtual void Run(Action action) => action();
 
     /// <summary>The process begins: it opens what is on the disk.</summary>
     protected abstract void OnStart();
 
     /// <summary>The process is asked to end.</summary>
-    protected abstract void OnStop();
+    protected virtual void OnStop()
+    {
+    }
 
     /// <summary>The process is gone; nothing of it can be asked any more.</summary>
     protected abstract void OnEnd();

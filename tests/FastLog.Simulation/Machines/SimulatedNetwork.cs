@@ -2,12 +2,14 @@ namespace FastLog.Simulation.Machines;
 
 /// <summary>
 /// Carries requests and answers between machines; delays, loses, repeats and reorders them, and keeps machines apart,
-/// in one direction or both. It knows nothing of what it carries.
+/// in one direction or both. It knows nothing of what it carries. Nodes and their clients use it through
+/// <see cref="SimulatedConnection"/>.
 /// </summary>
 internal sealed class SimulatedNetwork(SimulatedWorld world)
 {
     private readonly HashSet<(int From, int To)> _cuts = [];
     private readonly HashSet<int> _closed = [];
+    private readonly Dictionary<(int Id, int Boot, int Port), Action<SimulatedConnection>> _listeners = [];
 
     public NetworkWeather Weather { get; set; } = NetworkWeather.Calm;
 
@@ -23,6 +25,23 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
 
     /// <summary>Requests to a machine are dropped, while its own are answered.</summary>
     public void ClosePort(int id) => _closed.Add(id);
+
+    /// <summary>A process accepts connections on a port, until it ends.</summary>
+    public void Listen(SimulatedMachine machine, int port, Action<SimulatedConnection> accept) =>
+        _listeners.Add((machine.Id, machine.BootsCount, port), accept);
+
+    public void StopListening(SimulatedMachine machine, int port) =>
+        _listeners.Remove((machine.Id, machine.BootsCount, port));
+
+    public Action<SimulatedConnection>? FindListener(SimulatedMachine machine, int port) =>
+        machine.IsUp ? _listeners.GetValueOrDefault((machine.Id, machine.BootsCount, port)) : null;
+
+    /// <summary>Whether a packet arrives now.</summary>
+    public bool Reaches(SimulatedMachine from, SimulatedMachine to, bool isRequest) =>
+        to.HasPower && !IsCut(from.Id, to.Id) && !(isRequest && _closed.Contains(to.Id));
+
+    public int DrawDelayMs() =>
+        world.Random.Next((world.Happens(Weather.SlowChance) ? Weather.SlowMsMax : Weather.DelayMsMax) + 1);
 
     /// <summary>Sends a request. The caller hears of it once: the answer, or null when none came in time.</summary>
     /// <param name="caller">Who asks; when it dies, nobody hears of the answer.</param>
@@ -107,8 +126,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
             return;
         }
 
-        var delayMsMax = world.Happens(Weather.SlowChance) ? Weather.SlowMsMax : Weather.DelayMsMax;
-        world.After(world.Random.Next(delayMsMax + 1), () =>
+        world.After(DrawDelayMs(), () =>
         {
             if (!IsCut(from, to))
             {

@@ -51,6 +51,9 @@ internal sealed class SimulatedWorld : ILogger
 
     public void After(long delayMs, Action action) => Clock.After(delayMs, action);
 
+    /// <summary>Lets things happen for a while.</summary>
+    public void Wait(long durationMs) => RunUntil(NowMs + durationMs, static () => false);
+
     /// <summary>Lets things happen until a time, or until it is done.</summary>
     /// <exception cref="SimulationFailure">Something did not hold.</exception>
     public void RunUntil(long untilMs, Func<bool> isDone)

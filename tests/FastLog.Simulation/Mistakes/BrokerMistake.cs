@@ -1,4 +1,3 @@
-using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Replication;
 using FastLog.Simulation.Brokers;
@@ -14,23 +13,39 @@ internal class BrokerMistake
 {
     public static readonly BrokerMistake None = new();
 
-    /// <summary>Whether a producer with acks=all hears of success as soon as one disk has its records.</summary>
-    public virtual bool AcknowledgesTooEarly => false;
-
     /// <summary>Whether disks are lost of replicas that may lead although they are not in sync.</summary>
     public virtual bool LosesEligibleDisks => false;
 
     /// <summary>The id of a directory on an emptied disk; null for a new one.</summary>
     public virtual Guid? DirectoryIdOfEmptied(Guid before) => null;
 
-    /// <summary>What a broker that registers says of its last run: the epoch up to which its logs are whole.</summary>
-    public virtual long PreviousEpoch(BrokerMachine broker, long found) => found;
+    /// <summary>The cluster in which this mistake shows soonest, made of the one that was drawn. Only requests to a
+    /// controller in another process pass the wire.</summary>
+    public virtual BrokerPlan Suit(BrokerPlan plan) => this == None ? plan : plan with
+    {
+        ControllersCount = 1,
+        IsCombined = false,
+        BrokersCount = 2,
+        ReplicasCount = 2,
+        InsyncReplicasMin = 1,
+        PartitionsCount = 1,
+        IsSynced = true,
+        HasGroup = false,
+        HasPipelines = false,
+        HasTwoDirectories = false,
+        NoiseMs = 10_000,
+        ProduceMsMax = 100,
+        SyncMsMax = 5,
+        CheckpointMs = 10_000,
+    };
+
+    /// <summary>The faults that come before those of the seed.</summary>
+    public virtual void Provoke(Provocations faults)
+    {
+    }
 
     /// <summary>What takes changes of in-sync replicas to the controller.</summary>
     public virtual IIsrChanges Meddle(IIsrChanges changes) => changes;
-
-    /// <summary>The log of a coordinator.</summary>
-    public virtual ICoordinatorLog Keep(ICoordinatorLog log) => log;
 
     /// <summary>What the object store gets of an object.</summary>
     public virtual byte[] Upload(string name, byte[] bytes) => bytes;
@@ -38,13 +53,8 @@ internal class BrokerMistake
     /// <summary>Whether an object that is to be deleted is.</summary>
     public virtual bool Deletes(string name) => true;
 
-    /// <summary>A broker is about to delete its old segments.</summary>
-    public virtual void BeforeRetention(BrokerMachine broker)
-    {
-    }
-
     /// <summary>A broker is about to open its directory.</summary>
-    public virtual void BeforeStart(BrokerMachine broker)
+    public virtual void BeforeStart(NodeMachine broker)
     {
     }
 
@@ -54,12 +64,12 @@ internal class BrokerMistake
     }
 
     /// <summary>A broker has done what the metadata asks for.</summary>
-    public virtual void OnMetadata(BrokerMachine broker)
+    public virtual void OnMetadata(NodeMachine broker)
     {
     }
 
-    /// <summary>A broker is about to read for a fetch.</summary>
-    public virtual void BeforeRead(BrokerMachine broker, bool isFollower)
+    /// <summary>A broker has done something.</summary>
+    public virtual void OnDone(NodeMachine broker)
     {
     }
 }

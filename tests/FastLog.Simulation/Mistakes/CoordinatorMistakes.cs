@@ -1,30 +1,18 @@
-using FastLog.Coordination.Runtime;
-using FastLog.Protocol;
-using FastLog.Storage;
+using FastLog.Metadata.Images;
+using FastLog.Simulation.Brokers;
 
 namespace FastLog.Simulation.Mistakes;
 
 /// <summary>A coordinator answers before what it tells of is on all in-sync replicas.</summary>
 internal sealed class CommitNotAwaited : BrokerMistake
 {
-    public override ICoordinatorLog Keep(ICoordinatorLog log) => new Hasty(log);
+    public override void Provoke(Provocations faults) => faults.IsolateLeader();
 
-    private sealed class Hasty(ICoordinatorLog log) : ICoordinatorLog
+    public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { HasGroup = true };
+
+    public override void OnDone(NodeMachine broker)
     {
-        public long StartOffset => log.StartOffset;
-
-        public long EndOffset => log.EndOffset;
-
-        public int LeaderEpoch => log.LeaderEpoch;
-
-        public bool IsFailed => log.IsFailed;
-
-        public ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset) =>
-            log.Append(batch, guard, out endOffset);
-
-        public bool TryWaitUntilDurable(IDurabilityWaiter waiter, long endOffset) => false;
-
-        public int Read(long offset, ref byte[] buffer, out long nextOffset) =>
-            log.Read(offset, ref buffer, out nextOffset);
+        var partition = broker.Replicas!.Find(InternalTopics.ConsumerOffsets, 0);
+        partition?.AdvanceHighWatermark(partition.Log.DurableEndOffset);
     }
 }

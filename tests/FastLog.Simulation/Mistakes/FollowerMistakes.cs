@@ -9,6 +9,8 @@ namespace FastLog.Simulation.Mistakes;
 /// <summary>A follower does not say in which epoch its log ends, so that nobody can tell it where to cut.</summary>
 internal class SkippedCut : BrokerMistake
 {
+    public override void Provoke(Provocations faults) => faults.IsolateLeader();
+
     public override void Ask(SimulatedMachine caller, IRequest request)
     {
         if (request is FetchRequest { ReplicaState.ReplicaId: >= 0 } fetch)
@@ -26,7 +28,7 @@ internal sealed class CutAtHighWatermark : SkippedCut
 {
     private readonly FirstTime _following = new();
 
-    public override void OnMetadata(BrokerMachine broker)
+    public override void OnMetadata(NodeMachine broker)
     {
         foreach (var replica in broker.Replicas!.Replicas)
         {
@@ -41,7 +43,9 @@ internal sealed class CutAtHighWatermark : SkippedCut
 /// <summary>A follower tells the leader the end that it has written, not the one that is on its disk.</summary>
 internal sealed class WrittenEndOfFollower : BrokerMistake
 {
-    public override void OnMetadata(BrokerMachine broker) => WrittenForDurable.Set(broker, isLeading: false);
+    public override void Provoke(Provocations faults) => faults.LoseLeadersDisk();
+
+    public override void OnMetadata(NodeMachine broker) => WrittenForDurable.Set(broker, isLeading: false);
 }
 
 /// <summary>A follower fetches ahead of its sync and does not say so, as if its leader were Kafka.</summary>
@@ -62,7 +66,11 @@ internal sealed class FetchAheadUntold : BrokerMistake
 /// <summary>A follower serves consumers all that it has.</summary>
 internal sealed class ReadAboveHighWatermark : BrokerMistake
 {
-    public override void BeforeRead(BrokerMachine broker, bool isFollower)
+    public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { BrokersCount = 3, ReplicasCount = 3 };
+
+    public override void Provoke(Provocations faults) => faults.ElectLaggard();
+
+    public override void OnDone(NodeMachine broker)
     {
         foreach (var replica in broker.Replicas!.Replicas)
         {
@@ -75,17 +83,20 @@ internal sealed class ReadAboveHighWatermark : BrokerMistake
 /// one.</summary>
 internal sealed class TrustedEmptyDisk : BrokerMistake
 {
+    public override BrokerPlan Suit(BrokerPlan plan) =>
+        base.Suit(plan) with { InsyncReplicasMin = 2, HasEligibleLeaders = true, CalmMsMax = 1_000 };
+
     public override bool LosesEligibleDisks => true;
 
     public override Guid? DirectoryIdOfEmptied(Guid before) => before == Guid.Empty ? null : before;
 
-    public override long PreviousEpoch(BrokerMachine broker, long found) => broker.LastEpoch;
+    public override void Ask(SimulatedMachine caller, IRequest request) => new TrustedAfterCrash().Ask(caller, request);
 }
 
 /// <summary>Has what is written count as durable, as flush.messages can, in the logs of one role only.</summary>
 internal static class WrittenForDurable
 {
-    public static void Set(BrokerMachine broker, bool isLeading)
+    public static void Set(NodeMachine broker, bool isLeading)
     {
         foreach (var replica in broker.Replicas!.Replicas)
         {
@@ -100,6 +111,6 @@ internal sealed class FirstTime
 {
     private readonly HashSet<(int BrokerId, int Boot, Guid TopicId, int Index, int Epoch)> _known = [];
 
-    public bool Is(BrokerMachine broker, Replica replica, int epoch) =>
+    public bool Is(NodeMachine broker, Replica replica, int epoch) =>
         _known.Add((broker.Id, broker.BootsCount, replica.TopicId, replica.Index, epoch));
 }

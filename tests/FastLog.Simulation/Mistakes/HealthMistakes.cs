@@ -9,12 +9,15 @@ namespace FastLog.Simulation.Mistakes;
 /// <summary>A start does not hold its logs against their checkpoints, and so takes a short one for whole.</summary>
 internal sealed class CheckpointsIgnored : BrokerMistake
 {
-    public override void BeforeStart(BrokerMachine broker)
+    public override BrokerPlan Suit(BrokerPlan plan) =>
+        base.Suit(plan) with { BrokersCount = 1, ReplicasCount = 1, CheckpointMs = 500 };
+
+    public override void BeforeStart(NodeMachine broker)
     {
-        if (broker.Disk.DirectoryExists(BrokerMachine.Root))
+        if (broker.Disk.DirectoryExists(NodeMachine.Root))
         {
-            broker.Disk.Lose($"{BrokerMachine.Root}/{OffsetCheckpointFile.RecoveryPoint}");
-            broker.Disk.Lose($"{BrokerMachine.Root}/{OffsetCheckpointFile.HighWatermark}");
+            broker.Disk.Lose($"{NodeMachine.Root}/{OffsetCheckpointFile.RecoveryPoint}");
+            broker.Disk.Lose($"{NodeMachine.Root}/{OffsetCheckpointFile.HighWatermark}");
         }
     }
 }
@@ -22,9 +25,12 @@ internal sealed class CheckpointsIgnored : BrokerMistake
 /// <summary>A broker gives up lost records without waiting for an operator.</summary>
 internal sealed class LossSkippedUnasked : BrokerMistake
 {
+    public override BrokerPlan Suit(BrokerPlan plan) =>
+        base.Suit(plan) with { BrokersCount = 1, ReplicasCount = 1, CheckpointMs = 500 };
+
     public override void Ask(SimulatedMachine caller, IRequest request)
     {
-        if (request is BrokerHeartbeatRequest && caller is BrokerMachine { IsServing: true } broker)
+        if (request is BrokerHeartbeatRequest && caller is NodeMachine { IsServing: true } broker)
         {
             broker.After(0, () =>
             {

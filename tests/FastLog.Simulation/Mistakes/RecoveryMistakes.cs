@@ -11,13 +11,18 @@ namespace FastLog.Simulation.Mistakes;
 /// <summary>A broker that crashed is trusted like one that stopped cleanly.</summary>
 internal class TrustedAfterCrash : BrokerMistake
 {
-    public override long PreviousEpoch(BrokerMachine broker, long found) => broker.LastEpoch;
+    public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { InsyncReplicasMin = 2 };
+
+    public override void Provoke(Provocations faults) => faults.PutLeaderBack();
+
+    public override void Ask(SimulatedMachine caller, IRequest request) =>
+        (request as BrokerRegistrationRequest)?.PreviousBrokerEpoch = ((NodeMachine)caller).LastEpoch;
 }
 
 /// <summary>A follower cuts committed records whenever its leader lacks them, which such a leader does.</summary>
 internal sealed class CommittedRecordsCut : TrustedAfterCrash
 {
-    public override void OnMetadata(BrokerMachine broker)
+    public override void OnMetadata(NodeMachine broker)
     {
         foreach (var replica in broker.Replicas!.Replicas)
         {
@@ -44,6 +49,10 @@ internal sealed class DamageNotTold : BrokerMistake
 /// <summary>All who come back from an outage are said to have the same log, so the first of them leads.</summary>
 internal sealed class LogsNotCompared : BrokerMistake
 {
+    public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { InsyncReplicasMin = 2 };
+
+    public override void Provoke(Provocations faults) => faults.PutLeaderBack();
+
     public override void Ask(SimulatedMachine caller, IRequest request)
     {
         foreach (var report in (request as BrokerHeartbeatRequest)?.Replicas ?? [])
@@ -56,6 +65,10 @@ internal sealed class LogsNotCompared : BrokerMistake
 /// <summary>The controller elects as Kafka's does: who was fenced last leads when it is back.</summary>
 internal sealed class LastFencedLeads : BrokerMistake
 {
+    public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { InsyncReplicasMin = 2 };
+
+    public override void Provoke(Provocations faults) => faults.PutLeaderBack();
+
     public override void Ask(SimulatedMachine caller, IRequest request)
     {
         foreach (var feature in (request as BrokerRegistrationRequest)?.Features ?? [])
@@ -69,6 +82,8 @@ internal sealed class LastFencedLeads : BrokerMistake
 /// min.insync.replicas.</summary>
 internal sealed class GoesOnUntold : BrokerMistake
 {
+    public override void Provoke(Provocations faults) => faults.ReturnFollowerFirst();
+
     public override IIsrChanges Meddle(IIsrChanges changes) => new Silent(changes);
 
     private sealed class Silent(IIsrChanges changes) : IIsrChanges

@@ -6,7 +6,7 @@ namespace FastLog.Simulation.Mistakes;
 /// <summary>Local retention does not wait for the upload.</summary>
 internal sealed class RetentionBeforeUpload : BrokerMistake
 {
-    public override void BeforeRetention(BrokerMachine broker)
+    public override void OnDone(NodeMachine broker)
     {
         foreach (var replica in broker.Replicas!.Replicas)
         {
@@ -18,6 +18,8 @@ internal sealed class RetentionBeforeUpload : BrokerMistake
 /// <summary>Segments are uploaded without their producer snapshots.</summary>
 internal sealed class UploadWithoutProducers : BrokerMistake
 {
+    public override void Provoke(Provocations faults) => faults.TakeTurns();
+
     public override byte[] Upload(string name, byte[] bytes) =>
         name.EndsWith(ObjectNames.Indexes, StringComparison.Ordinal)
             ? (SegmentIndexes.Decode(bytes) with { ProducerSnapshot = default }).Encode()

@@ -47,7 +47,6 @@ internal sealed class DisasterHistory
         _old = new BrokerCluster(seed, _world, DrawPlan, BrokerMistake.None);
         _new = new BrokerCluster(seed, _world, _ => _old.Plan, BrokerMistake.None);
         _old.Tiers = new TierWatch(_world, _old);
-        _new.Tiers = new TierWatch(_world, _new, Store);
     }
 
     private SimulatedStore Store => _old.Tiers!.Store;
@@ -68,7 +67,7 @@ internal sealed class DisasterHistory
     }
 
     private static List<SimulatedMachine> MachinesOf(BrokerCluster cluster) =>
-        [.. cluster.Controllers, .. cluster.Brokers];
+        [.. cluster.Nodes];
 
     private void Run(Recovery recovery)
     {
@@ -78,7 +77,7 @@ internal sealed class DisasterHistory
         _world.After(_world.Random.Next(_old.Plan.NoiseMs), () => backup = new ClusterCopy(_old));
         RunNoise(_old);
         _old.RunUntilNothingLacks(() => backup!.IsOutdated() ? null : "nothing more is uploaded");
-        Wait(_world.Random.Next(_old.Plan.NoiseMs));
+        _world.Wait(_world.Random.Next(_old.Plan.NoiseMs));
         if (recovery == Recovery.ControllersFromCopy)
         {
             // The old metadata may name any replica as the leader, which is a loss for untiered topics too.
@@ -91,16 +90,22 @@ internal sealed class DisasterHistory
         _world.History.Note($"the cluster is lost: {recovery}");
         MachinesOf(_old).ForEach(machine => machine.IsKeptDown = true);
         MachinesOf(_old).ForEach(machine => machine.Kill());
-        Wait(TieringPlan.LateMsMax);
+        _world.Wait(TieringPlan.LateMsMax);
         Store.Names.Where(name => name.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal) && _world.Happens(0.1))
             .ToList().ForEach(Store.Lose);
         if (recovery < Recovery.Restore)
         {
             backup!.PutMetadataInto(_new);
             (recovery == Recovery.NodesFromCopy ? backup : new ClusterCopy(_old)).PutDisksInto(_new);
+            _new.OnCommitted(backup.Image);
+        }
+        else
+        {
+            _new.Nodes.ToList().ForEach(node => node.Format());
         }
 
-        _new.Tiers!.Succeed(_old.Tiers!);
+        _new.Tiers = new TierWatch(_world, _new, Store);
+        _new.Tiers.Succeed(_old.Tiers!);
         Start(_new);
         new BrokerOperator(_world, _new).Watch();
         if (recovery >= Recovery.Restore)
@@ -112,7 +117,7 @@ internal sealed class DisasterHistory
         Serve();
         RunNoise(_new);
         Settle(_new);
-        Wait(TieringPlan.LateMsMax);
+        _world.Wait(TieringPlan.LateMsMax);
         _new.RunUntilNothingLacks(_new.Tiers.FindLeak);
         _new.Tiers.CheckReplicas();
         _new.RunUntilNothingLacks(() =>
@@ -130,12 +135,9 @@ internal sealed class DisasterHistory
         return batches.MoveNext() && !batches.MoveNext();
     }
 
-    private void Wait(int durationMs) => _world.RunUntil(_world.NowMs + durationMs, static () => false);
-
     private void Start(BrokerCluster cluster)
     {
         _world.History.Note($"the {(cluster == _old ? "old" : "new")} cluster starts");
-        cluster.Journal.Elect(cluster.Controllers[0].Id);
         MachinesOf(cluster).ForEach(machine => machine.IsKeptDown = false);
         MachinesOf(cluster).ForEach(machine => machine.Start());
     }
@@ -143,11 +145,11 @@ internal sealed class DisasterHistory
     // Replicas stay where they are: older metadata would look for them on the wrong disks.
     private void RunNoise(BrokerCluster cluster)
     {
-        var misfortune = new Misfortune(_world, cluster.Network, MachinesOf(cluster), cluster.Plan.CalmMsMax);
+        var misfortune = cluster.NewMisfortune();
         var operations = new TieringOperator(_world, cluster);
         misfortune.Begin();
         operations.Begin();
-        Wait(cluster.Plan.NoiseMs);
+        _world.Wait(cluster.Plan.NoiseMs);
         operations.End();
         misfortune.End();
         MachinesOf(cluster).ForEach(machine => machine.ClockErrorMs = 0);
@@ -163,10 +165,6 @@ internal sealed class DisasterHistory
     // The clients are there before the leaders, so they ask while nothing is adopted yet.
     private void Serve()
     {
-        while (_new.NewProducerId() < ClientIdMargin)
-        {
-        }
-
         List<IdempotentProducer> producers = [];
         foreach (var index in Partitions)
         {
@@ -183,7 +181,7 @@ internal sealed class DisasterHistory
     private void Restore(bool leavesMark)
     {
         _new.RunUntilNothingLacks(() => _new.Brokers.All(broker => broker.IsServing) ? null : "not all brokers serve");
-        var (machine, image) = (_new.ActiveController!, _old.Journal.Image);
+        var (machine, image) = (_new.ActiveController!, _old.Image);
         var topic = image.FindTopic(BrokerCluster.Topic)!;
         machine.Begin(async () =>
         {

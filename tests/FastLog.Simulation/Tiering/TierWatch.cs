@@ -37,7 +37,7 @@ internal sealed class TierWatch
 
     private TieringPlan Plan => _cluster.Plan.Tiering!;
 
-    private TopicImage? Topic => _cluster.Journal.Image.FindTopic(BrokerCluster.Topic);
+    private TopicImage? Topic => _cluster.Image.FindTopic(BrokerCluster.Topic);
 
     public PartitionLedger LedgerOf(int partition) => _partitions[partition].Ledger;
 
@@ -106,7 +106,7 @@ internal sealed class TierWatch
     }
 
     /// <summary>A broker has done something: its disk has let go of nothing that the store lacks.</summary>
-    public void Look(BrokerMachine broker)
+    public void Look(NodeMachine broker)
     {
         _clockErrorMsMax = Math.Max(_clockErrorMsMax, broker.ClockErrorMs);
         foreach (var partition in _partitions)
@@ -157,7 +157,7 @@ internal sealed class TierWatch
     /// <summary>What keeps the store from holding all records and exactly what the metadata records.</summary>
     public string? FindLeak()
     {
-        var image = _cluster.Journal.Image;
+        var image = _cluster.Image;
         var unwanted = Store.Names
             .Where(name => !name.StartsWith(InternalTopics.ClusterMetadata, StringComparison.Ordinal))
             .Where(name => !name.StartsWith(StoreOwners.Prefix, StringComparison.Ordinal))
@@ -194,7 +194,7 @@ internal sealed class TierWatch
             : null;
     }
 
-    private static Replica? ReplicaOf(BrokerMachine broker, int partition) =>
+    private static Replica? ReplicaOf(NodeMachine broker, int partition) =>
         broker.Replicas?.FindReplica(new(BrokerCluster.Topic, partition));
 
     private void OnRecorded(Watched partition, long endBefore, RemoteLog remote)

@@ -27,7 +27,7 @@ internal sealed class TieredHistory
         _operator = new TieringOperator(_world, _cluster);
     }
 
-    private bool HasTopic => _cluster.Journal.Image.FindTopic(BrokerCluster.Topic) is not null;
+    private bool HasTopic => _cluster.Image.FindTopic(BrokerCluster.Topic) is not null;
 
     /// <summary>Runs one history and tells what failed in it; null when nothing did.</summary>
     /// <param name="seed">The seed.</param>
@@ -55,7 +55,7 @@ internal sealed class TieredHistory
             CalmMsMax = world.Pick([1_000, 3_000, 6_000]),
             ProduceMsMax = world.Pick([50, 150]),
             SyncMsMax = world.Pick([1, 5, 30]),
-            CheckpointMsMax = world.Pick([500, 10_000]),
+            CheckpointMs = world.Pick([500, 10_000]),
             CheckpointsRecoveryPoints = world.Happens(0.5),
         };
     }
@@ -92,7 +92,7 @@ internal sealed class TieredHistory
         }
 
         _cluster.IsEnding = true;
-        _world.RunUntil(_world.NowMs + TieringPlan.LateMsMax, static () => false);
+        _world.Wait(TieringPlan.LateMsMax);
         _cluster.RunUntilNothingLacks(_watch.FindLeak);
         _watch.CheckReplicas();
     }
@@ -100,7 +100,7 @@ internal sealed class TieredHistory
     private string? FindStraggler()
     {
         _operator.ElectUncleanly();
-        var partitions = _cluster.Journal.Image.FindTopic(BrokerCluster.Topic)?.Partitions.ToArray() ?? [];
+        var partitions = _cluster.Image.FindTopic(BrokerCluster.Topic)?.Partitions.ToArray() ?? [];
         return _cluster.Brokers.FirstOrDefault(broker => !broker.IsServing || broker.IsPaused) is { } absent
                 ? $"broker {absent.Id} does not serve"
             : Array.Find(partitions, one => one.Leader < 0 || one.Isr.Length < one.Replicas.Length) is { } partition
@@ -120,12 +120,12 @@ internal sealed class TieredHistory
         _cluster.RunUntilNothingLacks(() =>
             _cluster.AcknowledgedCounts.Zip(wantedCounts).Any(counts => counts.First < counts.Second)
                 ? "the store is down, and producers are not served"
-            : _cluster.Journal.Image.FindTopic(BrokerCluster.Topic)?.Remote is not null && !_cluster.Brokers.Any(Lags)
+            : _cluster.Image.FindTopic(BrokerCluster.Topic)?.Remote is not null && !_cluster.Brokers.Any(Lags)
                 ? "the store is down, and no broker tells of a problem and a lag"
             : null);
         _operator.SetWeather(StoreWeather.Calm);
 
-        static bool Lags(BrokerMachine broker) => broker.Tiering is { Problem: not null } tiering
+        static bool Lags(NodeMachine broker) => broker.Tiering is { Problem: not null } tiering
             && broker.Replicas!.Replicas.Any(replica => tiering.LagOf(replica).SegmentsCount > 0);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
 
     private TieringPlan Plan => cluster.Plan.Tiering!;
 
-    private TopicImage? Topic => cluster.Journal.Image.FindTopic(BrokerCluster.Topic);
+    private TopicImage? Topic => cluster.Image.FindTopic(BrokerCluster.Topic);
 
     public void Begin() => world.After(world.Random.Next(PauseMsMax), Act);
 
@@ -36,7 +36,7 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
     {
         if (Plan.UncleanElections != UncleanElections.Never)
         {
-            Decide(controller => controller.ElectLeadersAsync(ElectionType.Unclean, null).AsTask());
+            cluster.Decide(controller => controller.ElectLeadersAsync(ElectionType.Unclean, null).AsTask());
         }
     }
 
@@ -60,7 +60,8 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
                 break;
             case 6 when Plan.DeletesTopic:
                 world.History.Note($"the topic is to be deleted");
-                Decide(controller => controller.DeleteTopicsAsync([new(BrokerCluster.Topic, Guid.Empty)]).AsTask());
+                cluster.Decide(
+                    controller => controller.DeleteTopicsAsync([new(BrokerCluster.Topic, Guid.Empty)]).AsTask());
                 break;
             case 7 or 8 when Plan.UncleanElections != UncleanElections.Never:
                 SwapReplicas(world.Random.Next(cluster.Plan.PartitionsCount));
@@ -75,10 +76,9 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
     }
 
     // Its disk is whole, and soon ends before the store does.
-    private void LeaveBehind(BrokerMachine broker)
+    private void LeaveBehind(NodeMachine broker)
     {
         broker.Kill();
-        Report(broker);
         world.After(world.Random.Next(4_000), broker.Start);
     }
 
@@ -102,10 +102,6 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
             }
         }
     }
-
-    // The controller hears of a death at once, as by the connection that it holds.
-    private void Report(BrokerMachine broker) =>
-        Decide(controller => controller.BrokerGoneAsync(broker.Id, broker.LastEpoch));
 
     private void DeleteRecords(int index)
     {
@@ -137,7 +133,7 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
         ConfigAlteration alteration = new(
             new ConfigResource(ConfigResourceType.Topic, BrokerCluster.Topic),
             [new ConfigOperation("remote.storage.enable", ConfigOperationKind.Set, isOn ? "true" : "false")]);
-        Decide(async controller =>
+        cluster.Decide(async controller =>
         {
             if ((await controller.AlterConfigsAsync([alteration], validateOnly: false))[0]
                 is { Error: ErrorCode.InvalidConfig } refused)
@@ -145,13 +141,5 @@ internal sealed class TieringOperator(SimulatedWorld world, BrokerCluster cluste
                 throw new SimulationFailure($"tiering cannot be switched: {refused.Message}");
             }
         });
-    }
-
-    private void Decide(Func<Controller, Task> decide)
-    {
-        if (cluster.ActiveController is { } machine)
-        {
-            machine.Begin(() => decide(machine.Controller!));
-        }
     }
 }

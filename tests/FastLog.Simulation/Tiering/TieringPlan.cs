@@ -1,6 +1,7 @@
 using System.Globalization;
 using FastLog.Configs;
 using FastLog.Simulation.Machines;
+using FastLog.Tiering;
 
 namespace FastLog.Simulation.Tiering;
 
@@ -62,6 +63,29 @@ internal sealed record TieringPlan
         new("retention.ms", RetentionMs.ToString(CultureInfo.InvariantCulture)),
         new("retention.bytes", RetentionBytes.ToString(CultureInfo.InvariantCulture)),
     ];
+
+    /// <summary>The brokers' keys.</summary>
+    public string Properties() => $"""
+        {TieringConfig.UrlKey}=file:///store
+        {TieringConfig.CacheKey}={Config.CacheBytes}
+        remote.log.manager.task.interval.ms={Config.TaskIntervalMs}
+        remote.log.manager.copier.thread.pool.size={Config.CopiersCount}
+        remote.log.manager.expiration.thread.pool.size={Config.ExpirersCount}
+        remote.log.reader.threads={Config.ReadersCount}
+        remote.list.offsets.request.timeout.ms={Config.ListOffsetsTimeoutMs}
+        log.initial.task.delay.ms=100
+        log.retention.check.interval.ms=250
+        """;
+
+    /// <summary>What no key sets.</summary>
+    public TieringOptions Tune(TieringOptions options) => options with
+    {
+        ChunkBytes = ChunkBytes,
+        StallMsMax = StallMsMax,
+        GraceMs = GraceMs,
+        SweepPeriodMs = SweepPeriodMs,
+        BackoffMsMax = 800,
+    };
 
     public static TieringPlan Draw(SimulatedWorld world)
     {

@@ -1,0 +1,62 @@
+using System.Buffers.Binary;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
+
+namespace FastLog.Simulation.Brokers;
+
+/// <summary>
+/// Shows the requests of one connection to the checks and to the planted mistake. To its followers, every third run of
+/// a broker is a release that knows nothing of fetching ahead, as during an upgrade or its reversal.
+/// </summary>
+internal sealed class WireTap(BrokerCluster cluster, SimulatedMachine caller, NodeMachine callee, int port)
+{
+    private readonly Dictionary<int, RequestHeader> _olderFetches = [];
+
+    public byte[] OnRequest(byte[] frame)
+    {
+        var isFetch = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame) == ApiKey.Fetch;
+        if (isFetch && port == NodeMachine.ControllerPort)
+        {
+            return frame;
+        }
+
+        var isOlder = false;
+        if (isFetch && caller is NodeMachine follower)
+        {
+            cluster.Synced.OnFetchSent(follower);
+            isOlder = (callee.Id + callee.BootsCount) % 3 == 0;
+        }
+
+        if (!isOlder && cluster.Mistake == BrokerMistake.None)
+        {
+            return frame;
+        }
+
+        var (header, request) = Frames.ReadRequest(frame);
+        cluster.Mistake.Ask(caller, request);
+        if (isOlder)
+        {
+            _olderFetches.Add(header.CorrelationId, header);
+            foreach (var partition in ((FetchRequest)request).Topics.SelectMany(topic => topic.Partitions))
+            {
+                partition.DurableOffset = -1;
+            }
+        }
+
+        return Frames.Write(header, request);
+    }
+
+    public byte[] OnResponse(byte[] frame)
+    {
+        if (!_olderFetches.Remove(BinaryPrimitives.ReadInt32BigEndian(frame), out var header))
+        {
+            return frame;
+        }
+
+        var response = Frames.ReadResponse<FetchResponse>(header, frame);
+        response.HasMore = false;
+        return Frames.Write(header, response);
+    }
+}

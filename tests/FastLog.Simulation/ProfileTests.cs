@@ -1,0 +1,100 @@
+using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Machines;
+using Xunit.Abstractions;
+
+namespace FastLog.Simulation;
+
+/// <summary>The fixed seeds of each profile. <c>tools/simulate.sh</c> tries others.</summary>
+public sealed class ProfileTests(ITestOutputHelper output)
+{
+    private const int SearchedSeedsMax = 300;
+
+    public static TheoryData<string> Names => [.. Profile.All.Select(profile => profile.Name)];
+
+    public static TheoryData<string> Branches => [.. RareBranch.All.Select(branch => branch.Name)];
+
+    [Theory]
+    [InlineData("mixed", 15)]
+    [InlineData("brokers", 50)]
+    [InlineData("order", 10)]
+    [InlineData("disks", 60)]
+    [InlineData("healing", 30)]
+    [InlineData("rot", 15)]
+    [InlineData("tiered", 15)]
+    [InlineData("disasters", 9)]
+    [InlineData("quorum", 1_000)]
+    [Trait("Speed", "Slow")]
+    public void A_cluster_keeps_its_promises(string name, int seedsCount)
+    {
+        var profile = Profile.Find(name)!;
+
+        var failures = HistoryRuns.Run(TestSeed.Take(output), seedsCount, seed => profile.FindFailure(seed, null));
+
+        Assert.True(
+            failures.Count == 0,
+            string.Join('\n', failures.Take(10).Select(failure => profile.Describe(failure.Key, failure.Value))));
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    [Trait("Speed", "Slow")]
+    public void A_seed_gives_the_same_trace_twice(string name)
+    {
+        var profile = Profile.Find(name)!;
+        foreach (var seed in Enumerable.Range(TestSeed.Take(output), 2))
+        {
+            Assert.Equal(profile.Trace(seed), profile.Trace(seed));
+        }
+    }
+
+    [Fact]
+    public void One_seed_has_transactions_groups_replication_a_failover_and_disk_faults_and_repeats_them()
+    {
+        var mixed = Profile.Find("mixed")!;
+        string[] marks =
+        [
+            "commits: None", "is assigned", "is committed on broker", "acks=all", BrokerCluster.FailoverNote,
+            "loses power", "DAMAGE", "(records-repaired)",
+        ];
+
+        var (seed, trace) = Enumerable.Range(1, SearchedSeedsMax)
+            .Select(seed => (Seed: seed, Trace: string.Join('\n', mixed.Trace(seed))))
+            .First(found => marks.All(mark => found.Trace.Contains(mark, StringComparison.Ordinal)));
+
+        output.WriteLine($"seed {seed}");
+        Assert.EndsWith("nothing failed", trace, StringComparison.Ordinal);
+        Assert.Equal(trace, string.Join('\n', mixed.Trace(seed)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Branches))]
+    [Trait("Speed", "Slow")]
+    public void Some_seed_reaches_a_rare_branch(string name)
+    {
+        var branch = RareBranch.All.Single(one => one.Name == name);
+
+        Assert.Contains(
+            Enumerable.Range(1, SearchedSeedsMax),
+            seed => Profile.Find(branch.Profile)!.Trace(seed).Exists(branch.IsIn));
+    }
+
+    [Fact]
+    public void A_search_counts_rare_branches_and_keeps_the_seed_that_fails()
+    {
+        using var scratch = new ScratchDirectory();
+        using var printed = new StringWriter();
+        var (path, branch) = (Path.Combine(scratch.Path, "seeds"), RareBranch.All[0]);
+        var profile = new Profile("odd", (seed, tell) =>
+        {
+            tell!(branch.Mark);
+            tell(seed == 8 ? branch.Mark : "something else");
+            return seed == 7 ? "it broke" : null;
+        });
+
+        Assert.False(new SeedSearch([profile], printed, path).Run(5, 4, CancellationToken.None));
+
+        Assert.Equal(["odd 7"], File.ReadAllLines(path));
+        Assert.Contains("./tools/simulate.sh odd 1 7 fails: it broke", printed.ToString(), StringComparison.Ordinal);
+        Assert.Matches($"{branch.Name} +5 +4", printed.ToString());
+    }
+}

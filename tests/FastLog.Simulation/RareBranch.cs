@@ -1,0 +1,28 @@
+using FastLog.Simulation.Brokers;
+
+namespace FastLog.Simulation;
+
+/// <summary>Something that nodes seldom do. A clean run says nothing about a branch that it never reached.</summary>
+/// <param name="Name">What is printed.</param>
+/// <param name="Mark">What an event or a node's log line contains when the branch is reached.</param>
+/// <param name="Profile">A profile that has to reach it.</param>
+internal sealed record RareBranch(string Name, string Mark, string Profile)
+{
+    public static IReadOnlyList<RareBranch> All { get; } =
+    [
+        new("a follower truncates its log", "truncating the log to", "brokers"),
+        new("a start cuts a torn write", "Truncating /", "brokers"),
+        new("a start replays the journal", "Replayed the commit journal", "brokers"),
+        new("a broker dies with gathered records", NodeMachine.GatheredNote, "disks"),
+        new("damaged records are repaired", "(records-repaired)", "rot"),
+        new("an operator elects uncleanly", "asks for an unclean election", "disks"),
+        new("a transaction is fenced", ": ProducerFenced", "mixed"),
+        new("a controller fails over", BrokerCluster.FailoverNote, "mixed"),
+        new("a batch waits for an earlier one", "keeps a batch back", "order"),
+        new("a replica moves to another directory", "has moved to /", "brokers"),
+        new("a node steps back", "This node steps back", "healing"),
+        new("segments are adopted from the store", "adopts what the store has", "disasters"),
+    ];
+
+    public bool IsIn(string line) => line.Contains(Mark, StringComparison.Ordinal);
+}

@@ -1,0 +1,29 @@
+using FastLog.Simulation.Mistakes;
+using FastLog.Simulation.Tiering;
+
+namespace FastLog.Simulation;
+
+/// <summary>Each mistake of tiered storage, planted in every history of a few, is noticed in one of them.</summary>
+public sealed class TieredMistakeTests
+{
+    private const int HistoriesMax = 200;
+
+    [Fact]
+    public void An_old_cluster_that_changes_the_store_is_noticed() => Assert.Contains(
+        Enumerable.Range(1, HistoriesMax)
+            .Select(seed => DisasterHistory.FindFailure(seed, recovery: Recovery.RestoreWithoutMark) ?? ""),
+        failure => failure.Contains("was replaced changes", StringComparison.Ordinal));
+
+    [Fact]
+    public void A_segment_that_goes_before_it_is_uploaded_is_noticed() =>
+        MistakeSearch.AssertNoticed<RetentionBeforeUpload>(TieredHistory.FindFailure, "has deleted its records");
+
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public void A_replica_that_is_filled_without_producers_is_noticed() =>
+        MistakeSearch.AssertNoticed<UploadWithoutProducers>(TieredHistory.FindFailure, "is there twice");
+
+    [Fact]
+    public void An_object_that_is_left_behind_is_noticed() =>
+        MistakeSearch.AssertNoticed<IndexesLeftBehind>(TieredHistory.FindFailure, "has leaked");
+}
