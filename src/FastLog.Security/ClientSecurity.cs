@@ -71,7 +71,13 @@ public sealed record ClientSecurity
     /// <summary>The same, for a caller that wants to know which keys are asked for.</summary>
     /// <param name="find">The value of a key; null when it is not set.</param>
     /// <exception cref="FormatException">One cannot be used; the message names it.</exception>
-    public static ClientSecurity Read(Func<string, string?> find)
+    public static ClientSecurity Read(Func<string, string?> find) => Read(find, mayAddTokenCallback: false);
+
+    /// <summary>The same, for a program that may supply its own tokens.</summary>
+    /// <param name="find">The value of a key; null when it is not set.</param>
+    /// <param name="mayAddTokenCallback">Whether OAUTHBEARER may lack an endpoint until <see cref="Login"/>.</param>
+    /// <exception cref="FormatException">One cannot be used; the message names it.</exception>
+    public static ClientSecurity Read(Func<string, string?> find, bool mayAddTokenCallback)
     {
         ArgumentNullException.ThrowIfNull(find);
         var name = (find("security.protocol") ?? "PLAINTEXT").Trim();
@@ -83,8 +89,19 @@ public sealed record ClientSecurity
         {
             Protocol = protocol,
             Tls = protocol.UsesTls() ? TlsProperties.OfClient(find) : null,
-            Sasl = protocol.UsesSasl() ? SaslClientOptions.Read("sasl.mechanism", find) : null,
+            Sasl = protocol.UsesSasl() ? SaslClientOptions.Read("sasl.mechanism", find, mayAddTokenCallback) : null,
         };
+    }
+
+    /// <summary>The same, but it logs in with OAUTHBEARER and <see cref="SaslClientOptions.TokenCallback"/>.</summary>
+    /// <exception cref="InvalidOperationException">The protocol has no SASL, or another mechanism is set.</exception>
+    public ClientSecurity WithTokenCallback(Func<CancellationToken, ValueTask<BearerToken>> callback)
+    {
+        var sasl = Sasl ?? new SaslClientOptions { Mechanism = SaslMechanism.OAuthBearer };
+        return Protocol.UsesSasl() && sasl.Mechanism == SaslMechanism.OAuthBearer
+            ? this with { Sasl = sasl with { TokenCallback = callback } }
+            : throw new InvalidOperationException(
+                "a token callback needs security.protocol=SASL_SSL or SASL_PLAINTEXT, and sasl.mechanism=OAUTHBEARER");
     }
 
     private SaslLogin? BuildLogin() => !Protocol.UsesSasl()

@@ -74,4 +74,7 @@ public sealed class SaslException : Exception
         : base(message, innerException)
     {
     }
+
+    /// <summary>Whether nobody has refused the login: the issuer of tokens is only away.</summary>
+    internal bool IsRetriable { get; init; }
 }

@@ -35,11 +35,17 @@ public sealed class JaasLogin
     public static string TextOf(string mechanism, string user, string password) =>
         $"{ClassOf(mechanism)} required username={JaasWords.Quote(user)} password={JaasWords.Quote(password)};";
 
+    /// <summary>A login with any options.</summary>
+    public static string TextOf(string mechanism, IEnumerable<KeyValuePair<string, string>> options) =>
+        $"{ClassOf(mechanism)} required"
+        + string.Concat(options.Select(option =>
+            $" {(option.Key.All(char.IsAsciiLetter) ? option.Key : JaasWords.Quote(option.Key))}="
+            + JaasWords.Quote(option.Value)))
+        + ";";
+
     /// <summary>The login of a listener that accepts these passwords, by user name, with PLAIN.</summary>
     public static string OfPlainUsers(IEnumerable<KeyValuePair<string, string>> users) =>
-        $"{ClassOf(SaslMechanism.Plain)} required"
-        + string.Concat(users.Select(user => $" {JaasWords.Quote($"user_{user.Key}")}={JaasWords.Quote(user.Value)}"))
-        + ";";
+        TextOf(SaslMechanism.Plain, users.Select(user => KeyValuePair.Create($"user_{user.Key}", user.Value)));
 
     /// <summary>The option of a name, or null.</summary>
     public string? Find(string name) => _options.GetValueOrDefault(name);

@@ -17,7 +17,12 @@ public sealed record SaslClientOptions
     /// client's id and secret (sasl.oauthbearer.token.endpoint.url).</summary>
     public Uri? TokenEndpoint { get; init; }
 
-    /// <summary>How long that address may take to answer (sasl.login.read.timeout.ms).</summary>
+    /// <summary>Supplies the tokens in place of that address. It is called for the first login, and for the first one
+    /// after 80 % of a token's life. If it throws, it is called again after a pause.</summary>
+    public Func<CancellationToken, ValueTask<BearerToken>>? TokenCallback { get; init; }
+
+    /// <summary>How long either may take to answer, and how long one login retries (sasl.login.read.timeout.ms).
+    /// </summary>
     public int TokenTimeoutMs { get; init; } = 10_000;
 
     /// <summary>The first part of the brokers' principals, for GSSAPI (sasl.kerberos.service.name).</summary>
@@ -29,6 +34,9 @@ public sealed record SaslClientOptions
 
     /// <summary>What the token endpoint is shown, as far as keys say it and not the JAAS login.</summary>
     internal TokenGrant Grant { get; init; } = new();
+
+    /// <summary>The clock by which tokens end; for tests.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Who logs in with GSSAPI; null for other mechanisms.</summary>
     /// <exception cref="FormatException">The login cannot be used.</exception>
@@ -48,7 +56,10 @@ public sealed record SaslClientOptions
     /// <param name="mechanismKey">The key that names the mechanism: a node has others than a client.</param>
     /// <param name="find">The value of a key; null when it is not set.</param>
     /// <exception cref="FormatException">One cannot be used; the message names it.</exception>
-    public static SaslClientOptions Read(string mechanismKey, Func<string, string?> find)
+    public static SaslClientOptions Read(string mechanismKey, Func<string, string?> find) =>
+        Read(mechanismKey, find, mayAddTokenCallback: false);
+
+    internal static SaslClientOptions Read(string mechanismKey, Func<string, string?> find, bool mayAddTokenCallback)
     {
         ArgumentNullException.ThrowIfNull(find);
         var given = Given(find, mechanismKey) ?? SaslMechanism.Gssapi;
@@ -82,7 +93,11 @@ public sealed record SaslClientOptions
         }
 
         // What is missing is told now, not by the first connection.
-        _ = new SaslLogin(options);
+        if (!mayAddTokenCallback || options is not { Mechanism: SaslMechanism.OAuthBearer, TokenEndpoint: null })
+        {
+            _ = new SaslLogin(options);
+        }
+
         return options;
     }
 }

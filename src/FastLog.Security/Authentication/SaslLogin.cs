@@ -19,8 +19,7 @@ public sealed class SaslLogin
         if (Mechanism == SaslMechanism.OAuthBearer)
         {
             var tokens = new TokenSource(options, login);
-            _begin = async (_, cancellation) =>
-                new OAuthBearerClient(await tokens.GetAsync(cancellation).ConfigureAwait(false));
+            _begin = (_, cancellation) => tokens.BeginAsync(cancellation);
             return;
         }
 

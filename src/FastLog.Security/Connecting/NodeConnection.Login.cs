@@ -50,7 +50,8 @@ public sealed partial class NodeConnection
         }
         catch (SaslException e)
         {
-            throw new RequestFailedException(ErrorCode.SaslAuthenticationFailed, $"{Address}: {e.Message}", e);
+            var error = e.IsRetriable ? ErrorCode.NetworkException : ErrorCode.SaslAuthenticationFailed;
+            throw new RequestFailedException(error, $"{Address}: {e.Message}", e);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -49,6 +50,74 @@ public sealed class TokenSourceTests
         Assert.StartsWith($"{issuer.Url} has no token: ", failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("app secret", failure.ToString(), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("""{"access_token":"t","expires_in":"3599"}""")]
+    [InlineData("""{"access_token":"t","expires_in":3599.5}""")]
+    [InlineData("""{"id_token":"t","expires_in":1e30}""")]
+    public async Task The_liberties_that_issuers_take_are_read(string answer)
+    {
+        await using var issuer = new HttpMock(answer);
+        var login = new SaslLogin(Options(issuer.Url));
+
+        Assert.Equal(("t", "t"), (await TokenOfAsync(login), await TokenOfAsync(login)));
+        Assert.Contains("Accept: application/json", Assert.Single(issuer.Requests), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_refusal_is_final_and_has_the_reason_of_the_issuer()
+    {
+        await using var issuer =
+            new HttpMock("""{"error":"invalid_scope","error_description":"no logs"}""", "400 Bad Request");
+
+        var failure = await Assert.ThrowsAsync<SaslException>(() => TokenOfAsync(new SaslLogin(Options(issuer.Url))));
+
+        Assert.EndsWith("400 Bad Request: invalid_scope: no logs", failure.Message, StringComparison.Ordinal);
+        Assert.False(failure.IsRetriable);
+        Assert.Single(issuer.Requests);
+    }
+
+    [Theory]
+    [InlineData("503 Service Unavailable")]
+    [InlineData("429 Too Many Requests")]
+    public async Task An_issuer_that_is_busy_has_refused_nobody(string status)
+    {
+        await using var issuer = new HttpMock("<html>", status);
+        var login = new SaslLogin(Options(issuer.Url) with { TokenTimeoutMs = 250 });
+
+        Assert.True((await Assert.ThrowsAsync<SaslException>(() => TokenOfAsync(login))).IsRetriable);
+    }
+
+    [Fact]
+    public async Task In_an_outage_the_last_token_serves_while_it_is_valid_and_then_a_login_waits()
+    {
+        var clock = new ManualClock();
+        var issued = new ConcurrentQueue<string>(["first"]);
+        var login = new SaslLogin(new SaslClientOptions
+        {
+            Mechanism = SaslMechanism.OAuthBearer,
+            Time = clock,
+            TokenTimeoutMs = 60_000,
+            TokenCallback = _ => issued.TryDequeue(out var token)
+                ? new(new BearerToken(token, clock.GetUtcNow().AddSeconds(1)))
+                : throw new HttpRequestException(),
+        });
+        Assert.Equal("first", await TokenOfAsync(login));
+
+        clock.Advance(900);
+        Assert.Equal("first", await TokenOfAsync(login));
+
+        clock.Advance(100);
+        var waiting = TokenOfAsync(login);
+        issued.Enqueue("second");
+        Assert.Equal("second", await waiting);
+    }
+
+    [Fact]
+    public async Task The_secret_is_escaped_for_an_issuer_that_expects_it() => Assert.Contains(
+        Convert.ToBase64String("app:app+secret"u8),
+        await RequestOfAsync(("header.urlencode", "true")),
+        StringComparison.Ordinal);
 
     [Fact]
     public async Task A_file_is_read_for_each_login()
@@ -131,6 +200,9 @@ public sealed class TokenSourceTests
 
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
+
+    private static async Task<string> TokenOfAsync(SaslLogin login) =>
+        Encoding.UTF8.GetString((await login.BeginAsync("broker", Wait.Timeout())).Begin()).Split(' ', '\u0001')[2];
 
     private static async Task<string> RequestOfAsync(params (string Key, string Value)[] keys)
     {

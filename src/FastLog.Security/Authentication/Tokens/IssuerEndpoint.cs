@@ -26,6 +26,11 @@ internal static class IssuerEndpoint
         }
     }
 
+    /// <summary>Whether the issuer is away or busy, and has not refused the request.</summary>
+    public static bool IsOutage(Exception failure) =>
+        failure is HttpRequestException { HttpRequestError: not HttpRequestError.SecureConnectionError } http
+        && (int?)http.StatusCode is null or 408 or 429 or >= 500;
+
     /// <summary>The body of the answer to a request. The stores are read each time, so they may be renewed.</summary>
     /// <exception cref="HttpRequestException">There is none; the message says why.</exception>
     /// <exception cref="FormatException">The stores cannot be used.</exception>
@@ -47,15 +52,19 @@ internal static class IssuerEndpoint
         try
         {
             using var response = await http.SendAsync(request, cancellation).ConfigureAwait(false);
+            var body = await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
+            var status = $"{(int)response.StatusCode} {Quoted.Plain(response.ReasonPhrase ?? "")}";
             return response.IsSuccessStatusCode
-                ? await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false)
+                ? body
                 : throw new HttpRequestException(
-                    $"it answers {(int)response.StatusCode} {Quoted.Plain(response.ReasonPhrase ?? "")}");
+                    $"it answers {status}{IssuerAnswer.ErrorOf(body)}", null, response.StatusCode);
         }
         catch (HttpRequestException e) when (e.InnerException is not null)
         {
             // Its own message only points to the inner one.
-            throw new HttpRequestException(check.Refusal ?? e.GetBaseException().Message, e);
+            throw check.Refusal is { } refusal
+                ? new HttpRequestException(HttpRequestError.SecureConnectionError, refusal, e)
+                : new HttpRequestException(e.GetBaseException().Message, e);
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {

@@ -56,8 +56,15 @@ public sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServe
 /// <summary>OAUTHBEARER from the client's side.</summary>
 public sealed class OAuthBearerClient(string token) : ISaslClient
 {
+    /// <summary>What is sent beside the token (KIP-342).</summary>
+    internal IEnumerable<KeyValuePair<string, string>> Extensions { get; init; } = [];
+
     /// <inheritdoc/>
-    public byte[] Begin() => Encoding.UTF8.GetBytes($"n,,\u0001auth=Bearer {token}\u0001\u0001");
+    public byte[] Begin()
+    {
+        var extensions = string.Concat(Extensions.Select(one => $"{one.Key}={one.Value}\u0001"));
+        return Encoding.UTF8.GetBytes($"n,,\u0001auth=Bearer {token}\u0001{extensions}\u0001");
+    }
 
     /// <inheritdoc/>
     public byte[]? Answer(ReadOnlySpan<byte> token) => token.IsEmpty ? null : [1];

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using static FastLog.Security.Properties.PropertyValues;
@@ -22,6 +23,9 @@ internal sealed record TokenGrant
 
     public string? Scope { get; init; }
 
+    /// <summary>Whether id and secret are escaped as RFC 6749 says, which only some issuers expect.</summary>
+    public bool IsUrlEncoded { get; init; }
+
     /// <summary>Shown in place of id and secret; null when those are.</summary>
     public TokenAssertion? Assertion { get; init; }
 
@@ -31,6 +35,7 @@ internal sealed record TokenGrant
         ClientId = Given(find, IdKey),
         ClientSecret = Password.Of(Given(find, SecretKey)),
         Scope = Given(find, "sasl.oauthbearer.scope"),
+        IsUrlEncoded = SaslKeys.IsOn(find, "sasl.oauthbearer.header.urlencode"),
         Assertion = Given(find, RetrieverKey) switch
         {
             JavaPackage + "JwtBearerJwtRetriever" => TokenAssertion.Read(find),
@@ -78,9 +83,12 @@ internal sealed record TokenGrant
         }
 
         var request = new HttpRequestMessage(HttpMethod.Post, endpoint) { Content = new FormUrlEncodedContent(form) };
+        request.Headers.Accept.ParseAdd("application/json");
         if (Assertion is null)
         {
-            var secret = Encoding.UTF8.GetBytes($"{ClientId}:{ClientSecret!.Value}");
+            var secret = Encoding.UTF8.GetBytes(IsUrlEncoded
+                ? $"{WebUtility.UrlEncode(ClientId)}:{WebUtility.UrlEncode(ClientSecret!.Value)}"
+                : $"{ClientId}:{ClientSecret!.Value}");
             request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(secret));
         }
 

@@ -1,35 +1,48 @@
-using System.Text.Json;
+using System.Diagnostics;
+using FastLog.Security.Properties;
 using FastLog.Security.Tls;
 
 namespace FastLog.Security.Authentication.Tokens;
 
-/// <summary>Has a token for each login of a client, and a new one when the last is near its end.</summary>
+/// <summary>Has a token for each login of a client, and a new one when the last is near its end. While the
+/// issuer is away, the last one serves for as long as it is valid.</summary>
 internal sealed class TokenSource
 {
     private const string EndpointKey = "sasl.oauthbearer.token.endpoint.url";
+    private const string ExtensionPrefix = "extension_";
+    private const int FirstPauseMs = 100;
+    private const int PauseMsMax = 1_000;
 
-    /// <summary>A token is used for this share of its life.</summary>
-    private const double UsedShare = 0.8;
+    /// <summary>A token is renewed after this share of its life.</summary>
+    private const double RenewalShare = 0.8;
+
+    /// <summary>After this share it is not shown any more: it might end on its way, and a refusal is final.</summary>
+    private const double UsableShare = 0.95;
 
     private readonly SaslClientOptions _options;
     private readonly JaasLogin? _login;
     private readonly TokenGrant _grant;
     private readonly TlsClientOptions? _tls;
     private readonly Lock _gate = new();
-    private Task<(string Token, long RenewAtMs)>? _asked;
+    private readonly Dictionary<string, string> _extensions;
+    private Task<BearerToken>? _renewal;
+    private volatile HeldToken? _held;
 
     public TokenSource(SaslClientOptions options, JaasLogin? login)
     {
         (_options, _login, _tls) = (options, login, IssuerEndpoint.TlsOf(login));
-        if (options.TokenEndpoint is null && UnsecuredName is null)
+        if (options is { TokenEndpoint: null, TokenCallback: null } && UnsecuredName is null)
         {
             throw new FormatException(
                 $"{EndpointKey}: OAUTHBEARER needs tokens (expected file:///PATH, or an HTTP address with clientId and "
                 + "clientSecret in sasl.jaas.config)");
         }
 
+        _extensions = login?.Options.Where(one => one.Key.StartsWith(ExtensionPrefix, StringComparison.Ordinal))
+            .ToDictionary(one => one.Key[ExtensionPrefix.Length..], one => one.Value) ?? [];
+        CheckExtensions(SaslKeys.Jaas, _extensions);
         _grant = options.Grant.With(login);
-        if (options.TokenEndpoint is { IsFile: false })
+        if (options is { TokenEndpoint.IsFile: false, TokenCallback: null })
         {
             _grant.Check(EndpointKey);
         }
@@ -39,65 +52,128 @@ internal sealed class TokenSource
 
     private string? UnsecuredName => _login?.Find($"unsecuredLoginStringClaim_{SubjectClaim}");
 
-    private static long NowMs => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => _options.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <exception cref="SaslException">There is none.</exception>
-    public async ValueTask<string> GetAsync(CancellationToken cancellation)
+    private TimeSpan Timeout => TimeSpan.FromMilliseconds(_options.TokenTimeoutMs);
+
+    /// <exception cref="SaslException">There is no token.</exception>
+    public async ValueTask<ISaslClient> BeginAsync(CancellationToken cancellation)
     {
-        if (_options.TokenEndpoint is not { } endpoint)
-        {
-            var lifetimeMs = SaslKeys.Number(key => _login?.Find(key), "unsecuredLoginLifetimeSeconds", 3600) * 1000;
-            return UnsecuredToken.For(SubjectClaim, UnsecuredName!, NowMs, lifetimeMs);
-        }
-
         try
         {
-            if (endpoint.IsFile)
+            var token = _options switch
             {
-                // Whoever writes the file keeps it new.
-                return (await File.ReadAllTextAsync(endpoint.LocalPath, cancellation).ConfigureAwait(false)).Trim();
-            }
+                { TokenCallback: not null } or { TokenEndpoint.IsFile: false } =>
+                    await HeldOrNewAsync(cancellation).ConfigureAwait(false),
 
-            return (await WhenAsked(endpoint).WaitAsync(cancellation).ConfigureAwait(false)).Token;
+                // Whoever writes the file keeps it new.
+                { TokenEndpoint.LocalPath: var path } =>
+                    new BearerToken((await File.ReadAllTextAsync(path, cancellation).ConfigureAwait(false)).Trim()),
+                _ => Unsecured(),
+            };
+            return new OAuthBearerClient(token.Value)
+            {
+                Extensions = token.Extensions.UnionBy(_extensions, one => one.Key),
+            };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or HttpRequestException
-            or JsonException or FormatException)
+        catch (Exception e) when (!cancellation.IsCancellationRequested)
         {
-            throw new SaslException($"{endpoint.GetLeftPart(UriPartial.Path)} has no token: {e.Message}", e);
+            var source = _options.TokenCallback is null
+                ? _options.TokenEndpoint?.GetLeftPart(UriPartial.Path) ?? SaslKeys.Jaas
+                : "the token callback";
+            throw new SaslException($"{source} has no token: {e.Message}", e) { IsRetriable = IsOutage(e) };
         }
     }
 
-    // Connections that open together ask once.
-    private Task<(string Token, long RenewAtMs)> WhenAsked(Uri endpoint)
+    private static void CheckExtensions(string source, IReadOnlyDictionary<string, string> extensions)
     {
+        foreach (var (name, value) in extensions)
+        {
+            if (name is "" or "auth" || !name.All(char.IsAsciiLetter) || value is "" || value.Contains('\u0001'))
+            {
+                throw new FormatException(
+                    $"{source}: the extension {Quoted.Value(name)} cannot be used (expected a name of letters other "
+                    + "than auth, and a value)");
+            }
+        }
+    }
+
+    // Nobody can tell what a callback's exception means.
+    private bool IsOutage(Exception failure) => _options.TokenCallback is not null || IssuerEndpoint.IsOutage(failure);
+
+    private BearerToken Unsecured()
+    {
+        var lifetimeMs = SaslKeys.Number(key => _login?.Find(key), "unsecuredLoginLifetimeSeconds", 3600) * 1000;
+        return new BearerToken(UnsecuredToken.For(SubjectClaim, UnsecuredName!, NowMs, lifetimeMs));
+    }
+
+    private async Task<BearerToken> HeldOrNewAsync(CancellationToken cancellation)
+    {
+        Task<BearerToken> renewal;
         lock (_gate)
         {
-            var isOld = _asked is { IsCompleted: true }
-                && !(_asked.IsCompletedSuccessfully && NowMs < _asked.Result.RenewAtMs);
-            if (_asked is null || isOld)
+            if (_held is { } fresh && NowMs < fresh.RenewAtMs)
             {
-                _asked = AskAsync(endpoint);
+                return fresh.Token;
             }
 
-            return _asked;
+            // Connections that open together ask once.
+            renewal = _renewal = _renewal is { IsCompleted: false }
+                ? _renewal
+                : Task.Run(RenewAsync, CancellationToken.None);
+        }
+
+        if (_held is { } old && old.UsableUntilMs - NowMs is > 0 and var leftMs)
+        {
+            // A session ends with its token, so a new one is worth a short wait.
+            var patience = TimeSpan.FromMilliseconds(Math.Min(PauseMsMax, leftMs / 2));
+            await ((Task)renewal).WaitAsync(patience, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+            if (!renewal.IsCompletedSuccessfully && NowMs < old.UsableUntilMs)
+            {
+                return old.Token;
+            }
+        }
+
+        return await renewal.WaitAsync(cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<BearerToken> RenewAsync()
+    {
+        var startedAt = Stopwatch.GetTimestamp();
+        for (var pauseMs = FirstPauseMs; ; pauseMs = Math.Min(PauseMsMax, pauseMs * 2))
+        {
+            try
+            {
+                var token = await AskAsync().ConfigureAwait(false);
+                var endMs = token.ExpiresAt?.ToUnixTimeMilliseconds() ?? TokenClaims.Read(token.Value)?.TimeMs("exp");
+                var nowMs = NowMs;
+                var lifeMs = (endMs ?? nowMs) - nowMs;
+                _held = new HeldToken(token, nowMs + (lifeMs * RenewalShare), nowMs + (lifeMs * UsableShare));
+                return token;
+            }
+            catch (Exception e) when (IsOutage(e) && Stopwatch.GetElapsedTime(startedAt) < Timeout)
+            {
+                await Task.Delay(pauseMs).ConfigureAwait(false);
+            }
         }
     }
 
-    private async Task<(string Token, long RenewAtMs)> AskAsync(Uri endpoint)
+    private async Task<BearerToken> AskAsync()
     {
-        using var request = _grant.RequestTo(endpoint, NowMs);
-        var timeout = TimeSpan.FromMilliseconds(_options.TokenTimeoutMs);
-        using var answer = JsonDocument.Parse(
-            await IssuerEndpoint.AskAsync(request, _tls, timeout, CancellationToken.None).ConfigureAwait(false));
-        var root = answer.RootElement;
-        var token = (root.ValueKind == JsonValueKind.Object ? TokenClaims.TextOf(root, "access_token") : null)
-            ?? throw new JsonException("there is no access_token in its answer");
-        var nowMs = NowMs;
-        // Not every token can be read by its holder.
-        var lifetimeMs = root.TryGetProperty("expires_in", out var seconds) && seconds.TryGetInt64(out var given)
-            ? given * 1000
-            : 0;
-        var endsAtMs = TokenClaims.Read(token)?.TimeMs("exp") ?? nowMs + lifetimeMs;
-        return (token, nowMs + (long)((endsAtMs - nowMs) * UsedShare));
+        if (_options.TokenCallback is { } callback)
+        {
+            using var limit = new CancellationTokenSource(Timeout);
+            var token = await callback(limit.Token).AsTask().WaitAsync(limit.Token).ConfigureAwait(false);
+            CheckExtensions(nameof(BearerToken), token.Extensions);
+            return token;
+        }
+
+        using var request = _grant.RequestTo(_options.TokenEndpoint!, NowMs);
+        var body = await IssuerEndpoint.AskAsync(request, _tls, Timeout, CancellationToken.None).ConfigureAwait(false);
+        return IssuerAnswer.TokenOf(body, _options.Time.GetUtcNow());
     }
+
+    private sealed record HeldToken(BearerToken Token, double RenewAtMs, double UsableUntilMs);
 }
