@@ -41,13 +41,16 @@ public static class ClientServices
         Func<ConsumerOptions, ConsumerOptions>? configure = null)
         where THandler : class, IRecordHandler<TKey, TValue>
     {
+        ArgumentNullException.ThrowIfNull(keys);
+        ArgumentNullException.ThrowIfNull(values);
         string[] subscribed = [.. topics];
         ArgumentOutOfRangeException.ThrowIfZero(subscribed.Length, nameof(topics));
         services.TryAddScoped<THandler>();
         return services.AddSingleton<IHostedService>(provider => new HostedConsumer<TKey, TValue, THandler>(
-            new(RequireCommits(Complete(section.ToConsumerOptions(), provider, configure)), keys, values),
+            new(RequireCommits(Complete(section.ToConsumerOptions(), provider, configure))),
             subscribed,
-            provider.GetRequiredService<IServiceScopeFactory>()));
+            new(keys, values),
+            provider));
     }
 
     /// <summary>Adds a check that is healthy while a broker lets the client in within 5 s, and every partition of the
@@ -58,20 +61,41 @@ public static class ClientServices
         IEnumerable<string>? topics = null,
         string name = "kafka",
         HealthStatus? failureStatus = null,
-        IEnumerable<string>? tags = null)
+        IEnumerable<string>? tags = null) =>
+        checks.AddFastLog(section, topics, name, failureStatus, tags, configure: null);
+
+    /// <summary>The same, with a function that changes the options, as for a callback that supplies tokens.</summary>
+    public static IHealthChecksBuilder AddFastLog(
+        this IHealthChecksBuilder checks,
+        IConfiguration section,
+        IEnumerable<string>? topics,
+        Func<ClientOptions, ClientOptions> configure) =>
+        checks.AddFastLog(section, topics, "kafka", null, null, configure);
+
+    /// <summary>The same, with all choices.</summary>
+    public static IHealthChecksBuilder AddFastLog(
+        this IHealthChecksBuilder checks,
+        IConfiguration section,
+        IEnumerable<string>? topics,
+        string name,
+        HealthStatus? failureStatus,
+        IEnumerable<string>? tags,
+        Func<ClientOptions, ClientOptions>? configure)
     {
         ArgumentNullException.ThrowIfNull(checks);
         string[] needed = [.. topics ?? []];
         checks.Services
             .AddKeyedSingleton(
-                name, (provider, _) => new ClusterHealthCheck(Complete(section.ToClientOptions(), provider), needed))
+                name,
+                (provider, _) =>
+                    new ClusterHealthCheck(Complete(section.ToClientOptions(), provider, configure), needed))
             .AddSingleton<IHostedService>(provider => new MadeAtStart(() => CheckOf(provider)));
         return checks.Add(new HealthCheckRegistration(name, CheckOf, failureStatus, tags, HealthTimeout));
 
         IHealthCheck CheckOf(IServiceProvider provider) => provider.GetRequiredKeyedService<ClusterHealthCheck>(name);
     }
 
-    private static T Complete<T>(T options, IServiceProvider provider, Func<T, T>? configure = null)
+    private static T Complete<T>(T options, IServiceProvider provider, Func<T, T>? configure)
         where T : ClientOptions
     {
         options = options with
@@ -84,6 +108,7 @@ public static class ClientServices
     private static ConsumerOptions RequireCommits(ConsumerOptions options) => options switch
     {
         { GroupId: null } => throw new FormatException("group.id: a hosted consumer needs one"),
+        { HandlerConcurrency: < 1 } => throw new FormatException("handler.concurrency: it must be at least 1"),
         { EnableAutoCommit: false } or { Delivery: not DeliverySemantics.AtLeastOnce } => throw new FormatException(
             "enable.auto.commit: a hosted consumer itself commits what its handler has finished (remove the setting)"),
         _ => options,

@@ -8,17 +8,17 @@ namespace FastLog.Client.Hosting;
 
 /// <summary>Reads topics in a group for as long as the host runs, and commits what its handler has finished.</summary>
 internal sealed class HostedConsumer<TKey, TValue, THandler>(
-    Consumer<TKey, TValue> consumer, string[] topics, IServiceScopeFactory scopes) : BackgroundService
+    Consumer consumer, string[] topics, RecordDeserializer<TKey, TValue> deserializer, IServiceProvider services)
+    : BackgroundService
     where THandler : IRecordHandler<TKey, TValue>
 {
     private const int PauseMsMax = 30_000;
 
     private readonly CancellationTokenSource _aborting = new();
-    private readonly Dictionary<TopicAndPartition, (long Offset, int Attempts)> _failures = [];
 
-    private ConsumerOptions Options => consumer.Untyped.Options;
+    private ConsumerOptions Options => consumer.Options;
 
-    /// <summary>Lets the handler finish its record, until the host's shutdown timeout has passed.</summary>
+    /// <summary>Lets the handler finish its records, until the host's shutdown timeout has passed.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
@@ -27,49 +27,46 @@ internal sealed class HostedConsumer<TKey, TValue, THandler>(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Disposing commits all but the last record, so an exception commits nothing that is unfinished.
-        await using (consumer.ConfigureAwait(false))
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        var dispatcher = new RecordDispatcher(
+            consumer, (record, attempts) => AttemptAsync(record, attempts, stoppingToken), ending);
+        try
         {
-            consumer.Subscribe(topics);
-            while (await TryProcessNextAsync(stoppingToken).ConfigureAwait(false))
-            {
-            }
-
-            await consumer.CloseAsync(CancellationToken.None).ConfigureAwait(false);
+            await dispatcher.RunAsync(topics).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
+        {
+            // The host logs the exception and stops, but with exit code 0, after which no supervisor restarts it.
+            services.GetService<IHostApplicationLifetime>()?.ApplicationStopping
+                .Register(static () => Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode);
+            throw;
         }
     }
 
-    private async Task<bool> TryProcessNextAsync(CancellationToken stopping)
+    /// <summary>Gives null when the record is finished, or else the pause before its next attempt.</summary>
+    private async Task<TimeSpan?> AttemptAsync(ConsumedRecord record, int attempts, CancellationToken stopping)
     {
-        ConsumedRecord<TKey, TValue> record;
+        ConsumedRecord<TKey, TValue> typed;
         try
         {
-            record = await consumer.ConsumeAsync(stopping).ConfigureAwait(false);
+            typed = await deserializer.ReadAsync(record, stopping).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        catch (OperationCanceledException)
         {
-            return false;
+            return Timeout.InfiniteTimeSpan;
         }
         catch (DeserializationException e)
         {
-            if (await SkipOrPauseAsync(e.Record, e, e.IsMalformed, stopping).ConfigureAwait(false))
-            {
-                consumer.Skip();
-            }
-
-            return true;
+            return await SkipOrPauseAsync(new(record, e, attempts), e.IsMalformed).ConfigureAwait(false);
         }
+
+        ClientTelemetry.CountConsumed(record.Topic, record.Partition, Options);
+        var failure = await HandleAsync(typed).ConfigureAwait(false);
 
         // A handler that returns after its token was cancelled may have left its work undone.
-        var failure = await HandleAsync(record).ConfigureAwait(false);
-        if (_aborting.IsCancellationRequested
-            || (failure is not null
-                && !await SkipOrPauseAsync(record.Untyped!, failure, true, stopping).ConfigureAwait(false)))
-        {
-            consumer.PutBack();
-        }
-
-        return true;
+        return _aborting.IsCancellationRequested ? Timeout.InfiniteTimeSpan
+            : failure is null ? null
+            : await SkipOrPauseAsync(new(record, failure, attempts), maySkip: true).ConfigureAwait(false);
     }
 
     /// <summary>Gives what the handler threw, or null.</summary>
@@ -78,7 +75,7 @@ internal sealed class HostedConsumer<TKey, TValue, THandler>(
         using var process = ClientTelemetry.StartProcess(record.Untyped!, Options);
         try
         {
-            var scope = scopes.CreateAsyncScope();
+            var scope = services.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
                 await scope.ServiceProvider.GetRequiredService<THandler>().HandleAsync(record, _aborting.Token)
@@ -94,22 +91,19 @@ internal sealed class HostedConsumer<TKey, TValue, THandler>(
         }
     }
 
-    /// <summary>True when the handler skips a record that failed. Otherwise its partition rests for a while.</summary>
-    private async Task<bool> SkipOrPauseAsync(
-        ConsumedRecord record, Exception failure, bool maySkip, CancellationToken stopping)
+    /// <summary>Gives null when the handler skips a record that failed, or else the pause.</summary>
+    private async Task<TimeSpan?> SkipOrPauseAsync(FailedRecord failed, bool maySkip)
     {
+        var (record, failure, attempts) = failed;
         var partition = new TopicAndPartition(record.Topic, record.Partition);
-        var before = _failures.GetValueOrDefault(partition);
-        var attempts = before.Offset == record.Offset ? before.Attempts + 1 : 1;
-        _failures[partition] = (record.Offset, attempts);
-        var scope = scopes.CreateAsyncScope();
+        var scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
             if (maySkip && await scope.ServiceProvider.GetRequiredService<THandler>()
-                .TrySkipAsync(new FailedRecord(record, failure, attempts), _aborting.Token).ConfigureAwait(false))
+                .TrySkipAsync(failed, _aborting.Token).ConfigureAwait(false))
             {
                 Options.Logger.LogWarning(failure, "{Partition}: offset {Offset} is skipped", partition, record.Offset);
-                return true;
+                return null;
             }
         }
 
@@ -117,21 +111,6 @@ internal sealed class HostedConsumer<TKey, TValue, THandler>(
         Options.Logger.LogError(
             failure, "{Partition}: offset {Offset} failed, and is tried again in {PauseMs} ms",
             partition, record.Offset, pause.TotalMilliseconds);
-        consumer.Untyped.Pause(partition);
-        _ = ResumeAsync(partition, pause, stopping);
-        return false;
-    }
-
-    private async Task ResumeAsync(TopicAndPartition partition, TimeSpan pause, CancellationToken stopping)
-    {
-        try
-        {
-            await Task.Delay(pause, Options.TimeProvider, stopping).ConfigureAwait(false);
-            consumer.Untyped.Resume(partition);
-        }
-        catch (Exception e) when (e is OperationCanceledException or ArgumentException)
-        {
-            // The host stops, or another member has the partition now.
-        }
+        return pause;
     }
 }

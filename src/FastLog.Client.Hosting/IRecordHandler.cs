@@ -1,7 +1,7 @@
 namespace FastLog.Client.Hosting;
 
-/// <summary>Processes the records of a hosted consumer, one at a time, each in a scope of services of its own.
-/// </summary>
+/// <summary>Processes the records of a hosted consumer, each in a scope of services of its own: one at a time,
+/// unless <see cref="ConsumerOptions.HandlerConcurrency"/> allows more.</summary>
 /// <typeparam name="TKey">The type of keys.</typeparam>
 /// <typeparam name="TValue">The type of values.</typeparam>
 public interface IRecordHandler<TKey, TValue>

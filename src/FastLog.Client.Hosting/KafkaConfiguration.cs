@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using FastLog.Client.Properties;
 using Microsoft.Extensions.Configuration;
 
@@ -5,8 +6,9 @@ namespace FastLog.Client.Hosting;
 
 /// <summary>Makes options of a section of the configuration that has Kafka's properties.</summary>
 /// <remarks>Shells allow no dots in the names of variables, so bootstrap_servers stands for bootstrap.servers, and
-/// counts above it. The subsections Producer and Consumer count above the section itself.</remarks>
-public static class KafkaConfiguration
+/// counts above it. The subsections Producer and Consumer count above the section itself. BootstrapServers, as
+/// Confluent.Kafka's classes name it, is understood too.</remarks>
+public static partial class KafkaConfiguration
 {
     private const string ProducerPrefix = "producer.";
     private const string ConsumerPrefix = "consumer.";
@@ -28,7 +30,7 @@ public static class KafkaConfiguration
         ArgumentNullException.ThrowIfNull(section);
         var weakestFirst =
             from setting in section.AsEnumerable(makePathsRelative: true)
-            let key = setting.Key.ToLowerInvariant().Replace('_', '.').Replace(':', '.')
+            let key = WordStart().Replace(setting.Key, ".").ToLowerInvariant().Replace('_', '.').Replace(':', '.')
             let prefix = Array.Find([ProducerPrefix, ConsumerPrefix], p => key.StartsWith(p, StringComparison.Ordinal))
             where setting.Value is not null && (prefix is null || prefix == ownPrefix)
             orderby prefix is not null, setting.Key.Contains('_')
@@ -41,4 +43,7 @@ public static class KafkaConfiguration
 
         return properties;
     }
+
+    [GeneratedRegex("(?<=[a-z])(?=[A-Z])")]
+    private static partial Regex WordStart();
 }

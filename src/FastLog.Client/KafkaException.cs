@@ -39,6 +39,10 @@ public sealed class KafkaException : Exception
     /// committed as a whole or aborted as a whole, and nobody can tell which.</summary>
     public bool MayHaveCommitted { get; internal init; }
 
+    /// <summary>Whether the broker and this client have not accepted each other's login or certificate.</summary>
+    internal bool IsLoginFailure => ErrorCode
+        is ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism or ErrorCode.IllegalSaslState;
+
     /// <summary>An error for a thing that has a name: a topic, a partition, a group.</summary>
     internal static KafkaException For(ErrorCode errorCode, string subject, string? brokersText = null) =>
         new(errorCode, RequestFailedException.TextOf(errorCode, subject, brokersText));

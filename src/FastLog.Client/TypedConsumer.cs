@@ -12,8 +12,7 @@ namespace FastLog.Client;
 /// max.poll.interval.ms bounds the work on one record.</remarks>
 public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
 {
-    private readonly IDeserializer<TKey> _keys;
-    private readonly IDeserializer<TValue> _values;
+    private readonly RecordDeserializer<TKey, TValue> _deserializer;
     private readonly List<ConsumedRecord> _records = [];
     private readonly CopyBlocks _blocks = new();
     private FetchedRecords? _fetched;
@@ -27,7 +26,7 @@ public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
     {
         ArgumentNullException.ThrowIfNull(keys);
         ArgumentNullException.ThrowIfNull(values);
-        (Untyped, _keys, _values) = (new Consumer(options), keys, values);
+        (Untyped, _deserializer) = (new Consumer(options), new(keys, values));
     }
 
     private enum Outcome
@@ -56,43 +55,19 @@ public sealed class Consumer<TKey, TValue> : IConsumer<TKey, TValue>
             Take(await Untyped.ReadAsync(cancellationToken).ConfigureAwait(false));
         }
 
-        var record = _records[_next];
-        var headers = record.Headers.Count == 0 ? [] : new RecordHeaders(record.Headers);
-        var (key, value, isAtKey) = (default(TKey), default(TValue), true);
         try
         {
-            if (record.Key is { } keyBytes)
-            {
-                key = await _keys.DeserializeAsync(keyBytes, new(record.Topic, true, headers), cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
-            isAtKey = false;
-            if (record.Value is { } valueBytes)
-            {
-                value = await _values.DeserializeAsync(valueBytes, new(record.Topic, false, headers), cancellationToken)
-                    .ConfigureAwait(false);
-            }
+            var record = await _deserializer.ReadAsync(_records[_next], cancellationToken).ConfigureAwait(false);
+            MoveTo(_next + 1);
+            _last = Outcome.Record;
+            ClientTelemetry.CountConsumed(record.Topic, record.Partition, Untyped.Options);
+            return record;
         }
-        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        catch (DeserializationException)
         {
             _last = Outcome.Unreadable;
-            throw new DeserializationException(record, isAtKey, e);
+            throw;
         }
-
-        MoveTo(_next + 1);
-        _last = Outcome.Record;
-        ClientTelemetry.CountConsumed(record.Topic, record.Partition, Untyped.Options);
-        return new ConsumedRecord<TKey, TValue>(key, value)
-        {
-            Topic = record.Topic,
-            Partition = record.Partition,
-            Offset = record.Offset,
-            TimestampMs = record.TimestampMs,
-            TimestampType = record.TimestampType,
-            Headers = headers,
-            Untyped = record,
-        };
     }
 
     /// <inheritdoc/>

@@ -95,6 +95,7 @@ public sealed class BrokerConnection : IAsyncDisposable
         short versionMax = short.MaxValue)
         where TResponse : class, IResponse, new()
     {
+        cancellationToken.ThrowIfCancellationRequested();
         try
         {
             return await _connection.RequestAsync(request, read, cancellationToken, versionMax).ConfigureAwait(false);

@@ -8,6 +8,9 @@ namespace FastLog.Client;
 /// <content>Asking for metadata.</content>
 internal sealed partial class ClusterClient
 {
+    // A topic that is being created is unknown for a moment, which is worth no warning.
+    private const int CreationAttemptsUsual = 5;
+
     private readonly Lock _rememberGate = new();
     private LeaderEpochGuard? _epochs;
 
@@ -106,8 +109,30 @@ internal sealed partial class ClusterClient
                 throw KafkaException.For(error, $"topic {name}");
             }
 
+            if (failures > CreationAttemptsUsual)
+            {
+                Retries.Add($"topic {name}", error);
+            }
+
             await Task.Delay(backoff.After(failures), _options.TimeProvider, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Judges what <see cref="RefreshAsync"/> says of subscribed topics, and warns of missing ones.</summary>
+    /// <returns>The first error that waiting does not mend, such as a missing right; or null.</returns>
+    public KafkaException? CheckSubscribed(IEnumerable<string> topics, FrozenDictionary<string, ErrorCode> errors)
+    {
+        foreach (var topic in topics.Where(errors.ContainsKey))
+        {
+            if (!errors[topic].IsRetriable())
+            {
+                return KafkaException.For(errors[topic], $"topic {topic}");
+            }
+
+            Retries.Add($"topic {topic}", errors[topic]);
+        }
+
+        return null;
     }
 
     /// <summary>Forgets what is known of topics; the brokers stay.</summary>

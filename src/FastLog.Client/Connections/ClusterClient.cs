@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FastLog.Network;
 using FastLog.Protocol;
+using FastLog.Security.Authentication;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
@@ -30,7 +31,16 @@ internal sealed partial class ClusterClient : IAsyncDisposable
         _options = options;
         _presence = new BrokerPresence(options.Logger);
         _bootstrap = BrokerEndpoint.ParseList(options.BootstrapControllers ?? options.BootstrapServers);
+        Retries = new RetryLog(options);
+        if (options.Security.Sasl?.Mechanism == SaslMechanism.OAuthBearer)
+        {
+            // Properties may leave the tokens to a callback. If none was added, that is told before any connection.
+            _ = options.Security.Login;
+        }
     }
+
+    /// <summary>Where the client's loops tell of failures that they retry.</summary>
+    public RetryLog Retries { get; }
 
     /// <summary>What is known so far.</summary>
     public ClusterMetadata Metadata => _metadata;

@@ -1,6 +1,5 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
@@ -82,7 +81,11 @@ internal class Coordinator(CoordinatorType type, string id, ClusterClient cluste
             }
             catch (KafkaException e) when (IsToBeTriedAgain(e.ErrorCode))
             {
-                options.Logger.LogDebug("{Subject}: {Reason}", Subject, e.Message);
+                if (e.ErrorCode != ErrorCode.ConcurrentTransactions)
+                {
+                    cluster.Retries.Add(Subject, e);
+                }
+
                 pause = e.ErrorCode == ErrorCode.ConcurrentTransactions
                     ? WhileEnding.After(failures)
                     : backoff.After(failures);

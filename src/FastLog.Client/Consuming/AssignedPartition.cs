@@ -93,6 +93,9 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
 
     public bool IsPaused { get; private set; }
 
+    /// <summary>The reader has enough for now. Unlike a pause, this drops nothing that was fetched.</summary>
+    public bool IsBacklogFull { get; set; }
+
     /// <summary>Reading failed for good; a jump makes it go on.</summary>
     public bool HasFailed { get; set; }
 
@@ -228,7 +231,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
 
     public bool IsFetchableFrom(int nodeId, long now) =>
         SourceId == nodeId && !IsPaused && !HasFailed && Start is null && FetchOffset >= 0 && now >= NotBefore
-        && !NeedsValidation;
+        && !NeedsValidation && !IsBacklogFull;
 
     public void OnFetched(long nextOffset, int leaderEpoch)
     {

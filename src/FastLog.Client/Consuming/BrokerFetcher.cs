@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
@@ -82,7 +81,7 @@ internal sealed class BrokerFetcher
 
     private async Task RecoverAsync(Exception e)
     {
-        Options.Logger.LogDebug("fetching from broker {NodeId}: {Reason}", _nodeId, e.Message);
+        _cluster.Retries.Add($"fetching from broker {_nodeId}", e);
         // A broker that has left the metadata has a successor.
         _consumer.OnFetchLost(
             _asked, e is KafkaException { IsRetriable: false, ErrorCode: not ErrorCode.BrokerNotAvailable } fatal ? fatal : null);

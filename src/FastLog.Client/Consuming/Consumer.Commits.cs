@@ -212,7 +212,7 @@ public sealed partial class Consumer
 
     /// <summary>Commits what automatic commits may, where it is not committed yet. What fails is read again by whoever gets
     /// the partition, and no reason to stop.</summary>
-    private async Task CommitQuietlyAsync(int timeoutMs, CancellationToken cancellationToken)
+    internal async Task CommitQuietlyAsync(int timeoutMs, CancellationToken cancellationToken)
     {
         try
         {
@@ -230,11 +230,17 @@ public sealed partial class Consumer
         Dictionary<TopicAndPartition, OffsetAndMetadata> due = [];
         lock (_gate)
         {
+            // Without an epoch it would commit as no member at all, and an empty group takes that from anybody.
+            if (_session is { Identity.Epoch: < 0 })
+            {
+                return new(due, _topicIds);
+            }
+
             foreach ((TopicAndPartition name, AssignedPartition partition) in _assigned)
             {
                 OffsetAndMetadata offset = partition.Progress!.NotBelowExplicit(_commitsFirst
                     ? new OffsetAndMetadata(partition.Taken, partition.PositionEpoch)
-                    : partition.Progress.Confirmed);
+                    : partition.Progress.Finished);
                 if (offset.Offset >= 0 && offset.Offset != partition.Progress.Committed)
                 {
                     due[name] = offset;

@@ -127,6 +127,12 @@ public sealed partial class Consumer
             }
             else if (error == ErrorCode.OffsetOutOfRange && Options.OffsetReset != OffsetReset.None)
             {
+                Options.Logger.LogWarning(
+                    "{Partition}: offset {Offset} is not in the log, so records may be passed over: reading goes on at "
+                    + "the {Place} (auto.offset.reset)",
+                    partition.Name,
+                    partition.FetchOffset,
+                    Options.OffsetReset == OffsetReset.Earliest ? "first record" : "end");
                 partition.ResetTo(ResetPosition);
             }
             else if (error == ErrorCode.CorruptMessage)
@@ -139,6 +145,7 @@ public sealed partial class Consumer
             }
             else if (error.IsRetriable())
             {
+                OnRetry(partition, error);
                 partition.Failures++;
                 TimeSpan pause = RetryBackoff.From(Options).After(partition.Failures);
                 partition.NotBefore = Options.TimeProvider.GetTimestamp()
@@ -215,6 +222,29 @@ public sealed partial class Consumer
     }
 
     private double MsSince(long timestamp) => Options.TimeProvider.GetElapsedTime(timestamp).TotalMilliseconds;
+
+    private void OnRetry(AssignedPartition partition, ErrorCode error)
+    {
+        // The metadata that are asked for next tell better what has become of a topic.
+        if (error != ErrorCode.UnknownTopicOrPartition)
+        {
+            _cluster.Retries.Add(partition.Name.ToString(), error);
+        }
+    }
+
+    /// <summary>Makes the next read throw. The consumer keeps trying, and goes on when the cause is gone.</summary>
+    private void Report(KafkaException error)
+    {
+        lock (_gate)
+        {
+            if (!_errors.Any(waiting => waiting.ErrorCode == error.ErrorCode))
+            {
+                _errors.Enqueue(error);
+            }
+        }
+
+        _readable.Set();
+    }
 
     private void FailLocked(AssignedPartition partition, KafkaException error)
     {

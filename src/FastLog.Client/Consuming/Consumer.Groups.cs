@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using FastLog.Records;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
@@ -12,6 +13,7 @@ public sealed partial class Consumer
     private readonly string _memberId = UuidText.Format(Guid.NewGuid());
     private volatile GroupSession? _session;
     private IRebalanceListener? _listener;
+    private Task? _commitBeforeStep;
     private bool _isEnding;
 
     /// <summary>The partitions that are read now, by assignment or by the group.</summary>
@@ -119,7 +121,8 @@ public sealed partial class Consumer
                 _coordinator!,
                 _cluster,
                 Options,
-                _readable.Set);
+                _readable.Set,
+                Report);
             _session.Subscribe(subscription, pattern);
         }
 
@@ -153,7 +156,7 @@ public sealed partial class Consumer
         session.OnPoll();
         return session.Failure is { } failure
             ? throw new KafkaException(failure.ErrorCode, failure.Message, failure)
-            : session.HasStep;
+            : session.HasLeftUnpolled || session.HasStep;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
@@ -172,9 +175,9 @@ public sealed partial class Consumer
     }
 
     /// <summary>Carries out what the group has decided: commits, tells the listener, gives up and takes over.</summary>
-    private async Task ChangeAssignmentAsync(GroupSession session)
+    private async Task ChangeAssignmentAsync(GroupSession session, CancellationToken cancellationToken)
     {
-        await _changing.WaitAsync().ConfigureAwait(false);
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_session != session || session.TakeStep() is not { } step)
@@ -182,13 +185,24 @@ public sealed partial class Consumer
                 return;
             }
 
+            if (step.CommitsFirst && Options.EnableAutoCommit)
+            {
+                // When the read is cancelled the commit goes on, and the next read takes the step up again.
+                _commitBeforeStep ??= CommitQuietlyAsync(Options.ApiTimeoutMs, Closing);
+                await _commitBeforeStep.WaitAsync(cancellationToken).ConfigureAwait(false);
+                _commitBeforeStep = null;
+            }
+
+            if (step.Lost.Count > 0)
+            {
+                Options.Logger.LogWarning(
+                    "group {GroupId}: this member was removed and joins again; it has lost {Partitions}",
+                    Options.GroupId,
+                    string.Join(", ", step.Lost));
+            }
+
             try
             {
-                if (step.CommitsFirst && Options.EnableAutoCommit)
-                {
-                    await CommitQuietlyAsync(Options.ApiTimeoutMs, Closing).ConfigureAwait(false);
-                }
-
                 try
                 {
                     await GiveUpAsync(step.Revoked, step.Lost).ConfigureAwait(false);
@@ -322,6 +336,7 @@ public sealed partial class Consumer
             {
                 await session.LeaveAsync(either.Token).ConfigureAwait(false);
                 _session = null;
+                _commitBeforeStep = null;
                 session.Dispose();
             }
 

@@ -194,7 +194,11 @@ public sealed partial class Consumer
                 return takeLocked(partition, answer);
             }
 
-            if (!answer.ErrorCode.IsRetriable())
+            if (answer.ErrorCode.IsRetriable())
+            {
+                OnRetry(partition, answer.ErrorCode);
+            }
+            else
             {
                 FailLocked(partition, KafkaException.For(answer.ErrorCode, partition.Name.ToString()));
             }

@@ -78,6 +78,11 @@ public sealed partial class Consumer
             return;
         }
 
+        if (known is null)
+        {
+            _cluster.Retries.Add(partition.Name.ToString(), ErrorCode.LeaderNotAvailable, "there is no such partition");
+        }
+
         var isAnother = partition.TopicId != Guid.Empty && topic.Id != Guid.Empty && partition.TopicId != topic.Id;
         RememberTopicLocked(topic);
         partition.TopicId = topic.Id;
@@ -153,6 +158,7 @@ public sealed partial class Consumer
         if (partition.TopicId == Guid.Empty)
         {
             // It has never been there, and may yet come.
+            _cluster.Retries.Add($"topic {topic}", ErrorCode.UnknownTopicOrPartition);
             return;
         }
 

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace FastLog.Client;
 
 /// <content>Keeps leaders and positions known: one loop that runs while something is missing.</content>
@@ -64,7 +62,15 @@ public sealed partial class Consumer
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
         {
-            Options.Logger.LogDebug("consumer upkeep: {Reason}", e.Message);
+            if (e is KafkaException { IsLoginFailure: true } refusal)
+            {
+                Report(refusal);
+            }
+            else if (!Closing.IsCancellationRequested)
+            {
+                _cluster.Retries.Add("finding leaders and offsets", e);
+            }
+
             return false;
         }
     }

@@ -161,9 +161,9 @@ public sealed partial class Consumer : IAsyncDisposable
     /// <summary>Waits for records. The caller disposes them, and reads on meanwhile or after.</summary>
     /// <exception cref="KafkaException">Reading a partition failed for good; reading the others can go on.</exception>
     public ValueTask<FetchedRecords> ReadAsync(CancellationToken cancellationToken = default) =>
-        TryRead(out FetchedRecords? records)
-            ? new ValueTask<FetchedRecords>(records)
-            : WaitAndReadAsync(cancellationToken);
+        cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<FetchedRecords>(cancellationToken)
+        : TryRead(out FetchedRecords? records) ? new ValueTask<FetchedRecords>(records)
+        : WaitAndReadAsync(cancellationToken);
 
     /// <summary>Takes records that are there already; false when there are none, or when the group has changes that
     /// <see cref="ReadAsync"/> has to carry out first.</summary>
@@ -213,14 +213,21 @@ public sealed partial class Consumer : IAsyncDisposable
             using FetchedRecords fetched = await ReadAsync(cancellationToken).ConfigureAwait(false);
             // Also when they turn out to be damaged.
             fetched.TakeUntil(fetched.WantedOffset);
+            var takenUntil = fetched.NextOffset;
             foreach (ConsumedRecord record in fetched.ToList())
             {
+                if (cancellationToken.IsCancellationRequested || _session is { HasLeftUnpolled: true })
+                {
+                    takenUntil = record.Offset;
+                    break;
+                }
+
                 fetched.TakeUntil(record.Offset + 1);
                 ClientTelemetry.CountConsumed(record.Topic, record.Partition, Options);
                 yield return record;
             }
 
-            fetched.TakeUntil(fetched.NextOffset);
+            fetched.TakeUntil(takenUntil);
         }
     }
 
@@ -274,6 +281,29 @@ public sealed partial class Consumer : IAsyncDisposable
         }
     }
 
+    /// <summary>For a reader that reads on while others work on its records: says how far they are behind.</summary>
+    /// <param name="partition">An assigned partition.</param>
+    /// <param name="unfinishedOffset">Automatic commits do not pass it.</param>
+    /// <param name="isFull">Whether to fetch no more for now.</param>
+    internal void OnBacklog(TopicAndPartition partition, long unfinishedOffset, bool isFull)
+    {
+        bool wasFull;
+        lock (_gate)
+        {
+            var assigned = Require(partition);
+            assigned.Progress!.UnfinishedOffset = unfinishedOffset;
+            (wasFull, assigned.IsBacklogFull) = (assigned.IsBacklogFull, isFull);
+        }
+
+        if (wasFull && !isFull)
+        {
+            WakeFetchers();
+        }
+    }
+
+    /// <inheritdoc cref="GroupSession.OnWork"/>
+    internal void OnWork(long? startedAt) => _session?.OnWork(startedAt);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<FetchedRecords> WaitAndReadAsync(CancellationToken cancellationToken)
     {
@@ -285,7 +315,7 @@ public sealed partial class Consumer : IAsyncDisposable
             cancellationToken.ThrowIfCancellationRequested();
             if (_session is { HasStep: true } session)
             {
-                await ChangeAssignmentAsync(session).ConfigureAwait(false);
+                await ChangeAssignmentAsync(session, cancellationToken).ConfigureAwait(false);
             }
             else if (!_commitsFirst || !await CommitFetchedAsync(cancellationToken).ConfigureAwait(false))
             {

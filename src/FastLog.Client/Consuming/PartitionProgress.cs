@@ -16,6 +16,12 @@ internal sealed class PartitionProgress
     /// <summary>The offset that an automatic commit may commit; below 0 when none.</summary>
     public OffsetAndMetadata Confirmed { get; private set; } = new(Unknown);
 
+    /// <summary>The first record that was given back and is still worked on.</summary>
+    public long UnfinishedOffset { get; set; } = long.MaxValue;
+
+    /// <summary><see cref="Confirmed"/>, as far as the work on it has ended.</summary>
+    public OffsetAndMetadata Finished => Confirmed with { Offset = Math.Min(Confirmed.Offset, UnfinishedOffset) };
+
     /// <summary>What was committed last, or below 0 when that is not known.</summary>
     public long Committed { get; set; } = Unknown;
 

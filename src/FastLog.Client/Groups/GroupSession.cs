@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text.RegularExpressions;
 using FastLog.Network;
 using FastLog.Protocol;
@@ -16,6 +17,7 @@ internal sealed class GroupSession : IDisposable
     private readonly GroupCoordinator _coordinator;
     private readonly GroupMembership _membership;
     private readonly Action _onChange;
+    private readonly Action<KafkaException> _onRefusal;
     private readonly AsyncSignal _wake = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly long _startedAt;
@@ -23,6 +25,7 @@ internal sealed class GroupSession : IDisposable
     private Regex? _pattern;
     private long _metadataDueMs = long.MinValue;
     private long _lastPollMs;
+    private long _workDeadlineMs = long.MaxValue;
     private volatile bool _isReaderWaiting;
     private volatile bool _hasStep;
     private volatile bool _hasLeftUnpolled;
@@ -34,24 +37,30 @@ internal sealed class GroupSession : IDisposable
     /// <param name="cluster">The way to metadata.</param>
     /// <param name="options">Times.</param>
     /// <param name="onChange">Called when the reader has something to do: a step, a failure.</param>
+    /// <param name="onRefusal">Called with what the reader must throw, although the member stays.</param>
     public GroupSession(
         GroupMembership membership,
         GroupCoordinator coordinator,
         ClusterClient cluster,
         ConsumerOptions options,
-        Action onChange)
+        Action onChange,
+        Action<KafkaException> onRefusal)
     {
         _membership = membership;
         _coordinator = coordinator;
         _cluster = cluster;
         _options = options;
         _onChange = onChange;
+        _onRefusal = onRefusal;
         _startedAt = options.TimeProvider.GetTimestamp();
         _loop = Task.Run(RunAsync);
     }
 
     /// <summary>The reader has a change of its partitions to carry out before it reads on.</summary>
     public bool HasStep => _hasStep;
+
+    /// <inheritdoc cref="GroupMembership.HasLeftUnpolled"/>
+    public bool HasLeftUnpolled => _hasLeftUnpolled;
 
     /// <summary>Why the group cannot be used any more, or null.</summary>
     public KafkaException? Failure => _failure;
@@ -122,6 +131,16 @@ internal sealed class GroupSession : IDisposable
     public void OnReaderWaits(bool isWaiting)
     {
         _isReaderWaiting = isWaiting;
+        OnPoll();
+    }
+
+    /// <summary>Since when the oldest record is worked on beside the reader, as a timestamp; null for none.</summary>
+    public void OnWork(long? startedAt)
+    {
+        var deadlineMs = startedAt is { } at
+            ? (long)_options.TimeProvider.GetElapsedTime(_startedAt, at).TotalMilliseconds + _options.MaxPollIntervalMs
+            : long.MaxValue;
+        Volatile.Write(ref _workDeadlineMs, deadlineMs);
         OnPoll();
     }
 
@@ -221,6 +240,7 @@ internal sealed class GroupSession : IDisposable
         {
             long nowMs = NowMs;
             long deadlineMs = _isReaderWaiting ? long.MaxValue : Volatile.Read(ref _lastPollMs) + _options.MaxPollIntervalMs;
+            deadlineMs = Math.Min(deadlineMs, Volatile.Read(ref _workDeadlineMs));
             IRequest? request = _membership.NextRequest(nowMs, deadlineMs);
             Publish();
             if (_membership.IsCoordinatorStale)
@@ -251,7 +271,19 @@ internal sealed class GroupSession : IDisposable
         bool isNews = (!_hasStep && _membership.Step is not null) || (_failure is null && _membership.Failure is not null);
         _hasStep = _membership.Step is not null;
         _failure = _membership.Failure;
+        var hadLeft = _hasLeftUnpolled;
         _hasLeftUnpolled = _membership.HasLeftUnpolled;
+        if (_hasLeftUnpolled && !hadLeft)
+        {
+            // The application may have come back just now, too early to see that it must wake this loop.
+            _wake.Set();
+            _options.Logger.LogWarning(
+                "group {GroupId}: this member leaves, because processing took longer than max.poll.interval.ms "
+                + "({IntervalMs} ms). Records that are not committed are read again. Raise the setting, or work faster",
+                _coordinator.GroupId,
+                _options.MaxPollIntervalMs);
+        }
+
         if (isNews)
         {
             _onChange();
@@ -270,16 +302,23 @@ internal sealed class GroupSession : IDisposable
 
     private async Task LearnAsync(IReadOnlyCollection<string>? topics)
     {
+        var errors = FrozenDictionary<string, ErrorCode>.Empty;
         try
         {
             if (topics is not { Count: 0 })
             {
-                await _cluster.RefreshAsync(topics, allowAutoTopicCreation: false, _ending.Token).ConfigureAwait(false);
+                errors = await _cluster.RefreshAsync(topics, _options.AllowAutoCreateTopics ?? false, _ending.Token)
+                    .ConfigureAwait(false);
             }
         }
         catch (KafkaException e)
         {
-            _options.Logger.LogDebug("group {GroupId}: {Reason}", _coordinator.GroupId, e.Message);
+            _cluster.Retries.Add($"group {_coordinator.GroupId}", e);
+            if (e.IsLoginFailure)
+            {
+                _onRefusal(e);
+            }
+
             lock (_gate)
             {
                 _membership.OnMetadataLost(NowMs);
@@ -288,6 +327,7 @@ internal sealed class GroupSession : IDisposable
             return;
         }
 
+        GroupSubscription subscription;
         lock (_gate)
         {
             if (topics is not null && (TopicsWanted is not { } wanted || wanted.Except(topics).Any()))
@@ -310,6 +350,13 @@ internal sealed class GroupSession : IDisposable
             _metadataDueMs = NowMs + (isMissing
                 ? Math.Min(_options.MetadataAgeMsMax, Math.Max(1, _options.RetryBackoffMsMax))
                 : _options.MetadataAgeMsMax);
+            subscription = _membership.Subscription;
+        }
+
+        // A group's leader also asks for the topics of other members, which it need not be allowed to read.
+        if (_cluster.CheckSubscribed(subscription.Topics, errors) is { } refusal)
+        {
+            _onRefusal(refusal);
         }
     }
 
@@ -326,7 +373,9 @@ internal sealed class GroupSession : IDisposable
         }
         catch (Exception e) when (!_ending.IsCancellationRequested && IsLoss(e))
         {
-            _options.Logger.LogDebug("group {GroupId}: {Reason}", _coordinator.GroupId, e.Message);
+            _cluster.Retries.Add(
+                $"group {_coordinator.GroupId}",
+                timeout.IsCancellationRequested ? new KafkaException(ErrorCode.RequestTimedOut) : e);
             lock (_gate)
             {
                 _membership.OnRequestLost(NowMs);

@@ -49,6 +49,10 @@ public record ClientOptions
     /// An idempotent producer sends at most 5, whatever is said here.</summary>
     public int MaxInFlightRequestsPerConnection { get; init; } = 5;
 
+    /// <summary>Whether the broker may create a missing topic that is produced or subscribed to
+    /// (allow.auto.create.topics). Null means yes for producers, and no for consumers.</summary>
+    public bool? AllowAutoCreateTopics { get; init; }
+
     /// <summary>How connections are protected, and as whom the client logs in (security.protocol, ssl. and sasl. keys);
     /// plaintext unless said.</summary>
     public ClientSecurity Security { get; init; } = ClientSecurity.Plaintext;

@@ -45,6 +45,16 @@ public enum DeliverySemantics
     AtMostOnce,
 }
 
+/// <summary>Which records a hosted consumer handles one after another (handler.order).</summary>
+public enum HandlerOrder
+{
+    /// <summary>Those of one partition.</summary>
+    Partition,
+
+    /// <summary>Those of one partition that have the same key. Records without a key count as one key.</summary>
+    Key,
+}
+
 /// <content>Membership in a group, and commits.</content>
 public sealed partial record ConsumerOptions
 {
@@ -97,6 +107,12 @@ public sealed partial record ConsumerOptions
     /// <summary>Where a group starts in a partition that it has committed nothing for; null for what
     /// <see cref="OffsetReset"/> says.</summary>
     public StartPosition? InitialPosition { get; init; }
+
+    /// <summary>How many records a hosted consumer handles at once (handler.concurrency).</summary>
+    public int HandlerConcurrency { get; init; } = 1;
+
+    /// <summary>Which records a hosted consumer keeps in order (handler.order).</summary>
+    public HandlerOrder HandlerOrder { get; init; } = HandlerOrder.Partition;
 
     /// <summary>How long closing may try to commit and to leave the group.</summary>
     public int CloseTimeoutMs { get; init; } = 30_000;

@@ -57,6 +57,12 @@ public sealed record ProducerOptions : ClientOptions
     /// (delivery.timeout.ms).</summary>
     public int DeliveryTimeoutMs { get; init; } = 120_000;
 
+    /// <summary>How often a batch is sent again within <see cref="DeliveryTimeoutMs"/> (retries).</summary>
+    public int RetriesMax { get; init; } = int.MaxValue;
+
+    /// <summary>Where a record goes that names no partition (partitioner of librdkafka).</summary>
+    public Partitioner Partitioner { get; init; } = Partitioner.Murmur2Random;
+
     /// <summary>How long opening a topic waits for its metadata (max.block.ms).</summary>
     public int MaxBlockMs { get; init; } = 60_000;
 
@@ -91,6 +97,8 @@ public sealed record ProducerOptions : ClientOptions
         Require(TransactionalId is null || TransactionalId.Length > 0, "transactional.id must not be empty");
         Require(
             TransactionalId is null || IsIdempotent, "transactional.id needs enable.idempotence and acks=all");
+        Require(RetriesMax >= 0, "retries must not be negative");
+        Require(Enum.IsDefined(Partitioner), $"partitioner {(int)Partitioner} is not known");
         Require(TransactionTimeoutMs >= 1, "transaction.timeout.ms must be at least 1");
         Require(Enum.IsDefined(CompressionType), $"compression.type {(int)CompressionType} is not known");
     }

@@ -235,7 +235,7 @@ internal sealed class BrokerSender(int nodeId, DeliveryEngine engine, ProducerRe
         }
         catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
         {
-            resources.Options.Logger.LogDebug("broker {NodeId}: {Reason}", nodeId, e.Message);
+            engine.Cluster.Retries.Add($"producing to broker {nodeId}", e);
             engine.RequestRefresh();
             long pause = resources.ToTicks(resources.Backoff.After(1));
             engine.WakeAt(resources.Options.TimeProvider.GetTimestamp() + pause);

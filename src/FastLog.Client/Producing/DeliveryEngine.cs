@@ -123,14 +123,9 @@ internal sealed class DeliveryEngine : IAsyncDisposable
     public void OnReturned(ProducerBatch batch, ErrorCode error, string? text, long baseOffset, long logAppendTimeMs)
     {
         PartitionQueue partition = batch.Partition!;
-        if (error != ErrorCode.None)
+        if (error != ErrorCode.None && error.RefreshesMetadata())
         {
-            _resources.Options.Logger.LogDebug(
-                "{Topic}-{Partition}: {Error} {Text}", partition.Topic, partition.Index, error.Name(), text);
-            if (error.RefreshesMetadata())
-            {
-                RequestRefresh();
-            }
+            RequestRefresh();
         }
 
         Verdict verdict = partition.OnReturned(batch, error, Time.GetTimestamp(), out bool isActivated);
@@ -139,6 +134,7 @@ internal sealed class DeliveryEngine : IAsyncDisposable
             case Verdict.Retry or Verdict.RetryWithNewSequence:
                 long firstAt = partition.LastRefusal?.FirstAt ?? Time.GetTimestamp();
                 partition.LastRefusal = new Refusal(error, text ?? error.Message(), firstAt);
+                Cluster.Retries.Add($"{partition.Topic}-{partition.Index}", error, text);
                 break;
             case Verdict.Delivered:
                 if (partition.LastRefusal is not null)

@@ -26,7 +26,7 @@ internal enum Verdict
 /// <param name="HasEarlierFailed">A batch before it, of the same epoch, was given up.</param>
 /// <param name="HasLaterInFlight">Batches after it, of the same epoch, are still to be answered.</param>
 /// <param name="HasLaterDelivered">A batch after it, of the same epoch, is stored.</param>
-/// <param name="IsExpired">Its delivery timeout has passed.</param>
+/// <param name="IsExpired">Its delivery timeout has passed, or its retries are used up.</param>
 /// <param name="MayBeStored">An attempt may have stored it, and all before it.</param>
 internal readonly record struct BatchOutcome(
     ErrorCode Error,

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace FastLog.Client;
 
 /// <summary>Asks for the metadata of the topics in use: when somebody found them stale, and when they are old. One request
@@ -54,14 +52,19 @@ internal sealed class LeaderRefresh(
         {
             try
             {
-                await cluster.RefreshAsync(topics, allowAutoTopicCreation: true, closing).ConfigureAwait(false);
+                await cluster.RefreshAsync(topics, options.AllowAutoCreateTopics ?? true, closing)
+                    .ConfigureAwait(false);
                 Volatile.Write(ref _answeredAt, options.TimeProvider.GetTimestamp());
                 onMetadata(cluster.Metadata);
                 failures = 0;
             }
             catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
             {
-                options.Logger.LogDebug("no metadata: {Reason}", e.Message);
+                if (!closing.IsCancellationRequested)
+                {
+                    cluster.Retries.Add("finding leaders", e);
+                }
+
                 failures++;
                 _isWanted = true;
             }

@@ -108,7 +108,7 @@ internal sealed partial class PartitionQueue
                 HasEarlierFailed: _hasGap,
                 HasLaterInFlight: isOutOfOrder && HasLaterInFlight(batch),
                 HasLaterDelivered: batch.Number < _deliveredNumber && batch.Assignment.IsOfSameEpoch(_delivered),
-                IsExpired(batch, now),
+                IsExpired(batch, now) || batch.RetriesCount >= Options.RetriesMax,
                 MayBeStored: batch.MayBeStored && batch.Number < _unstoredNumber);
             Verdict verdict = DeliveryRules.Judge(outcome);
             switch (verdict)
@@ -181,6 +181,7 @@ internal sealed partial class PartitionQueue
 
     private void Retry(ProducerBatch batch, long now)
     {
+        batch.RetriesCount++;
         _queue.PutBack(batch);
         _isActive = true;
         if (!_isRetrying)

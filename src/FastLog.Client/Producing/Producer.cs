@@ -74,7 +74,8 @@ public sealed partial class Producer : IAsyncDisposable
         if (!_topics.TryGetValue(topic, out ProducerTopic? known))
         {
             TopicMetadata metadata = await _cluster.TopicAsync(
-                topic, allowAutoTopicCreation: true, Options.MaxBlockMs, cancellationToken).ConfigureAwait(false);
+                topic, Options.AllowAutoCreateTopics ?? true, Options.MaxBlockMs, cancellationToken)
+                .ConfigureAwait(false);
             lock (_topics)
             {
                 // Not by GetOrAdd: its factory could run twice, and the partitions of the loser stay with the engine.
@@ -96,6 +97,8 @@ public sealed partial class Producer : IAsyncDisposable
     /// <remarks>In a transaction it need not be awaited: <see cref="CommitTransactionAsync"/> waits for all records, and
     /// fails when one was not stored.</remarks>
     /// <exception cref="KafkaException">It was not stored, or it is not known whether it was.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled. The record may still be stored, unless
+    /// that happened before the call.</exception>
     /// <exception cref="InvalidOperationException">The producer has a transactional id, and no transaction is open.
     /// </exception>
     public Task<DeliveryResult> ProduceAsync(
@@ -241,6 +244,7 @@ public sealed partial class Producer : IAsyncDisposable
         bool isAppended = false;
         try
         {
+            cancellationToken.ThrowIfCancellationRequested();
             if (!record.IsCompletedSuccessfully
                 || !_topics.TryGetValue(topic, out ProducerTopic? known)
                 || _lines.HasLine(topic)
@@ -251,7 +255,7 @@ public sealed partial class Producer : IAsyncDisposable
 
             isAppended = true;
             onAppended?.Invoke();
-            DeliveryResult result = await delivery.ConfigureAwait(false);
+            DeliveryResult result = await delivery.WaitAsync(cancellationToken).ConfigureAwait(false);
             send?.Describe(result.Partition, result.Offset);
             return result;
         }
@@ -278,7 +282,7 @@ public sealed partial class Producer : IAsyncDisposable
         CancellationToken cancellationToken)
     {
         using var place = _lines.Join(topic);
-        ProducerRecord record = await pending.ConfigureAwait(false);
+        ProducerRecord record = await pending.AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
         RecordHeader[] headers = HeadersOf(record, send);
 
         // Before the turn, so that calls for a topic that cannot be found give up together, not one after another.

@@ -30,6 +30,9 @@ internal sealed class ProducerBatch : IDisposable
     /// <summary>Whether it was sent under its sequence number without an answer that says what became of it.</summary>
     public bool MayBeStored { get; set; }
 
+    /// <summary>How often it has come back to be sent again.</summary>
+    public int RetriesCount { get; set; }
+
     /// <summary>Bytes of buffer memory held for it.</summary>
     public long ReservedBytes { get; set; }
 
@@ -70,6 +73,7 @@ internal sealed class ProducerBatch : IDisposable
         Number = number;
         OpenedAt = openedAt;
         MayBeStored = false;
+        RetriesCount = 0;
         Assignment = SequenceAssignment.None;
         _builtWith = planned;
         _builder.Begin(

@@ -1,6 +1,5 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
 
@@ -69,7 +68,7 @@ internal sealed class ProducerIdSource(ClusterClient cluster, ProducerOptions op
         }
         catch (KafkaException e)
         {
-            options.Logger.LogDebug("no producer id yet: {Reason}", e.Message);
+            cluster.Retries.Add("getting a producer id", e);
             Volatile.Write(ref _lastFailure, e);
             if (!e.IsRetriable)
             {

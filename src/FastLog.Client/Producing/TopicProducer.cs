@@ -98,8 +98,9 @@ public sealed class TopicProducer
             throw TooLarge(sizeBound);
         }
 
-        bool isSticky = partition == AnyPartition && keyIsNull;
-        PartitionQueue queue = QueueOf(partition, key, isSticky);
+        bool isSticky = partition == AnyPartition
+            && KeyPartitioner.Spreads(_producer.Options.Partitioner, key, keyIsNull);
+        PartitionQueue queue = QueueOf(partition, keyIsNull ? default : key, isSticky);
         long timestamp = timestampMs == Now ? _producer.NowMs() : timestampMs;
         AppendOutcome outcome =
             queue.TryAppend(sizeBound, _handler, timestamp, key, keyIsNull, value, valueIsNull, headers, token);
@@ -127,7 +128,7 @@ public sealed class TopicProducer
         }
 
         int index = partition == AnyPartition
-            ? KeyPartitioner.PartitionFor(key, _topic.PartitionsCount())
+            ? KeyPartitioner.PartitionFor(_producer.Options.Partitioner, key, _topic.PartitionsCount())
             : partition;
         if ((uint)index >= (uint)partitions.Length)
         {

@@ -1,12 +1,11 @@
 using FastLog.Client.Share;
 using FastLog.Records;
 using FastLog.Security;
-using FastLog.Security.Authentication;
 using FastLog.Security.Properties;
 
 namespace FastLog.Client.Properties;
 
-/// <summary>Makes options of properties with Kafka's names, such as bootstrap.servers and linger.ms.</summary>
+/// <summary>Makes options of properties with the names of Kafka's Java client or of librdkafka.</summary>
 /// <remarks>One set of properties can serve producers and consumers: each passes over the keys of the other. Any
 /// other key that would have no effect is an error, because it may be meant to protect something.</remarks>
 public static class KafkaProperties
@@ -19,7 +18,8 @@ public static class KafkaProperties
         "send.buffer.bytes", "receive.buffer.bytes", "reconnect.backoff.ms", "reconnect.backoff.max.ms",
         "connections.max.idle.ms", "socket.connection.setup.timeout.max.ms", "metadata.max.idle.ms",
         "client.dns.lookup", "enable.metrics.push", "key.serializer", "value.serializer", "key.deserializer",
-        "value.deserializer",
+        "value.deserializer", "sasl.login.connect.timeout.ms", "sasl.login.retry.backoff.ms",
+        "sasl.login.retry.backoff.max.ms",
     ];
 
     /// <summary>The options of an <see cref="AdminClient"/>.</summary>
@@ -55,7 +55,20 @@ public static class KafkaProperties
         where T : ClientOptions
     {
         ArgumentNullException.ThrowIfNull(properties);
-        var reader = new PropertyReader(properties);
+        var given = new LibrdkafkaProperties(properties);
+        try
+        {
+            return Read(new PropertyReader(given.Translated), read);
+        }
+        catch (FormatException e) when (given.AsGiven(e.Message) != e.Message)
+        {
+            throw new FormatException(given.AsGiven(e.Message), e);
+        }
+    }
+
+    private static T Read<T>(PropertyReader reader, Func<PropertyReader, T> read)
+        where T : ClientOptions
+    {
         var options = WithConnections(reader, read(reader));
 
         // What is left after this is a key of no client at all.
@@ -75,6 +88,8 @@ public static class KafkaProperties
             ? "it is set, but connections would not be encrypted (set security.protocol to SSL or SASL_SSL)"
         : key.StartsWith("sasl.", StringComparison.Ordinal) && !protocol.UsesSasl()
             ? "it is set, but the client would not log in (set security.protocol to SASL_SSL or SASL_PLAINTEXT)"
+        : key == "enable.ssl.certificate.verification"
+            ? "this client always verifies certificates (name the broker's authority in ssl.ca.location)"
         : "this client does not know the property, or has no use for it with the others (correct or remove it)";
 
     private static T WithConnections<T>(PropertyReader reader, T options)
@@ -90,8 +105,9 @@ public static class KafkaProperties
             MetadataAgeMsMax = reader.Number("metadata.max.age.ms", options.MetadataAgeMsMax),
             MaxInFlightRequestsPerConnection = reader.Number(
                 "max.in.flight.requests.per.connection", options.MaxInFlightRequestsPerConnection, 1),
-            Security = ClientSecurity.Read(
-                key => reader.Find(key) ?? (key == "sasl.jaas.config" ? Login(reader) : null)),
+            AllowAutoCreateTopics =
+                reader.Choice<bool?>("allow.auto.create.topics", null, ("true", true), ("false", false)),
+            Security = ClientSecurity.Read(reader.Find, mayAddTokenCallback: true),
         };
 
     // No default: a section whose name is mistyped must not send records to a broker on this machine.
@@ -110,23 +126,9 @@ public static class KafkaProperties
         }
     }
 
-    /// <summary>The login that librdkafka's two keys stand for. They let a password come from a store of secrets.
-    /// </summary>
-    private static string? Login(PropertyReader reader) =>
-        reader.Text("sasl.mechanism")?.ToUpperInvariant() is { } mechanism
-        && mechanism is "PLAIN" or "SCRAM-SHA-256" or "SCRAM-SHA-512"
-        && reader.Find("sasl.username") is { } name
-            ? JaasLogin.TextOf(mechanism, name, reader.Find("sasl.password") ?? "")
-            : null;
-
     private static ProducerOptions OfProducer(PropertyReader reader)
     {
         var usual = new ProducerOptions();
-        if (reader.Number("retries", int.MaxValue) != int.MaxValue)
-        {
-            throw new FormatException("retries: the producer retries until delivery.timeout.ms (set that instead)");
-        }
-
         var acks = reader.Choice(
             "acks", usual.Acks, ("all", Acks.All), ("-1", Acks.All), ("1", Acks.Leader), ("0", Acks.None));
         var options = new ProducerOptions
@@ -143,6 +145,12 @@ public static class KafkaProperties
                 ("zstd", CompressionType.Zstd)),
             BufferMemoryBytes = reader.Number("buffer.memory", usual.BufferMemoryBytes, 1),
             DeliveryTimeoutMs = reader.Number("delivery.timeout.ms", usual.DeliveryTimeoutMs),
+            RetriesMax = reader.Number("retries", usual.RetriesMax),
+            Partitioner = reader.Choice(
+                "partitioner", usual.Partitioner, ("murmur2_random", Partitioner.Murmur2Random),
+                ("murmur2", Partitioner.Murmur2), ("consistent_random", Partitioner.ConsistentRandom),
+                ("consistent", Partitioner.Consistent), ("fnv1a_random", Partitioner.Fnv1ARandom),
+                ("fnv1a", Partitioner.Fnv1A), ("random", Partitioner.Random)),
             MaxBlockMs = reader.Number("max.block.ms", usual.MaxBlockMs),
             TransactionalId = reader.Text("transactional.id"),
             TransactionTimeoutMs = reader.Number("transaction.timeout.ms", usual.TransactionTimeoutMs, 1),
@@ -191,6 +199,9 @@ public static class KafkaProperties
             FetchMaxWaitMs = reader.Number("fetch.max.wait.ms", usual.FetchMaxWaitMs),
             FetchMaxBytes = reader.Number("fetch.max.bytes", usual.FetchMaxBytes),
             MaxPartitionFetchBytes = reader.Number("max.partition.fetch.bytes", usual.MaxPartitionFetchBytes),
+            HandlerConcurrency = reader.Number("handler.concurrency", usual.HandlerConcurrency, 1),
+            HandlerOrder = reader.Choice(
+                "handler.order", usual.HandlerOrder, ("partition", HandlerOrder.Partition), ("key", HandlerOrder.Key)),
             CheckCrcs = reader.Flag("check.crcs", usual.CheckCrcs),
         };
     }

@@ -1,5 +1,4 @@
 using FastLog.Protocol;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client.Share;
 
@@ -104,7 +103,7 @@ internal sealed class ShareFetcher(ShareMembership membership, ClusterClient clu
             leader.FailuresCount = failure is null || records.Count > 0 ? 0 : leader.FailuresCount + 1;
             if (failure is not null)
             {
-                options.Logger.LogDebug("fetching from broker {NodeId}: {Reason}", leader.NodeId, failure.Message);
+                cluster.Retries.Add($"fetching from broker {leader.NodeId}", failure);
                 leader.FailedAt = Time.GetTimestamp();
                 membership.OnLeadersStale();
             }

@@ -1,7 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client.Share;
 
@@ -85,7 +84,7 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
         }
         catch (KafkaException e) when (e.IsRetriable)
         {
-            options.Logger.LogDebug("group {GroupId}: {Reason}", options.GroupId, e.Message);
+            cluster.Retries.Add($"group {options.GroupId}", e);
             _coordinator.Forget();
         }
         catch (KafkaException e)
@@ -131,7 +130,9 @@ internal sealed class ShareMembership(IReadOnlyList<string> topics, ClusterClien
 
     private async Task RouteAsync(CancellationToken cancellationToken)
     {
-        await cluster.RefreshAsync(topics, allowAutoTopicCreation: false, cancellationToken).ConfigureAwait(false);
+        var errors = await cluster.RefreshAsync(topics, options.AllowAutoCreateTopics ?? false, cancellationToken)
+            .ConfigureAwait(false);
+        _failure ??= cluster.CheckSubscribed(topics, errors);
         var metadata = cluster.Metadata;
         _routes =
         [

@@ -56,13 +56,18 @@ public sealed class KafkaPropertiesTests
     [InlineData("sasl.password=secret", "sasl.password: it is set, but the client would not log in")]
     [InlineData("enable.idempotence=true acks=1", "enable.idempotence: it needs acks=all")]
     [InlineData("transactional.id=a acks=1", "transactional.id: it needs")]
-    [InlineData("retries=0", "retries: the producer retries until")]
+    [InlineData("message.send.max.retries=-1", "message.send.max.retries: '-1' cannot be used")]
+    [InlineData("acks=1 request.required.acks=all", "request.required.acks: acks is the same setting")]
+    [InlineData("ssl.ca.location=x", "ssl.ca.location: it is set, but connections would not be")]
+    [InlineData("security.protocol=ssl ssl.key.location=missing.pem", "ssl.key.location: ")]
+    [InlineData("enable.ssl.certificate.verification=false", "enable.ssl.certificate.verification: this client always")]
+    [InlineData("enable.gapless.guarantee=true", "enable.gapless.guarantee: this client does not know")]
     [InlineData("linger.ms=-1", "linger.ms: '-1' cannot be used")]
     [InlineData("acks=2", "acks: '2' cannot be used (expected all or -1 or 1 or 0)")]
     public void What_would_not_be_honoured_is_refused(string properties, string message) => Assert.StartsWith(
         message, Assert.Throws<FormatException>(() => KafkaProperties.ToProducerOptions(Of(properties))).Message);
 
-    private static Dictionary<string, string> Of(string text) => $"bootstrap.servers=a:1 {text}".Split(' ')
+    internal static Dictionary<string, string> Of(string text) => $"bootstrap.servers=a:1 {text}".Split(' ')
         .Select(pair => pair.Split('='))
         .GroupBy(pair => pair[0], pair => pair[1])
         .ToDictionary(values => values.Key, values => values.Last());

@@ -1,3 +1,4 @@
+using FastLog.Client;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Server.Commands.Output;
@@ -30,7 +31,8 @@ internal sealed class Notices(TextWriter? writer = null) : ILogger
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (!IsEnabled(logLevel))
+        // Commands have their own words for a missing broker or topic, and for records that are sent again.
+        if (!IsEnabled(logLevel) || eventId == RetryLog.Event)
         {
             return;
         }

@@ -1,0 +1,43 @@
+namespace FastLog.Client.Serialization;
+
+/// <summary>Makes a typed record of the bytes of one.</summary>
+internal sealed class RecordDeserializer<TKey, TValue>(IDeserializer<TKey> keys, IDeserializer<TValue> values)
+{
+    /// <exception cref="DeserializationException">A deserializer has failed.</exception>
+    public async ValueTask<ConsumedRecord<TKey, TValue>> ReadAsync(
+        ConsumedRecord record, CancellationToken cancellationToken)
+    {
+        var headers = record.Headers.Count == 0 ? [] : new RecordHeaders(record.Headers);
+        var (key, value, isAtKey) = (default(TKey), default(TValue), true);
+        try
+        {
+            if (record.Key is { } keyBytes)
+            {
+                key = await keys.DeserializeAsync(keyBytes, new(record.Topic, true, headers), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
+            isAtKey = false;
+            if (record.Value is { } valueBytes)
+            {
+                value = await values.DeserializeAsync(valueBytes, new(record.Topic, false, headers), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            throw new DeserializationException(record, isAtKey, e);
+        }
+
+        return new ConsumedRecord<TKey, TValue>(key, value)
+        {
+            Topic = record.Topic,
+            Partition = record.Partition,
+            Offset = record.Offset,
+            TimestampMs = record.TimestampMs,
+            TimestampType = record.TimestampType,
+            Headers = headers,
+            Untyped = record,
+        };
+    }
+}
