@@ -34,10 +34,17 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     {
         _data = data;
         _disposed = new(EndAsync);
+        PoolWatch.Join();
     }
 
     /// <summary>The value of <c>bootstrap.servers</c> for any Kafka client: the addresses of all nodes.</summary>
     public string BootstrapServers => string.Join(',', _nodes.Select(node => node.Address));
+
+    /// <summary>The value of <c>schema.registry.url</c>: the registry's address on all nodes.</summary>
+    /// <exception cref="InvalidOperationException">The broker has no registry.</exception>
+    public string SchemaRegistryUrl => _ports[0].Registry is null
+        ? throw new InvalidOperationException($"this broker has no schema registry: {NodeProperties.RegistryAdvice}")
+        : string.Join(',', _ports.Select(ports => ports.RegistryUrl));
 
     /// <summary>The nodes, by ascending id.</summary>
     public IReadOnlyList<EmbeddedNode> Nodes => _nodes;
@@ -121,13 +128,14 @@ public sealed class EmbeddedBroker : IAsyncDisposable
 
     private void AddNodes(EmbeddedBrokerOptions options)
     {
+        var hasRegistry = options.StartRegistryAsync is not null;
         while (_ports.Count < options.NodesCount)
         {
             var wanted = _ports.Count == 0 ? options.Port : 0;
-            var reserved = new ReservedPorts(3, wanted);
+            var reserved = new ReservedPorts(hasRegistry ? 4 : 3, wanted);
             _reserved.Add(reserved);
             _ports.Add(wanted == 0 || reserved[0] == wanted
-                ? new NodePorts(reserved[0], reserved[1], reserved[2])
+                ? new NodePorts(reserved[0], reserved[1], reserved[2], hasRegistry ? reserved[3] : null)
                 : throw new IOException($"port {wanted} of 127.0.0.1 is in use"));
         }
 
@@ -136,7 +144,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         {
             var directory = Path.Combine(_data.Root, $"node-{id}");
             var config = NodeProperties.ConfigOf(id, clusterId, _ports, directory, options);
-            _nodes.Add(new EmbeddedNode(config, _reserved[id - 1], _data.Files, options.Loggers, _ended.Token));
+            _nodes.Add(new EmbeddedNode(config, _reserved[id - 1], _data.Files, options, _ended.Token));
         }
     }
 
@@ -219,6 +227,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         }
         finally
         {
+            PoolWatch.Leave();
             _ended.Dispose();
             _reserved.ForEach(ports => ports.Dispose());
             _data.Dispose();

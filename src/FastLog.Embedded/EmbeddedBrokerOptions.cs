@@ -1,3 +1,4 @@
+using FastLog.Broker;
 using FastLog.Storage.Disk.Portable;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -25,6 +26,9 @@ public sealed class EmbeddedBrokerOptions
 
     /// <summary>Where the nodes log; by default nowhere.</summary>
     public ILoggerFactory Loggers { get; set; } = NullLoggerFactory.Instance;
+
+    /// <summary>Starts the schema registry beside a node; FastLog.Embedded.Registry sets it.</summary>
+    internal Func<BrokerServer, ILoggerFactory, Task<IAsyncDisposable>>? StartRegistryAsync { get; set; }
 
     /// <summary>The system's file calls; for tests.</summary>
     internal HostFiles Host { get; init; } = new();

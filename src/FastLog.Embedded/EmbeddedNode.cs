@@ -19,15 +19,22 @@ public sealed class EmbeddedNode
     private readonly IFileSystem _files;
     private readonly ILoggerFactory _loggers;
     private readonly CancellationToken _ended;
+    private readonly Func<BrokerServer, ILoggerFactory, Task<IAsyncDisposable>>? _startRegistryAsync;
     private volatile BrokerServer? _server;
+    private IAsyncDisposable? _registry;
 
     internal EmbeddedNode(
-        BrokerConfig config, ReservedPorts ports, IFileSystem files, ILoggerFactory loggers, CancellationToken ended)
+        BrokerConfig config,
+        ReservedPorts ports,
+        IFileSystem files,
+        EmbeddedBrokerOptions options,
+        CancellationToken ended)
     {
         _config = config;
         _ports = ports;
         _files = files;
-        _loggers = loggers;
+        _loggers = options.Loggers;
+        _startRegistryAsync = options.StartRegistryAsync;
         _ended = ended;
     }
 
@@ -55,6 +62,10 @@ public sealed class EmbeddedNode
             using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ended);
             _server ??= await BrokerServer.StartAsync(_config, _files, _loggers, TimeProvider.System, giveUp.Token)
                 .ConfigureAwait(false);
+            if (_startRegistryAsync is not null)
+            {
+                _registry ??= await _startRegistryAsync(_server, _loggers).ConfigureAwait(false);
+            }
         },
         cancellationToken);
 
@@ -74,7 +85,18 @@ public sealed class EmbeddedNode
     public override string ToString() => $"node {Id} on {Address}";
 
     private Task EndAsync(Func<BrokerServer, Task> endAsync) => InTurnAsync(
-        () => Interlocked.Exchange(ref _server, null) is { } server ? endAsync(server) : Task.CompletedTask,
+        async () =>
+        {
+            if (Interlocked.Exchange(ref _registry, null) is { } registry)
+            {
+                await registry.DisposeAsync().ConfigureAwait(false);
+            }
+
+            if (Interlocked.Exchange(ref _server, null) is { } server)
+            {
+                await endAsync(server).ConfigureAwait(false);
+            }
+        },
         CancellationToken.None);
 
     private async Task InTurnAsync(Func<Task> changeAsync, CancellationToken cancellationToken)

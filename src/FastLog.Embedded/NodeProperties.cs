@@ -4,15 +4,22 @@ using Microsoft.Extensions.Logging;
 
 namespace FastLog.Embedded;
 
-/// <summary>The three ports of a node, on 127.0.0.1.</summary>
+/// <summary>The ports of a node, on 127.0.0.1.</summary>
 /// <param name="Clients">Where clients connect.</param>
 /// <param name="Nodes">Where other brokers do, and whoever creates the topics and users; it asks for no login.</param>
 /// <param name="Controller">That of the metadata quorum.</param>
-internal readonly record struct NodePorts(int Clients, int Nodes, int Controller);
+/// <param name="Registry">That of the schema registry; null without one.</param>
+internal readonly record struct NodePorts(int Clients, int Nodes, int Controller, int? Registry = null)
+{
+    public string RegistryUrl => Registry is null ? "" : $"http://127.0.0.1:{Registry}";
+}
 
 /// <summary>Turns the options into the configuration of a node.</summary>
 internal static class NodeProperties
 {
+    public const string RegistryAdvice =
+        "add the package FastLog.Embedded.Registry, and call WithSchemaRegistry() on the options";
+
     // What would cost every test time and memory. The options' properties override these.
     private static readonly string[] ForTests =
     [
@@ -29,7 +36,7 @@ internal static class NodeProperties
     private static readonly string[] RefusedPrefixes =
     [
         "advertised.listeners", "broker.id", "controller.quorum.bootstrap.servers", "metadata.log.dir",
-        "security.inter.broker.protocol", "http.", "auto.balance.", "schema.registry.", "ssl.",
+        "security.inter.broker.protocol", "http.", "auto.balance.", "ssl.",
     ];
 
     /// <exception cref="ArgumentException">A property is not for the user to set, or cannot be used.</exception>
@@ -58,7 +65,13 @@ internal static class NodeProperties
             ["inter.broker.listener.name"] = "NODES",
             ["controller.listener.names"] = "CONTROLLER",
             ["controller.quorum.voters"] = string.Join(',', voters),
+            ["schema.registry.listeners"] = own.RegistryUrl,
         };
+        if (own.Registry is null && options.Properties.Keys.FirstOrDefault(IsOfRegistry) is { } unused)
+        {
+            throw new ArgumentException($"{unused} cannot be set: {RegistryAdvice}", nameof(options));
+        }
+
         if (options.Properties.Keys.FirstOrDefault(IsRefused) is { } key)
         {
             throw new ArgumentException(
@@ -83,6 +96,8 @@ internal static class NodeProperties
             || name.Split('.') is ["listener", "name", _, "ssl", ..]
             || RefusedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
     }
+
+    private static bool IsOfRegistry(string key) => key.StartsWith("schema.registry.", StringComparison.Ordinal);
 
     private static BrokerConfig Parse(string[] properties, EmbeddedBrokerOptions options, bool tellsWarnings)
     {

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using FastLog.Embedded;
+using Xunit.Sdk;
 
 namespace FastLog.Packages.Tests;
 
@@ -38,6 +39,32 @@ public sealed class ClientGuideTests(PackageFeed feed)
         var process = Assert.Single(spans, span => span.Contains("process orders"));
         Assert.Equal(Id(send, "^"), Id(process, "^"));
         Assert.Equal(Id(send, @"Activity\.SpanId:"), Id(process, @"Activity\.ParentSpanId:"));
+
+        // A new group that may not choose where to start fails, and the worker with it.
+        project.Environment["Kafka__Consumer__group_id"] = "failing";
+        project.Environment["Kafka__auto_offset_reset"] = "none";
+        var failure = await Assert.ThrowsAsync<TrueException>(() => project.DotnetAsync(project.AssemblyPath));
+        Assert.Matches("(?s)exit code 1\n.*there is no offset reset", failure.Message);
+    }
+
+    [Fact]
+    public async Task The_compiler_warns_of_empty_memory_that_would_be_stored_as_null()
+    {
+        string[] warned =
+        [
+            "Key = ReadOnlyMemory<byte>.Empty", "Value = Memory<byte>.Empty", "Value = default(ReadOnlyMemory<byte>)",
+            "Value = old.Key ?? ReadOnlyMemory<byte>.Empty", "Key = old.Partition > 0 ? old.Key : Memory<byte>.Empty",
+        ];
+        string[] clear = ["Value = null", "Value = default", "Value = Array.Empty<byte>()", "Value = old.Key"];
+        var project = feed.NewProject("Empty");
+        project.AddPackages("FastLog.Client.Hosting");
+        project.Write("Lines.cs", string.Join('\n', warned.Concat(clear).Select((line, i) =>
+            $"class C{i} {{ object Of(FastLog.Client.ProducerRecord old) => old with {{ {line} }}; }}")));
+
+        var failure = await Assert.ThrowsAsync<TrueException>(project.BuildAsync);
+
+        var lines = Regex.Matches(failure.Message, @"\((\d+),\d+\): error FASTLOG001").Select(m => m.Groups[1].Value);
+        Assert.Equal(["1", "2", "3", "4", "5"], lines.Distinct().Order());
     }
 
     private static string Id(string span, string label) =>

@@ -7,6 +7,8 @@ namespace FastLog.Packages.Tests;
 [Collection(nameof(PackageFeed))]
 public sealed class EmbeddedGuideTests(PackageFeed feed)
 {
+    private const string RegistryPackage = "FastLog.Embedded.Registry";
+
     // The two packages share most assemblies.
     private const string WithOwnClient = """
         using FastLog.Client;
@@ -30,8 +32,8 @@ public sealed class EmbeddedGuideTests(PackageFeed feed)
         var guide = new GuidePage("docs/embedded.md");
         var project = feed.NewProject("Shop.Tests");
         project.AddPackages(["Microsoft.NET.Test.Sdk", "xunit", "xunit.runner.visualstudio", "FastLog.Client"]);
-        project.AddPackages(guide.Packages);
-        string[] files = ["global using Xunit;", WithOwnClient, .. guide.AllCode];
+        project.AddPackages([.. guide.Packages.Except([RegistryPackage])]);
+        string[] files = ["global using Xunit;", WithOwnClient, .. guide.AllCode.Except([guide.Code(RegistryPackage)])];
         foreach (var (number, code) in files.Index())
         {
             project.Write($"File{number}.cs", code);
@@ -45,6 +47,22 @@ public sealed class EmbeddedGuideTests(PackageFeed feed)
         Assert.Empty(Directory.GetDirectories(temporary, "fastlog*"));
         var runtime = await File.ReadAllTextAsync(Path.ChangeExtension(project.AssemblyPath, ".runtimeconfig.json"));
         Assert.DoesNotContain("AspNetCore", runtime, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles($"{project.Folder}/out", "AWSSDK*"));
+    }
+
+    [Fact]
+    public async Task The_registry_of_the_guide_answers_in_a_new_project()
+    {
+        var project = feed.NewProject("Schemas");
+        project.Set("OutputType", "Exe");
+        project.AddPackages(RegistryPackage);
+        project.Write("Program.cs", new GuidePage("docs/embedded.md").Code(RegistryPackage) + """
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            Console.Write(await http.GetStringAsync($"{url}/subjects"));
+            """);
+        await project.BuildAsync();
+
+        Assert.Equal("[]", await project.DotnetAsync(project.AssemblyPath));
     }
 
     [Fact]
@@ -56,7 +74,8 @@ public sealed class EmbeddedGuideTests(PackageFeed feed)
         {
             var name = Path.GetFileName(path)[..^$".{feed.Version}.nupkg".Length];
             using var package = ZipFile.OpenRead(path);
-            var assemblies = package.Entries.Select(entry => entry.Name).Where(file => file is [.., 'd', 'l', 'l']);
+            var assemblies = package.Entries.Where(entry => entry.FullName.StartsWith("lib/", StringComparison.Ordinal))
+                .Select(entry => entry.Name).Where(file => file is [.., 'd', 'l', 'l']);
             Assert.Equal([$"{name}.dll"], assemblies.Distinct());
             Assert.NotNull(package.GetEntry("PACKAGE.md"));
             Assert.True(File.Exists(Path.ChangeExtension(path, ".snupkg")));

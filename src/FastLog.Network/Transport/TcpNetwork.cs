@@ -76,9 +76,17 @@ internal sealed class TcpNetwork : INetwork
     private static void LimitSilence(Socket socket, bool hasSmallRequests)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, IdleSecondsBeforeProbes);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenProbes);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, ProbesCount);
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, IdleSecondsBeforeProbes);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenProbes);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, ProbesCount);
+        }
+        catch (SocketException) when (!LinuxCalls.AreUsed)
+        {
+            // Wine and older Windows lack these options. Nodes there share one process, so no host goes away.
+        }
+
         if (hasSmallRequests && LinuxCalls.AreUsed)
         {
             socket.SetRawSocketOption(

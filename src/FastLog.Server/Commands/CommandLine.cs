@@ -35,6 +35,11 @@ internal static class CommandLine
                 return Fail($"{Mistake(parsed)}; see {path} --help", UsageExitCode);
             }
 
+            if (!OperatingSystem.IsLinux() && LinuxCommands.RefusalOf(parsed) is { } refusal)
+            {
+                return Fail(refusal, FailedExitCode);
+            }
+
             parsed = Expand(parsed, args);
         }
         catch (Exception e) when (ExitCodeOf(e) is { } exitCode)

@@ -1,3 +1,4 @@
+using System.Reflection;
 using FastLog.Configs;
 using FastLog.Storage;
 
@@ -12,12 +13,19 @@ public static class ObjectStores
     /// <param name="files">Where a directory lies.</param>
     /// <param name="holdsHistory">Whether the cluster knows of objects in the store. An empty directory is then taken
     /// for a share that is not mounted.</param>
-    /// <exception cref="ConfigException">The URL names no store.</exception>
+    /// <exception cref="ConfigException">The URL names no store, or one whose package is missing.</exception>
     public static IObjectStore? Open(TieringConfig config, IFileSystem files, Func<bool>? holdsHistory = null) =>
         (config.Url is null ? null : StoreUrl.Parse(config.Url)) switch
         {
             StoreUrl.Folder folder => new DirectoryStore(folder.Root, files, holdsHistory),
-            StoreUrl.Bucket bucket => new S3Store(bucket, config.S3),
+            StoreUrl.Bucket bucket => OpenBucket(bucket, config.S3),
             _ => null,
         };
+
+    // Found by name, so that a program gets the AWS SDK only if it references that package.
+    private static IObjectStore OpenBucket(StoreUrl.Bucket bucket, S3Config config) =>
+        Type.GetType("FastLog.Tiering.S3.S3Store, FastLog.Tiering.S3") is { } store
+            ? (IObjectStore)store.GetConstructors().Single()
+                .Invoke(BindingFlags.DoNotWrapExceptions, null, [bucket, config], null)
+            : throw new ConfigException("a store in S3 needs the package FastLog.Tiering.S3 (add it to the project)");
 }

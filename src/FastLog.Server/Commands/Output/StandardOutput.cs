@@ -10,15 +10,19 @@ internal sealed partial class StandardOutput : Stream
 {
     private const int Descriptor = 1;
     private const int Interrupted = 4;
-    private const int WouldBlock = 11;
     private const int BrokenPipe = 32;
     private const short Writable = 4;
     private const short BrokenOrHungUp = 8 | 16;
+    private const int WindowsOutput = -11;
+    private const int WindowsBrokenPipe = 109;
+    private const int WindowsClosingPipe = 232;
 
+    private static readonly int WouldBlock = OperatingSystem.IsLinux() ? 11 : 35;
     private static readonly Lazy<CancellationToken> Watched = new(Watch);
 
-    /// <summary>Cancelled when whoever reads the output has gone, also while nothing is written.</summary>
-    public static CancellationToken ReaderGone => Watched.Value;
+    /// <summary>Cancelled when whoever reads the output has gone, also while nothing is written. On Windows only
+    /// the next write finds that out.</summary>
+    public static CancellationToken ReaderGone => OperatingSystem.IsWindows() ? CancellationToken.None : Watched.Value;
 
     public override bool CanRead => false;
 
@@ -49,7 +53,9 @@ internal sealed partial class StandardOutput : Stream
     {
         while (!buffer.IsEmpty)
         {
-            var written = WriteSome(Descriptor, in MemoryMarshal.GetReference(buffer), (nuint)buffer.Length);
+            var written = OperatingSystem.IsWindows()
+                ? WriteOnWindows(buffer)
+                : WriteSome(Descriptor, in MemoryMarshal.GetReference(buffer), (nuint)buffer.Length);
             if (written >= 0)
             {
                 buffer = buffer[(int)written..];
@@ -63,8 +69,7 @@ internal sealed partial class StandardOutput : Stream
             }
             else if (error != Interrupted)
             {
-                var reason = $"cannot write the output: {Marshal.GetPInvokeErrorMessage(error)}";
-                throw new OutputException(reason) { IsReaderGone = error == BrokenPipe };
+                throw Failure(error, isReaderGone: error == BrokenPipe);
             }
         }
     }
@@ -79,6 +84,20 @@ internal sealed partial class StandardOutput : Stream
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
+
+    private static OutputException Failure(int error, bool isReaderGone) =>
+        new($"cannot write the output: {Marshal.GetPInvokeErrorMessage(error)}") { IsReaderGone = isReaderGone };
+
+    private static int WriteOnWindows(ReadOnlySpan<byte> buffer)
+    {
+        if (WriteFile(GetStdHandle(WindowsOutput), buffer, buffer.Length, out var written, 0) != 0)
+        {
+            return written;
+        }
+
+        var error = Marshal.GetLastPInvokeError();
+        throw Failure(error, isReaderGone: error is WindowsBrokenPipe or WindowsClosingPipe);
+    }
 
     private static CancellationToken Watch()
     {
@@ -115,6 +134,12 @@ internal sealed partial class StandardOutput : Stream
 
     [LibraryImport("libc", EntryPoint = "poll", SetLastError = true)]
     private static partial int Poll(ref PollEntry entry, nuint count, int timeoutMs);
+
+    [LibraryImport("kernel32")]
+    private static partial nint GetStdHandle(int which);
+
+    [LibraryImport("kernel32", SetLastError = true)]
+    private static partial int WriteFile(nint file, ReadOnlySpan<byte> bytes, int count, out int written, nint overlap);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct PollEntry

@@ -67,8 +67,12 @@ internal sealed class ShellJob : IDisposable
         _input.SetLength(0);
         _printer.Print(record.Topic, record.Partition, record.View);
         _printer.Flush();
-        using var process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", _line])
+        var isWindows = OperatingSystem.IsWindows();
+        var shell = isWindows ? "cmd.exe" : "/bin/sh";
+        using var process = Process.Start(new ProcessStartInfo(shell, isWindows ? [] : ["-c", _line])
         {
+            // cmd.exe does not understand the escapes that .NET gives a list of arguments.
+            Arguments = isWindows ? $"/s /c \"{_line}\"" : "",
             RedirectStandardInput = true,
             // Variables that begin with FASTLOG_ would be read as settings by a command that runs fastlog itself.
             Environment =

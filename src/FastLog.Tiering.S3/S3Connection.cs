@@ -4,7 +4,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using FastLog.Configs;
 
-namespace FastLog.Tiering.Stores;
+namespace FastLog.Tiering.S3;
 
 /// <summary>The SDK's client for one bucket, and the HTTP connections below it. The SDK is loaded by the first request,
 /// since that takes a second.</summary>

@@ -6,8 +6,9 @@ using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
 using FastLog.Configs;
+using FastLog.Tiering.Stores;
 
-namespace FastLog.Tiering.Stores;
+namespace FastLog.Tiering.S3;
 
 /// <summary>
 /// Says in one line why a request failed. Of a server's answer it shows only the status and the code, and it keeps no

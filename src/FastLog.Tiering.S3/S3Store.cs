@@ -3,8 +3,9 @@ using System.Net.Http.Headers;
 using Amazon.S3;
 using Amazon.S3.Model;
 using FastLog.Configs;
+using FastLog.Tiering.Stores;
 
-namespace FastLog.Tiering.Stores;
+namespace FastLog.Tiering.S3;
 
 /// <summary>A store in a bucket of S3, or of what is compatible with it.</summary>
 /// <remarks>The SDK lists and deletes. For the bytes of objects it only signs a URL: its own upload copies them, and

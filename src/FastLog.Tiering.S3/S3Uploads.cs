@@ -1,8 +1,9 @@
 using System.Buffers.Binary;
 using System.Net;
 using Amazon.S3;
+using FastLog.Tiering.Stores;
 
-namespace FastLog.Tiering.Stores;
+namespace FastLog.Tiering.S3;
 
 /// <summary>
 /// Writes objects so that no changed byte goes unnoticed. The server checks the CRC-32C and says so. Where it ignores
