@@ -49,15 +49,20 @@ public sealed record SaslClientOptions
     public static SaslClientOptions FromProperties(IReadOnlyDictionary<string, string> properties)
     {
         ArgumentNullException.ThrowIfNull(properties);
-        return Read("sasl.mechanism", key => properties.GetValueOrDefault(key));
+        return Read("sasl.mechanism", key => properties.GetValueOrDefault(key), mayAddTokenCallback: false);
     }
 
     /// <summary>Reads the sasl. keys of whoever connects.</summary>
     /// <param name="mechanismKey">The key that names the mechanism: a node has others than a client.</param>
     /// <param name="find">The value of a key; null when it is not set.</param>
     /// <exception cref="FormatException">One cannot be used; the message names it.</exception>
-    public static SaslClientOptions Read(string mechanismKey, Func<string, string?> find) =>
-        Read(mechanismKey, find, mayAddTokenCallback: false);
+    public static SaslClientOptions Read(string mechanismKey, Func<string, string?> find)
+    {
+        ArgumentNullException.ThrowIfNull(find);
+
+        // Only clients have that key, and a node must not be asked for one that its catalogue lacks.
+        return Read(mechanismKey, key => key == TokenGrant.UrlEncodeKey ? null : find(key), mayAddTokenCallback: false);
+    }
 
     internal static SaslClientOptions Read(string mechanismKey, Func<string, string?> find, bool mayAddTokenCallback)
     {

@@ -12,6 +12,7 @@ namespace FastLog.Security.Authentication.Tokens;
 internal sealed record TokenGrant
 {
     public const string RetrieverKey = "sasl.oauthbearer.jwt.retriever.class";
+    public const string UrlEncodeKey = "sasl.oauthbearer.header.urlencode";
 
     private const string IdKey = "sasl.oauthbearer.client.credentials.client.id";
     private const string SecretKey = "sasl.oauthbearer.client.credentials.client.secret";
@@ -35,7 +36,7 @@ internal sealed record TokenGrant
         ClientId = Given(find, IdKey),
         ClientSecret = Password.Of(Given(find, SecretKey)),
         Scope = Given(find, "sasl.oauthbearer.scope"),
-        IsUrlEncoded = SaslKeys.IsOn(find, "sasl.oauthbearer.header.urlencode"),
+        IsUrlEncoded = SaslKeys.IsOn(find, UrlEncodeKey),
         Assertion = Given(find, RetrieverKey) switch
         {
             JavaPackage + "JwtBearerJwtRetriever" => TokenAssertion.Read(find),
