@@ -29,7 +29,7 @@ internal static class MistakeSearch
     }
 
     /// <summary>The same cluster and the same first faults, on sound nodes.</summary>
-    internal sealed class Unplanted(BrokerMistake mistake) : BrokerMistake
+    private sealed class Unplanted(BrokerMistake mistake) : BrokerMistake
     {
         public override BrokerPlan Suit(BrokerPlan plan) => mistake.Suit(plan);
 
