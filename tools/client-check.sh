@@ -8,7 +8,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 readonly out=$PWD/artifacts/client-check steps=" ${*:-pack net8 aot} "
-readonly rooms=(Records Protocol Network Security Client Client.Hosting)
+readonly rooms=(Platform Records Protocol Network Security Client Client.Hosting)
 
 pack() {
   local options=(-c Release -v q -p:AllFrameworks=true -p:ArtifactsPath="$out/build" -p:Version="0.1.0-check.$(date +%s)")
