@@ -60,6 +60,10 @@ internal sealed class TieredHistory
         };
     }
 
+    // After an unclean election the store may have a log's next offsets. Nobody may give them out again.
+    private static bool MustAdopt(NodeMachine broker) =>
+        broker.Replicas!.Replicas.Any(replica => replica is { Probe.IsAnswered: true, AwaitsStore: true });
+
     private void Run()
     {
         foreach (var index in Enumerable.Range(0, _cluster.Plan.PartitionsCount))
@@ -103,6 +107,8 @@ internal sealed class TieredHistory
         var partitions = _cluster.Image.FindTopic(BrokerCluster.Topic)?.Partitions.ToArray() ?? [];
         return _cluster.Brokers.FirstOrDefault(broker => !broker.IsServing || broker.IsPaused) is { } absent
                 ? $"broker {absent.Id} does not serve"
+            : _cluster.Brokers.FirstOrDefault(MustAdopt) is { } behind
+                ? $"broker {behind.Id} has not adopted what it found in the store"
             : Array.Find(partitions, one => one.Leader < 0 || one.Isr.Length < one.Replicas.Length) is { } partition
                 ? $"a partition is {BrokerCluster.Describe(partition)}"
             : null;
