@@ -41,11 +41,11 @@ internal static class TopicLevelKeys
         ListKey("leader.replication.throttled.replicas", "", ThrottledReplicas, Medium, ClusterWide,
             "Replicas that are throttled as leaders: partition:broker pairs, or * for all.").Used(),
         LongKey("local.retention.bytes", "-2", AtLeast(-2), Medium, ClusterWide,
-            "Local retention by size of a tiered partition; -2 means retention.bytes.")
+            "Local retention by size of a tiered partition; -2 means retention.bytes.").Used()
             .DefaultsTo("log.local.retention.bytes"),
         LongKey("local.retention.ms", "-2", AtLeast(-2), Medium, ClusterWide,
             "Local retention by time of a tiered partition; -2 means "
-            + "retention.ms.").DefaultsTo("log.local.retention.ms"),
+            + "retention.ms.").Used().DefaultsTo("log.local.retention.ms"),
         LongKey("max.compaction.lag.ms", "9223372036854775807", AtLeast(1), Medium, ClusterWide,
             "Maximum time that a record stays uncompacted.").DefaultsTo("log.cleaner.max.compaction.lag.ms").Used(),
         IntKey("max.message.bytes", "1048588", AtLeast(0), Medium, ClusterWide,
@@ -72,11 +72,11 @@ internal static class TopicLevelKeys
         BooleanKey(TieringRules.SnapshotKey, "false", Internal, ClusterWide,
             "Keep a snapshot of this compacted topic in the object store, for a restore.").Used(),
         BooleanKey("remote.log.copy.disable", "false", Medium, ClusterWide,
-            "Stop copying the segments of a tiered topic to remote storage."),
+            "Stop copying the segments of a tiered topic to remote storage.").Used(),
         BooleanKey("remote.log.delete.on.disable", "false", Medium, ClusterWide,
-            "Remove the remote data when tiering is switched off."),
+            "Remove the remote data when tiering is switched off.").Used(),
         BooleanKey("remote.storage.enable", "false", Medium, ClusterWide,
-            "Tier the topic to remote storage."),
+            "Tier the topic to remote storage.").Used(),
         LongKey("retention.bytes", "-1", Any, Medium, ClusterWide,
             "Retention by size: the oldest segments of a larger partition are deleted; -1 means no limit.")
             .DefaultsTo("log.retention.bytes").Used(),
