@@ -16,7 +16,7 @@ version_of() { grep -oP "Include=\"$1\" Version=\"\[\K[^]]+" Directory.Packages.
 work=$(mktemp -d)
 host=
 trap '[ -z "$host" ] || { kill "$host" && wait "$host"; }; rm -rf "$work"' EXIT
-version=0.1.0-check.$(date +%s)
+version=0.0.0-check.$(date +%s)
 machine=$(dotnet nuget locals global-packages --list | sed 's/^global-packages: //')
 
 [ "${1:-}" = --no-build ] || dotnet build src/FastLog.Aspire -c Release -v q

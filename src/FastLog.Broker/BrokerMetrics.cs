@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.Reflection;
 using FastLog.Broker.Fetching;
 using FastLog.Broker.Groups;
 using FastLog.Broker.KafkaNames;
@@ -13,6 +12,7 @@ using FastLog.Broker.Transactions;
 using FastLog.Cluster;
 using FastLog.Cluster.Health;
 using FastLog.Cluster.KafkaNames;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Raft;
@@ -140,10 +140,10 @@ public sealed class BrokerMetrics : IDisposable
             () => time.GetElapsedTime(started).TotalSeconds,
             "s",
             "Time since the broker became ready.");
-        var version = typeof(BrokerMetrics).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
         Measurement<int> build = new(
             1,
-            new("version", version?.InformationalVersion ?? "unknown"),
+            new("version", NodeVersion.Release),
+            new("commit", NodeVersion.Commit),
             new("runtime", Environment.Version.ToString()),
             new("cluster", node.ClusterId),
             new KeyValuePair<string, object?>("node", node.NodeId));

@@ -19,7 +19,7 @@ public sealed class PackageFeed : IAsyncLifetime, ICollectionFixture<PackageFeed
     public static string Checkout { get; } = FindCheckout(AppContext.BaseDirectory);
 
     /// <summary>The version of all packages.</summary>
-    public string Version { get; } = $"0.1.0-test.{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}";
+    public string Version { get; } = $"0.0.0-test.{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}";
 
     /// <summary>Where the packages lie.</summary>
     public string Folder => Path.Combine(_scratch.Path, "feed");

@@ -14,7 +14,9 @@ top=$sources/../..
 architecture=${3:-$(dpkg --print-architecture)}
 fastlog=("${@:4}")
 [ "${#fastlog[@]}" -gt 0 ] || fastlog=("$program/fastlog")
-version=$("${fastlog[@]}" --version)
+build=$("${fastlog[@]}" --version)
+# Names of files and tags of images go without the commit.
+version=${build%%+*}
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
@@ -42,6 +44,8 @@ make_prefix() {
   "${fastlog[@]}" completion zsh | put "$share/zsh/vendor-completions/_fastlog"
   "${fastlog[@]}" completion fish | put "$share/fish/vendor_completions.d/fastlog.fish"
   cp -r --no-preserve=mode "$top"/docs/{*.md,images,examples} "$share/doc/fastlog"
+  sed 's|](docs/|](|g' "$top/CHANGELOG.md" >"$share/doc/fastlog/CHANGELOG.md"
+  sed -i 's|](\.\./CHANGELOG|](CHANGELOG|g' "$share"/doc/fastlog/*.md
   install -m 644 "$sources"/{server.properties,fastlog.service} "$top/tools/prometheus/alerts.yml" "$share/fastlog"
   install -m 644 "$top/tools/grafana/fastlog.json" "$share/fastlog/dashboard.json"
   # Not in doc, which slim systems leave out.
@@ -52,6 +56,7 @@ make_chart() {
   mkdir "$stage/chart"
   cp -r --no-preserve=mode "$sources/chart" "$stage/chart/fastlog"
   sed -i -E "s/^(version|appVersion): .*/\1: $version/" "$stage/chart/fastlog/Chart.yaml"
+  printf 'annotations:\n  fastlog/build: %s\n' "$build" >>"$stage/chart/fastlog/Chart.yaml"
   tar -C "$stage/chart" --sort=name --owner=0 --group=0 -czf "$output/fastlog-$version.tgz" fastlog
 }
 
@@ -65,7 +70,7 @@ make_deb() {
   echo /etc/fastlog/server.properties >"$root/DEBIAN/conffiles"
   (cd "$root" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   # For dpkg, 1.0.0~rc1 comes before 1.0.0.
-  sed -e "s/@VERSION@/${version/-/\~}/" -e "s/@ARCHITECTURE@/$architecture/" \
+  sed -e "s/@VERSION@/${version/-/\~}/" -e "s/@BUILD@/$build/" -e "s/@ARCHITECTURE@/$architecture/" \
     -e "s/@SIZE@/$(du -sk "$root" | cut -f1)/" "$sources/debian/control" >"$root/DEBIAN/control"
   dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$output" >/dev/null
 }
@@ -76,3 +81,4 @@ tar -C "$stage" --sort=name --owner=0 --group=0 -czf "$output/fastlog-$version-l
 make_deb "$stage/fastlog"
 make_chart
 install -m 644 "$sources"/{Containerfile,container.properties,compose.yaml,compose.cluster.yaml} "$output"
+node "$sources/notices.mjs" "$program/fastlog.deps.json" --components "$build" >"$output/components.cdx.json"

@@ -2,6 +2,7 @@
 // are shipped, and their packages supply the texts. A licence that is not known here stops the packaging.
 //
 //   node tools/packaging/notices.mjs FOLDER/fastlog.deps.json
+//   node tools/packaging/notices.mjs FOLDER/fastlog.deps.json --components VERSION   the same libraries in CycloneDX
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -46,12 +47,16 @@ function* shippedPackages(dependencies) {
   }
 }
 
-function* textsOf({ name, folder }, mitTerms) {
+function readManifest({ name, folder }) {
   const manifest = read(folder, `${name.toLowerCase()}.nuspec`);
   const field = (tag) => manifest.match(new RegExp(`<${tag}(?: [^>]*)?>([^<]*)<`))?.[1].replaceAll("&amp;", "&");
+  return { field, licence: field("license") ?? linkedLicences[name] ?? field("licenseUrl") };
+}
+
+function* textsOf({ name, folder }, mitTerms) {
+  const { field, licence } = readManifest({ name, folder });
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|third-?party-?notices)/i.test(file));
   if (!files.some((file) => /^licen/i.test(file))) {
-    const licence = field("license") ?? linkedLicences[name] ?? field("licenseUrl");
     const holder = field("copyright") ?? field("authors");
     if (licence === "MIT") {
       yield `MIT License\n\n${/^(copyright|©)/i.test(holder) ? "" : "Copyright (c) "}${holder}\n\n${mitTerms}`;
@@ -71,19 +76,46 @@ function* textsOf({ name, folder }, mitTerms) {
   }
 }
 
-// Many packages have the same text, which is printed once.
-const owners = new Map();
-const mitTerms = readMitTerms();
-for (const shipped of shippedPackages(JSON.parse(read(process.argv[2] ?? fail("the deps.json file is missing"))))) {
-  for (const text of textsOf(shipped, mitTerms)) {
-    owners.set(text, [...(owners.get(text) ?? []), `${shipped.name} ${shipped.version}`]);
+function printNotices(packages, pageLicences) {
+  // Many packages have the same text, which is printed once.
+  const owners = new Map();
+  const mitTerms = readMitTerms();
+  for (const shipped of packages) {
+    for (const text of textsOf(shipped, mitTerms)) {
+      owners.set(text, [...(owners.get(text) ?? []), `${shipped.name} ${shipped.version}`]);
+    }
+  }
+
+  owners.set(pageLicences, ["The web console's page"]);
+
+  const rule = "=".repeat(80);
+  console.log("FastLog is shipped with the following software of others.");
+  for (const [text, names] of owners) {
+    console.log(`\n${rule}\n${names.join("\n")}\n${rule}\n\n${text}`);
   }
 }
 
-owners.set(read(artifacts, "console-page/licenses.txt"), ["The web console's page"]);
+function printComponents(packages, pageLicences, ownVersion) {
+  const library = (registry, name, version, licence) => ({
+    type: "library",
+    name,
+    version,
+    purl: `pkg:${registry}/${name.replace("@", "%40")}@${version}`,
+    licenses: [{ license: { name: licence } }],
+  });
+  const components = [
+    ...packages.map((shipped) => library("nuget", shipped.name, shipped.version, readManifest(shipped).licence)),
+    ...[...pageLicences.matchAll(/^## (\S+) - (\S+) \((.*)\)$/gm)].map((match) => library("npm", ...match.slice(1))),
+  ];
+  const metadata = { component: { type: "application", name: "fastlog", version: ownVersion } };
+  console.log(JSON.stringify({ bomFormat: "CycloneDX", specVersion: "1.5", metadata, components }, null, 2));
+}
 
-const rule = "=".repeat(80);
-console.log("FastLog is shipped with the following software of others.");
-for (const [text, names] of owners) {
-  console.log(`\n${rule}\n${names.join("\n")}\n${rule}\n\n${text}`);
+const [file, option, ownVersion] = process.argv.slice(2);
+const packages = [...shippedPackages(JSON.parse(read(file ?? fail("the deps.json file is missing"))))];
+const pageLicences = read(artifacts, "console-page/licenses.txt");
+if (option === "--components") {
+  printComponents(packages, pageLicences, ownVersion);
+} else {
+  printNotices(packages, pageLicences);
 }

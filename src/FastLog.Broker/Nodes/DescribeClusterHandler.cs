@@ -93,6 +93,15 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
             (entry.Kind, entry.Text) = (one.Kind, one.Text);
         }
 
+        if (request.IncludeBuilds && context.OperationsOnCluster() != 0)
+        {
+            foreach (var node in NodeVersion.AllIn(view.Image))
+            {
+                var entry = response.Builds.Add();
+                (entry.NodeId, entry.SoftwareVersion) = node;
+            }
+        }
+
         Details?.AddTo(response, request, context);
 
         foreach (var ailment in request.IncludeAilments ? Node?.Ailments ?? [] : [])

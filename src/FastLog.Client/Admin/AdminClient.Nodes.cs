@@ -33,6 +33,24 @@ public sealed partial class AdminClient
             },
             cancellationToken);
 
+    /// <summary>The version of FastLog that each broker and controller last started with, by node id.</summary>
+    /// <returns>
+    /// No entry for nodes of Kafka or of FastLog before 0.4.0. None at all if such a node answers, or if the user may
+    /// not describe the cluster.
+    /// </returns>
+    /// <exception cref="KafkaException">No node can be reached.</exception>
+    public Task<IReadOnlyDictionary<int, string>> ListVersionsAsync(CancellationToken cancellationToken = default) =>
+        RetryAsync<IReadOnlyDictionary<int, string>>(
+            async () =>
+            {
+                var request = new DescribeClusterRequest { IncludeBuilds = true, EndpointType = _cluster.EndpointType };
+                var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
+                var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+                ThrowOnError(response.ErrorCode, "cluster", response.ErrorMessage);
+                return response.Builds.ToDictionary(build => build.NodeId, build => build.SoftwareVersion);
+            },
+            cancellationToken);
+
     /// <summary>The features that the cluster has, and those that a broker of it can work with, sorted by name.</summary>
     /// <exception cref="KafkaException">No broker can be reached.</exception>
     public Task<FeaturesDescription> DescribeFeaturesAsync(CancellationToken cancellationToken = default) => RetryAsync(

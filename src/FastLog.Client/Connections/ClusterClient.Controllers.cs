@@ -6,7 +6,11 @@ namespace FastLog.Client;
 /// <content>Asking controllers instead of brokers (KIP-919).</content>
 internal sealed partial class ClusterClient
 {
+    private const sbyte BrokerEndpoints = 1;
     private const sbyte ControllerEndpoints = 2;
+
+    /// <summary>The kind of nodes that this client asks, as DescribeCluster numbers it.</summary>
+    public sbyte EndpointType => AsksControllers ? ControllerEndpoints : BrokerEndpoints;
 
     /// <summary>Says what is wrong before a controller does: it has votes to answer and no metadata of
     /// topics.</summary>

@@ -137,7 +137,7 @@ internal sealed class ControllerRole : IAsyncDisposable
             listener.SecurityProtocol = endPoint.SecurityProtocol;
         }
 
-        foreach (var supported in FeatureLevels.Supported.Append(FeatureLevels.Pulses))
+        foreach (var supported in FeatureLevels.Supported.Concat([FeatureLevels.Pulses, NodeVersion.Feature]))
         {
             var feature = request.Features.Add();
             feature.Name = supported.Name;

@@ -25,14 +25,14 @@ internal sealed record TopicRow(
 
 /// <summary>A broker, and what it holds of the topics that the user may see.</summary>
 internal sealed record BrokerRow(
-    int Id, string Address, string? Rack, bool Fenced, bool Cordoned, int Leaders, int Replicas);
+    int Id, string Address, string? Rack, bool Fenced, bool Cordoned, int Leaders, int Replicas, string? Version);
 
 /// <summary>A log directory and its file system.</summary>
 internal sealed record DiskRow(int Broker, string Path, bool Online, long LogBytes, long TotalBytes, long FreeBytes);
 
 /// <summary>A voter of the metadata quorum, and how many records it is behind. It is offline when the leader has
 /// not heard from it for some seconds.</summary>
-internal sealed record ControllerRow(int Id, bool Leader, long? Lag, bool Offline);
+internal sealed record ControllerRow(int Id, bool Leader, long? Lag, bool Offline, string? Version);
 
 /// <summary>The whole cluster as one user sees it. Disks and controllers take the right to describe it.</summary>
 internal sealed record ClusterView(
@@ -58,6 +58,7 @@ internal sealed record ClusterView(
         var brokers = await admin.DescribeBrokersAsync(cancellationToken);
         var topics = await admin.ListTopicsAsync(cancellationToken);
         var cluster = await admin.DescribeClusterAsync(cancellationToken);
+        var versions = await admin.ListVersionsAsync(cancellationToken);
         var askingQuorum = Optional.ReadAsync(admin.DescribeQuorumAsync, cancellationToken);
         var directories = await ReadDirectoriesAsync(
             admin, cluster.Brokers.Select(broker => broker.NodeId), null, cancellationToken);
@@ -74,9 +75,10 @@ internal sealed record ClusterView(
                     broker.IsFenced,
                     broker.IsCordoned,
                     partitions.Count(partition => partition.LeaderId == broker.NodeId),
-                    partitions.Count(partition => partition.Replicas.Contains(broker.NodeId)))),
+                    partitions.Count(partition => partition.Replicas.Contains(broker.NodeId)),
+                    versions.GetValueOrDefault(broker.NodeId))),
             ],
-            [.. quorum?.Voters.Select(voter => RowOf(voter, quorum)) ?? []],
+            [.. quorum?.Voters.Select(voter => RowOf(voter, quorum, versions.GetValueOrDefault(voter.NodeId))) ?? []],
             [.. directories.Select(RowOf)],
             [.. topics.Select(topic => RowOf(topic, sizes))],
             topics,
@@ -111,11 +113,12 @@ internal sealed record ClusterView(
     public static long? SizeOf(string topic, PartitionMetadata partition, ReplicaSizes sizes) =>
         sizes.Of(new(topic, partition.Index), partition) is >= 0 and var size ? size : null;
 
-    private static ControllerRow RowOf(QuorumReplica voter, QuorumDescription quorum) => new(
+    private static ControllerRow RowOf(QuorumReplica voter, QuorumDescription quorum, string? version) => new(
         voter.NodeId,
         voter.NodeId == quorum.LeaderId,
         voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset),
-        quorum.Voters.Max(other => other.LastFetchMs) - voter.LastFetchMs > SilenceMsMax);
+        quorum.Voters.Max(other => other.LastFetchMs) - voter.LastFetchMs > SilenceMsMax,
+        version);
 
     private static DiskRow RowOf(LogDirectoryDescription directory) => new(
         directory.BrokerId,

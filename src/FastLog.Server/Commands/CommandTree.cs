@@ -61,7 +61,7 @@ internal static class CommandTree
         root.Add(CompletionCommand.Create());
         root.Add(ManPages.CreateCommand());
         root.Add(KafkaScripts.CreateCommand());
-        root.Add(HelpCommands.Version());
+        root.Add(HelpCommands.Version(root));
         root.Add(HelpCommands.Help());
         foreach (var command in Walk(root))
         {

@@ -72,6 +72,18 @@ public sealed class NodesTests : IAsyncLifetime
     }
 
     [Fact]
+    public void Versions_take_the_right_to_describe_the_cluster()
+    {
+        var request = new DescribeClusterRequest { IncludeBuilds = true };
+        using var client = new TestClient(_first.EndPoints[0].EndPoint);
+        Assert.Empty(client.Send(request, 2).Builds);
+
+        Allow(ToBeNodes with { Operation = AclOperation.Describe });
+
+        Assert.Equal(1, Assert.Single(client.Send(request, 2).Builds).NodeId);
+    }
+
+    [Fact]
     public async Task To_be_a_node_takes_one_right_and_gives_no_other()
     {
         Allow(ToBeNodes);

@@ -24,6 +24,7 @@ test("the overview shows nodes, disks, charts and configuration", async ({ page,
   await page.goto(first.url);
   await user.sees("Brokers online 3 of 3");
   await expect(user.rows("Controllers").filter({ hasText: "Leader" })).toHaveCount(1);
+  await expect(user.rows("Controllers").first()).toContainText(/\d+\.\d+\.\d+/);
   await expect(user.rows("Disks")).toHaveCount(3);
   await expect(page.locator("canvas")).toHaveCount(4);
   await user.inspect("cluster");

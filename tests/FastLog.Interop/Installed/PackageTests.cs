@@ -28,6 +28,14 @@ public sealed class PackageTests
             ],
             (string file) => Assert.NotEqual(0, new FileInfo(Path.Combine(root, file)).Length));
 
+        var build = File.ReadLines(Path.Combine(root, "DEBIAN/control"))
+            .Single(line => line.StartsWith("FastLog-Build: ", StringComparison.Ordinal)).Split(' ')[1];
+        Assert.True(File.Exists(Path.Combine(folder.Path, $"fastlog-{build.Split('+')[0]}.tgz")));
+        var components = await File.ReadAllTextAsync(Path.Combine(folder.Path, "components.cdx.json"));
+        Assert.All(
+            [build, "pkg:nuget/ZstdSharp.Port@", "pkg:npm/preact@"],
+            (string part) => Assert.Contains(part, components, StringComparison.Ordinal));
+
         var (fastlog, port) = (Path.Combine(root, "usr/bin/fastlog"), LoopbackPort.Free());
         await using var server = RunningProgram.Start(
             fastlog,
@@ -35,7 +43,7 @@ public sealed class PackageTests
             _ => { },
             environment);
         Assert.NotNull(await server.Output
-            .FirstAsync(line => line.Contains("ready on", StringComparison.Ordinal)).WaitAsync(Wait.Limit));
+            .FirstAsync(line => line.Contains($"{build} ready on", StringComparison.Ordinal)).WaitAsync(Wait.Limit));
         string[] topic = ["greetings", "-b", $"127.0.0.1:{port}"];
         await ExternalProgram.SucceedAsync(fastlog, ["produce", .. topic], "hello\n"u8.ToArray(), environment);
         var read = await ExternalProgram.SucceedAsync(fastlog, ["consume", .. topic], environment: environment);

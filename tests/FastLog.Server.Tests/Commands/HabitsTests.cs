@@ -1,7 +1,6 @@
 using System.CommandLine;
 using FastLog.Client;
 using FastLog.Server.Commands;
-using FastLog.Server.Commands.Shell;
 
 namespace FastLog.Server.Tests.Commands;
 
@@ -30,7 +29,7 @@ public sealed class HabitsTests
     [InlineData("help", "--help")]
     [InlineData("help topic ls", "topic list --help")]
     public void A_command_prints_what_its_option_prints(string command, string option) =>
-        Assert.Equal(command == "version" ? HelpCommands.ProgramVersion + "\n" : Print(option), Print(command));
+        Assert.Equal(Print(option), Print(command));
 
     [Theory]
     [InlineData("-1h", 3_600_000)]

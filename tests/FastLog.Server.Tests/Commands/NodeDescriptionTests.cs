@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Hosting;
 using FastLog.Protocol;
 using FastLog.Server.Commands;
+using FastLog.Server.Commands.Shell;
 
 namespace FastLog.Server.Tests.Commands;
 
@@ -50,8 +51,11 @@ public sealed class NodeDescriptionTests : IAsyncLifetime
         Assert.NotEqual(Guid.Empty, voter.DirectoryId);
         Assert.Empty(quorum.Observers);
 
+        var versions = await _admin.ListVersionsAsync();
+        Assert.Equal(KeyValuePair.Create(1, HelpCommands.ProgramVersion), Assert.Single(versions));
+
         var shown = new StringWriter();
-        ClusterOutput.Write(await _admin.DescribeClusterAsync(), [broker], features, quorum, false, shown);
+        ClusterOutput.Write(await _admin.DescribeClusterAsync(), [broker], versions, features, quorum, false, shown);
         Assert.Contains("r7", shown.ToString(), StringComparison.Ordinal);
     }
 

@@ -43,7 +43,7 @@ internal static class ClusterCommand
     {
         var (address, json) = (new ClusterAddress(), ClientCommand.Json());
         var command = new Command(
-            "describe", "Show cluster id, controllers, brokers, features and the metadata quorum.")
+            "describe", "Show cluster id, controllers, brokers, versions, features and the metadata quorum.")
         {
             json,
         };
@@ -58,6 +58,7 @@ internal static class ClusterCommand
                 address.IsOfControllers(parsed)
                     ? []
                     : await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false),
+                await admin.ListVersionsAsync(cancellationToken).ConfigureAwait(false),
                 await admin.DescribeFeaturesAsync(cancellationToken).ConfigureAwait(false),
                 await admin.DescribeQuorumAsync(cancellationToken).ConfigureAwait(false),
                 parsed.GetValue(json));

@@ -9,6 +9,7 @@ internal static class ClusterOutput
     public static void Write(
         ClusterDescription cluster,
         IReadOnlyList<BrokerDescription> brokers,
+        IReadOnlyDictionary<int, string> versions,
         FeaturesDescription features,
         QuorumDescription quorum,
         bool isJson,
@@ -21,6 +22,11 @@ internal static class ClusterOutput
                     .. brokers.Select(broker => new BrokerDocument(
                         broker.NodeId, broker.Endpoint.Host, broker.Endpoint.Port, broker.Rack, broker.IsFenced,
                         broker.IsCordoned)),
+                ],
+                [
+                    .. brokers.Select(broker => broker.NodeId)
+                        .Union(quorum.Voters.Concat(quorum.Observers).Select(replica => replica.NodeId)).Order()
+                        .Select(id => new NodeDocument(id, versions.GetValueOrDefault(id))),
                 ],
                 features.FinalizedEpoch,
                 [
@@ -42,6 +48,8 @@ internal static class ClusterOutput
             writer.WriteLine();
         }
 
+        WriteVersions(cluster.Nodes, writer);
+        writer.WriteLine();
         var features = new TextTable().Text("FEATURE").Text("SUPPORTED").Number("FINALIZED");
         foreach (var feature in cluster.Features)
         {
@@ -66,15 +74,29 @@ internal static class ClusterOutput
         table.WriteTo(writer);
     }
 
+    private static void WriteVersions(IEnumerable<NodeDocument> nodes, TextWriter writer)
+    {
+        var table = new TextTable().Text("VERSION").Text("NODES");
+        foreach (var ids in nodes.GroupBy(node => node.Version, node => node.Id))
+        {
+            table.Row(ids.Key ?? "unknown", string.Join(',', ids));
+        }
+
+        table.WriteTo(writer);
+    }
+
     private sealed record ClusterDocument(
         string? ClusterId,
         int ControllerId,
         IReadOnlyList<BrokerDocument> Brokers,
+        IReadOnlyList<NodeDocument> Nodes,
         long FeaturesEpoch,
         IReadOnlyList<FeatureDocument> Features,
         QuorumDocument Quorum);
 
     private sealed record BrokerDocument(int Id, string Host, int Port, string? Rack, bool Fenced, bool Cordoned);
+
+    private sealed record NodeDocument(int Id, string? Version);
 
     private sealed record FeatureDocument(string Name, short? MinSupported, short? MaxSupported, short Finalized);
 }

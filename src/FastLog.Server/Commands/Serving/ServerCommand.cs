@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
-using System.Reflection;
 using FastLog.Configs;
 using FastLog.Configs.Variables;
 using FastLog.Hosting;
+using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Server.Commands.Output;
 using Microsoft.Extensions.Logging;
@@ -129,8 +129,7 @@ internal static class ServerCommand
 
     private static void AnnounceReady(NodeHost node, TimeSpan took, ILogger log)
     {
-        var version = typeof(ServerCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
-        var line = $"FastLog {version?.InformationalVersion} ready on {ListenersOf(node)}, node {node.Config.NodeId}, "
+        var line = $"FastLog {NodeVersion.Own} ready on {ListenersOf(node)}, node {node.Config.NodeId}, "
             + $"cluster {node.ClusterId}, data in {string.Join(", ", node.Config.LogDirs)} "
             + $"({took.TotalMilliseconds:F0} ms)";
         if (node.Config.LogsJson)

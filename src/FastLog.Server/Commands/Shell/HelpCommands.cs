@@ -1,5 +1,6 @@
 using System.CommandLine;
-using System.Reflection;
+using System.CommandLine.Invocation;
+using FastLog.Metadata.Images;
 
 namespace FastLog.Server.Commands.Shell;
 
@@ -8,14 +9,14 @@ namespace FastLog.Server.Commands.Shell;
 internal static class HelpCommands
 {
     /// <summary>The version of this program.</summary>
-    public static string ProgramVersion =>
-        typeof(HelpCommands).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+    public static string ProgramVersion => NodeVersion.Own;
 
-    /// <summary><c>fastlog version</c>.</summary>
-    public static Command Version()
+    /// <summary><c>fastlog version</c>. The root's <c>--version</c> gets the same action, to show the commit.</summary>
+    public static Command Version(Command root)
     {
+        root.Options.OfType<VersionOption>().Single().Action = new PrintVersion();
         var command = new Command("version", "Print the version of this program.");
-        command.SetAction(parsed => parsed.InvocationConfiguration.Output.WriteLine(ProgramVersion));
+        command.SetAction(new PrintVersion().Invoke);
         return command;
     }
 
@@ -49,5 +50,16 @@ internal static class HelpCommands
             return root.Parse([.. path, "--help"]).Invoke(parsed.InvocationConfiguration);
         });
         return command;
+    }
+
+    private sealed class PrintVersion : SynchronousCommandLineAction
+    {
+        public override bool ClearsParseErrors => true;
+
+        public override int Invoke(ParseResult parseResult)
+        {
+            parseResult.InvocationConfiguration.Output.WriteLine(ProgramVersion);
+            return 0;
+        }
     }
 }

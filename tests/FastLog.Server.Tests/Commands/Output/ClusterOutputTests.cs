@@ -50,10 +50,12 @@ public class ClusterOutputTests
         new(1, "/data/b", ErrorCode.KafkaStorageError, -1, -1, []),
     ];
 
+    private static readonly Dictionary<int, string> Versions = new() { [1] = "1.2.0+ab", [12] = "1.2.0+ab" };
+
     [Fact]
     public void A_cluster_is_shown_to_people()
     {
-        var text = Show(writer => ClusterOutput.Write(Cluster, Brokers, Features, Quorum, false, writer));
+        var text = Show(writer => ClusterOutput.Write(Cluster, Brokers, Versions, Features, Quorum, false, writer));
 
         Assert.Equal(
             """
@@ -62,6 +64,10 @@ public class ClusterOutputTests
             BROKER  ENDPOINT   RACK  STATE
                  1  host:9092  r1    running
                 12  gone:9092  -     fenced
+
+            VERSION   NODES
+            1.2.0+ab  1,12
+            unknown   2
 
             FEATURE          SUPPORTED  FINALIZED
             group.version    0-1                1
@@ -80,7 +86,8 @@ public class ClusterOutputTests
     [Fact]
     public void A_cluster_is_one_document_to_programs()
     {
-        using var document = JsonDocument.Parse(Show(writer => ClusterOutput.Write(Cluster, Brokers, Features, Quorum, true, writer)));
+        using var document = JsonDocument.Parse(
+            Show(writer => ClusterOutput.Write(Cluster, Brokers, Versions, Features, Quorum, true, writer)));
 
         var cluster = document.RootElement;
         Assert.Equal("clusterClusterCluster1", cluster.GetProperty("clusterId").GetString());
@@ -92,6 +99,10 @@ public class ClusterOutputTests
                 cluster.GetProperty("brokers")[1].GetProperty("host").GetString(),
                 cluster.GetProperty("brokers")[1].GetProperty("port").GetInt32(),
                 cluster.GetProperty("brokers")[1].GetProperty("fenced").GetBoolean()));
+        Assert.Equal(
+            ["1 1.2.0+ab", "2 ", "12 1.2.0+ab"],
+            cluster.GetProperty("nodes").EnumerateArray()
+                .Select(node => $"{node.GetProperty("id")} {node.GetProperty("version")}"));
         Assert.Equal(77, cluster.GetProperty("featuresEpoch").GetInt64());
         var feature = cluster.GetProperty("features")[0];
         Assert.Equal(
@@ -113,7 +124,7 @@ public class ClusterOutputTests
     [Fact]
     public void Controllers_alone_know_of_no_brokers()
     {
-        var text = Show(writer => ClusterOutput.Write(Cluster, [], Features, Quorum, false, writer));
+        var text = Show(writer => ClusterOutput.Write(Cluster, [], Versions, Features, Quorum, false, writer));
 
         Assert.DoesNotContain("BROKER", text, StringComparison.Ordinal);
         Assert.Contains("leader 1", text, StringComparison.Ordinal);

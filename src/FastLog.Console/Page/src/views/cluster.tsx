@@ -15,8 +15,8 @@ export type Disk = {
   freeBytes: number;
 };
 export type BrokerRow = Record<"id" | "leaders" | "replicas", number> &
-  Record<"fenced" | "cordoned", boolean> & { address: string; rack: string | null };
-export type Controller = { id: number; leader: boolean; lag: number | null; offline: boolean };
+  Record<"fenced" | "cordoned", boolean> & { address: string; rack: string | null; version: string | null };
+export type Controller = { id: number; leader: boolean; lag: number | null; offline: boolean; version: string | null };
 export type ClusterState = {
   id: string;
   topics: number;
@@ -101,6 +101,7 @@ const Nodes = ({ brokers, controllers }: ClusterState) => (
           ["State", State],
           ["Address", (broker) => broker.address],
           ["Rack", (broker) => broker.rack ?? "–"],
+          ["Version", (broker) => broker.version ?? "–"],
           ["Leaders", (broker) => count(broker.leaders), "number"],
           ["Replicas", (broker) => count(broker.replicas), "number"],
         ]}
@@ -117,6 +118,7 @@ const Nodes = ({ brokers, controllers }: ClusterState) => (
             "Role",
             (node) => <Badge tone={node.leader ? "good" : node.offline ? "bad" : undefined}>{roleOf(node)}</Badge>,
           ],
+          ["Version", (node) => node.version ?? "–"],
           ["Lag", (node) => count(node.lag), "number"],
         ]}
       />
