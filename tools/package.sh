@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds all packages:
+# Builds all files of a release:
 #
 #   fastlog_VERSION_ARCH.deb            the broker as a service
 #   fastlog-VERSION-linux-ARCH.tar.gz   the same program for any folder; neither needs .NET
@@ -7,6 +7,8 @@
 #   compose.yaml, compose.cluster.yaml  run that image as one node, or as three
 #   fastlog-VERSION.tgz                 the Helm chart
 #   fastlog.VERSION.nupkg               for `dotnet tool install`
+#   nuget/                              the libraries, such as FastLog.Client and FastLog.Embedded
+#   components.cdx.json, SHA256SUMS     the software of others in the program; the checksums of all these files
 #
 #   tools/package.sh          for this machine's architecture, into artifacts/packages
 #   tools/package.sh arm64    for amd64 or arm64; if this machine is the other one, into artifacts/packages-ARCH
@@ -27,15 +29,18 @@ esac
 
 readonly output=artifacts/packages$suffix program=artifacts/publish/self-contained$suffix
 readonly portable=artifacts/bin/FastLog.Server/release notices=$PWD/artifacts/publish/THIRD-PARTY-NOTICES.txt
+commit=$(git --git-dir=.git describe --always --dirty --abbrev=8 --exclude='*' 2>/dev/null || true)
 # Without PlatformTarget, the rooms would be compiled for this machine's processor, also for the portable tool.
-readonly options=(src/FastLog.Server -c Release -v q --disable-build-servers -p:ConsolePage=required
-  -p:PlatformTarget=AnyCPU)
+readonly options=(-c Release -v q --disable-build-servers -p:ConsolePage=required -p:PlatformTarget=AnyCPU
+  -p:RepositoryType=git -p:RepositoryCommit="$commit")
 
 rm -rf "$output" "$program"
-dotnet publish "${options[@]}" "${runtime[@]}" --self-contained -o "$program"
-dotnet build "${options[@]}" -clp:NoSummary
+dotnet publish src/FastLog.Server "${options[@]}" "${runtime[@]}" --self-contained -o "$program"
+dotnet build src/FastLog.Server "${options[@]}" -clp:NoSummary
 node tools/packaging/notices.mjs "$portable/fastlog.deps.json" >"$notices"
-dotnet pack "${options[@]}" --no-restore -p:AllFrameworks=false -p:NoticesFile="$notices" -o "$output"
+dotnet pack FastLog.sln "${options[@]}" -p:NoticesFile="$notices" -p:PackageOutputPath="$PWD/$output/nuget"
+mv "$output"/nuget/fastlog.[0-9]*.nupkg "$output"
 tools/packaging/assemble.sh "$program" "$output" "$architecture" dotnet "$portable/fastlog.dll"
-(cd "$output" && sha256sum -- *.deb *.tar.gz *.tgz *.nupkg >SHA256SUMS)
+sums=$(cd "$output" && find . -type f -printf '%P\0' | sort -z | xargs -0 sha256sum)
+echo "$sums" >"$output/SHA256SUMS"
 du -h "$output"/*
