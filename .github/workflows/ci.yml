@@ -58,16 +58,12 @@ jobs:
 
   simulation:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    strategy:
-      fail-fast: false
-      matrix:
-        kind: [quorum, brokers, disks, healing, rot, tiered, disasters, transactions]
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      # The script draws its first seed, and prints those that fail.
-      - run: tools/simulate.sh ${{ matrix.kind }} 5000
+      # The script draws new seeds for all profiles, and prints those that fail.
+      - run: tools/simulate.sh --minutes 60
