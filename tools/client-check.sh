@@ -11,7 +11,7 @@ readonly out=$PWD/artifacts/client-check steps=" ${*:-pack net8 aot} "
 readonly rooms=(Platform Records Protocol Network Security Client Client.Hosting)
 
 pack() {
-  local options=(-c Release -v q -p:AllFrameworks=true -p:ArtifactsPath="$out/build" -p:Version="0.1.0-check.$(date +%s)")
+  local options=(-c Release -v q -p:AllFrameworks=true -p:ArtifactsPath="$out/build" -p:Version="0.0.0-check.$(date +%s)")
   rm -rf "$out/feed"
   dotnet build src/FastLog.Client.Hosting "${options[@]}" -clp:NoSummary
   for room in "${rooms[@]}"; do
