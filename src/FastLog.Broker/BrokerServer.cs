@@ -1,6 +1,7 @@
 using System.Net;
 using FastLog.Broker.Authentication;
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Coordinators;
 using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
 using FastLog.Broker.Listeners;
@@ -102,6 +103,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     /// <summary>The partitions led here; for tests.</summary>
     internal ReplicaRegistry Replicas => _node.Replicas;
+
+    /// <summary>The coordinators, once the broker has joined; for tests.</summary>
+    internal CoordinatorHost? Coordinators => _clients?.Coordinators;
 
     /// <summary>What the schema registry uses; null on a node that is only a controller.</summary>
     public RegistryAccess? Registry => _clients?.Registry;

@@ -3,8 +3,8 @@ using FastLog.Platform;
 namespace FastLog.Records;
 
 /// <summary>
-/// Where work goes on that its caller does not wait for: on the threads of the pool. A simulation has one thread for
-/// everything, so that a seed always tells the same story.
+/// Where work goes on that its caller does not wait for: on the pool of the <see cref="NodeEnvironment"/>. A test of
+/// one part may hold the work back.
 /// </summary>
 public class BackgroundWork
 {

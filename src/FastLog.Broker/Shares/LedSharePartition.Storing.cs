@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Coordination.Share;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
 using Microsoft.Extensions.Logging;
@@ -34,7 +35,7 @@ internal sealed partial class LedSharePartition
     }
 
     /// <summary>Runs something in the background. If it breaks, the next fetch starts from the stored state.</summary>
-    private Task Start(Func<Task> work) => Task.Run(async () =>
+    private Task Start(Func<Task> work) => NodeEnvironment.Current.Run(async () =>
     {
         try
         {

@@ -2,6 +2,7 @@ using FastLog.Broker.Coordinators;
 using FastLog.Configs;
 using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
@@ -218,7 +219,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 
     // The flusher calls, and must not wait for the lock while another thread reads the disk under it.
     void IOffsetWaiter.OnOffsetReached(Partition p) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static led => led.OnLogChanged(), this, preferLocal: false);
+        NodeEnvironment.Current.Queue(static led => led.OnLogChanged(), this);
 
     void IOffsetWaiter.OnPartitionFailed(Partition p, ErrorCode error) => ((IOffsetWaiter)this).OnOffsetReached(p);
 

@@ -38,10 +38,6 @@ internal static class ShardLoad
         return counted.Count;
     }
 
-    public static long Run<TShard>(
-        ICoordinatorLog log, TShard shard, Action<string> onHeldUp, CancellationToken cancellation)
-        where TShard : class, IShard => RunAsync(log, shard, onHeldUp, cancellation).GetAwaiter().GetResult();
-
     private sealed class CountedReplay(ICoordinatorReplay replay) : ICoordinatorReplay
     {
         public long Count { get; private set; }

@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,7 @@ public sealed partial class ReplicaRegistry
         else
         {
             Prepare(pending);
-            Parallel.ForEach(pending, _store.Parallelism, replica => TryHost(replica));
+            NodeEnvironment.Current.ForEach(pending, replica => TryHost(replica), _store.ThreadsMax);
         }
     }
 

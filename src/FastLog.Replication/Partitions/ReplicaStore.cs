@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -43,8 +44,7 @@ internal sealed class ReplicaStore(
     public Func<LogDirectory, bool> IsCordoned { get; set; } = _ => false;
 
     /// <summary>How many logs may be made side by side.</summary>
-    public ParallelOptions Parallelism { get; } =
-        new() { MaxDegreeOfParallelism = Math.Max(1, directories.Count) * threadsPerDirectory };
+    public int ThreadsMax { get; } = Math.Max(1, directories.Count) * threadsPerDirectory;
 
     /// <summary>Takes stock of all directories, and puts away what is not to be kept.</summary>
     /// <param name="fateOf">What becomes of a partition of a topic id.</param>
@@ -193,7 +193,7 @@ internal sealed class ReplicaStore(
             }
         }
 
-        Parallel.ForEach(byHome, home => home.Key.Prepare(home.Value));
+        NodeEnvironment.Current.ForEach(byHome, home => home.Key.Prepare(home.Value));
     }
 
     /// <summary>The directory that a replica lies in; null when there is none.</summary>

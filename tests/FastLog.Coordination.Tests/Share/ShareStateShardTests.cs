@@ -138,7 +138,7 @@ public sealed class ShareStateShardTests
         ShareStateShard Load()
         {
             var shard = new ShareStateShard(() => true);
-            ShardLoad.Run(_coordinator.Log, shard, Assert.Fail, CancellationToken.None);
+            ShardLoad.RunAsync(_coordinator.Log, shard, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
             return shard;
         }
     }
@@ -166,7 +166,7 @@ public sealed class ShareStateShardTests
         bool IsToMigrate()
         {
             var shard = new ShareStateShard(() => true, () => _coordinator.KnowsDeadLetters);
-            ShardLoad.Run(_coordinator.Log, shard, Assert.Fail, CancellationToken.None);
+            ShardLoad.RunAsync(_coordinator.Log, shard, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
             return shard.IsToMigrate;
         }
     }
