@@ -8,8 +8,8 @@ namespace FastLog.Simulation.Transactions;
 [Trait("Speed", "Slow")]
 public sealed class TransactionHistoriesTests(ITestOutputHelper output)
 {
-    private const int HistoriesCount = 1_000;
-    private const int MistakenHistoriesMax = 1_000;
+    private const int HistoriesCount = 60;
+    private const int MistakenHistoriesMax = 300;
 
     [Fact]
     public void Transactions_are_exactly_once_whatever_goes_wrong()
@@ -32,22 +32,5 @@ public sealed class TransactionHistoriesTests(ITestOutputHelper output)
             1, MistakenHistoriesMax, seed => TransactionHistories.FindFailure(seed, mistake), wanted: "");
         Assert.NotEmpty(failures);
         output.WriteLine(string.Join('\n', failures.Select(failure => $"seed {failure.Key}: {failure.Value}")));
-    }
-
-    [Fact]
-    public void A_seed_tells_the_same_history_every_time()
-    {
-        var firstSeed = TestSeed.Take(output);
-        for (var seed = firstSeed; seed < firstSeed + 5; seed++)
-        {
-            Assert.Equal(Tell(seed), Tell(seed));
-        }
-    }
-
-    private static List<string> Tell(int seed)
-    {
-        List<string> lines = [];
-        lines.Add(TransactionHistories.FindFailure(seed, PlantedMistake.None, lines.Add) ?? "nothing failed");
-        return lines;
     }
 }

@@ -8,22 +8,22 @@ namespace FastLog.Simulation.Transactions.World;
 
 /// <summary>Writes one transaction after another, to partitions chosen by chance.</summary>
 internal sealed class Writer(
-    TransactionWorld cluster,
+    TransactionWorld history,
     SimulatedWorld world,
     int id,
     string transactionalId,
     IReadOnlyList<TopicPartition> partitions)
-    : TransactionClient(cluster, world, id)
+    : TransactionClient(history, world, id)
 {
     protected override async Task RunAsync()
     {
-        var producer = new Producer(this, Cluster, transactionalId, Cluster.MovesEpoch(transactionalId));
-        while (!Cluster.IsClosing)
+        var producer = new Producer(this, History, transactionalId, History.MovesEpoch(transactionalId));
+        while (!Cluster.IsEnding)
         {
             if (producer.IsFenced)
             {
                 // Another machine has taken the id over, and is given some time with it.
-                await RestAsync(Cluster.Plan.ComebackMsMax);
+                await RestAsync(History.Plan.ComebackMsMax);
                 await producer.InitAsync();
                 continue;
             }
@@ -34,7 +34,7 @@ internal sealed class Writer(
             {
                 var first = $"{transaction.Name}.{transaction.Records.Count}";
                 isWhole = await producer.SendAsync(World.Pick(partitions), [first, .. Second(first)]);
-                await RestAsync(World.Happens(0.05) ? Cluster.Plan.TransactionTimeoutMs * 2 : 10);
+                await RestAsync(World.Happens(0.05) ? History.Plan.TransactionTimeoutMs * 2 : 10);
             }
 
             await producer.EndAsync(isWhole && World.Happens(0.7));
@@ -48,12 +48,12 @@ internal sealed class Writer(
 /// Consumes a partition, writes what it makes of each record to others, and commits its offset with that.
 /// </summary>
 internal sealed class Processor(
-    TransactionWorld cluster,
+    TransactionWorld history,
     SimulatedWorld world,
     int id,
     string transactionalId,
     IReadOnlyList<TopicPartition> partitions)
-    : TransactionClient(cluster, world, id)
+    : TransactionClient(history, world, id)
 {
     public const string Group = "processors";
 
@@ -62,12 +62,12 @@ internal sealed class Processor(
 
     protected override async Task RunAsync()
     {
-        var producer = new Producer(this, Cluster, transactionalId, Cluster.MovesEpoch(transactionalId));
-        while (!Cluster.IsClosing)
+        var producer = new Producer(this, History, transactionalId, History.MovesEpoch(transactionalId));
+        while (!Cluster.IsEnding)
         {
             if (producer.IsFenced)
             {
-                await RestAsync(Cluster.Plan.ComebackMsMax);
+                await RestAsync(History.Plan.ComebackMsMax);
                 await producer.InitAsync();
                 await GoBackAsync();
                 continue;
@@ -81,7 +81,7 @@ internal sealed class Processor(
                 continue;
             }
 
-            Cluster.Add(read);
+            History.Add(read);
             if (await ProcessAsync(producer, read))
             {
                 _fromOffset = _position = read.ToOffset;
@@ -127,25 +127,25 @@ internal sealed class Processor(
                 return;
             }
 
-            await RestAsync(50);
+            await BackOffAsync(TransactionWorld.Offsets);
         }
     }
 }
 
 /// <summary>Reads partitions as a read_committed consumer, beginning anywhere.</summary>
-internal sealed class LogReader(TransactionWorld cluster, SimulatedWorld world, int id)
-    : TransactionClient(cluster, world, id)
+internal sealed class LogReader(TransactionWorld history, SimulatedWorld world, int id)
+    : TransactionClient(history, world, id)
 {
     protected override async Task RunAsync()
     {
-        var positions = Cluster.DataPartitions.ToDictionary(partition => partition, _ => 0L);
-        while (!Cluster.IsClosing)
+        var positions = History.DataPartitions.ToDictionary(partition => partition, _ => 0L);
+        while (!Cluster.IsEnding)
         {
-            var partition = World.Pick(Cluster.DataPartitions);
+            var partition = World.Pick(History.DataPartitions);
             var read = await ReadAsync($"reader/{Id}", partition, positions[partition]);
             if (read is not null)
             {
-                Cluster.Add(read);
+                History.Add(read);
                 positions[partition] = read.ToOffset;
             }
 

@@ -21,12 +21,18 @@ internal static class CommittedReads
 
         var bytes = new byte[read.SizeInBytes];
         read.CopyTo(bytes);
-        var shown = Show(bytes, fromOffset, [.. read.Aborted]);
-        return new CommittedRead(reader, partition.Log.Partition.ToString(), fromOffset, read.NextOffset, shown);
+        var aborted = read.Aborted.ToArray().Select(one => (one.ProducerId, one.FirstOffset));
+        return Show(reader, partition.Log.Partition, fromOffset, bytes, [.. aborted]);
     }
 
-    private static List<SeenRecord> Show(ReadOnlySpan<byte> bytes, long fromOffset, List<AbortedTransaction> aborted)
+    public static CommittedRead Show(
+        string reader,
+        TopicPartition partition,
+        long fromOffset,
+        ReadOnlySpan<byte> bytes,
+        List<(long ProducerId, long FirstOffset)> aborted)
     {
+        var toOffset = fromOffset;
         List<SeenRecord> shown = [];
         HashSet<long> dropped = [];
         while (!bytes.IsEmpty)
@@ -34,6 +40,7 @@ internal static class CommittedReads
             var batch = new RecordBatchView(bytes);
             var header = batch.Header;
             bytes = bytes[batch.Bytes.Length..];
+            toOffset = header.LastOffset + 1;
             dropped.UnionWith(aborted
                 .Where(transaction => transaction.FirstOffset <= header.LastOffset)
                 .Select(transaction => transaction.ProducerId));
@@ -55,6 +62,6 @@ internal static class CommittedReads
             }
         }
 
-        return shown;
+        return new CommittedRead(reader, partition.ToString(), fromOffset, toOffset, shown);
     }
 }

@@ -8,6 +8,6 @@ internal enum PlantedMistake
     /// <summary>Records are acknowledged before they are on the disk.</summary>
     EarlyAcknowledgements,
 
-    /// <summary>Markers that got no answer are not sent again.</summary>
+    /// <summary>Markers that were not written are not sent again.</summary>
     ForgottenMarkers,
 }

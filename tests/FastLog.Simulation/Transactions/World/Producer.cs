@@ -11,16 +11,14 @@ namespace FastLog.Simulation.Transactions.World;
 /// down what it was told. Of version 2 it takes a new epoch from every end; older ones name their partitions first, and
 /// ask for another epoch after an error.
 /// </summary>
-internal sealed class Producer(TransactionClient machine, TransactionWorld cluster, string id, bool movesEpoch)
+internal sealed class Producer(TransactionClient machine, TransactionWorld history, string id, bool movesEpoch)
 {
     private const int TriesMax = 12;
-    private const int BackoffMsMax = 60;
 
     private readonly Dictionary<TopicPartition, int> _sequences = [];
     private readonly HashSet<TopicPartition> _named = [];
     private long _producerId = -1;
     private short _epoch = -1;
-    private int _callsCount;
     private bool _hasFailed;
     private WrittenTransaction _current = new("none");
 
@@ -34,7 +32,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
         var request = new InitProducerIdRequest
         {
             TransactionalId = id,
-            TransactionTimeoutMs = cluster.Plan.TransactionTimeoutMs,
+            TransactionTimeoutMs = history.Plan.TransactionTimeoutMs,
             ProducerId = isSame ? _producerId : -1,
             ProducerEpoch = isSame ? _epoch : (short)-1,
         };
@@ -45,14 +43,14 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
             {
                 case ErrorCode.None:
                     Take(answer.ProducerId, answer.ProducerEpoch);
-                    cluster.Events.Note($"{id}/{machine.Id} is producer {_producerId} in epoch {_epoch}");
+                    history.Events.Note($"{id}/{machine.Id} is producer {_producerId} in epoch {_epoch}");
                     IsFenced = false;
                     return;
                 case ErrorCode.ProducerFenced or ErrorCode.InvalidProducerIdMapping:
                     IsFenced = true;
                     return;
                 default:
-                    await machine.RestAsync(BackoffMsMax);
+                    await machine.BackOffAsync(TransactionWorld.Transactions);
                     break;
             }
         }
@@ -61,7 +59,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
     /// <summary>Begins a transaction.</summary>
     public WrittenTransaction Begin()
     {
-        _current = cluster.NewTransaction($"{id}/{machine.Id}");
+        _current = history.NewTransaction($"{id}/{machine.Id}");
         _named.Clear();
         _hasFailed = false;
         return _current;
@@ -85,7 +83,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
             keyOf: i => values[i]);
         var first = _current.Records.Count;
         _current.Records.AddRange(values.Select(value => new SentRecord(partition.ToString(), value, false)));
-        var request = new ProduceRequest { TransactionalId = id, Acks = -1 };
+        var request = new ProduceRequest { TransactionalId = id, Acks = -1, TimeoutMs = 500 };
         var topic = request.TopicData.Add();
         topic.Name = partition.Topic;
         topic.PartitionData.Add(new() { Index = partition.Partition, Records = new RecordsField(batch) });
@@ -95,7 +93,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
             return false;
         }
 
-        cluster.Events.Note($"{values[0]} is acknowledged in {partition}");
+        history.Events.Note($"{values[0]} is acknowledged in {partition}");
         _sequences[partition] = sequence + values.Length;
         for (var i = first; i < first + values.Length; i++)
         {
@@ -129,8 +127,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
             TransactionWorld.Offsets,
             request,
             VersionOf(moving: 5),
-            answer => answer.Topics[0].Partitions[0].ErrorCode,
-            isOrdered: true);
+            answer => answer.Topics[0].Partitions[0].ErrorCode);
     }
 
     /// <summary>Commits or aborts.</summary>
@@ -149,7 +146,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
         {
             var answer = await AskCoordinatorAsync(request, VersionOf(moving: 5));
             var deed = isCommit ? "commits" : "aborts";
-            cluster.Events.Note($"{_current.Name} in epoch {_epoch} {deed}: {answer?.ErrorCode.ToString()}");
+            history.Events.Note($"{_current.Name} in epoch {_epoch} {deed}: {answer?.ErrorCode.ToString()}");
             switch (answer?.ErrorCode)
             {
                 case ErrorCode.None:
@@ -173,7 +170,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
                     IsFenced = true;
                     return false;
                 default:
-                    await machine.RestAsync(BackoffMsMax);
+                    await machine.BackOffAsync(TransactionWorld.Transactions);
                     break;
             }
         }
@@ -189,7 +186,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
         (_producerId, _epoch) = (producerId, epoch);
         if (!movesEpoch)
         {
-            cluster.ProducersKeepingEpoch.Add(producerId);
+            history.ProducersKeepingEpoch.Add(producerId);
         }
     }
 
@@ -213,8 +210,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
             TransactionWorld.Transactions,
             request,
             version: 3,
-            answer => answer.ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode,
-            isOrdered: true))
+            answer => answer.ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode))
         {
             return false;
         }
@@ -226,20 +222,21 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
         TopicPartition leaderOf,
         IRequest<TResponse> request,
         short version,
-        Func<TResponse, ErrorCode> errorOf,
-        bool isOrdered = false)
+        Func<TResponse, ErrorCode> errorOf)
         where TResponse : class, IResponse, new()
     {
         for (var tries = 0; tries < TriesMax; tries++)
         {
-            var answer = await machine.AskAsync(leaderOf, request, version, IsInOrder(isOrdered));
+            var answer = await machine.AskAsync(leaderOf, request, version);
             switch (answer is null ? ErrorCode.NetworkException : errorOf(answer))
             {
                 case ErrorCode.None:
                     return true;
                 case ErrorCode.NetworkException or ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
-                    or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator:
-                    await machine.RestAsync(BackoffMsMax);
+                    or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator
+                    or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotLeaderOrFollower
+                    or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut:
+                    await machine.BackOffAsync(leaderOf);
                     break;
                 case ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping
                     or ErrorCode.InvalidTxnState or ErrorCode.TransactionAbortable
@@ -257,15 +254,8 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld clust
 
     private Task<TResponse?> AskCoordinatorAsync<TResponse>(IRequest<TResponse> request, short version)
         where TResponse : class, IResponse, new() =>
-        machine.AskAsync(TransactionWorld.Transactions, request, version, IsInOrder(isOrdered: true));
+        machine.AskAsync(TransactionWorld.Transactions, request, version);
 
     /// <summary>The first version of an API that moves the epoch, or the last one that does not.</summary>
     private short VersionOf(short moving) => movesEpoch ? moving : (short)(moving - 1);
-
-    // Producers that keep their epoch rely on their connection: what they asked before never comes after.
-    private Func<bool>? IsInOrder(bool isOrdered)
-    {
-        var call = ++_callsCount;
-        return movesEpoch || !isOrdered ? null : () => call == _callsCount;
-    }
 }

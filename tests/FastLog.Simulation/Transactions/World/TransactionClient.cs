@@ -1,66 +1,69 @@
+using System.Buffers;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Simulation.Clients;
 using FastLog.Simulation.Machines;
 using FastLog.Storage;
 using FastLog.Testing.Transactions;
 
 namespace FastLog.Simulation.Transactions.World;
 
-/// <summary>A machine with a client. It runs until the history comes to its end, and begins anew whenever it has
-/// died.</summary>
-internal abstract class TransactionClient(TransactionWorld cluster, SimulatedWorld world, int id)
-    : SimulatedMachine(world, id)
+/// <summary>A client that asks the leaders it knows, and looks them up again after an error.</summary>
+internal abstract class TransactionClient(TransactionWorld history, SimulatedWorld world, int id)
+    : SimulatedClient(world, history.Cluster, id)
 {
     private const int TimeoutMs = 700;
-    private const int RestartMsMax = 500;
+    private const int BackoffMsMax = 60;
 
-    /// <summary>Whether it has nothing left to do.</summary>
-    public bool IsIdle { get; private set; }
+    private readonly Dictionary<TopicPartition, int> _leaders = [];
 
-    protected TransactionWorld Cluster { get; } = cluster;
+    protected TransactionWorld History { get; } = history;
 
     /// <summary>Asks the leader of a partition; null when no answer came.</summary>
-    public Task<TResponse?> AskAsync<TResponse>(
-        TopicPartition leaderOf, IRequest<TResponse> request, short version, Func<bool>? isWanted = null)
+    public async Task<TResponse?> AskAsync<TResponse>(
+        TopicPartition leaderOf, IRequest<TResponse> request, short version)
         where TResponse : class, IResponse, new()
     {
-        var broker = Cluster.LeaderOf(leaderOf);
-        return Cluster.Network.CallAsync<TResponse>(this, broker, TimeoutMs, reply =>
+        if (!_leaders.TryGetValue(leaderOf, out var leader))
         {
-            if (isWanted?.Invoke() != false)
-            {
-                broker.Process!.Answer<TResponse>(request, version, "client", reply);
-            }
-        });
+            leader = _leaders[leaderOf] = (await FindAsync(leaderOf.Topic, leaderOf.Partition)).Leader;
+        }
+
+        return await AskAsync(leader, request, version, TimeoutMs);
     }
 
-    /// <summary>Reads as a read_committed consumer; null when no answer came.</summary>
-    public Task<CommittedRead?> ReadAsync(string reader, TopicPartition partition, long fromOffset)
+    /// <summary>Fetches as a read_committed consumer; null when no leader answered.</summary>
+    public async Task<CommittedRead?> ReadAsync(string reader, TopicPartition partition, long fromOffset)
     {
-        var broker = Cluster.LeaderOf(partition);
-        return Cluster.Network.CallAsync<CommittedRead>(this, broker, TimeoutMs, reply =>
-            reply(broker.Process![partition].ReadCommitted(reader, fromOffset, World.Random.Next(1, 400))));
+        var request = new FetchRequest { IsolationLevel = 1, MinBytes = 1, MaxWaitMs = World.Pick([0, 100]) };
+        var topic = request.Topics.Add();
+        topic.Topic = partition.Topic;
+        var asked = topic.Partitions.Add();
+        (asked.Partition, asked.FetchOffset) = (partition.Partition, fromOffset);
+        asked.PartitionMaxBytes = World.Random.Next(1, 400);
+        var answer = (await AskAsync(partition, request, version: 12))?.Responses[0].Partitions[0];
+        if (answer is null || answer.ErrorCode.IsRetriable())
+        {
+            await BackOffAsync(partition);
+            return null;
+        }
+
+        if (answer.ErrorCode != ErrorCode.None)
+        {
+            throw new SimulationFailure($"{reader} reads {partition} from {fromOffset}: {answer.ErrorCode}");
+        }
+
+        var aborted = answer.AbortedTransactions?.Select(one => (one.ProducerId, one.FirstOffset)) ?? [];
+        return CommittedReads.Show(reader, partition, fromOffset, answer.Records.Bytes.ToArray(), [.. aborted]);
+    }
+
+    /// <summary>Forgets who leads a partition, and waits a little.</summary>
+    public Task BackOffAsync(TopicPartition leaderOf)
+    {
+        _leaders.Remove(leaderOf);
+        return RestAsync(BackoffMsMax);
     }
 
     /// <summary>Waits for some time up to a bound.</summary>
-    public Task RestAsync(int durationMsMax) => PauseAsync(World.Random.Next(durationMsMax));
-
-    /// <summary>All that the client does, until the history comes to its end.</summary>
-    protected abstract Task RunAsync();
-
-    protected override void OnStart()
-    {
-        IsIdle = false;
-        Begin(async () =>
-        {
-            await RunAsync();
-            IsIdle = true;
-        });
-    }
-
-    protected override void OnStop()
-    {
-    }
-
-    // Whoever runs it starts it again, so that there is always somebody to write.
-    protected override void OnEnd() => World.After(World.Random.Next(RestartMsMax), Start);
+    protected Task RestAsync(int durationMsMax) => PauseAsync(World.Random.Next(durationMsMax));
 }

@@ -1,5 +1,11 @@
+using FastLog.Broker.Coordinators;
+using FastLog.Coordination.Runtime;
+using FastLog.Coordination.Transactions;
+using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
+using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
 using FastLog.Storage;
 using FastLog.Testing.Transactions;
 
@@ -11,46 +17,43 @@ namespace FastLog.Simulation.Transactions.World;
 /// </summary>
 internal sealed class TransactionWorld
 {
-    private const string Topic = "t";
-    private const int DataPartitionsCount = 5;
-    private const int QuietMsMax = 120_000;
-    private const int FirstClientId = 100;
+    public const int DataPartitionsCount = 5;
+
+    private const string Topic = BrokerCluster.Topic;
+    private const int RestartMsMax = 1_000;
+
+    // Far above those that brokers give out.
+    private const long FirstWornProducerId = 1_000_000;
 
     private readonly SimulatedWorld _world;
-    private readonly List<TransactionMachine> _brokers;
     private readonly List<TransactionClient> _clients = [];
     private readonly List<WrittenTransaction> _transactions = [];
     private readonly List<CommittedRead> _reads = [];
-    private readonly int _placement;
-    private long _producerIdsCount;
 
     public TransactionWorld(int seed, PlantedMistake mistake, Action<string>? tell = null)
     {
         Mistake = mistake;
         _world = new SimulatedWorld(seed, tell);
-        Network = new SimulatedNetwork(_world);
+        Cluster = new BrokerCluster(seed, _world, TransactionPlan.DrawCluster, BrokerMistake.None);
+        Cluster.Connecting += connection => new TransactionWire(this).Attach(connection);
         Plan = TransactionPlan.Draw(_world);
-        _world.History.Note($"seed {seed}: {Plan}");
-        _placement = _world.Random.Next(Plan.BrokersCount);
-        _brokers = [.. Enumerable.Range(1, Plan.BrokersCount).Select(id => new TransactionMachine(this, _world, id))];
-        Metadata = new TransactionMetadata(this, _world);
+        _world.History.Note($"{Plan}");
         for (var i = 0; i < Plan.WritersCount; i++)
         {
             var own = Plan.SharesPartitions ? DataPartitions : [DataPartitions[i]];
             // Two machines take each id from each other.
             for (var machine = 0; machine < 2; machine++)
             {
-                _clients.Add(new Writer(this, _world, FirstClientId + _clients.Count, $"w{i}", own));
+                AddClient(id => new Writer(this, _world, id, $"w{i}", own));
             }
         }
 
         for (var machine = 0; machine < 2; machine++)
         {
-            _clients.Add(new Processor(
-                this, _world, FirstClientId + _clients.Count, "p", [.. DataPartitions.Skip(Plan.WritersCount)]));
+            AddClient(id => new Processor(this, _world, id, "p", [.. DataPartitions.Skip(Plan.WritersCount)]));
         }
 
-        _clients.Add(new LogReader(this, _world, FirstClientId + _clients.Count));
+        AddClient(id => new LogReader(this, _world, id));
     }
 
     public static TopicPartition Transactions { get; } = new("__transaction_state", 0);
@@ -63,11 +66,7 @@ internal sealed class TransactionWorld
     public IReadOnlyList<TopicPartition> DataPartitions { get; } =
         [.. Enumerable.Range(0, DataPartitionsCount).Select(index => new TopicPartition(Topic, index))];
 
-    public IEnumerable<TopicPartition> Partitions => [.. DataPartitions, Transactions, Offsets];
-
-    public IReadOnlyList<TransactionMachine> Brokers => _brokers;
-
-    public TransactionMetadata Metadata { get; }
+    public BrokerCluster Cluster { get; }
 
     /// <summary>The producer ids of clients that do not take a new epoch from every end.</summary>
     public HashSet<long> ProducersKeepingEpoch { get; } = [];
@@ -76,20 +75,10 @@ internal sealed class TransactionWorld
 
     public PlantedMistake Mistake { get; }
 
-    public SimulatedNetwork Network { get; }
-
     public History Events => _world.History;
 
-    /// <summary>Whether clients are to come to an end.</summary>
-    public bool IsClosing { get; private set; }
-
     /// <summary>Whether the producers of an id take a new epoch from every end.</summary>
-    public bool MovesEpoch(string transactionalId) => Plan.TransactionVersion == 2 && transactionalId != "w1";
-
-    public long NewProducerId() => ++_producerIdsCount;
-
-    public TransactionMachine LeaderOf(TopicPartition partition) =>
-        _brokers[(_placement + partition.Partition + partition.Topic.Length) % _brokers.Count];
+    public bool MovesEpoch(string transactionalId) => Cluster.Plan.TransactionVersion == 2 && transactionalId != "w1";
 
     public WrittenTransaction NewTransaction(string writer)
     {
@@ -104,25 +93,31 @@ internal sealed class TransactionWorld
     /// <exception cref="SimulationFailure">Something did not hold.</exception>
     public TransactionHistory Run()
     {
-        _brokers.ForEach(broker => broker.Start());
-        _clients.ForEach(client => client.Start());
-        List<SimulatedMachine> machines = [.. _brokers, .. _clients];
-        var misfortune = new Misfortune(_world, Network, machines, Plan.CalmMsMax)
+        SetUp();
+        List<SimulatedMachine> machines = [.. Cluster.Nodes, .. _clients];
+        foreach (var machine in machines)
         {
-            Others = [Trouble, Trouble, Compact],
+            machine.Ended += () => _world.After(_world.Random.Next(RestartMsMax), machine.Start);
+            machine.Start();
+        }
+
+        var misfortune = new Misfortune(_world, Cluster.Network, machines, Cluster.Plan.CalmMsMax)
+        {
+            Others = [Trouble, Trouble, .. new BrokerOperator(_world, Cluster).PlannedDeeds],
+            DrawsFaults = true,
         };
-        Network.Weather = NetworkWeather.Draw(_world);
+        Cluster.Network.Weather = NetworkWeather.Draw(_world);
         misfortune.Begin();
-        _world.RunUntil(_world.NowMs + Plan.NoiseMs, static () => false);
+        _world.Wait(Cluster.Plan.NoiseMs);
         misfortune.End();
-        IsClosing = true;
-        RunQuietly(FindLack);
+        Cluster.IsEnding = true;
+        Cluster.RunUntilNothingLacks(() => Cluster.FindDifference() ?? FindLack());
         var history = Collect();
         Check(history);
-        // Whoever reads the logs anew comes to the same.
-        _brokers.ForEach(broker => broker.LosePower());
-        _brokers.ForEach(broker => broker.Start());
-        RunQuietly(FindLack);
+
+        // Whoever reads the logs again comes to the same.
+        machines.ForEach(machine => machine.LosePower());
+        Cluster.RunUntilNothingLacks(FindLack);
         Check(Collect());
         return history;
     }
@@ -135,10 +130,63 @@ internal sealed class TransactionWorld
         }
     }
 
+    private void AddClient(Func<int, TransactionClient> create) =>
+        _clients.Add(Cluster.AddClient((_, id) => create(id)));
+
+    private void SetUp()
+    {
+        Cluster.StartNodes();
+        Cluster.CreateTopic(
+            Topic,
+            DataPartitionsCount,
+            Mistake == PlantedMistake.EarlyAcknowledgements ? [new("flush.messages", $"{long.MaxValue}")] : []);
+        Cluster.CreateTopic(Transactions.Topic, 1, [new("cleanup.policy", "compact")]);
+        Cluster.CreateTopic(Offsets.Topic, 1, [new("cleanup.policy", "compact")]);
+        Cluster.RunUntilNothingLacks(FindLack);
+        if (Plan.EpochsLeft is { } epochsLeft)
+        {
+            LeaderOf(Transactions)!.After(0, () => UseUpEpochs(epochsLeft));
+        }
+    }
+
+    /// <summary>The transactional ids look as if their producers had used nearly all epochs.</summary>
+    private void UseUpEpochs(int epochsLeft)
+    {
+        var shards = CoordinatorsOf(Transactions)!.Transactions.Coordinator.Shards;
+        foreach (var (index, id) in Enumerable.Range(0, Plan.WritersCount).Select(i => $"w{i}").Append("p").Index())
+        {
+            shards.Run(id, Write, error => _world.Fail($"the epochs of {id} cannot be used up: {error}"));
+
+            void Write(TransactionShard shard, Turn turn)
+            {
+                var value = new TransactionLogValue
+                {
+                    ProducerId = FirstWornProducerId + index,
+                    ProducerEpoch = (short)(Transaction.EpochMax - epochsLeft),
+                    TransactionTimeoutMs = Plan.TransactionTimeoutMs,
+                    TransactionLastUpdateTimestampMs = turn.NowMs,
+                };
+                turn.Write(CoordinatorRecord.Of(new TransactionLogKey { TransactionalId = id }, value, 0));
+            }
+        }
+    }
+
+    private NodeMachine? LeaderOf(TopicPartition partition) =>
+        Cluster.LeaderOf(partition.Topic, partition.Partition) is var (id, _) ? Cluster.Brokers[id - 1] : null;
+
+    private CoordinatorHost? CoordinatorsOf(TopicPartition partition) => LeaderOf(partition)?.Server?.Coordinators;
+
+    private IEnumerable<Partition?> ReplicasOf(TopicPartition partition) =>
+        Cluster.Image.FindTopic(partition.Topic)!.FindPartition(partition.Partition)!.Replicas
+            .Select(id => Cluster.Brokers[id - 1].Replicas?.FindReadable(partition.Topic, partition.Partition));
+
+    // Any replica may lead next, so all of them are read.
     private TransactionHistory Collect()
     {
-        var last = DataPartitions.Select(partition => LeaderOf(partition).Process![partition]).SelectMany(ReadAll);
-        var offset = LeaderOf(Offsets).Process!.CommittedOffset(Processor.Group, Input);
+        var last = DataPartitions.SelectMany(ReplicasOf).SelectMany(replica => ReadAll(replica!));
+        var offset = 0L;
+        CoordinatorsOf(Offsets)!.Groups.Shards.Runners.Single().Look(shard =>
+            offset = shard.Offsets.Find(Processor.Group, Input.Topic, Input.Partition)?.Offset ?? 0);
         return new TransactionHistory
         {
             Transactions = _transactions,
@@ -159,36 +207,34 @@ internal sealed class TransactionWorld
 
     private string? FindLack()
     {
-        if (_clients.Find(client => !client.IsIdle) is { } busy)
+        if (Cluster.Nodes.FirstOrDefault(node => !node.IsServing || node.IsPaused) is { } absent)
         {
-            return $"client {busy.Id} has not come to an end";
+            return $"node {absent.Id} does not serve";
         }
 
-        if (_brokers.Find(broker => broker.Process is not { IsLoaded: true }) is { } loading)
+        if (CoordinatorsOf(Offsets)?.Groups.Shards.Runners.Any(one => one.IsActive) != true
+            || CoordinatorsOf(Transactions)?.Transactions.Coordinator.Shards.Runners.Any(one => one.IsActive) != true)
         {
-            return $"broker {loading.Id} has not loaded its coordinators";
+            return "the coordinators are not loaded";
         }
 
-        var open = Partitions.Select(partition => LeaderOf(partition).Process![partition])
-            .FirstOrDefault(partition => partition.LastStableOffset < partition.Log.LogEndOffset);
-        return open is null ? null
-            : $"{open.Log.Partition} ends at {open.Log.LogEndOffset} and is stable up to {open.LastStableOffset} only";
-    }
-
-    private void RunQuietly(Func<string?> findLack)
-    {
-        string? lack = null;
-        _world.RunUntil(_world.NowMs + QuietMsMax, () => (lack = findLack()) is null);
-        if (lack is not null)
+        foreach (var partition in DataPartitions.Append(Transactions).Append(Offsets))
         {
-            throw new SimulationFailure($"after {QuietMsMax} ms in which nothing went wrong: {lack}");
+            var endOffset = ReplicasOf(partition).Max(replica => replica?.Log.LogEndOffset) ?? 0;
+            var stableOffset = ReplicasOf(partition).Min(replica => replica?.LastStableOffset ?? -1);
+            if (stableOffset < endOffset)
+            {
+                return $"{partition} ends at {endOffset} and is stable up to {stableOffset} only";
+            }
         }
+
+        return null;
     }
 
     // Brokers are few among all the machines, and worth more trouble than the rest.
     private void Trouble()
     {
-        var broker = _world.Pick(_brokers);
+        var broker = _world.Pick(Cluster.Brokers);
         switch (_world.Random.Next(3))
         {
             case 0:
@@ -201,11 +247,5 @@ internal sealed class TransactionWorld
                 broker.Disk.StepsToCrash = _world.Random.Next(30);
                 break;
         }
-    }
-
-    private void Compact()
-    {
-        var broker = _world.Pick(_brokers);
-        broker.Do(broker.BootsCount, broker.Compact);
     }
 }
