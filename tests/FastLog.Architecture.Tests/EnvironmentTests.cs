@@ -19,9 +19,8 @@ public sealed class EnvironmentTests
     private static readonly string[] Outside =
     [
         // The real disk, network and object stores, which a simulation replaces.
-        "Storage/Disk/Posix", "Storage/Disk/Portable/", "Tiering/Stores/DirectoryStore", "Tiering/Stores/S3",
-        "Tiering/Stores/PoolSocketStream", "Tiering/Stores/RetryingStore", "Network/Transport/TcpNetwork",
-        "Network/Serving/BoundSockets", "Network/Serving/ReservedPorts",
+        "Storage/Disk/Posix", "Storage/Disk/Portable/", "Tiering/Stores/DirectoryStore", "Tiering/Stores/RetryingStore",
+        "Network/Transport/TcpNetwork", "Network/Serving/BoundSockets", "Network/Serving/ReservedPorts",
 
         // Only the restore command runs it.
         "Tiering/Restore/StoreSurvey",
@@ -36,7 +35,8 @@ public sealed class EnvironmentTests
         $@"(\bTask\.Delay|\bnew (PeriodicTimer|CancellationTokenSource))\((?!\)){WithoutClock}",
         $@"\.WaitAsync\((?=TimeSpan){WithoutClock}",
         @"\bRandom\.Shared|\bnew Random\(\)|\bGuid\.(NewGuid|CreateVersion7)|\bRandomNumberGenerator\b",
-        @"(?<![\w.])(File|Directory)\.(Exists|ReadAll|ReadLines|WriteAll|Open|Create|Delete|Move)|\bnew FileStream\("));
+        @"(?<![\w.])(File|Directory)\.(Exists|ReadAll|ReadLines|WriteAll|Open|Create|Delete|Move)\w*\((?!\))",
+        @"\bnew FileStream\("));
 
     [Fact]
     public void No_node_goes_around_its_environment()

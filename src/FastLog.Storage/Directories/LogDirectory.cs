@@ -190,9 +190,6 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     internal void RunFlusher() => _flusher.RunWaiting();
 
-    /// <summary>Whether <see cref="RunFlusher"/> has something to do.</summary>
-    internal bool IsFlusherWanted => _flusher.IsWanted;
-
     internal void StopFlusher()
     {
         _flusher.Stop();

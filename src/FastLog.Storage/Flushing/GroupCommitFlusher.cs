@@ -60,16 +60,6 @@ internal sealed class GroupCommitFlusher
         ? (long)_time.GetElapsedTime(startedAt).TotalMilliseconds
         : _worker.HeldMs;
 
-    /// <summary>Whether a log waits for the next round.</summary>
-    public bool IsWanted
-    {
-        get
-        {
-            lock (_gate)
-                return _waiting.Count > 0;
-        }
-    }
-
     /// <summary>What the rounds did, by the way they took.</summary>
     public CommitRound Round => _round;
 

@@ -109,16 +109,6 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
         world.After(timeoutMs, () => Finish(null));
     }
 
-    /// <summary>The same, for who waits for the answer.</summary>
-    public Task<TResponse?> CallAsync<TResponse>(
-        SimulatedMachine caller, SimulatedMachine callee, int timeoutMs, Action<Action<TResponse?>> receive)
-        where TResponse : class
-    {
-        var answered = new TaskCompletionSource<TResponse?>();
-        Call<TResponse>(caller, callee, timeoutMs, answer => receive(answer!), answered.SetResult, mayRepeat: false);
-        return answered.Task;
-    }
-
     private void Carry(int from, int to, Action arrive)
     {
         if (IsCut(from, to) || world.Happens(Weather.LossChance))

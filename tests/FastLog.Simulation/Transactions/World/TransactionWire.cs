@@ -16,7 +16,9 @@ internal sealed class TransactionWire(TransactionWorld history)
         connection.Peer.Admits = frame => connection.IsOpen || MayComeLate(Frames.ReadRequest(frame).Request);
         if (history.Mistake == PlantedMistake.ForgottenMarkers)
         {
-            (connection.Tap, connection.Peer.Tap) = (NoteMarkers, HideRefusals);
+            var (onRequest, onResponse) = (connection.Tap!, connection.Peer.Tap!);
+            connection.Tap = frame => NoteMarkers(onRequest(frame));
+            connection.Peer.Tap = frame => HideRefusals(onResponse(frame));
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class TransactionWorld
     {
         Mistake = mistake;
         _world = new SimulatedWorld(seed, tell);
-        Cluster = new BrokerCluster(seed, _world, TransactionPlan.DrawCluster, BrokerMistake.None);
+        Cluster = new BrokerCluster(seed, _world, DrawCluster, BrokerMistake.None);
         Cluster.Connecting += connection => new TransactionWire(this).Attach(connection);
         Plan = TransactionPlan.Draw(_world);
         _world.History.Note($"{Plan}");
@@ -129,6 +129,11 @@ internal sealed class TransactionWorld
             throw new SimulationFailure(anomaly.ToString());
         }
     }
+
+    // Other replicas would make up for most early acknowledgements.
+    private BrokerPlan DrawCluster(SimulatedWorld world) => Mistake == PlantedMistake.EarlyAcknowledgements
+        ? TransactionPlan.DrawCluster(world) with { ReplicasCount = 1, InsyncReplicasMin = 1 }
+        : TransactionPlan.DrawCluster(world);
 
     private void AddClient(Func<int, TransactionClient> create) =>
         _clients.Add(Cluster.AddClient((_, id) => create(id)));
