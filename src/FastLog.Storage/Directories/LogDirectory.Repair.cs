@@ -104,10 +104,11 @@ public sealed partial class LogDirectory
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
     public string SetAside(TopicPartition partition)
     {
-        string stray = StrayFolder.NewName(partition);
+        var stray = StrayFolder.NewName(partition);
         try
         {
             lock (LockOf(partition))
+            {
                 lock (_changeLock)
                 {
                     Invariant.Check(!_logs.ContainsKey(partition), "an open log is not set aside");
@@ -116,12 +117,14 @@ public sealed partial class LogDirectory
                     _unopened.TryRemove(partition, out _);
                     Checkpoints.Remove(partition);
                 }
+            }
         }
         catch (DiskException failure) when (!failure.IsOutOfSpace)
         {
             Fail(failure);
             throw;
         }
+
         return stray;
     }
 
