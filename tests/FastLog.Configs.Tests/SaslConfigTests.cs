@@ -60,5 +60,21 @@ public sealed class SaslConfigTests
             Assert.Throws<ConfigException>(() => Parse($"{Cluster}\n{text}")).Message,
             StringComparison.Ordinal);
 
+    [Fact]
+    public void Nodes_can_log_in_to_each_other_with_tokens()
+    {
+        var config = Parse(
+            $"""
+            {Cluster}
+            sasl.enabled.mechanisms=OAUTHBEARER
+            sasl.mechanism.inter.broker.protocol=OAUTHBEARER
+            sasl.mechanism.controller.protocol=OAUTHBEARER
+            sasl.oauthbearer.jwks.endpoint.url=file:///keys.json
+            sasl.oauthbearer.token.endpoint.url=file:///token
+            """);
+
+        Assert.Equal(SaslMechanism.OAuthBearer, config.Replication.Security.Login?.Mechanism);
+    }
+
     private static BrokerConfig Parse(string text) => BrokerConfig.Parse(ServerProperties.Parse(text), "box").Config;
 }
