@@ -19,7 +19,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_USE_MSBUILD_SERV
 readonly configuration=Release
 readonly results="$PWD/artifacts/test-results"
 # When no test has begun or ended for so long, one hangs: its project is ended, and what has passed by then counts.
-readonly test_minutes_max=15
+test_minutes_max=15
 # For a test runner that does not end by itself although its tests did.
 readonly project_seconds_max=3600
 readonly simulation=FastLog.Simulation
@@ -121,6 +121,8 @@ run_project() {
 # What needs no real clock takes the processor time that the other tests leave while they wait.
 run_beside() {
   renice -n 15 "$BASHPID" >/dev/null
+  # While they leave none, a sound test makes no progress.
+  test_minutes_max=45
   $quick || check_style
   [[ " ${projects[*]} " != *" $simulation "* ]] || run_project "$simulation"
 }
