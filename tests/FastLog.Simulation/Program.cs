@@ -12,7 +12,7 @@ internal static class Program
         var named = arguments is [var name, ..] ? Profile.Find(name) : null;
         var profiles = named is null ? Profile.All : [named];
         var newSeed = Random.Shared.Next(int.MaxValue / 2);
-        bool? holds = arguments[(named is null ? 0 : 1)..] switch
+        var holds = arguments[(named is null ? 0 : 1)..] switch
         {
             ["--minutes", var text] when Parse(text) is > 0 and <= MinutesMax and var minutes =>
                 Search(profiles, newSeed, minutes),
