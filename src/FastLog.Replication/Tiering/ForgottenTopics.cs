@@ -19,8 +19,9 @@ internal sealed class ForgottenTopics(IObjectStore store, CancellationToken end)
 
     /// <summary>Says what to do about the first of them; null when there is none.</summary>
     public string? Problem => _entries is [var (topic, folder, clusterId), ..]
-        ? $"the store has records of a topic {topic.Name} that is newer than this cluster's metadata. Delete any other "
-            + $"topic of that name and run 'fastlog cluster restore --from {clusterId:N} --topic {topic.Name}', "
+        ? $"the store has records of a topic {topic.Name} that this cluster's metadata does not know. If a topic has "
+            + "that name, read docs/tiered-storage.md first. Otherwise run 'fastlog cluster restore "
+            + $"--from {clusterId:N} --topic {topic.Name} --execute --old-cluster-is-gone' and check its records, "
             + $"{(topic.Folder is null ? "then" : "or give the records up and")} delete the folder {folder.Prefix}"
         : null;
 
