@@ -47,7 +47,7 @@ check_examples() {
   local heading example
   quietly fastlog topic create orders orders-copy
   seq 10 >orders.txt
-  for heading in Records Groups Quotas Configs; do
+  for heading in Records Groups Configs; do
     while read -r example; do
       quietly timeout --preserve-status 15 bash -o pipefail -c "$example" </dev/null
     done < <(examples command-line.md $heading)

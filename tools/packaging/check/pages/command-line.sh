@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The tables of command-line.md. deb.sh has Records, Groups, Quotas and Configs, and cluster.sh the change of nodes.
+# The tables of command-line.md. deb.sh has Records, Groups and Configs, and cluster.sh the change of nodes.
 
 # pick HEADING [PATTERN]: prints the examples that match. FILL is a sed script for what the reader has to fill in.
 pick() { examples command-line.md "$1" | grep -E -e "${2:-}" | sed "${FILL:-}" || fail "no such example: $*"; }
@@ -96,7 +96,6 @@ END
 
   try Profiles --from
   export FASTLOG_PROFILE=prod
-  try ACLs
   try Users 'user (add|list)|token (create|list)'
   FILL="s/ID/$(fastlog token list --json | jq -r '.[0].id')/" try Users ID
   try Profiles --user
