@@ -143,9 +143,7 @@ internal sealed class RangeSearch(
     {
         var state = awaited.Count > 0 ? DamageState.Waiting : DamageState.Lost;
         var report = new DamageReport(replica.Log.Partition, firstOffset, endOffset, state, awaited);
-
-        // A skip goes by what the log has, so it waits until the patch before it is applied.
-        if (state == DamageState.Lost && Patch.IsEmpty
+        if (state == DamageState.Lost && Patch.MaySkip(firstOffset)
             && skipped.Any(given => given.FirstOffset <= firstOffset && endOffset <= given.EndOffset))
         {
             Patch.Skip(firstOffset, endOffset);

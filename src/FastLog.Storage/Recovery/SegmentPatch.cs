@@ -107,9 +107,14 @@ public sealed class SegmentPatch
         return endOffset;
     }
 
+    /// <summary>Whether the log is whole before an offset. Only then it tells which transactions are open there.
+    /// </summary>
+    public bool MaySkip(long offset) => IsEmpty && !_log.Damage.Segments.Any(entry =>
+        entry.Value?.Ranges.Any(range => range.FirstOffset < offset) ?? entry.Key < SegmentOffset);
+
     /// <summary>
     /// Gives records up. Empty batches stand for them, as after compaction, and markers for those that ended
-    /// transactions; followers copy both. The markers follow from the log, so the patch should be empty.
+    /// transactions; followers copy both. The markers follow from the log: see <see cref="MaySkip"/>.
     /// </summary>
     public void Skip(long firstOffset, long endOffset)
     {

@@ -26,6 +26,7 @@ public sealed class SkippedMarkerTests
     [InlineData("a.aX|.", " z", "4")]
     [InlineData("aA.aX.aA.|.", " z  z  z", "0 2 5 6 8 9")]
     [InlineData("a.aA.|.", " z z", "0 2 4 5")]
+    [InlineData("a.a.aX.|.", " z z z", "6 7")]
     [InlineData("a|a.|aA", "  s", "0 3")]
     [InlineData("a|aXa|aA", "  s", "4", 1)]
     [InlineData("a|aAa|aX.", "  s", "6", 1)]
@@ -124,8 +125,12 @@ public sealed class SkippedMarkerTests
         _stand.Start();
         _stand.Log.Damage.Note(0);
         List<AbortedTransaction> unknown = [];
-        foreach (var range in _stand.Log.Repair.FindDamage())
+        var ranges = _stand.Log.Repair.FindDamage();
+        foreach (var (index, range) in ranges.Index())
         {
+            Assert.DoesNotContain(
+                ranges.Skip(index + 1),
+                later => new SegmentPatch(_stand.Log, later.SegmentOffset).MaySkip(later.FirstOffset));
             var patch = new SegmentPatch(_stand.Log, range.SegmentOffset);
             patch.Skip(range.FirstOffset, range.EndOffset);
             Assert.True(_stand.Log.Repair.TryApply(patch));

@@ -43,6 +43,7 @@ internal static class SkipDamageCommand
         AdminClient admin, ILookup<int, TopicAndPartition> led, bool executes, CancellationToken cancellationToken)
     {
         List<SkippedRange> shown = [];
+        HashSet<TopicAndPartition> held = [];
         foreach (var partitions in led.OrderBy(ofBroker => ofBroker.Key))
         {
             var damage = await admin.DescribeDamageAsync(partitions.Key, cancellationToken).ConfigureAwait(false);
@@ -50,8 +51,14 @@ internal static class SkipDamageCommand
                 range => range.State != DamageState.Differing && partitions.Contains(range.Partition)))
             {
                 var error = range.State != DamageState.Lost ? WhyNotLost(range)
+                    : held.Contains(range.Partition) ? "the damage before it must be repaired or skipped first"
                     : executes ? await SkipAsync(admin, range, cancellationToken).ConfigureAwait(false)
                     : null;
+                if (error is not null)
+                {
+                    held.Add(range.Partition);
+                }
+
                 var (topic, index) = (range.Partition.Topic, range.Partition.Partition);
                 shown.Add(new SkippedRange(topic, index, range.FirstOffset, range.EndOffset - 1, error));
             }

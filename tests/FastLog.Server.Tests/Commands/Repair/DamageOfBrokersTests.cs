@@ -68,6 +68,28 @@ public sealed class DamageOfBrokersTests : IAsyncLifetime
         await UntilHealthAsync(said => !said.Contains("-records"));
     }
 
+    // Behind damage the leader cannot know which transactions are open, and would guess their markers.
+    [Fact]
+    public async Task A_later_range_is_not_skipped_before_an_earlier_one()
+    {
+        await WriteAsync([1]);
+        await FlipAsync(1, 1);
+        await FlipAsync(1, 3);
+        await VerifyAsync(1);
+        await Wait.UntilAsync(() => _cluster.Measure(1, "fastlog.damage.lost") == 2);
+        var lost = (await _admin.DescribeDamageAsync(1)).Ranges;
+
+        await _admin.SkipDamageAsync(lost[1]);
+        await FlipAsync(1, 4);
+        await VerifyAsync(1);
+
+        await Wait.UntilAsync(() => _cluster.Measure(1, "fastlog.damage.lost") == 3);
+        await _admin.SkipDamageAsync(lost[0]);
+        await Wait.UntilAsync(() => _cluster.Measure(1, "fastlog.damage.lost") == 1);
+        Assert.Equal([new("t", 0, 4, 4, null)], (await SkipAsync(executes: true)).Ranges);
+        Assert.Equal([0, 2, 5], await ReadAsync());
+    }
+
     [Fact]
     public async Task The_only_copy_is_still_named_after_a_restart()
     {
