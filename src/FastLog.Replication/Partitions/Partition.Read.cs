@@ -119,9 +119,10 @@ public sealed partial class Partition
             : ErrorCode.UnknownLeaderEpoch;
     }
 
-    /// <summary>Whether the store may have records between what the metadata knows and this leader's disk. Until they
+    /// <summary>Whether the store may have records that neither the metadata nor this leader's disk knows. Until they
     /// are adopted their epochs are unknown, so no reader must be told that its log diverges.</summary>
-    public bool MayAdoptEpochs() => IsLeading && Replica.Remote is { } remote && Replica.MayAdopt(remote.EndOffset);
+    public bool MayAdoptEpochs() =>
+        IsLeading && Replica.Remote is { } remote && (Replica.AwaitsStore || Replica.MayAdopt(remote.EndOffset));
 
     /// <summary>Where a leader epoch ended, on either tier.</summary>
     public EpochEndOffset EndOffsetForEpoch(int epoch)

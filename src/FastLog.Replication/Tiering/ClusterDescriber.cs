@@ -53,7 +53,7 @@ internal sealed class ClusterDescriber
     private bool IsDue(MetadataImage image) => _described is not { } last
         || NowMs - last.CheckedMs >= CheckMs
         || (last.IsBehindUploads && MayTellOfUploads(last))
-        || (_forgotten.Topics is not null && NowMs - last.ComparedMs >= _tiering.Config.TaskIntervalMs)
+        || (_forgotten.Problem is not null && NowMs - last.ComparedMs >= _tiering.Config.TaskIntervalMs)
         || (image.LastOffset != last.Offset && NowMs - last.ComparedMs >= PauseMsOf(image));
 
     private bool MayTellOfUploads(Described last) => NowMs - last.WrittenMs >= _tiering.Config.TaskIntervalMs;
@@ -106,7 +106,8 @@ internal sealed class ClusterDescriber
         var newest = names.LastOrDefault(name => ClusterManifest.NumberOf(folder, name) is not null);
         if (newest is not null)
         {
-            await _tiering.Store.DeleteAllAsync(names.TakeWhile(name => name != newest), _end).ConfigureAwait(false);
+            var outdated = names.TakeWhile(name => name != newest).Where(name => name != _forgotten.UnreadableName);
+            await _tiering.Store.DeleteAllAsync(outdated, _end).ConfigureAwait(false);
             (_nextNumber, _outdatedCount) = (ClusterManifest.NumberOf(folder, newest)!.Value + 1, 0);
         }
 

@@ -13,6 +13,10 @@ namespace FastLog.Replication.Tiering;
 internal sealed class ForgottenTopics(IObjectStore store, CancellationToken end)
 {
     private volatile Entry[] _entries = [];
+    private volatile FoundCluster? _unreadable;
+
+    /// <summary>A manifest that may name more of them, and so is not deleted.</summary>
+    public string? UnreadableName => _unreadable?.UnreadableName;
 
     /// <summary>Null when there are none.</summary>
     public IReadOnlyList<TopicManifest>? Topics => _entries is [_, ..] all ? [.. all.Select(one => one.Topic)] : null;
@@ -23,20 +27,35 @@ internal sealed class ForgottenTopics(IObjectStore store, CancellationToken end)
             + "that name, read docs/tiered-storage.md first. Otherwise run 'fastlog cluster restore "
             + $"--from {clusterId:N} --topic {topic.Name} --execute --old-cluster-is-gone' and check its records, "
             + $"{(topic.Folder is null ? "then" : "or give the records up and")} delete the folder {folder.Prefix}"
-        : null;
+        : _unreadable is { Problem: var problem }
+            ? "topics that are newer than a backup of the metadata may go unnoticed. If no backup was put back, delete "
+                + $"this manifest; else see which folders 'fastlog cluster restore' lists without a topic. {problem}"
+            : null;
 
     /// <summary>Takes in what the newest manifest names, before that is replaced.</summary>
     public async Task ReadAsync(MetadataImage image)
     {
         var cluster = image.ClusterFolder!;
-        var manifest = (await FoundCluster.ReadAsync(store, cluster, end).ConfigureAwait(false)).Manifest;
-        var named = (manifest?.Topics ?? []).Concat(manifest?.ForgottenTopics ?? [])
+        var found = await FoundCluster.ReadAsync(store, cluster, end).ConfigureAwait(false);
+        _unreadable = found.UnreadableName is null ? _unreadable : found;
+        var named = (found.Manifest?.Topics ?? []).Concat(found.Manifest?.ForgottenTopics ?? [])
             .Select(topic => FolderOf(cluster, topic) is { } folder ? new Entry(topic, folder, cluster.Id) : null);
         await KeepAsync(named.OfType<Entry>().Concat(_entries), image).ConfigureAwait(false);
     }
 
     /// <summary>Lets go of those that were restored or deleted.</summary>
-    public Task ReviewAsync(MetadataImage image) => _entries is [] ? Task.CompletedTask : KeepAsync(_entries, image);
+    public async Task ReviewAsync(MetadataImage image)
+    {
+        if (UnreadableName is { } name && await store.ListAsync(name, null, end).ConfigureAwait(false) is [])
+        {
+            _unreadable = null;
+        }
+
+        if (_entries is [_, ..])
+        {
+            await KeepAsync(_entries, image).ConfigureAwait(false);
+        }
+    }
 
     private static RemoteFolder? FolderOf(RemoteFolder cluster, TopicManifest topic) => topic.Folder
         ?? (topic.Id is { } id && SnapshotTopics.Includes(topic.Name, topic.Configs)

@@ -12,6 +12,9 @@ public sealed record FoundCluster(Guid Id, ClusterManifest? Manifest, string? Pr
 {
     private const int AttemptsMax = 7;
 
+    /// <summary>The name of its newest manifest, when that cannot be read.</summary>
+    public string? UnreadableName { get; init; }
+
     /// <summary>Reads the newest manifest in a cluster's folder.</summary>
     public static async Task<FoundCluster> ReadAsync(
         IObjectStore store, RemoteFolder folder, CancellationToken cancellation)
@@ -32,7 +35,7 @@ public sealed record FoundCluster(Guid Id, ClusterManifest? Manifest, string? Pr
             }
             catch (Exception damage) when (damage is InvalidDataException or UnreadableObjectException)
             {
-                return new FoundCluster(folder.Id, null, $"{newest} cannot be read: {damage.Message}");
+                return new(folder.Id, null, $"{newest} cannot be read: {damage.Message}") { UnreadableName = newest };
             }
             catch (FileNotFoundException) when (attempt < AttemptsMax)
             {

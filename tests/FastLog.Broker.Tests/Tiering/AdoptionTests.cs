@@ -63,8 +63,10 @@ public sealed class AdoptionTests : TieredTests
         Assert.Equal(12, Client.Produce("t", TestBatch.Of("v012")));
     }
 
-    [Fact]
-    public async Task No_reader_diverges_in_an_epoch_that_only_the_store_knows()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task No_reader_diverges_in_an_epoch_that_only_the_store_knows(bool withDisk)
     {
         await WritePastBackupAsync();
         var epoch = Remote.EpochOf(5);
@@ -72,7 +74,7 @@ public sealed class AdoptionTests : TieredTests
         question.Topics.Add(new() { Topic = "t", Partitions = { new() { LeaderEpoch = epoch } } });
         var fetch = new FetchRequest();
         fetch.Topics.Add(new() { Topic = "t", Partitions = { new() { FetchOffset = 6, LastFetchedEpoch = epoch } } });
-        await PutBackAsync(withDisk: false);
+        await PutBackAsync(withDisk);
         var held = Store.Hold(StoreRequest.List);
         Lead();
 

@@ -48,6 +48,9 @@ internal sealed class NewBrokers(
     /// <summary>Whether one of them has this id.</summary>
     public bool Has(string id) => brokers.ContainsKey(id);
 
+    /// <summary>Whether they have this very topic. A restored one has another id.</summary>
+    public bool Has(TopicManifest topic) => topics.TryGetValue(topic.Name, out var own) && own.Id == topic.Id;
+
     /// <summary>Counts on configs that have been set for all of them, or would be.</summary>
     public void Take(IEnumerable<RestoredConfig> configs)
     {

@@ -43,13 +43,19 @@ internal sealed class RestoreRun(RestoreJob job)
     public async Task<RestoreReport> RunAsync(NewBrokers brokers, CancellationToken cancellationToken)
     {
         var (manifest, pattern) = (job.Manifest, job.Options.Topics);
-        var wanted = manifest.FindRestorable().Where(topic => pattern?.Matches(topic.Name) != false).ToList();
+        var isSource = manifest.Topics.Concat(manifest.StateTopics ?? []).Any(brokers.Has);
+        var restorable = isSource ? FindOwnTopics(brokers) : manifest.FindRestorable();
+        var wanted = restorable.Where(topic => pattern?.Matches(topic.Name) != false).ToList();
         if (wanted.Count == 0 && pattern?.Matches(InternalTopics.Schemas) == false)
         {
             throw new InvalidDataException($"no topic of cluster {manifest.ClusterId} matches {pattern.Text}");
         }
 
-        await ClaimAsync(cancellationToken).ConfigureAwait(false);
+        // A cluster that takes its own topics back replaces nobody.
+        if (job.Options.Executes && (job.Options.IsReadOnly || !isSource))
+        {
+            await ClaimAsync(cancellationToken).ConfigureAwait(false);
+        }
 
         // Before the topics, which inherit from the configs and whose records need the schemas.
         var (settings, groups) = (new SettingsRestore(job, brokers), new GroupRestore(job, brokers));
@@ -105,14 +111,14 @@ internal sealed class RestoreRun(RestoreJob job)
         }
     }
 
+    // The manifest may still name a topic that was just deleted to make room for a forgotten one.
+    private IEnumerable<TopicManifest> FindOwnTopics(NewBrokers brokers) => job.Manifest.Topics.Where(brokers.Has)
+        .Concat(job.Manifest.ForgottenTopics ?? [])
+        .UnionBy(job.Manifest.Topics, topic => topic.Name);
+
     // The cluster holds the claim before the store shows it, so a refusal takes nothing from the old cluster.
     private async Task ClaimAsync(CancellationToken cancellationToken)
     {
-        if (!job.Options.Executes)
-        {
-            return;
-        }
-
         var store = job.Survey.Store;
         var claim = job.Options.IsReadOnly
             ? StoreClaim.ReadOnly

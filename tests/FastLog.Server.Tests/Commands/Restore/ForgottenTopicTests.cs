@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Tiering.Objects;
 
 namespace FastLog.Server.Tests.Commands.Restore;
 
@@ -32,9 +33,10 @@ public sealed class ForgottenTopicTests : LostClusterTests
         await NamedAsync($"restore --from {Image.ClusterFolder!.Id:N} --topic late");
 
         Directory.Delete(Path.Combine(StorePath, unwanted), recursive: true);
+        await DescribedAsync(manifest => manifest is { ForgottenTopics.Count: 1, Topics.Count: 2 });
         await Admin.DeleteTopicAsync("late");
-        await DescribedAsync(manifest => manifest is { ForgottenTopics.Count: 1, Topics.Count: 1 });
         Assert.False((await RestoreAsync(Executing)).HasFailures());
+        Assert.False(Directory.Exists(Path.Combine(StorePath, StoreOwners.Prefix)));
 
         await WriteAsync("late", 3, 6);
         Assert.Equal([0, 1, 2, 3, 4, 5], await ReadAsync("late", 5));
@@ -62,6 +64,23 @@ public sealed class ForgottenTopicTests : LostClusterTests
         Directory.Delete(Path.Combine(StorePath, folder), recursive: true);
 
         Assert.Equal([0], await ReadAsync("table", 0));
+        await NoneNamedAsync();
+    }
+
+    [Fact]
+    public async Task An_unreadable_manifest_is_kept_and_named_until_it_is_deleted()
+    {
+        await BackUpAsync();
+        await SavedAsync();
+        var (folder, path) = (Path.Combine(StorePath, Image.ClusterFolder!.Prefix), "");
+        await RestartAsync(_ => File.WriteAllText(path = Directory.GetFiles(folder, "*.json").Max()!, "{"));
+        await NamedAsync($"{Path.GetFileName(path)} cannot be read");
+        await CreateAsync("late");
+        await Wait.UntilAsync(() => Directory.GetFiles(folder, "*.json").Max() != path);
+        await DescribedAsync(manifest => manifest.Topics.Count == 2);
+
+        Assert.True(File.Exists(path));
+        File.Delete(path);
         await NoneNamedAsync();
     }
 
