@@ -31,6 +31,7 @@ internal enum RegistryError
     IdMismatch = 42207,
     InvalidSubject = 42208,
     TooLarge = 42209,
+    InvalidRuleSet = 42210,
     StoreFailed = 50001,
     Timeout = 50002,
     NoLeader = 50004,

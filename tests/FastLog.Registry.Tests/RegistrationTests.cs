@@ -72,11 +72,38 @@ public sealed class RegistrationTests
     public void Empty_and_default_values_make_no_other_contract()
     {
         static SchemaContent Rule(string rest) =>
-            Int with { RuleSet = Quoted($"{{'domainRules':[{{'name':'r',{rest}}}]}}") };
+            Int with { RuleSet = Quoted($"{{'domainRules':[{{'name':'r','type':'CEL',{rest}}}]}}") };
 
         Assert.Contains("WRITEREAD", Register(Rule("'tags':['b','a']")).Content.RuleSet);
         Assert.Equal(1, Register(Rule("'tags':['a','b'],'params':{},'disabled':false,'kind':'TRANSFORM'")).Version);
         Assert.Equal(2, Register(Rule("'tags':['a','b'],'disabled':true")).Version);
+    }
+
+    [Theory]
+    [InlineData("{'domainRules':[{'name':'r','type':'ENCRYPT','mode':'write'}]}", "modes WRITE,")]
+    [InlineData("{'domainRules':[{'name':'r','type':'ENCRYPT','mode':'UPGRADE'}]}", "modes WRITE,")]
+    [InlineData("{'migrationRules':[{'name':'r','type':'JSONATA'}]}", "modes UPGRADE,")]
+    [InlineData("{'domainRules':[{'name':'r','type':'ENCRYPT','kind':'HIDE'}]}", "the kind")]
+    [InlineData("{'domainRules':[{'name':'r','type':'ENCRYPT','tags':'PII'}]}", "tags in a list")]
+    [InlineData("{'domainRules':[{'name':'r'}]}", "a type")]
+    [InlineData("{'domainRules':[{'name':'r','type':'A'}],'encodingRules':[{'name':'r','type':'B'}]}", "a name")]
+    [InlineData("{'domainRules':{'name':'r','type':'ENCRYPT'}}", "must be a list")]
+    public void A_rule_that_clients_would_not_run_is_refused(string rules, string reason)
+    {
+        Assert.Contains(reason, Refused(() => Register(Int with { RuleSet = Quoted(rules) })).Message);
+        Assert.Equal(RegistryError.InvalidRuleSet, Refused(() => Configure($"{{'defaultRuleSet':{rules}}}")).Error);
+        Assert.Equal(RegistryError.InvalidRuleSet, Refused(() => Configure($"{{'overrideRuleSet':{rules}}}")).Error);
+    }
+
+    [Fact]
+    public void An_import_gets_the_rules_that_it_brings_or_is_refused()
+    {
+        var hidden = Int with { RuleSet = Quoted("{'domainRules':[{'name':'r','type':'ENCRYPT'}]}") };
+        Register(Int);
+        Apply(Settings.SetMode(_state, null, Settings.Import, isForced: true));
+
+        Assert.Contains("Id 1 belongs", Refused(() => new Registration("t", hidden, Id: 1).Decide(_state)).Message);
+        Assert.Contains("WRITEREAD", Apply(new Registration("t", hidden, Id: 2).Decide(_state)).Content.RuleSet);
     }
 
     [Fact]
@@ -88,7 +115,7 @@ public sealed class RegistrationTests
         Assert.Contains("y is reserved", Refusal(Of(Rest.Record("R", "y?"))));
         Assert.Contains("x must stay", Refusal(Of(Rest.Record("R")) with { Metadata = Sales }));
 
-        string Refusal(SchemaContent content) => Assert.Throws<RegistryException>(() => Register(content)).Message;
+        string Refusal(SchemaContent content) => Refused(() => Register(content)).Message;
     }
 
     [Fact]
@@ -165,6 +192,18 @@ public sealed class RegistrationTests
     }
 
     [Fact]
+    public void The_contracts_in_configs_count_against_the_memory()
+    {
+        var config = $"{{'defaultMetadata':{Sales.Replace("sales", new('a', 50_000))}}}";
+        _state = _state with { Budget = new(1 << 20) };
+        Configure(config);
+
+        Assert.Contains("is full", TooLarge(() => Configure(config, "t")));
+        Apply(Settings.DeleteConfig(_state, "s"));
+        Assert.Equal(0, _state.SizeBytes);
+    }
+
+    [Fact]
     public void A_check_that_gives_up_says_so_and_the_level_none_gets_past_it()
     {
         static SchemaContent Union(string prefix, int aliasesCount)
@@ -184,6 +223,8 @@ public sealed class RegistrationTests
     private static string Quoted(string json) => json.Replace('\'', '"');
 
     private static SchemaContent Of(string text, SchemaType type = SchemaType.Avro) => new(new(type, Quoted(text)));
+
+    private static RegistryException Refused(Action action) => Assert.Throws<RegistryException>(action);
 
     private static string TooLarge(Action action) => Assert.Throws<SchemaTooLargeException>(action).Message;
 

@@ -191,6 +191,20 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Tags_that_would_not_be_stored_or_read_are_refused()
+    {
+        const string Route = "POST subjects/a/versions";
+        var schemaTagsToAdd = new[] { new { schemaEntity = new { entityPath = "R.ssn" } } };
+        await Rest.RefusedAsync(42205, Route, new { schema = First, schemaTagsToAdd });
+        await Rest.RefusedAsync(422, Route, new { schema = First, metadata = new { tags = new { ssn = "PII" } } });
+        await Rest.RegisterAsync("a", "\"int\"");
+
+        var tagged = new { schema = """{"type":"int","confluent:tags":["PII"]}""", propagateSchemaTags = true };
+        Assert.Equal(await Rest.TextAsync(Route, tagged), await Rest.TextAsync(Route, tagged));
+        await Rest.RefusedAsync(42205, Route, tagged with { schema = "\"long\"" });
+    }
+
+    [Fact]
     public async Task Large_requests_take_turns_and_a_refused_one_gives_its_turn_back()
     {
         var padding = new string(' ', 100_000);

@@ -74,6 +74,7 @@ public sealed class TakeOverTests
         Assert.Equal("""{"age":42}""", (await client.GetParsedInAsync("users", 2)).ToJson(body));
         Assert.Equal("""{"cents":42}""", (await client.GetParsedInAsync("pay", 2)).ToJson(body));
         var latest = await client.GetVersionAsync("pay");
+        await rest.TextAsync("POST subjects/:.alps:pay/versions", new { id = 1, schema = "\"int\"" });
         Assert.Equal(":.east:pay", (await client.LookUpAsync("pay", latest.Source)).Subject);
     }
 

@@ -67,12 +67,23 @@ internal static class SubjectRoutes
         var content = SchemaContent.Read(call.Body);
         var (state, subjects) = await OpenNamesakesAsync(call, name);
         state.Get(subjects[0], RegistryState.Latest, call.WithDeleted);
-        return await call.ParseAsync(() =>
+        return await call.ParseAsync(() => call.Show(
+            state,
+            subjects.Select(FindIn).FirstOrDefault(found => found is not null) ?? throw RegistryException.NoSchema()));
+
+        StoredSchema? FindIn(string subject)
         {
-            var found = subjects.Select(subject => CandidateOf(call, state, subject, content).LookUp(call.WithDeleted))
-                .FirstOrDefault(version => version is not null);
-            return call.Show(state, found ?? throw RegistryException.NoSchema());
-        });
+            try
+            {
+                return CandidateOf(call, state, subject, content).LookUp(call.WithDeleted);
+            }
+            catch (Exception e) when (subjects.Count > 1
+                && e is SchemaException or RegistryException { Error: RegistryError.InvalidSchema })
+            {
+                // Its references may be those of another context.
+                return null;
+            }
+        }
     }
 
     public static async Task<JsonNode> CheckAsync(Call call, string name, string? version)
@@ -93,6 +104,15 @@ internal static class SubjectRoutes
 
     public static async Task<JsonNode> RegisterAsync(Call call, string name)
     {
+        if (call.Body["schemaTagsToAdd"] is JsonArray { Count: > 0 }
+            || call.Body["schemaTagsToRemove"] is JsonArray { Count: > 0 })
+        {
+            throw new RegistryException(
+                RegistryError.NotPermitted,
+                "This registry does not edit tags. Write them into the schema or its metadata, and leave out "
+                + "schemaTagsToAdd and schemaTagsToRemove.");
+        }
+
         // Clients send 0 for no version, and -1 for no id.
         var id = call.Body.Number("id") is > 0 and var given ? given : (int?)null;
         var version = call.Body.Number("version") is (> 0 or RegistryState.Latest) and var number ? number : (int?)null;
@@ -108,7 +128,10 @@ internal static class SubjectRoutes
             var subject = state.Resolve(call.Subject(name));
             call.Rights.Require(AclOperation.Write, subject);
             RequireReferences(call, state, subject, content.Source);
-            var change = new Registration(subject, content, call.Flag("normalize"), id, version).Decide(state);
+            var change = new Registration(subject, content, call.Flag("normalize"), id, version)
+            {
+                InheritsTags = call.Body.Flag("propagateSchemaTags") == true,
+            }.Decide(state);
             return new Change<JsonNode>(call.Show(state, change.Answer), change.Records);
         });
     }

@@ -47,7 +47,7 @@ internal sealed class Candidate
 
         // Clients run these rules, encryption among them: a version that names none keeps those of the one before.
         Content = state.ModeOf(subject) == Settings.Import
-            ? given with { Source = source }
+            ? new SchemaContent(source, given.Metadata, Contract.Completed(given.RuleSet))
             : new SchemaContent(
                 source,
                 Merge("defaultMetadata", given.Metadata ?? before?.Metadata, "overrideMetadata"),

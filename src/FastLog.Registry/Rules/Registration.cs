@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using FastLog.Registry.State;
 
 namespace FastLog.Registry.Rules;
@@ -8,9 +9,12 @@ namespace FastLog.Registry.Rules;
 /// <param name="IsNormalized">Whether it is to be normalized.</param>
 /// <param name="Id">The id that it is to have, for an import.</param>
 /// <param name="Version">The version that it is to have, or <see cref="RegistryState.Latest"/>.</param>
-internal sealed record Registration(
+internal sealed partial record Registration(
     string Subject, SchemaContent Content, bool IsNormalized = false, int? Id = null, int? Version = null)
 {
+    /// <summary>Whether it asks for the tags of the latest version to be copied into its schema.</summary>
+    public bool InheritsTags { get; init; }
+
     private int? Number => Version > 0 ? Version : null;
 
     public Change<StoredSchema> Decide(RegistryState state)
@@ -36,6 +40,7 @@ internal sealed record Registration(
         }
 
         state.CheckWritable(Subject);
+        ContractCheck.Run(Content.Metadata, Content.RuleSet);
         state.Budget.CheckStored(state.SizeBytes + candidate.Content.SizeBytes);
         var nextVersion = Next(state.Find(Subject, RegistryState.Latest, withDeleted: true)?.Version ?? 0, "versions");
         var schema = isImport ? Import(state, candidate, Number ?? nextVersion) : Add(state, candidate, nextVersion);
@@ -46,6 +51,9 @@ internal sealed record Registration(
         highest < int.MaxValue ? highest + 1 : throw NotPermitted($"The {what} are used up.");
 
     private static RegistryException NotPermitted(string why) => new(RegistryError.NotPermitted, why);
+
+    [GeneratedRegex(@"confluent:tags|confluent\.[a-z_]+_meta")]
+    private static partial Regex TagMark();
 
     private StoredSchema Add(RegistryState state, Candidate candidate, int version)
     {
@@ -61,6 +69,14 @@ internal sealed record Registration(
         }
 
         var content = candidate.Content;
+        if (InheritsTags && state.Find(Subject, RegistryState.Latest, withDeleted: false) is { } latest
+            && latest.Content.Source != content.Source && TagMark().IsMatch(latest.Content.Source.Text))
+        {
+            throw NotPermitted(
+                $"The tags of version {latest.Version} would be lost: this registry does not copy them. Write them "
+                + "into the schema, and leave propagateSchemaTags (propagate.schema.tags) off.");
+        }
+
         if (candidate.Check() is { Count: > 0 } faults)
         {
             throw new RegistryException(
@@ -91,9 +107,10 @@ internal sealed record Registration(
 
         var context = Subjects.ContextOf(Subject);
         var same = state.ById.GetValueOrDefault(id, []).Find(schema => Subjects.ContextOf(schema.Subject) == context);
-        if (same is not null && same.Content != candidate.Content && !candidate.IsSameAs(same))
+        if (same is not null && same.Content != candidate.Content
+            && !(candidate.IsSameAs(same) && Contract.AreSame(same.Content, candidate.Content)))
         {
-            throw NotPermitted($"Id {id} belongs to another schema, and is not given twice.");
+            throw NotPermitted($"Id {id} belongs to another schema or contract, and is not given twice.");
         }
 
         if (state.Find(Subject, version, withDeleted: true) is { } taken && taken.Id != id)

@@ -99,7 +99,15 @@ internal static class Settings
                 : throw new JsonException("The field compatibilityPolicy must be STRICT or LENIENT.");
         }
 
+        ContractCheck.Run(given.Nested("defaultMetadata"), given.Nested("defaultRuleSet"));
+        ContractCheck.Run(given.Nested("overrideMetadata"), given.Nested("overrideRuleSet"));
         state.CheckWritable(subject);
+        if (AddsToContracts(given))
+        {
+            // Only these are large. A full registry still takes the other settings.
+            state.Budget.CheckStored(state.SizeBytes + (sizeof(char) * Json.SortedText(given).Length));
+        }
+
         var value = new JsonObject().With("subject", subject);
         foreach (var (name, field) in (state.OwnConfig(subject) ?? []).Concat(given))
         {

@@ -8,8 +8,11 @@ internal static class Contract
     /// <summary>The property that numbers a version, and so makes an old schema a new one.</summary>
     public const string VersionProperty = "confluent:version";
 
+    public const string MigrationRules = "migrationRules";
+
+    public static readonly string[] RuleLists = [MigrationRules, "domainRules", "encodingRules"];
+
     private static readonly string[] MetadataKeys = ["tags", "properties", "sensitive"];
-    private static readonly string[] RuleLists = ["migrationRules", "domainRules", "encodingRules"];
 
     private static readonly string[] RuleKeys =
         ["name", "doc", "kind", "mode", "type", "tags", "params", "expr", "onSuccess", "onFailure"];

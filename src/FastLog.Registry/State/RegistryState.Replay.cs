@@ -87,9 +87,7 @@ internal sealed partial record RegistryState
     {
         (RecordKey.Schema, { } subject, _) =>
             Put(subject, key.Version, value is null ? null : ReadSchema(subject, key.Version, value)),
-        (RecordKey.Config or RecordKey.Mode, _, null) => this with { Settings = Settings.Remove(key) },
-        (RecordKey.Config or RecordKey.Mode, _, _) =>
-            this with { Settings = Settings.SetItem(key, value.ToJsonString(Json.Options)) },
+        (RecordKey.Config or RecordKey.Mode, _, _) => Set(key, value?.ToJsonString(Json.Options)),
         (RecordKey.DeleteSubject, { } subject, not null) => VersionsOf(subject, withDeleted: false)
             .Where(schema => schema.Version <= value.Number("version"))
             .Aggregate(this, (state, schema) => state.Put(subject, schema.Version, schema.AsDeleted())),
@@ -97,6 +95,12 @@ internal sealed partial record RegistryState
             .Where(schema => schema.IsDeleted)
             .Aggregate(this, (state, schema) => state.Put(schema.Subject, schema.Version, null)),
         _ => this,
+    };
+
+    private RegistryState Set(RecordKey key, string? value) => this with
+    {
+        Settings = value is null ? Settings.Remove(key) : Settings.SetItem(key, value),
+        SizeBytes = SizeBytes + (sizeof(char) * ((value?.Length ?? 0) - Settings.GetValueOrDefault(key, "").Length)),
     };
 
     private RegistryState Put(string subject, int version, StoredSchema? schema)

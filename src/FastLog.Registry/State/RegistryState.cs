@@ -17,7 +17,7 @@ internal sealed partial record RegistryState
 
     public MemoryBudget Budget { get; init; } = MemoryBudget.OfProcess;
 
-    /// <summary>About how much memory its schemas take.</summary>
+    /// <summary>About how much memory its schemas and settings take.</summary>
     public long SizeBytes { get; private init; }
 
     public Guid TopicId { get; init; }

@@ -14,7 +14,8 @@ namespace FastLog.Registry.State;
 /// <param name="RuleSet">Its rules, which clients run, as JSON.</param>
 internal sealed record SchemaContent(SchemaSource Source, string? Metadata = null, string? RuleSet = null)
 {
-    public long SizeBytes => sizeof(char) * (Source.Text.Length + (Metadata?.Length ?? 0L) + (RuleSet?.Length ?? 0));
+    public long SizeBytes => sizeof(char) * (Source.Text.Length + (Metadata?.Length ?? 0L) + (RuleSet?.Length ?? 0)
+        + Source.References.Sum(reference => reference.Name.Length + reference.Subject.Length));
 
     /// <exception cref="JsonException">A field is missing or of the wrong type.</exception>
     public static SchemaContent Read(JsonObject json)
