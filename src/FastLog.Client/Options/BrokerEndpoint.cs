@@ -32,9 +32,12 @@ public readonly record struct BrokerEndpoint(string Host, int Port)
             throw new FormatException($"'{server}' is a web address: take HOST:PORT of one of the broker's 'listeners'");
         }
 
-        int colon = server.LastIndexOf(':');
-        string host = colon > 0 ? server[..colon].Trim('[', ']') : "";
-        bool isPort = int.TryParse(server.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port);
+        // Java and librdkafka take PLAINTEXT://HOST:PORT too. Only security.protocol says how to connect.
+        string address = server.Split("://", 2)[^1].TrimEnd('/');
+        int colon = address.LastIndexOf(':');
+        string host = colon > 0 ? address[..colon].Trim('[', ']') : "";
+        bool isPort =
+            int.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int port);
         return host.Length > 0 && isPort && port is > 0 and <= ushort.MaxValue
             ? new BrokerEndpoint(host, port)
             : throw new FormatException($"'{server}' is not HOST:PORT");

@@ -114,7 +114,9 @@ public static class KafkaProperties
     private static string Servers(PropertyReader reader)
     {
         const string key = "bootstrap.servers";
-        var servers = reader.Text(key) ?? "";
+        var servers = string.Join(',', (reader.Text(key) ?? "")
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(WithPort));
         try
         {
             _ = BrokerEndpoint.ParseList(servers);
@@ -125,6 +127,10 @@ public static class KafkaProperties
             throw new FormatException($"{key}: {e.Message}", e);
         }
     }
+
+    // librdkafka takes a host alone.
+    private static string WithPort(string server) =>
+        server.Split("://")[^1].Split(']')[^1].Contains(':') ? server : server.TrimEnd('/') + ":9092";
 
     private static ProducerOptions OfProducer(PropertyReader reader)
     {

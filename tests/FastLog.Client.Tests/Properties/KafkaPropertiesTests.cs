@@ -23,6 +23,16 @@ public sealed class KafkaPropertiesTests
         Assert.Equal([AssignmentStrategy.RoundRobin, AssignmentStrategy.Range], consumer.AssignmentStrategies);
     }
 
+    [Theory]
+    [InlineData("a,[::1],[::1]:1,", "a:9092 [::1]:9092 [::1]:1")]
+    [InlineData("SASL_SSL://a:1,plaintext://b:2/,PLAINTEXT://c", "a:1 b:2 c:9092")]
+    public void Servers_may_have_a_protocol_and_lack_a_port(string given, string meant)
+    {
+        var options = KafkaProperties.ToClientOptions(Of($"bootstrap.servers={given}"));
+
+        Assert.Equal(meant, string.Join(' ', BrokerEndpoint.ParseList(options.BootstrapServers)));
+    }
+
     [Fact]
     public void A_name_and_a_password_make_a_login()
     {
