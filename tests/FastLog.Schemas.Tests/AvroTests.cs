@@ -120,6 +120,19 @@ public sealed class AvroTests
     }
 
     [Fact]
+    public void A_record_that_fits_two_branches_must_name_one()
+    {
+        static string Event(string name, string type) =>
+            Record($"{{'name':'id','type':'{type}'}}").Replace("'R'", $"'{name}'");
+        var schema = Sample.Avro($"[{Event("Named", "string")},{Event("Created", "int")},{Event("Deleted", "int")}]");
+
+        Assert.Contains("both record Created and record Deleted", Refusal(() => schema.FromJson(Json("{'id':7}"))));
+        Assert.Equal([2, 14], schema.FromJson(Json("{'Created':{'id':7}}")));
+        Assert.Equal([4, 14], schema.FromJson(Json("{'Deleted':{'id':7}}")));
+        Assert.Equal([0, 0], schema.FromJson(Json("{'id':''}")));
+    }
+
+    [Fact]
     public void A_record_keeps_its_branch_in_another_version_though_others_have_its_fields()
     {
         static string Event(string name) => Record("{'name':'id','type':'int'}").Replace("'R'", $"'{name}'");

@@ -135,23 +135,25 @@ internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
     private Misfit? WriteUnion(AvroType union, JsonElement json, int depth)
     {
         _budget.Spend(union.Branches.Count / 4);
-        var tries = union.Branches.Index().OrderBy(branch => Rank(branch.Item, json)).Select(branch => (branch, json));
+        var tries = union.Branches.Index()
+            .OrderBy(branch => Rank(branch.Item, json))
+            .Select(branch => (branch, json, IsNamed: false));
         if (json.ValueKind == JsonValueKind.Object && json.GetPropertyCount() == 1)
         {
             var only = json.EnumerateObject().First();
             tries = tries.Concat(union.Branches.Index()
                 .Where(branch => only.NameEquals(branch.Item.Name) || only.Name == branch.Item.ShortName)
-                .Select(branch => (branch, only.Value)));
+                .Select(branch => (branch, only.Value, IsNamed: true)));
         }
 
         var start = _bytes.Count;
         var reported = Expected(union.Branches is [{ Kind: "null" }, { Logical: not null } one] ? one : union, json);
-        foreach (var ((index, branch), value) in tries)
+        foreach (var ((index, branch), value, isNamed) in tries)
         {
             _bytes.AddZigzag(index);
             if (Write(branch, value, depth) is not { } misfit)
             {
-                return null;
+                return _isInput && !isNamed && branch.Kind == "record" ? FindRival(union, index, json, depth) : null;
             }
 
             _bytes.RemoveRange(start, _bytes.Count - start);
@@ -159,6 +161,18 @@ internal sealed class AvroEncoder(int jsonChars, bool isInput = false)
         }
 
         return reported;
+    }
+
+    /// <summary>Refuses a record that a later branch takes with no more defaults: Deleted is not Created.</summary>
+    private Misfit? FindRival(AvroType union, int index, JsonElement json, int depth)
+    {
+        var (chosen, end) = (union.Branches[index], _bytes.Count);
+        var rival = union.Branches.Skip(index + 1).FirstOrDefault(other =>
+            other.Kind == "record" && other.Fields.Count <= chosen.Fields.Count && Write(other, json, depth) is null);
+        _bytes.RemoveRange(end, _bytes.Count - end);
+        return rival is null
+            ? null
+            : new("", () => $"it fits both {chosen} and {rival}; choose one, as in {{\"{rival.Name}\": {{...}}}}");
     }
 
     private Misfit? WriteRecord(AvroType record, JsonElement json, int depth)
