@@ -30,6 +30,8 @@ public abstract class SchemaSerde<T> : ISerializer<T>, IDeserializer<T>
                 await RegisterAsync(local, SubjectOf(local, context), cancellationToken).ConfigureAwait(false);
         }
 
+        // A header that was passed on from another record would make readers take the id for data.
+        context.Headers?.Remove(IdHeaderOf(context));
         output.Write(WireFormat.Frame(registration.Id, Write(value, local, registration.Schema)));
     }
 
@@ -40,7 +42,7 @@ public abstract class SchemaSerde<T> : ISerializer<T>, IDeserializer<T>
         RecordBody record;
         try
         {
-            var header = context.Headers?.LastValue(context.IsKey ? WireFormat.KeyHeader : WireFormat.ValueHeader);
+            var header = context.Headers?.LastValue(IdHeaderOf(context));
             var subject = WireFormat.Subject(context.Topic, context.IsKey);
             record = await _registry.OpenInAsync(subject, bytes, header ?? default, cancellationToken)
                 .ConfigureAwait(false)
@@ -62,6 +64,9 @@ public abstract class SchemaSerde<T> : ISerializer<T>, IDeserializer<T>
     private protected abstract byte[] Write(T value, LocalSchema local, ParsedSchema? registered);
 
     private protected abstract T Read(ParsedSchema writer, ReadOnlyMemory<byte> body);
+
+    private static string IdHeaderOf(SerializationContext context) =>
+        context.IsKey ? WireFormat.KeyHeader : WireFormat.ValueHeader;
 
     private string SubjectOf(LocalSchema local, SerializationContext context) => _options.SubjectNameStrategy switch
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Avro;
 using Avro.Generic;
 using Avro.Specific;
@@ -46,6 +47,17 @@ public sealed class SerdeTests(RegistryNode node) : IClassFixture<RegistryNode>
         var decoded = (await node.Client.DecodeAsync(theirs))!;
         Assert.Equal(OrderJson, decoded.Json);
         Assert.Equal(theirs, await node.Client.EncodeAsync(decoded.SchemaId!.Value, OrderJson));
+    }
+
+    [Fact]
+    public async Task A_header_that_named_the_schema_of_another_record_is_not_passed_on()
+    {
+        RecordHeaders headers = new() { { WireFormat.KeyHeader, "kept" }, { WireFormat.ValueHeader, "stale" } };
+
+        await new AvroSerde<string>(node.Client)
+            .SerializeAsync("tea", new ArrayBufferWriter<byte>(), new("passed-on", IsKey: false, headers), default);
+
+        Assert.Equal(WireFormat.KeyHeader, Assert.Single(headers).Key);
     }
 
     [Fact]

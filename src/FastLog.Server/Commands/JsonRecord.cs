@@ -70,8 +70,9 @@ internal sealed class JsonRecord
         return record;
     }
 
-    /// <summary>Why a line is no record, without the place in it that the reader counts from 0 on.</summary>
-    public static string Reason(JsonException e) => e.Message.Split(" LineNumber:")[0].TrimEnd('.');
+    /// <summary>Why a line is no record, without the reader's advice and its place, which counts from 0 on.</summary>
+    public static string Reason(JsonException e) =>
+        e.Message.Split(" LineNumber:")[0].Split(" which is not supported in this mode")[0].TrimEnd('.');
 
     private static RecordHeader[] HeadersIn(ref Utf8JsonReader reader)
     {

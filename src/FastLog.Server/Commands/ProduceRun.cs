@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using System.Text;
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Protocol;
@@ -111,6 +112,10 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         RecordEncoder? encoder, ReadOnlySpan<byte> text, bool isNull, long line) =>
         encoder is null || isNull ? text : encoder.Encode(text, line);
 
+    /// <summary>Readers prefer that header, and would take the id that the encoder writes for data.</summary>
+    private static RecordHeader[] WithoutIdHeader(RecordEncoder? encoder, RecordHeader[] headers) =>
+        encoder is null ? headers : Array.FindAll(headers, header => !Ascii.Equals(header.Key.Span, encoder.IdHeader));
+
     private async Task SendAllAsync(
         Producer producer, TopicProducer target, Stream input, CancellationToken cancellationToken)
     {
@@ -210,6 +215,7 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
             throw new InvalidDataException($"line {lineNumber}: {JsonRecord.Reason(e)}", e);
         }
 
+        var headers = WithoutIdHeader(KeyEncoder, WithoutIdHeader(ValueEncoder, record.Headers));
         return target.TryAppend(
             Partition == TopicProducer.AnyPartition ? record.Partition : Partition,
             record.TimestampMs,
@@ -217,7 +223,7 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
             record.Key is null,
             Encoded(ValueEncoder, record.Value, record.Value is null, lineNumber),
             record.Value is null,
-            Headers.Length == 0 ? record.Headers : [.. record.Headers, .. Headers]);
+            Headers.Length == 0 ? headers : [.. headers, .. Headers]);
     }
 
     /// <summary>The first line says what all are: --json was there for the summary before it took records.</summary>

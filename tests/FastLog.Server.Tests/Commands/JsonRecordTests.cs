@@ -55,6 +55,7 @@ public class JsonRecordTests
     }
 
     [Theory]
+    [InlineData("""{"value":"v",}""", "trailing comma")]
     [InlineData("v", "invalid start")]
     [InlineData("""{"key":"k"}""", "value is missing")]
     [InlineData("""{"value":5}""", "value must be a string or null")]
@@ -67,5 +68,6 @@ public class JsonRecordTests
     {
         var e = Assert.ThrowsAny<JsonException>(() => JsonRecord.Parse(Encoding.UTF8.GetBytes(line)));
         Assert.Contains(reason, JsonRecord.Reason(e), StringComparison.Ordinal);
+        Assert.DoesNotContain("reader options", JsonRecord.Reason(e), StringComparison.Ordinal);
     }
 }

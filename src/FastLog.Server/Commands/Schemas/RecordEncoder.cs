@@ -12,6 +12,9 @@ namespace FastLog.Server.Commands.Schemas;
 /// </summary>
 internal sealed class RecordEncoder(string part, int id, ParsedSchema schema, string? message)
 {
+    /// <summary>The header in which other serializers name the schema of this part.</summary>
+    public string IdHeader => part == "key" ? WireFormat.KeyHeader : WireFormat.ValueHeader;
+
     public static void AddOptionsTo(Command command)
     {
         foreach (var part in (string[])["value", "key"])

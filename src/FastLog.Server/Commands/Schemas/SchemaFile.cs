@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
 using FastLog.Schemas;
 using FastLog.Schemas.Rest;
 
@@ -51,9 +52,7 @@ internal sealed class SchemaFile
         var type = SchemaTypes.TryParse(parsed.GetValue(_type) ?? TypeOf(path), out var known)
             ? known
             : throw new FormatException("--type must be avro, protobuf or json");
-        var text = await (path == "-"
-            ? Console.In.ReadToEndAsync(cancellationToken)
-            : File.ReadAllTextAsync(path, cancellationToken)).ConfigureAwait(false);
+        var text = await ReadTextAsync(path, cancellationToken).ConfigureAwait(false);
         List<SchemaReference> references = [];
         foreach (var given in parsed.GetValue(_references)!)
         {
@@ -63,6 +62,23 @@ internal sealed class SchemaFile
         }
 
         return new(type, text, references);
+    }
+
+    /// <summary>Reads UTF-8, or what a byte-order mark names. A replaced character could change a default.</summary>
+    private static async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken)
+    {
+        using var reader = new StreamReader(
+            path == "-" ? Console.OpenStandardInput() : File.OpenRead(path),
+            new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true));
+        try
+        {
+            return await reader.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new InvalidDataException(
+                "the schema is not UTF-8; convert it first, for example with iconv -f WINDOWS-1252 -t UTF-8", e);
+        }
     }
 
     /// <summary>Avro schemas end in .json too, so that ending says nothing.</summary>

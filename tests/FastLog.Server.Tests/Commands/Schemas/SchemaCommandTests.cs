@@ -1,3 +1,4 @@
+using System.Text;
 using FastLog.Hosting;
 
 namespace FastLog.Server.Tests.Commands.Schemas;
@@ -70,7 +71,10 @@ public sealed class SchemaCommandTests : IAsyncLifetime
 
         var json = await _shell.SucceedAsync("fastlog consume t --decode --json");
         Assert.EndsWith("\"keyJson\":{\"id\":7},\"valueJson\":{\"items\":[{\"name\":\"tea\"}]}}\n", json);
-        Save("copy", json);
+
+        // The copy has its id in the data, so a header that named the original's schema must go.
+        const string IdHeader = """{"key":"__value_schema_id","valueBase64":"AQEBAQEBAQEBAQEBAQEBAQE="}""";
+        Save("copy", $"{json[..^2]},\"headers\":[{IdHeader}]}}");
         await _shell.SucceedAsync(Produce + " --json --file copy");
         await _shell.SucceedAsync("fastlog produce t -K | --file plain");
 
@@ -89,6 +93,14 @@ public sealed class SchemaCommandTests : IAsyncLifetime
         var (_, _, errors) = await _shell.RunAsync("fastlog produce t --value-schema latest --file lines");
         Assert.Contains("line 4: the value does not fit schema 1: it is not JSON: unexpected } at column 9", errors);
         Assert.Equal("{\"id\":7}\n", await _shell.SucceedAsync("fastlog consume t --decode"));
+    }
+
+    [Fact]
+    public async Task A_schema_file_in_another_encoding_is_refused()
+    {
+        File.WriteAllText(Path.Combine(_scratch.Path, "c.schema.json"), """{"const":"Köln"}""", Encoding.Latin1);
+
+        Assert.Contains("not UTF-8", (await _shell.RunAsync("fastlog schema register c c.schema.json")).Errors);
     }
 
     [Fact]
