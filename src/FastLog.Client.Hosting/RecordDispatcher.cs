@@ -38,6 +38,7 @@ internal sealed class RecordDispatcher(
     {
         try
         {
+            consumer.GroupAnswered += OnGroupAnswered;
             consumer.Subscribe(topics, this);
             while (true)
             {
@@ -139,9 +140,22 @@ internal sealed class RecordDispatcher(
             _turns.Enqueue(backlog);
         }
 
-        // A member that is out of its group starts nothing: another one may have the partitions by now.
+        StartReadyLocked();
+    }
+
+    private void OnGroupAnswered()
+    {
+        lock (_gate)
+        {
+            StartReadyLocked();
+        }
+    }
+
+    private void StartReadyLocked()
+    {
+        // A member that may be out of its group starts nothing: another one may have the partitions by now.
         while (_running.Count < Options.HandlerConcurrency && !_ended.IsCancellationRequested
-            && consumer.Member.Epoch >= 0 && _turns.TryDequeue(out var next))
+            && consumer.IsSurelyMember && _turns.TryDequeue(out var next))
         {
             if (IsOwnedLocked(next))
             {

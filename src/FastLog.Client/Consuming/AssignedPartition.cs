@@ -18,6 +18,9 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     // The leader epoch in which the log was last known to reach FetchOffset.
     private int _validatedEpoch = -1;
 
+    // The fetch offset that the log did not have, before the last reset.
+    private long _missedOffset = Unknown;
+
     public TopicAndPartition Name => name;
 
     /// <summary>What to commit, when there is a group to commit for.</summary>
@@ -200,6 +203,7 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
     public void ResetTo(StartPosition start)
     {
         Start = start;
+        _missedOffset = FetchOffset;
         FetchOffset = Unknown;
         progress?.ForgetExplicit();
     }
@@ -214,6 +218,11 @@ internal sealed class AssignedPartition(TopicAndPartition name, PartitionProgres
         {
             Position = offset;
             progress?.MoveTo(offset, PositionEpoch);
+        }
+        else if (offset < _missedOffset)
+        {
+            // Commits must go back too, or they would pass the records that the log gets from here on.
+            OnTruncated(offset, leaderEpoch);
         }
     }
 

@@ -16,6 +16,9 @@ public sealed partial class Consumer
     private Task? _commitBeforeStep;
     private bool _isEnding;
 
+    /// <summary>The coordinator has answered, so <see cref="IsSurelyMember"/> may be true again.</summary>
+    internal event Action? GroupAnswered;
+
     /// <summary>The partitions that are read now, by assignment or by the group.</summary>
     public IReadOnlyCollection<TopicAndPartition> Assignment
     {
@@ -48,6 +51,9 @@ public sealed partial class Consumer
             return new ConsumerGroupMetadata(Options.GroupId!, identity.Epoch, identity.MemberId, identity.InstanceId);
         }
     }
+
+    /// <inheritdoc cref="GroupSession.IsSurelyMember"/>
+    internal bool IsSurelyMember => _session is { IsSurelyMember: true };
 
     /// <summary>Joins the group for these topics, or changes what this member of it reads. What the group assigns comes
     /// while reading.</summary>
@@ -122,7 +128,8 @@ public sealed partial class Consumer
                 _cluster,
                 Options,
                 _readable.Set,
-                Report);
+                Report,
+                () => GroupAnswered?.Invoke());
             _session.Subscribe(subscription, pattern);
         }
 

@@ -44,6 +44,9 @@ internal sealed class ConsumerMembership : GroupMembership
     public override IReadOnlyCollection<string>? TopicsWanted =>
         Subscription.Pattern is null && !_hasAskedInVain ? Subscription.Topics : null;
 
+    // The broker sets it, and does not tell. The defaults of both sides are the same.
+    protected override long SessionMs => Math.Max(base.SessionMs, 2L * _heartbeatMs);
+
     /// <inheritdoc/>
     public override void OnMetadata(ClusterMetadata metadata)
     {
@@ -250,11 +253,11 @@ internal sealed class ConsumerMembership : GroupMembership
 
     private void TakeAnswer(ConsumerGroupHeartbeatResponse answer, long nowMs)
     {
-        OnSuccess();
         _isMember = true;
         Epoch = answer.MemberEpoch;
         MemberId = string.IsNullOrEmpty(answer.MemberId) ? MemberId : answer.MemberId;
         _heartbeatMs = Math.Max(1, answer.HeartbeatIntervalMs);
+        OnSuccess();
         _heartbeatDueMs = nowMs + _heartbeatMs;
         if (answer.Assignment is { } assignment)
         {

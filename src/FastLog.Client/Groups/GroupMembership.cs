@@ -13,6 +13,7 @@ internal abstract class GroupMembership(ConsumerOptions options)
 {
     private readonly RetryBackoff _backoff = RetryBackoff.From(options);
     private long _notBeforeMs = long.MinValue;
+    private long _askedAtMs;
     private int _failures;
     private bool _isOnItsWay;
     private bool _isStepTaken;
@@ -22,6 +23,12 @@ internal abstract class GroupMembership(ConsumerOptions options)
 
     /// <summary>The generation of a classic group, the member epoch in the other protocol; -1 outside of the group.</summary>
     public int Epoch { get; protected set; } = -1;
+
+    /// <summary>Until when its session cannot have run out, by the last request that the coordinator took.</summary>
+    public long SureUntilMs { get; private set; } = long.MinValue;
+
+    /// <summary>Why the coordinator did not take the last request, if that is only waited out.</summary>
+    public ErrorCode RetriedError { get; private set; }
 
     /// <summary>The partitions of this member.</summary>
     public HashSet<TopicAndPartition> Owned { get; } = [];
@@ -54,6 +61,8 @@ internal abstract class GroupMembership(ConsumerOptions options)
     public abstract bool IsSettled { get; }
 
     protected ConsumerOptions Options { get; } = options;
+
+    protected virtual long SessionMs => Options.SessionTimeoutMs;
 
     /// <summary>Whether a failure is waited out.</summary>
     public bool IsBackingOff(long nowMs) => nowMs < _notBeforeMs;
@@ -100,7 +109,7 @@ internal abstract class GroupMembership(ConsumerOptions options)
             request = IsBackingOff(nowMs) ? null : Request(nowMs);
         }
 
-        _isOnItsWay = request is not null;
+        (_isOnItsWay, _askedAtMs, RetriedError) = (request is not null, nowMs, ErrorCode.None);
         return request;
     }
 
@@ -221,6 +230,7 @@ internal abstract class GroupMembership(ConsumerOptions options)
 
     protected void OnSuccess()
     {
+        SureUntilMs = _askedAtMs + SessionMs;
         _failures = 0;
         _notBeforeMs = long.MinValue;
     }
@@ -234,13 +244,15 @@ internal abstract class GroupMembership(ConsumerOptions options)
             case ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.NetworkException
                 or ErrorCode.RequestTimedOut:
                 IsCoordinatorStale = true;
-                Retry(nowMs);
-                return true;
+                break;
             case ErrorCode.CoordinatorLoadInProgress:
-                Retry(nowMs);
-                return true;
+                break;
             default:
                 return false;
         }
+
+        RetriedError = error;
+        Retry(nowMs);
+        return true;
     }
 }

@@ -18,6 +18,7 @@ internal sealed class GroupSession : IDisposable
     private readonly GroupMembership _membership;
     private readonly Action _onChange;
     private readonly Action<KafkaException> _onRefusal;
+    private readonly Action _onAnswer;
     private readonly AsyncSignal _wake = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly long _startedAt;
@@ -38,13 +39,15 @@ internal sealed class GroupSession : IDisposable
     /// <param name="options">Times.</param>
     /// <param name="onChange">Called when the reader has something to do: a step, a failure.</param>
     /// <param name="onRefusal">Called with what the reader must throw, although the member stays.</param>
+    /// <param name="onAnswer">Called after each answer of the coordinator, under no lock.</param>
     public GroupSession(
         GroupMembership membership,
         GroupCoordinator coordinator,
         ClusterClient cluster,
         ConsumerOptions options,
         Action onChange,
-        Action<KafkaException> onRefusal)
+        Action<KafkaException> onRefusal,
+        Action onAnswer)
     {
         _membership = membership;
         _coordinator = coordinator;
@@ -52,6 +55,7 @@ internal sealed class GroupSession : IDisposable
         _options = options;
         _onChange = onChange;
         _onRefusal = onRefusal;
+        _onAnswer = onAnswer;
         _startedAt = options.TimeProvider.GetTimestamp();
         _loop = Task.Run(RunAsync);
     }
@@ -89,6 +93,18 @@ internal sealed class GroupSession : IDisposable
             lock (_gate)
             {
                 return _membership.IsSettled;
+            }
+        }
+    }
+
+    /// <summary>False while the member is out of its group, or cut off for so long that it may be.</summary>
+    public bool IsSurelyMember
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _membership.Epoch >= 0 && NowMs < _membership.SureUntilMs;
             }
         }
     }
@@ -370,6 +386,7 @@ internal sealed class GroupSession : IDisposable
         try
         {
             await SendAsync(request, ConnectionUse.Membership, Take, either.Token).ConfigureAwait(false);
+            _onAnswer();
         }
         catch (Exception e) when (!_ending.IsCancellationRequested && IsLoss(e))
         {
@@ -387,6 +404,10 @@ internal sealed class GroupSession : IDisposable
             lock (_gate)
             {
                 _membership.OnResponse(response, NowMs);
+                if (_membership.RetriedError != ErrorCode.None)
+                {
+                    _cluster.Retries.Add($"group {_coordinator.GroupId}", _membership.RetriedError);
+                }
             }
         }
     }

@@ -106,6 +106,7 @@ internal sealed class LibrdkafkaProperties
         Rename("compression.codec", "compression.type");
         Rename("message.max.bytes", "max.request.size");
         Rename("message.send.max.retries", "retries");
+        Rename("delivery.timeout.ms", "delivery.timeout.ms", ms => ms == "0" ? Never : ms);
         Rename("message.timeout.ms", "delivery.timeout.ms", ms => ms == "0" ? Never : ms);
         Rename("linger.ms", "linger.ms", ms => Scaled(ms, 1));
         Rename("queue.buffering.max.ms", "linger.ms", ms => Scaled(ms, 1));

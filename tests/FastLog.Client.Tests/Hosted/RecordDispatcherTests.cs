@@ -5,6 +5,7 @@ using FastLog.Client.Tests.Consuming;
 using FastLog.Client.Tests.Fakes;
 using FastLog.Client.Tests.Groups;
 using FastLog.Client.Tests.Producing;
+using FastLog.Protocol;
 
 namespace FastLog.Client.Tests.Hosted;
 
@@ -114,6 +115,50 @@ public sealed class RecordDispatcherTests : IAsyncLifetime
 
         await Wait.UntilAsync(() => Committed() == 4);
         Assert.Equal([0, 0], _seen.Take(2).Select(record => record.Offset));
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic, ApiKey.Heartbeat)]
+    [InlineData(GroupProtocol.Consumer, ApiKey.ConsumerGroupHeartbeat)]
+    public async Task A_member_whose_session_may_have_run_out_starts_nothing_until_its_group_answers(
+        GroupProtocol protocol, ApiKey heartbeat)
+    {
+        ConsumerTests.Fill(_cluster.Create("t")[0], 1, 4);
+        var consumer = Start(Options with { GroupProtocol = protocol, SessionTimeoutMs = 300 }, r => HoldAt(r, 0));
+        await Wait.UntilAsync(() => !_seen.IsEmpty);
+        FailHeartbeats(100_000);
+        var asked = _cluster.Count(heartbeat);
+        await Wait.UntilAsync(() => _cluster.Count(heartbeat) > asked && !consumer.IsSurelyMember);
+
+        _release.SetResult();
+        await Wait.UntilAsync(() => Committed() > 0);
+        Assert.Single(_seen);
+
+        FailHeartbeats(0);
+        await Wait.UntilAsync(() => Committed() == 4);
+        Assert.Equal([0, 1, 2, 3], _seen.Select(record => record.Offset));
+
+        void FailHeartbeats(int count)
+        {
+            lock (_cluster.Gate)
+            {
+                _cluster.Group("g").Fail(heartbeat, [.. Enumerable.Repeat(ErrorCode.NotCoordinator, count)]);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(OffsetReset.Earliest, 4)]
+    [InlineData(OffsetReset.Latest, 0)]
+    public async Task A_commit_beyond_the_end_of_the_log_goes_back_with_the_reset(OffsetReset reset, int handled)
+    {
+        ConsumerTests.Fill(_cluster.Create("t")[0], 1, 4);
+        _cluster.Group("g").Offsets[First] = new(100);
+
+        Start(Options with { OffsetReset = reset }, _ => Task.CompletedTask);
+
+        await Wait.UntilAsync(() => Committed() == 4);
+        Assert.Equal(handled, _seen.Count);
     }
 
     [Fact]

@@ -107,6 +107,10 @@ public sealed class LibrdkafkaTests
     }
 
     [Fact]
+    public void A_delivery_timeout_of_zero_is_no_limit_under_either_name() =>
+        Assert.Equal(int.MaxValue, KafkaProperties.ToProducerOptions(Of("delivery.timeout.ms=0")).DeliveryTimeoutMs);
+
+    [Fact]
     public void A_section_that_was_bound_to_the_classes_of_Confluent_is_read()
     {
         var section = new ConfigurationBuilder().AddCommandLine(
