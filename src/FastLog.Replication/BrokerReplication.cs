@@ -36,10 +36,14 @@ internal sealed class BrokerReplication : IAsyncDisposable
         _isrChanges = new AlterPartitionSender(
             nodeId, BrokerEpoch, controller, time, loggers.CreateLogger(ReplicationLoggers.AlterPartitionSender));
         var context = new ReplicationContext(nodeId, BrokerEpoch, options, replicas.StandingOf, _isrChanges, time);
-        var connector = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time);
-        _fetchers = new ReplicaFetchers(context, connector, loggers.CreateLogger(ReplicationLoggers.ReplicaFetchers));
+        var logger = loggers.CreateLogger(ReplicationLoggers.ReplicaFetchers);
+        var connector = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time, logger);
+        _fetchers = new ReplicaFetchers(context, connector, logger);
         _replicator = new Replicator(context, replicas, _fetchers, loggers.CreateLogger(ReplicationLoggers.Replicator));
-        var others = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time) { IsForRepair = true };
+        var others = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time, logger)
+        {
+            IsForRepair = true,
+        };
         Repairs = new ReplicaRepairs(context, replicas, others, loggers.CreateLogger<ReplicaRepairs>());
         Scrubber = new Scrubber(context, replicas, Repairs, others, loggers.CreateLogger<Scrubber>());
 

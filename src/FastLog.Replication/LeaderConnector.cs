@@ -4,6 +4,7 @@ using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Connecting;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication;
 
@@ -13,12 +14,14 @@ namespace FastLog.Replication;
 /// <param name="endPointOf">Where a broker listens.</param>
 /// <param name="blocks">Where received bytes live; stays the caller's.</param>
 /// <param name="time">The clock.</param>
+/// <param name="logger">Where trouble with the login is told.</param>
 internal sealed class LeaderConnector(
     int nodeId,
     Func<ReplicationConfig> options,
     Func<int, string, BrokerEndPoint?> endPointOf,
     PinnedBlockPool blocks,
-    TimeProvider time) : ILeaderConnector
+    TimeProvider time,
+    ILogger logger) : ILeaderConnector
 {
     // Topics are asked for by their ids.
     private const short FetchVersionMin = 13;
@@ -40,6 +43,7 @@ internal sealed class LeaderConnector(
             ClientId = IsForRepair ? $"broker-{nodeId}-repair" : $"broker-{nodeId}-fetcher",
             RequestTimeoutMs = config.SocketTimeoutMs,
             Security = config.Security,
+            Logger = logger,
             ContinuesOnReadLoop = !IsForRepair,
             FollowsHost = true,
             TimeProvider = time,

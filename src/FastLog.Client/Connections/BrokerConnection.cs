@@ -45,6 +45,7 @@ public sealed class BrokerConnection : IAsyncDisposable
             ConnectTimeoutMs = options.ConnectTimeoutMs,
             RequestTimeoutMs = options.RequestTimeoutMs,
             Security = options.Security,
+            Logger = options.Logger,
             ContinuesOnReadLoop = continuesOnReadLoop,
             TimeProvider = options.TimeProvider,
         };

@@ -48,6 +48,7 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
             ConnectTimeoutMs = ConnectTimeoutMs,
             RequestTimeoutMs = AnswerTimeoutMs,
             Security = config.Quorum.Security,
+            Logger = loggers.CreateLogger<NodeWatch>(),
             ContinuesOnReadLoop = true,
         };
         _toControllers = new PeerConnections(config.ControllerListenerName, options, _pool);

@@ -108,7 +108,7 @@ internal sealed class NodeParts
         Func<ReplicationConfig> replicationConfig = () => live.In(metadata.Current).Replication;
         moves = new ReplicaMoves(
             replicas, store, replicationConfig, time, loggers.CreateLogger(ReplicationLoggers.ReplicaMoves));
-        network ??= new SocketNetwork(config);
+        network ??= new SocketNetwork(config, loggers.CreateLogger<SocketNetwork>());
         var quorum = await MetadataQuorums
             .OpenAsync(config, directories, files, metadata, network, loggers, time)
             .ConfigureAwait(false);

@@ -1,13 +1,15 @@
 using FastLog.Security.Authentication.Kerberos;
 using FastLog.Security.Authentication.Scram;
 using FastLog.Security.Authentication.Tokens;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Security.Authentication;
 
 /// <summary>Logs the connections of one client in.</summary>
 public sealed class SaslLogin
 {
-    private readonly Func<string, CancellationToken, ValueTask<ISaslClient>> _begin;
+    private readonly Func<string, ILogger, CancellationToken, ValueTask<ISaslClient>> _begin;
 
     /// <summary>Takes the login apart; nobody is asked for anything yet.</summary>
     /// <exception cref="FormatException">It cannot be used; the message names the key and holds no secret.</exception>
@@ -19,15 +21,15 @@ public sealed class SaslLogin
         if (Mechanism == SaslMechanism.OAuthBearer)
         {
             var tokens = new TokenSource(options, login);
-            _begin = (_, cancellation) => tokens.BeginAsync(cancellation);
+            _begin = (_, logger, cancellation) => tokens.BeginAsync(logger, cancellation);
             return;
         }
 
         if (Mechanism == SaslMechanism.Gssapi)
         {
             var (kerberos, service) = (KerberosLogin.Of(login), ServiceOf(options, login));
-            _begin = (host, cancellation) => new(
-                TicketSource.Of(kerberos).BeginAsync(service, host, options.TicketRenewWindowFactor, cancellation));
+            _begin = (host, logger, cancellation) => new(TicketSource.Of(kerberos)
+                .BeginAsync(service, host, options.TicketRenewWindowFactor, logger, cancellation));
             return;
         }
 
@@ -40,7 +42,7 @@ public sealed class SaslLogin
         }
 
         var isToken = string.Equals(login.Find("tokenauth"), "true", StringComparison.OrdinalIgnoreCase);
-        _begin = (_, _) => ValueTask.FromResult<ISaslClient>(
+        _begin = (_, _, _) => ValueTask.FromResult<ISaslClient>(
             Mechanism == SaslMechanism.Plain
                 ? new PlainClient(name, password)
                 : new ScramClient(ScramMechanism.Of(Mechanism)!, name, password, SaslNonce.Create(), isToken));
@@ -53,7 +55,12 @@ public sealed class SaslLogin
     /// <param name="host">The host that it goes to, which is part of a broker's Kerberos principal.</param>
     /// <param name="cancellation">Gives up waiting for a token or a ticket.</param>
     /// <exception cref="SaslException">There is no token or ticket to log in with.</exception>
-    public ValueTask<ISaslClient> BeginAsync(string host, CancellationToken cancellation) => _begin(host, cancellation);
+    public ValueTask<ISaslClient> BeginAsync(string host, CancellationToken cancellation) =>
+        BeginAsync(host, NullLogger.Instance, cancellation);
+
+    /// <summary>The same, with a warning when a token or a ticket cannot be renewed.</summary>
+    internal ValueTask<ISaslClient> BeginAsync(string host, ILogger logger, CancellationToken cancellation) =>
+        _begin(host, logger, cancellation);
 
     private static string ServiceOf(SaslClientOptions options, JaasLogin? login)
     {

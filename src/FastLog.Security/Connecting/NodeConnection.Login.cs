@@ -1,6 +1,7 @@
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Authentication;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Security.Connecting;
 
@@ -9,13 +10,15 @@ public sealed partial class NodeConnection
 {
     private SessionRenewal? _renewal;
 
-    private async Task LoginAsync(SaslLogin login, TimeProvider time, CancellationToken cancellationToken)
+    private async Task LoginAsync(SaslLogin login, NodeConnectionOptions options, CancellationToken cancellationToken)
     {
-        var lifetimeMs = await AuthenticateAsync(login, cancellationToken).ConfigureAwait(false);
+        var lifetimeMs = await AuthenticateAsync(login, options.Logger, cancellationToken).ConfigureAwait(false);
         if (lifetimeMs > 0)
         {
             var renewal = new SessionRenewal(
-                _connection, () => AuthenticateAsync(login, CancellationToken.None), time);
+                _connection,
+                () => AuthenticateAsync(login, options.Logger, CancellationToken.None),
+                options.TimeProvider);
             renewal.Begin(lifetimeMs);
             _renewal = renewal;
         }
@@ -23,11 +26,11 @@ public sealed partial class NodeConnection
 
     /// <summary>Proves who this client is.</summary>
     /// <returns>How long the session lasts in ms; 0 for as long as the connection.</returns>
-    private async Task<long> AuthenticateAsync(SaslLogin login, CancellationToken cancellationToken)
+    private async Task<long> AuthenticateAsync(SaslLogin login, ILogger logger, CancellationToken cancellationToken)
     {
         try
         {
-            var client = await login.BeginAsync(Address.Host, cancellationToken).ConfigureAwait(false);
+            var client = await login.BeginAsync(Address.Host, logger, cancellationToken).ConfigureAwait(false);
             var version = VersionOf(ApiKey.SaslHandshake);
             if (version < 1)
             {

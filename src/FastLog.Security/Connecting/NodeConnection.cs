@@ -100,7 +100,7 @@ public sealed partial class NodeConnection : IAsyncDisposable
             connection._versions = await connection.NegotiateAsync(cancellationToken).ConfigureAwait(false);
             if (options.Security.Login is { } login)
             {
-                await connection.LoginAsync(login, options.TimeProvider, cancellationToken).ConfigureAwait(false);
+                await connection.LoginAsync(login, options, cancellationToken).ConfigureAwait(false);
             }
 
             return connection;

@@ -1,5 +1,7 @@
 using FastLog.Network;
 using FastLog.Platform;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Security.Connecting;
 
@@ -26,6 +28,9 @@ public sealed record NodeConnectionOptions
 
     /// <summary>See <see cref="OutgoingConnectionOptions.HasSmallRequests"/>.</summary>
     public bool HasSmallRequests { get; init; }
+
+    /// <summary>Is warned when a token or a ticket cannot be renewed.</summary>
+    public ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>The clock.</summary>
     public TimeProvider TimeProvider { get; init; } = NodeEnvironment.Current.Time;

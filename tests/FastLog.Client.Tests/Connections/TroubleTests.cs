@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using FastLog.Client.Properties;
 using FastLog.Client.Serialization;
 using FastLog.Client.Share;
@@ -116,6 +117,51 @@ public sealed class TroubleTests : IAsyncLifetime
 
         await WarnedAsync("the token callback has no token: away");
         Assert.False(consumer.TryRead(out _));
+    }
+
+    [Fact]
+    public async Task A_token_that_cannot_be_renewed_is_logged_and_the_old_one_logs_in()
+    {
+        using var scratch = new ScratchDirectory(isInMemory: true);
+        await using var node = await NodeHost.StartAsync(
+            scratch.Path,
+            [
+                "listeners=SASL_PLAINTEXT://127.0.0.1:0,PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=OAUTHBEARER",
+                "listener.name.sasl_plaintext.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common."
+                    + "security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler",
+            ]);
+        var (clock, asked) = (new ManualClock(), 0);
+        var token = Base64Url.EncodeToString("""{"alg":"none"}"""u8) + "."
+            + Base64Url.EncodeToString("""{"sub":"bob","iat":1,"exp":9999999999}"""u8) + ".";
+        var sasl = new SaslClientOptions
+        {
+            Mechanism = SaslMechanism.OAuthBearer,
+            Time = clock,
+            TokenCallback = _ => asked++ == 0
+                ? new(new BearerToken(token, clock.GetUtcNow().AddSeconds(1)))
+                : throw new HttpRequestException("away"),
+        };
+        var security = new ClientSecurity { Protocol = SecurityProtocol.SaslPlaintext, Sasl = sasl };
+        var options = Options with { BootstrapServers = node.BootstrapServers, Security = security };
+        await using var first = new AdminClient(options);
+        await first.ListTopicsAsync();
+
+        clock.Advance(900);
+        await using var second = new AdminClient(options);
+        await second.ListTopicsAsync();
+
+        await Wait.UntilAsync(() => asked > 3);
+        Assert.Contains("the token callback has not renewed the token: away", Assert.Single(_log.Of(LogLevel.Warning)));
+    }
+
+    [Fact]
+    public async Task A_coordinator_that_answers_with_an_error_is_logged()
+    {
+        _cluster.Create("t");
+        _cluster.Group("g").Fail(ApiKey.JoinGroup, ErrorCode.RequestTimedOut);
+        await using var consumer = Start(Options, "subscribe");
+
+        await WarnedAsync("group g: trying again");
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class SocketNetworkTests
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
         var config = BrokerConfig.Parse(ServerProperties.Empty, "box").Config;
-        await using var network = new SocketNetwork(config);
+        await using var network = new SocketNetwork(config, new RecordingLogger());
         using var end = new CancellationTokenSource();
 
         var slow = askSlowly(network, port, end.Token);

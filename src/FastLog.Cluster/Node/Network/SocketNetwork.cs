@@ -12,6 +12,7 @@ using FastLog.Raft;
 using FastLog.Raft.Quorum;
 using FastLog.Security;
 using FastLog.Security.Connecting;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster.Node.Network;
 
@@ -30,7 +31,7 @@ internal sealed class SocketNetwork : INodeNetwork
     private readonly ClientSecurity _toBrokers;
     private readonly int _connectTimeoutMs;
 
-    public SocketNetwork(BrokerConfig config)
+    public SocketNetwork(BrokerConfig config, ILogger logger)
     {
         _pool = new PinnedBlockPool(config.PooledBytesMax);
         _connectTimeoutMs = config.Quorum.RequestTimeoutMs;
@@ -40,6 +41,7 @@ internal sealed class SocketNetwork : INodeNetwork
             ConnectTimeoutMs = _connectTimeoutMs,
             RequestTimeoutMs = config.Quorum.RequestTimeoutMs,
             Security = config.Quorum.Security,
+            Logger = logger,
             FollowsHost = true,
         };
         _forQuorum = new PeerConnections(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Security.Authentication.Kerberos;
 
@@ -24,15 +25,16 @@ internal sealed class TicketSource
 
     /// <summary>Begins to log in to a service on a host.</summary>
     /// <exception cref="SaslException">There is no ticket for it.</exception>
-    public Task<ISaslClient> BeginAsync(string service, string host, double renewal, CancellationToken cancellation) =>
-        _calls.RunAsync<ISaslClient>(() => Begin(service, host, renewal), cancellation);
+    public Task<ISaslClient> BeginAsync(
+        string service, string host, double renewal, ILogger logger, CancellationToken cancellation) =>
+        _calls.RunAsync<ISaslClient>(() => Begin(service, host, renewal, logger), cancellation);
 
-    private GssapiClient Begin(string service, string host, double renewal)
+    private GssapiClient Begin(string service, string host, double renewal, ILogger logger)
     {
         using var context = new KerberosContext();
         if (_login.UsesKeytab && Age >= _lifetime * renewal)
         {
-            Renew(context);
+            Renew(context, logger);
         }
 
         var cache = _login.UsesKeytab ? _ownCache : _login.TicketCache ?? context.DefaultCache;
@@ -42,7 +44,7 @@ internal sealed class TicketSource
         return new GssapiClient($"{service}/{host}");
     }
 
-    private void Renew(KerberosContext context)
+    private void Renew(KerberosContext context, ILogger logger)
     {
         try
         {
@@ -50,9 +52,10 @@ internal sealed class TicketSource
             _lifetime = context.FillCache(_ownCache, _login.Keytab, _login.Principal!);
             _filledAt = askedAt;
         }
-        catch (SaslException) when (Age < _lifetime)
+        catch (SaslException e) when (Age < _lifetime)
         {
             // The tickets are good for a while yet, and the next connection asks again.
+            logger.LogWarning("the tickets of {Principal} were not renewed: {Reason}", _login.Principal, e.Message);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using FastLog.Security.Properties;
 using FastLog.Security.Tls;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Security.Authentication.Tokens;
 
@@ -12,6 +13,7 @@ internal sealed class TokenSource
     private const string ExtensionPrefix = "extension_";
     private const int FirstPauseMs = 100;
     private const int PauseMsMax = 1_000;
+    private const int WarningPauseMs = 60_000;
 
     /// <summary>A token is renewed after this share of its life.</summary>
     private const double RenewalShare = 0.8;
@@ -27,6 +29,7 @@ internal sealed class TokenSource
     private readonly Dictionary<string, string> _extensions;
     private Task<BearerToken>? _renewal;
     private volatile HeldToken? _held;
+    private long _warnAtMs = long.MinValue;
 
     public TokenSource(SaslClientOptions options, JaasLogin? login)
     {
@@ -52,19 +55,23 @@ internal sealed class TokenSource
 
     private string? UnsecuredName => _login?.Find($"unsecuredLoginStringClaim_{SubjectClaim}");
 
+    private string Source => _options.TokenCallback is null
+        ? _options.TokenEndpoint?.GetLeftPart(UriPartial.Path) ?? SaslKeys.Jaas
+        : "the token callback";
+
     private long NowMs => _options.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private TimeSpan Timeout => TimeSpan.FromMilliseconds(_options.TokenTimeoutMs);
 
     /// <exception cref="SaslException">There is no token.</exception>
-    public async ValueTask<ISaslClient> BeginAsync(CancellationToken cancellation)
+    public async ValueTask<ISaslClient> BeginAsync(ILogger logger, CancellationToken cancellation)
     {
         try
         {
             var token = _options switch
             {
                 { TokenCallback: not null } or { TokenEndpoint.IsFile: false } =>
-                    await HeldOrNewAsync(cancellation).ConfigureAwait(false),
+                    await HeldOrNewAsync(logger, cancellation).ConfigureAwait(false),
 
                 // Whoever writes the file keeps it new.
                 { TokenEndpoint.LocalPath: var path } =>
@@ -78,10 +85,7 @@ internal sealed class TokenSource
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {
-            var source = _options.TokenCallback is null
-                ? _options.TokenEndpoint?.GetLeftPart(UriPartial.Path) ?? SaslKeys.Jaas
-                : "the token callback";
-            throw new SaslException($"{source} has no token: {e.Message}", e) { IsRetriable = IsOutage(e) };
+            throw new SaslException($"{Source} has no token: {e.Message}", e) { IsRetriable = IsOutage(e) };
         }
     }
 
@@ -107,7 +111,7 @@ internal sealed class TokenSource
         return new BearerToken(UnsecuredToken.For(SubjectClaim, UnsecuredName!, NowMs, lifetimeMs));
     }
 
-    private async Task<BearerToken> HeldOrNewAsync(CancellationToken cancellation)
+    private async Task<BearerToken> HeldOrNewAsync(ILogger logger, CancellationToken cancellation)
     {
         Task<BearerToken> renewal;
         lock (_gate)
@@ -120,7 +124,7 @@ internal sealed class TokenSource
             // Connections that open together ask once.
             renewal = _renewal = _renewal is { IsCompleted: false }
                 ? _renewal
-                : Task.Run(RenewAsync, CancellationToken.None);
+                : Task.Run(() => RenewAsync(logger), CancellationToken.None);
         }
 
         if (_held is { } old && old.UsableUntilMs - NowMs is > 0 and var leftMs)
@@ -139,7 +143,7 @@ internal sealed class TokenSource
         return await renewal.WaitAsync(cancellation).ConfigureAwait(false);
     }
 
-    private async Task<BearerToken> RenewAsync()
+    private async Task<BearerToken> RenewAsync(ILogger logger)
     {
         var startedAt = Stopwatch.GetTimestamp();
         for (var pauseMs = FirstPauseMs; ; pauseMs = Math.Min(PauseMsMax, pauseMs * 2))
@@ -153,8 +157,20 @@ internal sealed class TokenSource
                 _held = new HeldToken(token, nowMs + (lifeMs * RenewalShare), nowMs + (lifeMs * UsableShare));
                 return token;
             }
-            catch (Exception e) when (IsOutage(e) && Stopwatch.GetElapsedTime(startedAt) < Timeout)
+            catch (Exception e)
             {
+                // While the old token serves, no login fails and tells of it.
+                if (_held is not null && NowMs >= _warnAtMs)
+                {
+                    _warnAtMs = NowMs + WarningPauseMs;
+                    logger.LogWarning("{Source} has not renewed the token: {Reason}", Source, e.Message);
+                }
+
+                if (!IsOutage(e) || Stopwatch.GetElapsedTime(startedAt) >= Timeout)
+                {
+                    throw;
+                }
+
                 await Task.Delay(pauseMs).ConfigureAwait(false);
             }
         }
@@ -165,9 +181,16 @@ internal sealed class TokenSource
         if (_options.TokenCallback is { } callback)
         {
             using var limit = new CancellationTokenSource(Timeout);
-            var token = await callback(limit.Token).AsTask().WaitAsync(limit.Token).ConfigureAwait(false);
-            CheckExtensions(nameof(BearerToken), token.Extensions);
-            return token;
+            try
+            {
+                var token = await callback(limit.Token).AsTask().WaitAsync(limit.Token).ConfigureAwait(false);
+                CheckExtensions(nameof(BearerToken), token.Extensions);
+                return token;
+            }
+            catch (OperationCanceledException e) when (limit.IsCancellationRequested)
+            {
+                throw new TimeoutException($"it does not answer within {_options.TokenTimeoutMs} ms", e);
+            }
         }
 
         using var request = _grant.RequestTo(_options.TokenEndpoint!, NowMs);
