@@ -2,9 +2,9 @@ using FastLog.Broker.Requests;
 using FastLog.Configs;
 using FastLog.Configs.Catalogue;
 using FastLog.Metadata.Images;
-using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Security.Quotas;
+using TokenBucket = FastLog.Platform.TokenBucket;
 
 namespace FastLog.Broker.Quotas;
 
