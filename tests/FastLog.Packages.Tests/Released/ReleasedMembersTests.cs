@@ -1,44 +1,77 @@
+using System.IO.Compression;
 using System.Reflection;
 
 namespace FastLog.Packages.Tests.Released;
 
 /// <summary>
-/// Whoever uses a package goes on compiling and running with the next version: what was released stays. That covers
-/// every package with a description of its own, and the types of other rooms that its members lead to.
-/// <para>PublicMembers.txt has the public members of the last release. At a release it is replaced by
-/// PublicMembers.now.txt, which the test writes beside itself.</para>
+/// Whoever uses a package goes on compiling and running with the next version: what was released stays.
+/// <para>PublicMembers.txt has the members of the packages with a description of their own, and of the types that those
+/// lead to. None of them may go. AllMembers.txt.gz has those of every package, under the package's name. What only
+/// rooms call on each other may go, but only with a line in Withdrawn.txt.</para>
+/// <para>The tests write both lists beside their assembly. A release takes them over, and empties Withdrawn.txt.</para>
 /// </summary>
 public sealed class ReleasedMembersTests
 {
+    private const string PublicList = "PublicMembers.txt";
+    private const string FullList = "AllMembers.txt.gz";
+
+    private static readonly string Folder = Path.Combine(PackageFeed.Checkout, "tests/FastLog.Packages.Tests/Released");
+
     [Fact]
     public void No_released_public_member_is_gone_or_changed()
     {
-        var folder = Path.Combine(AppContext.BaseDirectory, "Released");
-        var members = PublicMembers().Distinct().Order(StringComparer.Ordinal).ToList();
-        File.WriteAllLines(Path.Combine(folder, "PublicMembers.now.txt"), members);
+        var members = new SortedSet<string>(ReachableTypes().SelectMany(LinesOf), StringComparer.Ordinal);
+        File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, PublicList), members);
 
-        var released = File.ReadAllLines(Path.Combine(folder, "PublicMembers.txt"));
+        var released = File.ReadAllLines(Path.Combine(Folder, PublicList));
 
         Assert.NotEmpty(released);
-        Assert.Equal("", string.Join('\n', released.Except(members)));
+        AssertNone("gone", released.Except(members));
     }
 
-    private static IEnumerable<string> PublicMembers() =>
-        from type in ReachableTypes()
-        from text in Members(type).Select(member => $"{type}: {member}{Value(member)}").Prepend($"{Kind(type)} {type}")
-        select text;
+    [Fact]
+    public void Every_package_has_or_forwards_all_that_it_released_and_has_not_withdrawn()
+    {
+        var members = new SortedSet<string>(Packages(_ => true).SelectMany(LinesOf), StringComparer.Ordinal);
+        using (var now = new StreamWriter(new GZipStream(
+            File.Create(Path.Combine(AppContext.BaseDirectory, FullList)), CompressionMode.Compress)))
+        {
+            now.Write(string.Join('\n', members));
+        }
 
-    private static IEnumerable<Assembly> Packages() =>
+        using var released = new StreamReader(
+            new GZipStream(File.OpenRead(Path.Combine(Folder, FullList)), CompressionMode.Decompress));
+        var gone = released.ReadToEnd().Split('\n').Except(members).ToList();
+        var withdrawn = File.ReadAllLines(Path.Combine(Folder, "Withdrawn.txt")).Where(line => line is [not '#', ..]);
+
+        AssertNone("gone, and not in Withdrawn.txt", gone.Except(withdrawn));
+        AssertNone("in Withdrawn.txt, and not gone", withdrawn.Except(gone));
+    }
+
+    // Unlike Assert.Empty, it shows them whole.
+    private static void AssertNone(string what, IEnumerable<string> lines) =>
+        Assert.False(lines.Any(), $"These are {what}:\n{string.Join('\n', lines)}");
+
+    private static IEnumerable<string> LinesOf(Assembly package) =>
+        from type in package.GetExportedTypes().Concat(package.GetForwardedTypes().Where(type => type.IsVisible))
+        from line in LinesOf(type)
+        select $"[{package.GetName().Name}] {line}";
+
+    private static IEnumerable<string> LinesOf(Type type) =>
+        Members(type).Select(member => $"{type}: {member}{Value(member)}").Prepend($"{Kind(type)} {type}");
+
+    // A new package cannot be loaded, and fails the tests, until this project references it.
+    private static IEnumerable<Assembly> Packages(Func<string, bool> isMeant) =>
         from folder in Directory.GetDirectories(Path.Combine(PackageFeed.Checkout, "src"))
         from project in Directory.GetFiles(folder, "*.csproj")
         let text = File.ReadAllText(project)
-        where text.Contains("<Description>") && !text.Contains("<PackAsTool>")
+        where !text.Contains("<IsPackable>false") && !text.Contains("<PackAsTool>") && isMeant(text)
         select Assembly.Load(Path.GetFileName(folder));
 
     private static HashSet<Type> ReachableTypes()
     {
         var found = new HashSet<Type>();
-        Visit(Packages().SelectMany(package => package.GetExportedTypes()));
+        Visit(Packages(project => project.Contains("<Description>")).SelectMany(one => one.GetExportedTypes()));
         return found;
 
         void Visit(IEnumerable<Type?> types)
