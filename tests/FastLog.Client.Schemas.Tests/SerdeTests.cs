@@ -52,12 +52,12 @@ public sealed class SerdeTests(RegistryNode node) : IClassFixture<RegistryNode>
     [Fact]
     public async Task A_header_that_named_the_schema_of_another_record_is_not_passed_on()
     {
-        RecordHeaders headers = new() { { WireFormat.KeyHeader, "kept" }, { WireFormat.ValueHeader, "stale" } };
+        RecordHeaders headers = new() { { "__key_schema_id", "kept" }, { "__value_schema_id", "stale" } };
 
         await new AvroSerde<string>(node.Client)
             .SerializeAsync("tea", new ArrayBufferWriter<byte>(), new("passed-on", IsKey: false, headers), default);
 
-        Assert.Equal(WireFormat.KeyHeader, Assert.Single(headers).Key);
+        Assert.Equal("__key_schema_id", Assert.Single(headers).Key);
     }
 
     [Fact]

@@ -144,7 +144,7 @@ public sealed class SnapshotTests : TieredTests
     {
         var prefix = ClusterManifest.PrefixIn(Image.ClusterFolder!);
         var stale = $"{Image.ClusterFolder!.Prefix}{1_000_000_000:D20}-1.json";
-        Store.Objects[stale] = [];
+        Store.Objects[stale] = ClusterManifest.Of(Image, _ => null, withUsers: false).Encode();
         Create([1]);
 
         await Wait.UntilAsync(() =>

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Reflection;
 using FastLog.Client.Properties;
 using FastLog.Client.Serialization;
 using FastLog.Client.Share;
@@ -136,11 +137,12 @@ public sealed class TroubleTests : IAsyncLifetime
         var sasl = new SaslClientOptions
         {
             Mechanism = SaslMechanism.OAuthBearer,
-            Time = clock,
             TokenCallback = _ => asked++ == 0
                 ? new(new BearerToken(token, clock.GetUtcNow().AddSeconds(1)))
                 : throw new HttpRequestException("away"),
         };
+        typeof(SaslClientOptions).GetProperty("Time", BindingFlags.Instance | BindingFlags.NonPublic)!
+            .SetValue(sasl, clock);
         var security = new ClientSecurity { Protocol = SecurityProtocol.SaslPlaintext, Sasl = sasl };
         var options = Options with { BootstrapServers = node.BootstrapServers, Security = security };
         await using var first = new AdminClient(options);
