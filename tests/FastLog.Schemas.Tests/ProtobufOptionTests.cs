@@ -40,6 +40,7 @@ public sealed class ProtobufOptionTests
     [InlineData("Field", "message M { map<int32, M> m = 1 [(x) = 7]; }")]
     [InlineData("Oneof", "message M { oneof o { option (x) = 7; M m = 1; } }")]
     [InlineData("ExtensionRange", "message M { extensions 1 to 5 [(x) = 7]; }")]
+    [InlineData("Message", "message M { option (x) = 7; extensions 2, 4 to 6, 9; }")]
     [InlineData("Enum", "enum E { option (x) = 7; A = 0; }")]
     [InlineData("EnumValue", "enum E { A = 0 [(x) = 7]; }")]
     [InlineData("Service", "service S { option (x) = 7; }")]

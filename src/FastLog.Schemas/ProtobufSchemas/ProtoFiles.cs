@@ -52,7 +52,7 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
     private static FileDescriptorProto Describe(List<ProtoStatement> statements, string canonical)
     {
         var set = new FileDescriptorSet();
-        var text = ProtoLayout.Print(CustomOptions.Seal(statements));
+        var text = ProtoLayout.Print(CustomOptions.Seal(statements).ConvertAll(WithRangesApart));
         set.Add("default", includeInOutput: true, new StackCheckingReader(text));
 
         // Confluent's registry has stored maps with their entries spelled out.
@@ -65,6 +65,12 @@ internal sealed class ProtoFiles(List<ReferencedSchema> referenced)
         var line = canonical.Split('\n').ElementAtOrDefault(error.LineNumber - 1)?.Trim() ?? "";
         throw new SchemaException($"{error.Message}, in: {line[..Math.Min(line.Length, 200)]}");
     }
+
+    // protobuf-net refuses "extensions 2, 4". The parts stay on one line, so that errors name the right one.
+    private static ProtoStatement WithRangesApart(ProtoStatement statement) =>
+        statement is { Keyword: "extensions", Body: null } && !statement.Tokens.Contains("[")
+            ? new([.. statement.Tokens.Select(token => token == "," ? "; extensions" : token)], null)
+            : statement with { Body = statement.Body?.ConvertAll(WithRangesApart) };
 
     private ProtoFile LoadText(string text, int depth)
     {
