@@ -107,6 +107,7 @@ public sealed class TieredReplicaTests : TieredTests
         await StopAsync(1);
         Start(2);
         ElectUnclean(2);
+        AwaitWritable();
         Assert.Equal((0, 6), Client.EndOfEpoch(0));
         Assert.Equal((Controller["t"].LeaderEpoch, 6), Client.EndOfEpoch(Controller["t"].LeaderEpoch));
 
