@@ -123,7 +123,7 @@ public sealed partial class Controller
         int brokerId, long brokerEpoch, CancellationToken cancellation = default)
     {
         var outcome = await DecideAsync(
-            (image, _) => ControllerState.AllocateProducerIds(image, brokerId, brokerEpoch),
+            (image, _) => ControllerState.AllocateProducerIds(image, brokerId, brokerEpoch, UnixMs),
             cancellation: cancellation).ConfigureAwait(false);
         return outcome.Error == ErrorCode.None ? outcome.Result : new ProducerIdBlock(outcome.Error, 0, 0);
     }

@@ -1,6 +1,7 @@
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Testing.Disk;
 
 namespace FastLog.Broker.Tests.Handlers;
 
@@ -136,5 +137,24 @@ public sealed class IdempotenceTests(BrokerFixture fixture) : HandlerTests(fixtu
         Assert.Equal(3, again.Produce("kept", TestBatch.Idempotent(7_000, 3, 3, "d")));
     }
 
-    private long NewProducerId() => Client.Send(new InitProducerIdRequest { TransactionalId = null }, 4).ProducerId;
+    [Fact]
+    public async Task A_node_from_a_backup_does_not_take_a_new_producer_for_one_that_it_has_forgotten()
+    {
+        var disk = new SimulatedFileSystem(seed: 1);
+        await using var lost = await TestBroker.StartAsync(disk, _ => ["log.dirs=/data"]);
+        using var before = lost.Connect();
+        before.CreateTopic("t");
+        var backup = disk.Copy("/data", isSyncedOnly: false);
+        var forgottenId = NewProducerId(before);
+
+        await using var restored = await TestBroker.StartAsync(backup, _ => ["log.dirs=/data"]);
+        using var client = restored.Connect();
+        var newId = NewProducerId(client);
+        client.Produce("t", TestBatch.Idempotent(forgottenId, 0, 0, "a"));
+
+        Assert.Equal(1, client.Produce("t", TestBatch.Idempotent(newId, 0, 0, "b")));
+    }
+
+    private long NewProducerId(TestClient? client = null) =>
+        (client ?? Client).Send(new InitProducerIdRequest { TransactionalId = null }, 4).ProducerId;
 }

@@ -206,7 +206,7 @@ public sealed class ClusterNodeTests
         await test.Restart();
         var second = await test.Node.Controller.AllocateProducerIdsAsync(1, test.Node.BrokerEpoch);
 
-        Assert.Equal((0L, 1000L), (first.FirstId, second.FirstId));
+        Assert.Equal(first.FirstId + 1000, second.FirstId);
         await test.Stop();
     }
 

@@ -60,6 +60,22 @@ public sealed class BrokerDecisionTests
     }
 
     [Fact]
+    public void Producer_ids_keep_up_with_the_clock_and_do_not_go_back_with_it()
+    {
+        var cluster = new TestCluster();
+
+        Assert.Equal((50_000L, 51_000L, 52_000L, 90_000L), (TakeAt(50), TakeAt(50), TakeAt(-7), TakeAt(90)));
+
+        long TakeAt(long unixMs)
+        {
+            var block = ControllerState.AllocateProducerIds(
+                cluster.Image, 1, cluster.Image.FindBroker(1)!.Epoch, unixMs);
+            cluster.Apply(block.Records);
+            return block.Result.FirstId;
+        }
+    }
+
+    [Fact]
     public void Only_a_broker_in_its_present_run_gets_producer_ids()
     {
         var cluster = new TestCluster();
