@@ -29,11 +29,16 @@ public sealed partial class TransactionShard
         }
 
         var judged = movesEpoch ? JudgeMoving(known.Transaction, request) : JudgeStaying(known.Transaction, request);
+        if (judged == Verdict.Repeated)
+        {
+            turn.Answer(reply, Ended(known.Transaction));
+            return true;
+        }
+
         if (judged != Verdict.Decide)
         {
-            turn.Answer(reply, judged == Verdict.Repeated
-                ? Ended(known.Transaction)
-                : ShardAnswer.Failed<EndTxnResponse>(ErrorOf(judged)));
+            ConfirmRefusal(turn, new(known.Id, request.ProducerId, request.ProducerEpoch));
+            turn.Answer(reply, ShardAnswer.Failed<EndTxnResponse>(ErrorOf(judged)));
             return true;
         }
 

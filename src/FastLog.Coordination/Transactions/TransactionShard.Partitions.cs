@@ -29,6 +29,7 @@ public sealed partial class TransactionShard
         turn.Answer(reply, answer);
         if (answer.Error != ErrorCode.None)
         {
+            ConfirmRefusal(turn, producer);
             return;
         }
 
@@ -56,8 +57,11 @@ public sealed partial class TransactionShard
     {
         ArgumentNullException.ThrowIfNull(turn);
         var answer = new PartitionsAnswer { Error = CheckWriter(producer) };
-        if (answer.Error == ErrorCode.None
-            && _ids[producer.TransactionalId].Transaction is { State: TransactionState.Ongoing } transaction)
+        if (answer.Error != ErrorCode.None)
+        {
+            ConfirmRefusal(turn, producer);
+        }
+        else if (_ids[producer.TransactionalId].Transaction is { State: TransactionState.Ongoing } transaction)
         {
             answer.Partitions = transaction.Partitions;
         }

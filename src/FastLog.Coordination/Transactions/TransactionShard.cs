@@ -134,6 +134,20 @@ public sealed partial class TransactionShard(TransactionCoordinatorOptions optio
     }
 
     /// <summary>
+    /// Holds back a refusal that may only show that this coordinator was replaced and has not heard of it. Producers
+    /// give up on one, so the id's record is written again, unchanged: only the true coordinator gets it committed.
+    /// </summary>
+    private void ConfirmRefusal(Turn turn, in TransactionalProducer producer)
+    {
+        // While a transaction ends, the producer is told to ask again. One that is behind is so at any successor too.
+        if (Find(producer.TransactionalId) is { IsEnding: false } known
+            && (producer.ProducerId != known.ProducerId || producer.ProducerEpoch >= known.ProducerEpoch))
+        {
+            Write(turn, producer.TransactionalId, known);
+        }
+    }
+
+    /// <summary>
     /// Aborts the open transaction, and leaves its producer behind with an epoch that counts no more.
     /// </summary>
     /// <param name="turn">The turn.</param>

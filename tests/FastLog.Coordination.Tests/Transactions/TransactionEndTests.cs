@@ -133,6 +133,22 @@ public sealed class TransactionEndTests : IDisposable
     }
 
     [Fact]
+    public void A_replaced_coordinator_does_not_refuse_what_its_successor_may_have_allowed()
+    {
+        var id = _stand.Init().ProducerId;
+        _stand.MoveToEpoch(5);
+        _stand.Depose();
+
+        // A partition's leader has begun the transaction at the successor.
+        Assert.Equal(ErrorCode.NotCoordinator, _stand.End(id, 5, isCommit: true, movesEpoch: true).ErrorCode);
+
+        // The successor has given out the next epoch, or the next id.
+        Assert.Equal(ErrorCode.NotCoordinator, _stand.Add(id, 6, 0));
+        Assert.Equal(ErrorCode.NotCoordinator, _stand.Verify(id + 1, 0, 0));
+        Assert.Equal(ErrorCode.ProducerFenced, _stand.Add(id, 4, 0));
+    }
+
+    [Fact]
     public void An_end_without_a_transaction()
     {
         var id = _stand.Init().ProducerId;

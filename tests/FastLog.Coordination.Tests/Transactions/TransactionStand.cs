@@ -99,6 +99,9 @@ internal sealed class TransactionStand : IDisposable
             : ErrorCode.TransactionAbortable;
     }
 
+    /// <summary>Another broker leads the log, which this shard learns only when it writes.</summary>
+    public void Depose() => _log.NextRefusal = () => ErrorCode.NotLeaderOrFollower;
+
     /// <summary>The open transaction runs out of time.</summary>
     public void TimeOut()
     {

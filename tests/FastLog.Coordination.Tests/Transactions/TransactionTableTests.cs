@@ -1,3 +1,4 @@
+using FastLog.Coordination.Transactions;
 using FastLog.Protocol;
 
 namespace FastLog.Coordination.Tests.Transactions;
@@ -10,7 +11,7 @@ namespace FastLog.Coordination.Tests.Transactions;
 /// InitProducerId. <c>Renewed</c> is empty after the producer's own InitProducerId.</para>
 /// <para>A cell is the answer: an error, or <c>ok</c> with the epoch that it gives. Where the request changes the
 /// state, the new one follows after a <c>&gt;</c>. The answers are those of Kafka 4.2, but for the cells with a star,
-/// which the test explains.</para>
+/// which the test explains. A refusal with a <c>!</c> waits until the state is written again, unchanged.</para>
 /// </summary>
 public sealed class TransactionTableTests
 {
@@ -21,82 +22,82 @@ public sealed class TransactionTableTests
 
     [Fact]
     public void A_commit_in_version_1() => Check(End(isCommit: true, movesEpoch: false), """
-        state                            | 3      4      5                 6      other
-        Unknown                          | noId   noId   noId              noId   noId
-        Empty Renewed                    | fenced fenced state             fenced noId
-        Ongoing                          | fenced fenced ok>PrepareCommit5 fenced noId
-        Committing1 Committing2          | fenced fenced later             fenced noId
-        Aborting1 Aborting2              | fenced fenced later             fenced noId
-        Expiring Fencing                 | fenced fenced later             fenced noId
-        Committed1 Committed2            | fenced fenced ok                fenced noId
-        Aborted1 Aborted2 Expired Fenced | fenced fenced state             fenced noId
+        state                            | 3      4      5                 6       other
+        Unknown                          | noId   noId   noId              noId    noId
+        Empty Renewed                    | fenced fenced state!            fenced! noId!
+        Ongoing                          | fenced fenced ok>PrepareCommit5 fenced! noId!
+        Committing1 Committing2          | fenced fenced later             fenced  noId
+        Aborting1 Aborting2              | fenced fenced later             fenced  noId
+        Expiring Fencing                 | fenced fenced later             fenced  noId
+        Committed1 Committed2            | fenced fenced ok                fenced! noId!
+        Aborted1 Aborted2 Expired Fenced | fenced fenced state!            fenced! noId!
         """);
 
     [Fact]
     public void An_abort_in_version_1() => Check(End(isCommit: false, movesEpoch: false), """
-        state                            | 3      4      5                6      other
-        Unknown                          | noId   noId   noId             noId   noId
-        Empty Renewed                    | fenced fenced state            fenced noId
-        Ongoing                          | fenced fenced ok>PrepareAbort5 fenced noId
-        Committing1 Committing2          | fenced fenced later            fenced noId
-        Aborting1 Aborting2              | fenced fenced later            fenced noId
-        Expiring Fencing                 | fenced fenced later            fenced noId
-        Committed1 Committed2            | fenced fenced state            fenced noId
-        Aborted1 Aborted2 Expired Fenced | fenced fenced ok               fenced noId
+        state                            | 3      4      5                6       other
+        Unknown                          | noId   noId   noId             noId    noId
+        Empty Renewed                    | fenced fenced state!           fenced! noId!
+        Ongoing                          | fenced fenced ok>PrepareAbort5 fenced! noId!
+        Committing1 Committing2          | fenced fenced later            fenced  noId
+        Aborting1 Aborting2              | fenced fenced later            fenced  noId
+        Expiring Fencing                 | fenced fenced later            fenced  noId
+        Committed1 Committed2            | fenced fenced state!           fenced! noId!
+        Aborted1 Aborted2 Expired Fenced | fenced fenced ok               fenced! noId!
         """);
 
     [Fact]
     public void A_commit_in_version_2() => Check(End(isCommit: true, movesEpoch: true), """
-        state                            | 3      4      5                  6      other
-        Unknown                          | noId   noId   noId               noId   noId
-        Empty Renewed                    | fenced fenced state              fenced noId
-        Ongoing                          | fenced fenced ok6>PrepareCommit6 fenced noId
-        Committing1 Committing2          | later  later  later              later  later
-        Aborting1 Aborting2              | later  later  later              later  later
-        Expiring Fencing                 | later  later  later              later  later
-        Committed1 Committed2            | fenced ok5    state              fenced noId
-        Aborted1 Aborted2 Expired Fenced | fenced state  state              fenced noId
+        state                            | 3      4      5                  6       other
+        Unknown                          | noId   noId   noId               noId    noId
+        Empty Renewed                    | fenced fenced state!             fenced! noId!
+        Ongoing                          | fenced fenced ok6>PrepareCommit6 fenced! noId!
+        Committing1 Committing2          | later  later  later              later   later
+        Aborting1 Aborting2              | later  later  later              later   later
+        Expiring Fencing                 | later  later  later              later   later
+        Committed1 Committed2            | fenced ok5    state!             fenced! noId!
+        Aborted1 Aborted2 Expired Fenced | fenced state  state!             fenced! noId!
         """);
 
     /// <summary>* Kafka passes through PrepareAbort, with no marker to write.</summary>
     [Fact]
     public void An_abort_in_version_2() => Check(End(isCommit: false, movesEpoch: true), """
-        state                            | 3      4      5                   6      other
-        Unknown                          | noId   noId   noId                noId   noId
-        Empty Renewed                    | fenced fenced ok6>CompleteAbort6* fenced noId
-        Ongoing                          | fenced fenced ok6>PrepareAbort6   fenced noId
-        Committing1 Committing2          | later  later  later               later  later
-        Aborting1 Aborting2              | later  later  later               later  later
-        Expiring Fencing                 | later  later  later               later  later
-        Committed1 Committed2            | fenced state  ok6>CompleteAbort6* fenced noId
-        Aborted1 Aborted2 Expired Fenced | fenced ok5    ok6>CompleteAbort6* fenced noId
+        state                            | 3      4      5                   6       other
+        Unknown                          | noId   noId   noId                noId    noId
+        Empty Renewed                    | fenced fenced ok6>CompleteAbort6* fenced! noId!
+        Ongoing                          | fenced fenced ok6>PrepareAbort6   fenced! noId!
+        Committing1 Committing2          | later  later  later               later   later
+        Aborting1 Aborting2              | later  later  later               later   later
+        Expiring Fencing                 | later  later  later               later   later
+        Committed1 Committed2            | fenced state  ok6>CompleteAbort6* fenced! noId!
+        Aborted1 Aborted2 Expired Fenced | fenced ok5    ok6>CompleteAbort6* fenced! noId!
         """);
 
     [Fact]
     public void AddPartitionsToTxn() => Check((stand, id, epoch) => Name(stand.Add(id, epoch, 1)), """
-        state                            | 3      4      5           6      other
-        Unknown                          | noId   noId   noId        noId   noId
-        Empty Renewed Ongoing            | fenced fenced ok>Ongoing5 fenced noId
-        Committing1 Committing2          | later  later  later       later  later
-        Aborting1 Aborting2              | later  later  later       later  later
-        Expiring Fencing                 | later  later  later       later  later
-        Committed1 Committed2            | fenced fenced ok>Ongoing5 fenced noId
-        Aborted1 Aborted2 Expired Fenced | fenced fenced ok>Ongoing5 fenced noId
+        state                            | 3      4      5           6       other
+        Unknown                          | noId   noId   noId        noId    noId
+        Empty Renewed Ongoing            | fenced fenced ok>Ongoing5 fenced! noId!
+        Committing1 Committing2          | later  later  later       later   later
+        Aborting1 Aborting2              | later  later  later       later   later
+        Expiring Fencing                 | later  later  later       later   later
+        Committed1 Committed2            | fenced fenced ok>Ongoing5 fenced! noId!
+        Aborted1 Aborted2 Expired Fenced | fenced fenced ok>Ongoing5 fenced! noId!
         """);
 
     [Fact]
     public void AddPartitionsToTxn_that_only_verifies() => Check(
         (stand, id, epoch) => Name(stand.Verify(id, epoch, 0)),
         """
-        state                            | 3      4      5     6      other
-        Unknown                          | noId   noId   noId  noId   noId
-        Empty Renewed                    | fenced fenced abort fenced noId
-        Ongoing                          | fenced fenced ok    fenced noId
-        Committing1 Committing2          | fenced fenced later fenced noId
-        Aborting1 Aborting2              | fenced fenced later fenced noId
-        Expiring Fencing                 | fenced fenced later fenced noId
-        Committed1 Committed2            | fenced fenced abort fenced noId
-        Aborted1 Aborted2 Expired Fenced | fenced fenced abort fenced noId
+        state                            | 3      4      5     6       other
+        Unknown                          | noId   noId   noId  noId    noId
+        Empty Renewed                    | fenced fenced abort fenced! noId!
+        Ongoing                          | fenced fenced ok    fenced! noId!
+        Committing1 Committing2          | fenced fenced later fenced  noId
+        Aborting1 Aborting2              | fenced fenced later fenced  noId
+        Expiring Fencing                 | fenced fenced later fenced  noId
+        Committed1 Committed2            | fenced fenced abort fenced! noId!
+        Aborted1 Aborted2 Expired Fenced | fenced fenced abort fenced! noId!
         """);
 
     /// <summary>
@@ -146,7 +147,9 @@ public sealed class TransactionTableTests
                     var before = stand.Shard.Find(TransactionStand.Id);
                     var answer = ask(stand, id, epoch);
                     var after = stand.Shard.Find(TransactionStand.Id);
-                    var change = ReferenceEquals(before, after) ? "" : $">{after!.State}{after.ProducerEpoch}";
+                    var change = ReferenceEquals(before, after) ? ""
+                        : IsSame(before, after!) ? "!"
+                        : $">{after!.State}{after.ProducerEpoch}";
                     expected.Add($"{state} {id}/{epoch}: {cell.TrimEnd('*')}");
                     seen.Add($"{state} {id}/{epoch}: {answer}{change}");
                 }
@@ -155,6 +158,10 @@ public sealed class TransactionTableTests
 
         Assert.Empty(seen.Except(expected));
     }
+
+    private static bool IsSame(Transaction? before, Transaction after) =>
+        before?.Partitions.SetEquals(after.Partitions) == true
+        && before == after with { Partitions = before.Partitions };
 
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
