@@ -7,6 +7,7 @@ namespace FastLog.Client;
 public sealed partial class AdminClient
 {
     private const string SoftwareName = "fastlog";
+    private const int VersionsSearchMs = 2_000;
 
     /// <summary>Every registered broker, sorted by id; those that are fenced too, where the broker can say so.</summary>
     /// <exception cref="KafkaException">No broker can be reached, or it does not answer DescribeCluster.</exception>
@@ -35,8 +36,8 @@ public sealed partial class AdminClient
 
     /// <summary>The version of FastLog that each broker and controller last started with, by node id.</summary>
     /// <returns>
-    /// No entry for nodes of Kafka or of FastLog before 0.4.0. None at all if such a node answers, or if the user may
-    /// not describe the cluster.
+    /// No entry for nodes of Kafka or of FastLog before 0.4.0. None at all if only such nodes answer, or if the user
+    /// may not describe the cluster.
     /// </returns>
     /// <exception cref="KafkaException">No node can be reached.</exception>
     public Task<IReadOnlyDictionary<int, string>> ListVersionsAsync(CancellationToken cancellationToken = default) =>
@@ -47,6 +48,15 @@ public sealed partial class AdminClient
                 var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
                 var response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
                 ThrowOnError(response.ErrorCode, "cluster", response.ErrorMessage);
+                if (response.Builds.Count == 0)
+                {
+                    // During a migration or an upgrade, only some nodes understand the question.
+                    var asked = response.Brokers.Select(
+                        node => TryDescribeAsync(new(node.Host, node.Port), request, cancellationToken));
+                    var answers = await Task.WhenAll(asked).ConfigureAwait(false);
+                    response = answers.FirstOrDefault(answer => answer?.Builds.Count > 0) ?? response;
+                }
+
                 return response.Builds.ToDictionary(build => build.NodeId, build => build.SoftwareVersion);
             },
             cancellationToken);
@@ -134,4 +144,24 @@ public sealed partial class AdminClient
         {
             StrayBytes = result.StrayBytes,
         };
+
+    /// <summary>A node's answer; null unless it comes soon.</summary>
+    private async Task<DescribeClusterResponse?> TryDescribeAsync(
+        BrokerEndpoint node, DescribeClusterRequest request, CancellationToken cancellationToken)
+    {
+        using var patience =
+            new CancellationTokenSource(TimeSpan.FromMilliseconds(VersionsSearchMs), _options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        try
+        {
+            var connection =
+                await _cluster.EndpointAsync(node, ConnectionUse.Requests, either.Token).ConfigureAwait(false);
+            return await connection.RequestAsync(request, either.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
 }

@@ -23,6 +23,18 @@ public sealed class QuorumAdminTests
     }
 
     [Fact]
+    public async Task Versions_come_from_any_node_that_tells_them()
+    {
+        await using var cluster = new FakeCluster(brokersCount: 3) { AreControllers = true };
+        await using var admin = new AdminClient(OfControllers(cluster.Brokers[0].EndPoint.ToString()));
+        Assert.Empty(await admin.ListVersionsAsync());
+
+        cluster.Brokers[1].SoftwareVersion = "1.2.0";
+
+        Assert.Equal(KeyValuePair.Create(2, "1.2.0"), Assert.Single(await admin.ListVersionsAsync()));
+    }
+
+    [Fact]
     public async Task Voters_are_added_and_removed()
     {
         await using var cluster = new FakeCluster(brokersCount: 2) { AreControllers = true };

@@ -9,6 +9,9 @@ internal sealed partial class FakeBroker
 {
     private const sbyte ControllerEndpoints = 2;
 
+    /// <summary>Null for a node that tells no versions, as one of Kafka.</summary>
+    public string? SoftwareVersion { get; set; }
+
     private bool IsLeader => NodeId == _cluster.Brokers[^1].NodeId;
 
     private bool AnswerQuorum(RequestHeader header, IRequest request, PendingResponse response)
@@ -63,6 +66,11 @@ internal sealed partial class FakeBroker
             var described = answer.Brokers.Add();
             (described.BrokerId, described.Host, described.Port) =
                 (node.NodeId, node.EndPoint.Address.ToString(), node.EndPoint.Port);
+        }
+
+        if (request.IncludeBuilds && SoftwareVersion is not null)
+        {
+            answer.Builds.Add(new() { NodeId = NodeId, SoftwareVersion = SoftwareVersion });
         }
 
         return answer;
