@@ -61,10 +61,21 @@ public sealed partial class ConsumerGroup : Group
             return ErrorCode.UnknownMemberId;
         }
 
-        return !member.IsClassic && !who.KnowsMemberEpochs
-            ? ErrorCode.UnsupportedVersion
+        return member.IsClassic ? CheckEpoch(member, who.GenerationOrEpoch)
+            : !who.KnowsMemberEpochs ? ErrorCode.UnsupportedVersion
+            : who.GenerationOrEpoch > 0 && who.GenerationOrEpoch < member.Epoch && !member.Current.IsRejoining
+                ? ErrorCode.None
             : CheckEpoch(member, who.GenerationOrEpoch);
     }
+
+    /// <summary>
+    /// An older epoch will do for a partition that the member has held ever since (KIP-1251). Its heartbeats move the
+    /// epoch while a commit is on its way, and every rebalance could else abort a transaction.
+    /// </summary>
+    public override bool MayCommit(in OffsetCommitter who, string topic, int partition) =>
+        State.Find(who.MemberId) is not { } member
+        || member.Current.IsInForce(who.GenerationOrEpoch)
+        || (State.Topics.IdOf(topic) is { } id && member.HeldSince.Find(id, partition) <= who.GenerationOrEpoch);
 
     /// <inheritdoc/>
     public override ErrorCode CheckOffsetFetch(string? memberId, int memberEpoch)

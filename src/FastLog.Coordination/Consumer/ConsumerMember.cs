@@ -20,6 +20,9 @@ public sealed record ConsumerMember(string Id, MemberMetadata Metadata, CurrentA
     /// <summary>Its epoch.</summary>
     public int Epoch => Current.MemberEpoch;
 
+    /// <summary>Since when it holds each of its partitions.</summary>
+    internal AssignmentEpochs HeldSince { get; init; } = AssignmentEpochs.None;
+
     /// <summary>Whether it has all it shall have of a target assignment, and nothing else.</summary>
     /// <param name="targetEpoch">The epoch of the target assignment.</param>
     public bool IsReconciledTo(int targetEpoch) => Current.State == MemberState.Stable && Epoch == targetEpoch;

@@ -126,7 +126,9 @@ public sealed partial class ConsumerProtocol
             return new ReconciledMember(member, IsTold: false);
         }
 
-        var record = ConsumerRecords.Current(state.GroupId, member.Id, next);
+        // A member that rejoins has dropped its partitions, and reads on from the offsets that are committed now.
+        var heldSince = standing == Standing.Rejoining ? AssignmentEpochs.None : member.HeldSince;
+        var record = ConsumerRecords.Current(state.GroupId, member.Id, next, heldSince);
         if (draft is not null)
         {
             draft.Write(record);

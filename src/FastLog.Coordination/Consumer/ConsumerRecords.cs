@@ -39,7 +39,10 @@ internal static class ConsumerRecords
     }
 
     public static CoordinatorRecord Current(
-        string groupId, string memberId, CurrentAssignment<TopicPartitionSet>? current)
+        string groupId,
+        string memberId,
+        CurrentAssignment<TopicPartitionSet>? current,
+        AssignmentEpochs? heldSince = null)
     {
         var key = new ConsumerGroupCurrentMemberAssignmentKey { GroupId = groupId, MemberId = memberId };
         if (current is null)
@@ -55,6 +58,7 @@ internal static class ConsumerRecords
         };
         StoredPartitions.Fill(value.AssignedPartitions, current.Assigned);
         StoredPartitions.Fill(value.PartitionsPendingRevocation, current.PendingRevocation);
+        (heldSince ?? AssignmentEpochs.None).CarryInto(value);
         return CoordinatorRecord.Of(key, value);
     }
 

@@ -79,11 +79,12 @@ internal sealed partial class GroupState
                 MemberStates.Read(value.State, !pending.IsEmpty),
                 StoredPartitions.Read(value.AssignedPartitions),
                 pending);
-            Put(before, (before ?? ConsumerMember.Joining(key.MemberId)) with { Current = current });
+            var member = before ?? ConsumerMember.Joining(key.MemberId);
+            Put(before, member with { Current = current, HeldSince = AssignmentEpochs.Read(value) });
         }
         else if (before is not null)
         {
-            Put(before, before with { Current = CurrentAssignment<TopicPartitionSet>.None });
+            Put(before, ConsumerMember.Joining(before.Id) with { Metadata = before.Metadata });
         }
     }
 

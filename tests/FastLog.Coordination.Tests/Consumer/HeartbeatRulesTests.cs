@@ -104,7 +104,43 @@ public sealed class HeartbeatRulesTests
         Assert.Equal(ErrorCode.None, _runner.Group().CheckOffsetCommit(turn, new OffsetCommitter("m1", null, 1, 9)));
         Assert.Equal(ErrorCode.None, _runner.Group().CheckOffsetCommit(turn, new OffsetCommitter("m1", null, 2, 9)));
         _runner.Accept(Steady("m1", 2, Partitions("a", _runner.Group().Members["m1"].Current.Assigned.Topics[0].Partitions[0])));
-        Assert.Equal(
-            ErrorCode.StaleMemberEpoch, _runner.Group().CheckOffsetCommit(turn, new OffsetCommitter("m1", null, 1, 9)));
+        Assert.Equal(_runner.Group().Members["m1"].Current.Assigned.Topics[0].Partitions, CommittableAt(1));
+    }
+
+    [Fact]
+    public void An_older_epoch_commits_only_what_the_member_has_held_ever_since()
+    {
+        _runner.Accept(Joining("m1", "a"));
+        _runner.Accept(Joining("m2", "a"));
+        var kept = _runner.Accept(Steady("m1", 1)).Assigned()!;
+        _runner.Accept(Steady("m1", 2, kept));
+        _runner.Accept(Steady("m2", -1));
+        Assert.Equal(Partitions("a", 0, 1), _runner.Accept(Steady("m1", 2)).Assigned());
+
+        _runner.Restart(compact: true);
+
+        Assert.Equal(kept.Topics[0].Partitions, CommittableAt(1));
+        Assert.Equal(kept.Topics[0].Partitions, CommittableAt(2));
+        Assert.Equal([0, 1], CommittableAt(3));
+        Assert.Empty(CommittableAt(4));
+    }
+
+    [Fact]
+    public void An_epoch_of_before_a_member_rejoined_commits_nothing()
+    {
+        _runner.Accept(Joining("m1", "a"));
+        _runner.Accept(Joining("m2", "a"));
+        var kept = _runner.Accept(Joining("m1", "a")).Assigned()!;
+        _runner.Accept(Steady("m1", 2, kept));
+
+        Assert.Empty(CommittableAt(1));
+    }
+
+    private IEnumerable<int> CommittableAt(int epoch)
+    {
+        var (group, turn) = (_runner.Group(), new Turn(_runner.NowMs, _runner.Topics));
+        var who = new OffsetCommitter("m1", null, epoch, 9);
+        return Enumerable.Range(0, 2).Where(partition =>
+            group.CheckOffsetCommit(turn, who) == ErrorCode.None && group.MayCommit(who, "a", partition));
     }
 }
