@@ -26,6 +26,9 @@ public sealed class DiskMistakeTests(ITestOutputHelper output)
     public void An_election_without_a_comparison_is_noticed() => AssertNoticed<LogsNotCompared>(Loss);
 
     [Fact]
+    public void An_only_holder_that_is_compared_with_nobody_is_noticed() => AssertNoticed<LoneLogNotCompared>(Loss);
+
+    [Fact]
     public void An_election_of_who_was_fenced_last_is_noticed() => AssertNoticed<LastFencedLeads>(Loss);
 
     [Fact]

@@ -45,16 +45,20 @@ internal sealed class BrokerSessions(long timeoutMs)
     public void TakeReports(BrokerImage broker, IEnumerable<BrokerHeartbeatRequest.ReplicaLog> reports)
     {
         var session = Find(broker.Id, broker.Epoch)!;
-        session.Reports = null;
+        Dictionary<(Guid, int), ReplicaReport>? taken = null;
         foreach (var report in reports)
         {
-            (session.Reports ??= [])[(report.TopicId, report.PartitionIndex)] = new ReplicaReport(
+            var before = FindReport(broker, report.TopicId, report.PartitionIndex, report.LeaderEpoch);
+            (taken ??= [])[(report.TopicId, report.PartitionIndex)] = new ReplicaReport(
                 report.LeaderEpoch, new LogEnd(report.LastEpoch, report.EndOffset), report.HighWatermark)
             {
                 LostEndOffset = report.LostEndOffset,
                 HandoverEpoch = report.HandoverEpoch,
+                WaitedMs = before is { } last ? last.WaitedMs + session.HeardMs - session.ReportedMs : 0,
             };
         }
+
+        (session.Reports, session.ReportedMs) = (taken, session.HeardMs);
     }
 
     /// <summary>What this run of a broker said of a replica in a leader epoch; null for nothing.</summary>
@@ -134,6 +138,8 @@ internal sealed class BrokerSessions(long timeoutMs)
         public long BrokerEpoch { get; } = brokerEpoch;
 
         public long HeardMs { get; set; }
+
+        public long ReportedMs { get; set; }
 
         public bool IsAssumed { get; set; }
 

@@ -12,12 +12,16 @@ namespace FastLog.Metadata.Control;
 /// <param name="reportOf">What a replica that could lead now says of its log; null for the others.</param>
 internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?> reportOf)
 {
+    // Kafka's default session, which a broker that crashed has to wait out there in any case.
+    private const int LoneWaitMsMax = 9_000;
+
     /// <summary>A replica with every committed record; null while none is known to have them.</summary>
     /// <param name="holders">The replicas that were given every committed record.</param>
     /// <param name="unsynced">Those of them that did not sync each write.</param>
     /// <param name="isLost">Whether a replica is known to be the bad one.</param>
     /// <param name="floor">What a holder has at least, if it is whole.</param>
-    public int? FindWhole(int[] holders, int[] unsynced, Func<int, bool> isLost, LogEnd floor)
+    /// <param name="awaited">The replicas whose reports an only holder waits for, but not for long.</param>
+    public int? FindWhole(int[] holders, int[] unsynced, Func<int, bool> isLost, LogEnd floor, int[] awaited)
     {
         var report = reportOf;
         var proofsCount = holders.Except(unsynced).Count(id => report(id) is not null);
@@ -29,8 +33,14 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
             return null;
         }
 
+        // A replica that was catching up may have copied an end that the only holder has lost.
+        if (holders.Length == 1 && !HaveReported(awaited) && report(longest)!.Value.WaitedMs < LoneWaitMsMax)
+        {
+            return null;
+        }
+
         // A holder that stands alone gives way to a replica that shows it to be short.
-        return proofsCount > 1 ? longest : FindBeyond(longest);
+        return proofsCount > 1 ? longest : FindBeyond(longest, hasLedAlone: holders.Length == 1 && floor.Offset >= 0);
     }
 
     /// <summary>
@@ -46,7 +56,7 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
             return null;
         }
 
-        var best = FindBeyond(longest);
+        var best = FindBeyond(longest, hasLedAlone: false);
         return !reportOf(best)!.Value.End.IsBefore(floor) || HaveReported(replicas) ? best : null;
     }
 
@@ -68,11 +78,16 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         return longest;
     }
 
-    private int FindBeyond(int holder)
+    private int FindBeyond(int holder, bool hasLedAlone)
     {
         var (report, end) = (reportOf, reportOf(holder)!.Value.End);
-        return FindLongest(id => GoesBeyond(report(id), end)) ?? holder;
+        return FindLongest(id => GoesBeyond(report(id), end) || (hasLedAlone && HasMoreOfLastLeader(report(id), end)))
+            ?? holder;
     }
+
+    // Such a log is a part of what the holder had when it led, whatever its high watermark.
+    private static bool HasMoreOfLastLeader(ReplicaReport? other, LogEnd end) =>
+        other is { } report && report.End.Epoch == report.LeaderEpoch - 1 && end.IsBefore(report.End);
 
     // A longer log of a later epoch proves nothing by its length: its last records may never have been committed.
     private static bool GoesBeyond(ReplicaReport? other, LogEnd end) =>

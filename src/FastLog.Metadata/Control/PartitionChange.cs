@@ -73,6 +73,10 @@ internal sealed class PartitionChange
 
     private int[] Holders => [.. _former.Union(_eligible).Union(Isr)];
 
+    private bool MayBeUnclean => Election is PartitionElection.Unclean or PartitionElection.Salvage;
+
+    private int[] Awaited => MayBeUnclean ? [] : Array.FindAll(Replicas, id => Reports(id) && IsOnline(id));
+
     /// <summary>The record that makes the change; null when there is nothing to change.</summary>
     public PartitionChangeRecord? ToRecord()
     {
@@ -218,7 +222,7 @@ internal sealed class PartitionChange
             : [_before.Leader, .. Replicas];
         return FirstAvailable(candidates.Where(Isr.Contains))
             ?? FirstAvailable(Replicas.Where(IsEligible))
-            ?? Logs.FindWhole(Holders, _unsynced, id => BrokerOf(id) is not null && !IsOnline(id), _floor);
+            ?? Logs.FindWhole(Holders, _unsynced, id => BrokerOf(id) is not null && !IsOnline(id), _floor, Awaited);
 
         bool IsEligible(int id) =>
             _former.Contains(id) ? !_doubted.Contains(id) : Isr.Length == 0 && _eligible.Contains(id);
@@ -239,7 +243,7 @@ internal sealed class PartitionChange
             return last;
         }
 
-        if (Election is not (PartitionElection.Unclean or PartitionElection.Salvage))
+        if (!MayBeUnclean)
         {
             return null;
         }

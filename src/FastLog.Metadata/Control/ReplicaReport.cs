@@ -13,4 +13,7 @@ internal readonly record struct ReplicaReport(int LeaderEpoch, LogEnd End, long 
 
     /// <summary>The partition epoch whose handover a leader is ready for; -1 for none.</summary>
     public int HandoverEpoch { get; init; } = -1;
+
+    /// <summary>For how long this run of the broker has reported the replica in this leader epoch.</summary>
+    public long WaitedMs { get; init; }
 }

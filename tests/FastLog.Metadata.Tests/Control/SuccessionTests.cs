@@ -10,6 +10,7 @@ namespace FastLog.Metadata.Tests.Control;
 public abstract partial class SuccessionTests : BrokerRunTests
 {
     private int _incarnation;
+    private long _nowMs;
 
     protected SuccessionTests(short eligibleLeaders)
     {
@@ -155,8 +156,52 @@ public abstract partial class SuccessionTests : BrokerRunTests
         LeaveOneAlone();
 
         Return(1, end);
+        _nowMs = 8_999;
+        Report(1, end);
+        Assert.Equal(PartitionImage.NoLeader, T.Leader);
+        _nowMs = 9_000;
+        Report(1, end);
 
         Assert.Equal(leader, T.Leader);
+    }
+
+    [Fact]
+    public void A_leader_that_went_on_alone_waits_for_no_lost_replica()
+    {
+        LeaveOneAlone();
+        Boot(2);
+        Assign(2, DirectoryIds.Lost);
+
+        Return(3, end: 10);
+        Return(1, end: 11);
+
+        Assert.Equal(1, T.Leader);
+    }
+
+    [Fact]
+    public void An_operator_ends_the_wait_of_a_leader_that_went_on_alone_and_gives_nothing_up()
+    {
+        LeaveOneAlone();
+        Return(1, end: 11);
+
+        ElectUncleanly();
+
+        Assert.Equal((1, -1), (T.Leader, T.UncleanEpoch));
+    }
+
+    [Fact]
+    public void A_leader_that_has_lost_all_of_its_last_epoch_gives_way_to_one_that_has_some()
+    {
+        LeaveOneAlone();
+        Beat(1);
+        var lastEpoch = T.LeaderEpoch;
+        Gone(1);
+
+        Return(3, end: 10);
+        Return(2, end: 12, lastEpoch);
+        Return(1, end: 11);
+
+        Assert.Equal(2, T.Leader);
     }
 
     [Theory]
@@ -168,9 +213,10 @@ public abstract partial class SuccessionTests : BrokerRunTests
     {
         LeaveOneAlone();
 
+        Return(1, end: 11);
+        Return(3, end: 10);
         Boot(2);
         Report(2, end: 12, lastEpoch, highWatermark);
-        Return(1, end: 11);
 
         Assert.Equal(leader, T.Leader);
     }
@@ -244,6 +290,23 @@ public abstract partial class SuccessionTests : BrokerRunTests
         Return(3, end: 10);
 
         Assert.Equal((2, "2,3"), Partition("t"));
+    }
+
+    [Fact]
+    public void What_a_refused_leader_wrote_does_not_count_against_the_only_holder()
+    {
+        Gone(1);
+        GoOn(at: 10);
+        Gone(3);
+        Boot(3);
+        var lastEpoch = T.LeaderEpoch;
+
+        Report(3, end: 10, refuses: true);
+        Return(1, end: 5);
+        Report(2, end: 20, lastEpoch);
+        Report(3, end: 10);
+
+        Assert.Equal(3, T.Leader);
     }
 
     [Fact]
@@ -353,7 +416,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
         (report.TopicId, report.LeaderEpoch) = (Cluster.Image.FindTopic("t")!.Id, leaderEpoch ?? T.LeaderEpoch);
         (report.LastEpoch, report.EndOffset, report.HighWatermark) = (lastEpoch, end, highWatermark);
         (report.RefusesLeader, report.LostEndOffset, report.AcceptsLoss) = (refuses, lostEnd, acceptsLoss);
-        Cluster.Apply(Cluster.State.Heartbeat(Cluster.Image, Sessions, request, End, nowMs: 0).Records);
+        Cluster.Apply(Cluster.State.Heartbeat(Cluster.Image, Sessions, request, End, _nowMs).Records);
         Cluster.Apply(Cluster.State.FollowReports(Cluster.Image, Sessions, request).Records);
     }
 

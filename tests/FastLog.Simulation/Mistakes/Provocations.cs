@@ -62,6 +62,14 @@ internal sealed class Provocations(SimulatedWorld world, BrokerCluster cluster)
         Restart(Leader, Follower);
     }
 
+    /// <summary>The follower is fenced, and copies on outside the in-sync replicas.</summary>
+    public void FenceFollower()
+    {
+        cluster.Network.Cut(Follower.Id, cluster.Controllers[0].Id);
+        world.Wait(2 * BrokerPlan.SessionTimeoutMs);
+        Follower.Ended += cluster.Network.Heal;
+    }
+
     /// <summary>The leader goes on alone and dies, and the follower comes back first.</summary>
     public void ReturnFollowerFirst()
     {

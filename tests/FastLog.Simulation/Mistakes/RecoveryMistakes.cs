@@ -47,7 +47,7 @@ internal sealed class DamageNotTold : BrokerMistake
 }
 
 /// <summary>All who come back from an outage are said to have the same log, so the first of them leads.</summary>
-internal sealed class LogsNotCompared : BrokerMistake
+internal class LogsNotCompared : BrokerMistake
 {
     public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { InsyncReplicasMin = 2 };
 
@@ -59,6 +59,18 @@ internal sealed class LogsNotCompared : BrokerMistake
         {
             (report.LastEpoch, report.EndOffset) = (int.MaxValue, int.MaxValue);
         }
+    }
+}
+
+/// <summary>The same where the leader was alone in sync, and another replica has copied what it loses.</summary>
+internal sealed class LoneLogNotCompared : LogsNotCompared
+{
+    public override BrokerPlan Suit(BrokerPlan plan) => base.Suit(plan) with { InsyncReplicasMin = 1 };
+
+    public override void Provoke(Provocations faults)
+    {
+        faults.FenceFollower();
+        faults.PutLeaderBack();
     }
 }
 
