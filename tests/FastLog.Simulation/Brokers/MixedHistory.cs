@@ -5,6 +5,7 @@ using FastLog.Simulation.Disks;
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Transactions.World;
+using FastLog.Storage;
 using FastLog.Testing.Transactions;
 
 namespace FastLog.Simulation.Brokers;
@@ -20,23 +21,20 @@ internal sealed class MixedHistory
 
     private readonly SimulatedWorld _world;
     private readonly BrokerCluster _cluster;
-    private readonly List<TransactionalWriter> _writers = [];
+    private readonly TransactionBook _book;
     private readonly List<GroupMember> _members = [];
 
     private MixedHistory(int seed, Action<string>? tell)
     {
         _world = new SimulatedWorld(seed, tell);
         _cluster = new BrokerCluster(seed, _world, DrawPlan, BrokerMistake.None);
+        _book = new(_cluster, TransactionPlan.Draw(_world) with { ComebackMsMax = 3_000, SendMsMax = 100 });
         Dictionary<(int Epoch, int Partition), int> owners = [];
         for (var i = 0; i < 2; i++)
         {
-            _writers.Add(_cluster.AddClient(
-                (world, id) => new TransactionalWriter(world, _cluster, id, Topic, PartitionsCount)));
             _members.Add(_cluster.AddClient((world, id) => new GroupMember(world, _cluster, id, Topic, owners)));
         }
     }
-
-    private IEnumerable<WrittenTransaction> Transactions => _writers.SelectMany(writer => writer.Transactions);
 
     /// <summary>Runs one history and tells what failed in it; null when nothing did.</summary>
     public static string? FindFailure(int seed, Action<string>? tell = null) =>
@@ -56,22 +54,13 @@ internal sealed class MixedHistory
         Properties = "transaction.abort.timed.out.transaction.cleanup.interval.ms=500",
     };
 
-    private static IEnumerable<CommittedRead> ReadAll(Partition replica)
-    {
-        for (var offset = 0L; offset < replica.LastStableOffset;)
-        {
-            var read = replica.ReadCommitted("last", offset, int.MaxValue);
-            yield return read;
-            offset = read.ToOffset;
-        }
-    }
-
     private void Run()
     {
         var (misfortune, rot) = (_cluster.NewMisfortune(SlowDown, Leave), new Rot(_world, _cluster));
         _cluster.SetUp();
         _cluster.CreateTopic(InternalTopics.TransactionState, 1);
         _cluster.CreateTopic(Topic, PartitionsCount);
+        StartWriters();
         rot.Begin();
         _world.Wait(_world.Random.Next(1_000, 4_000));
         FailOver();
@@ -88,6 +77,18 @@ internal sealed class MixedHistory
         rot.AwaitRepairs();
         _cluster.RunUntilNothingLacks(FindOpenTransaction);
         CheckTransactions();
+    }
+
+    // They take one id from each other.
+    private void StartWriters()
+    {
+        _cluster.RunUntilNothingLacks(
+            () => _cluster.Brokers.SelectMany(ReplicasOn).Contains(null) ? $"a broker lacks {Topic}" : null);
+        var partitions = Enumerable.Range(0, PartitionsCount).Select(i => new TopicPartition(Topic, i)).ToList();
+        for (var i = 0; i < 2; i++)
+        {
+            _cluster.AddClient((world, id) => new Writer(_book, world, id, "writer", partitions)).Start();
+        }
     }
 
     private void FailOver()
@@ -109,7 +110,7 @@ internal sealed class MixedHistory
 
     private void Leave() => _world.Pick(_cluster.Nodes).Leave();
 
-    private int CountCommitted() => Transactions.Count(transaction => transaction.Outcome == Outcome.Committed);
+    private int CountCommitted() => _book.Transactions.Count(transaction => transaction.Outcome == Outcome.Committed);
 
     private string? FindUnassigned() =>
         _members.TrueForAll(member => member.Partitions.Length > 0)
@@ -132,8 +133,8 @@ internal sealed class MixedHistory
         {
             var history = new TransactionHistory
             {
-                Transactions = [.. Transactions],
-                Reads = [.. ReplicasOn(broker).SelectMany(replica => ReadAll(replica!))],
+                Transactions = _book.Transactions,
+                Reads = [.. ReplicasOn(broker).SelectMany(replica => replica!.ReadAllCommitted())],
             };
             if (HistoryChecker.Check(history).FirstOrDefault(found => found.IsRuledOut) is { } anomaly)
             {

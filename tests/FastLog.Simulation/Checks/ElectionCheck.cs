@@ -10,9 +10,6 @@ internal sealed class ElectionCheck
     private readonly Dictionary<int, ReplicaKey> _leaders = [];
     private readonly Dictionary<(ReplicaKey Voter, int Epoch), ReplicaKey> _votes = [];
 
-    /// <summary>Epochs that had a leader.</summary>
-    public int EpochsCount => _leaders.Count;
-
     /// <summary>A replica leads an epoch.</summary>
     public void OnLeader(ReplicaKey leader, int epoch)
     {

@@ -8,22 +8,22 @@ namespace FastLog.Simulation.Transactions.World;
 
 /// <summary>Writes one transaction after another, to partitions chosen by chance.</summary>
 internal sealed class Writer(
-    TransactionWorld history,
+    TransactionBook book,
     SimulatedWorld world,
     int id,
     string transactionalId,
     IReadOnlyList<TopicPartition> partitions)
-    : TransactionClient(history, world, id)
+    : TransactionClient(book, world, id)
 {
     protected override async Task RunAsync()
     {
-        var producer = new Producer(this, History, transactionalId, History.MovesEpoch(transactionalId));
+        var producer = new Producer(this, Book, transactionalId, Book.MovesEpoch(transactionalId));
         while (!Cluster.IsEnding)
         {
             if (producer.IsFenced)
             {
                 // Another machine has taken the id over, and is given some time with it.
-                await RestAsync(History.Plan.ComebackMsMax);
+                await RestAsync(Book.Plan.ComebackMsMax);
                 await producer.InitAsync();
                 continue;
             }
@@ -34,7 +34,7 @@ internal sealed class Writer(
             {
                 var first = $"{transaction.Name}.{transaction.Records.Count}";
                 isWhole = await producer.SendAsync(World.Pick(partitions), [first, .. Second(first)]);
-                await RestAsync(World.Happens(0.05) ? History.Plan.TransactionTimeoutMs * 2 : 10);
+                await RestAsync(World.Happens(0.05) ? Book.Plan.TransactionTimeoutMs * 2 : Book.Plan.SendMsMax);
             }
 
             await producer.EndAsync(isWhole && World.Happens(0.7));
@@ -48,12 +48,12 @@ internal sealed class Writer(
 /// Consumes a partition, writes what it makes of each record to others, and commits its offset with that.
 /// </summary>
 internal sealed class Processor(
-    TransactionWorld history,
+    TransactionBook book,
     SimulatedWorld world,
     int id,
     string transactionalId,
     IReadOnlyList<TopicPartition> partitions)
-    : TransactionClient(history, world, id)
+    : TransactionClient(book, world, id)
 {
     public const string Group = "processors";
 
@@ -62,12 +62,12 @@ internal sealed class Processor(
 
     protected override async Task RunAsync()
     {
-        var producer = new Producer(this, History, transactionalId, History.MovesEpoch(transactionalId));
+        var producer = new Producer(this, Book, transactionalId, Book.MovesEpoch(transactionalId));
         while (!Cluster.IsEnding)
         {
             if (producer.IsFenced)
             {
-                await RestAsync(History.Plan.ComebackMsMax);
+                await RestAsync(Book.Plan.ComebackMsMax);
                 await producer.InitAsync();
                 await GoBackAsync();
                 continue;
@@ -81,7 +81,7 @@ internal sealed class Processor(
                 continue;
             }
 
-            History.Add(read);
+            Book.Reads.Add(read);
             if (await ProcessAsync(producer, read))
             {
                 _fromOffset = _position = read.ToOffset;
@@ -133,19 +133,19 @@ internal sealed class Processor(
 }
 
 /// <summary>Reads partitions as a read_committed consumer, beginning anywhere.</summary>
-internal sealed class LogReader(TransactionWorld history, SimulatedWorld world, int id)
-    : TransactionClient(history, world, id)
+internal sealed class LogReader(TransactionBook book, SimulatedWorld world, int id)
+    : TransactionClient(book, world, id)
 {
     protected override async Task RunAsync()
     {
-        var positions = History.DataPartitions.ToDictionary(partition => partition, _ => 0L);
+        var positions = TransactionWorld.DataPartitions.ToDictionary(partition => partition, _ => 0L);
         while (!Cluster.IsEnding)
         {
-            var partition = World.Pick(History.DataPartitions);
+            var partition = World.Pick(TransactionWorld.DataPartitions);
             var read = await ReadAsync($"reader/{Id}", partition, positions[partition]);
             if (read is not null)
             {
-                History.Add(read);
+                Book.Reads.Add(read);
                 positions[partition] = read.ToOffset;
             }
 

@@ -11,18 +11,23 @@ namespace FastLog.Simulation.Transactions.World;
 /// <summary>What a read_committed consumer is shown, which leaves out aborted transactions by itself.</summary>
 internal static class CommittedReads
 {
-    public static CommittedRead ReadCommitted(this Partition partition, string reader, long fromOffset, int bytesMax)
+    public static IEnumerable<CommittedRead> ReadAllCommitted(this Partition partition)
     {
-        var read = partition.Read(fromOffset, bytesMax, ReadIsolation.ReadCommitted, atLeastOneBatch: true);
-        if (read.Error != ErrorCode.None)
+        for (var offset = 0L; offset < partition.LastStableOffset;)
         {
-            throw new SimulationFailure($"{reader} reads {partition} from {fromOffset}: {read.Error}");
-        }
+            var read = partition.Read(offset, int.MaxValue, ReadIsolation.ReadCommitted, atLeastOneBatch: true);
+            if (read.Error != ErrorCode.None)
+            {
+                throw new SimulationFailure($"{partition} cannot be read from {offset}: {read.Error}");
+            }
 
-        var bytes = new byte[read.SizeInBytes];
-        read.CopyTo(bytes);
-        var aborted = read.Aborted.ToArray().Select(one => (one.ProducerId, one.FirstOffset));
-        return Show(reader, partition.Log.Partition, fromOffset, bytes, [.. aborted]);
+            var bytes = new byte[read.SizeInBytes];
+            read.CopyTo(bytes);
+            var aborted = read.Aborted.ToArray().Select(one => (one.ProducerId, one.FirstOffset));
+            var shown = Show("last", partition.Log.Partition, offset, bytes, [.. aborted]);
+            yield return shown;
+            offset = shown.ToOffset;
+        }
     }
 
     public static CommittedRead Show(

@@ -11,7 +11,7 @@ namespace FastLog.Simulation.Transactions.World;
 /// down what it was told. Of version 2 it takes a new epoch from every end; older ones name their partitions first, and
 /// ask for another epoch after an error.
 /// </summary>
-internal sealed class Producer(TransactionClient machine, TransactionWorld history, string id, bool movesEpoch)
+internal sealed class Producer(TransactionClient machine, TransactionBook book, string id, bool movesEpoch)
 {
     private const int TriesMax = 12;
 
@@ -32,7 +32,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld histo
         var request = new InitProducerIdRequest
         {
             TransactionalId = id,
-            TransactionTimeoutMs = history.Plan.TransactionTimeoutMs,
+            TransactionTimeoutMs = book.Plan.TransactionTimeoutMs,
             ProducerId = isSame ? _producerId : -1,
             ProducerEpoch = isSame ? _epoch : (short)-1,
         };
@@ -43,7 +43,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld histo
             {
                 case ErrorCode.None:
                     Take(answer.ProducerId, answer.ProducerEpoch);
-                    history.Events.Note($"{id}/{machine.Id} is producer {_producerId} in epoch {_epoch}");
+                    book.Cluster.History.Note($"{id}/{machine.Id} is producer {_producerId} in epoch {_epoch}");
                     IsFenced = false;
                     return;
                 case ErrorCode.ProducerFenced or ErrorCode.InvalidProducerIdMapping:
@@ -59,7 +59,8 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld histo
     /// <summary>Begins a transaction.</summary>
     public WrittenTransaction Begin()
     {
-        _current = history.NewTransaction($"{id}/{machine.Id}");
+        _current = new WrittenTransaction($"{id}/{machine.Id}#{book.Transactions.Count}");
+        book.Transactions.Add(_current);
         _named.Clear();
         _hasFailed = false;
         return _current;
@@ -93,7 +94,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld histo
             return false;
         }
 
-        history.Events.Note($"{values[0]} is acknowledged in {partition}");
+        book.Cluster.History.Note($"{values[0]} is acknowledged in {partition}");
         _sequences[partition] = sequence + values.Length;
         for (var i = first; i < first + values.Length; i++)
         {
@@ -146,7 +147,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld histo
         {
             var answer = await AskCoordinatorAsync(request, VersionOf(moving: 5));
             var deed = isCommit ? "commits" : "aborts";
-            history.Events.Note($"{_current.Name} in epoch {_epoch} {deed}: {answer?.ErrorCode.ToString()}");
+            book.Cluster.History.Note($"{_current.Name} in epoch {_epoch} {deed}: {answer?.ErrorCode.ToString()}");
             switch (answer?.ErrorCode)
             {
                 case ErrorCode.None:
@@ -186,7 +187,7 @@ internal sealed class Producer(TransactionClient machine, TransactionWorld histo
         (_producerId, _epoch) = (producerId, epoch);
         if (!movesEpoch)
         {
-            history.ProducersKeepingEpoch.Add(producerId);
+            book.ProducersKeepingEpoch.Add(producerId);
         }
     }
 

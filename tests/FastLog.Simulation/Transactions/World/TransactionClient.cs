@@ -9,15 +9,15 @@ using FastLog.Testing.Transactions;
 namespace FastLog.Simulation.Transactions.World;
 
 /// <summary>A client that asks the leaders it knows, and looks them up again after an error.</summary>
-internal abstract class TransactionClient(TransactionWorld history, SimulatedWorld world, int id)
-    : SimulatedClient(world, history.Cluster, id)
+internal abstract class TransactionClient(TransactionBook book, SimulatedWorld world, int id)
+    : SimulatedClient(world, book.Cluster, id)
 {
     private const int TimeoutMs = 700;
     private const int BackoffMsMax = 60;
 
     private readonly Dictionary<TopicPartition, int> _leaders = [];
 
-    protected TransactionWorld History { get; } = history;
+    protected TransactionBook Book { get; } = book;
 
     /// <summary>Asks the leader of a partition; null when no answer came.</summary>
     public async Task<TResponse?> AskAsync<TResponse>(

@@ -18,6 +18,9 @@ internal sealed record TransactionPlan
     /// <summary>The longest time until a producer whose id was taken over takes it back.</summary>
     public required int ComebackMsMax { get; init; }
 
+    /// <summary>The longest usual time between two batches of a writer.</summary>
+    public int SendMsMax { get; init; } = 10;
+
     /// <summary>How many epochs of its first producer id a transactional id has left; null for all.</summary>
     public required int? EpochsLeft { get; init; }
 

@@ -24,7 +24,7 @@ internal sealed class TransactionWire(TransactionWorld history)
 
     // Kafka's protocol does not protect a producer that keeps its epoch from a request that was given up and arrives
     // in its next transaction (KIP-890).
-    private bool MayComeLate(IRequest request) => !history.ProducersKeepingEpoch.Overlaps(request switch
+    private bool MayComeLate(IRequest request) => !history.Book.ProducersKeepingEpoch.Overlaps(request switch
     {
         WriteTxnMarkersRequest write => write.Markers.Select(marker => marker.ProducerId),
         EndTxnRequest end => [end.ProducerId],

@@ -27,8 +27,6 @@ internal sealed class TransactionWorld
 
     private readonly SimulatedWorld _world;
     private readonly List<TransactionClient> _clients = [];
-    private readonly List<WrittenTransaction> _transactions = [];
-    private readonly List<CommittedRead> _reads = [];
 
     public TransactionWorld(int seed, PlantedMistake mistake, Action<string>? tell = null)
     {
@@ -36,7 +34,7 @@ internal sealed class TransactionWorld
         _world = new SimulatedWorld(seed, tell);
         Cluster = new BrokerCluster(seed, _world, DrawCluster, BrokerMistake.None);
         Cluster.Connecting += connection => new TransactionWire(this).Attach(connection);
-        Plan = TransactionPlan.Draw(_world);
+        Book = new TransactionBook(Cluster, TransactionPlan.Draw(_world));
         _world.History.Note($"{Plan}");
         for (var i = 0; i < Plan.WritersCount; i++)
         {
@@ -44,16 +42,16 @@ internal sealed class TransactionWorld
             // Two machines take each id from each other.
             for (var machine = 0; machine < 2; machine++)
             {
-                AddClient(id => new Writer(this, _world, id, $"w{i}", own));
+                AddClient(id => new Writer(Book, _world, id, $"w{i}", own));
             }
         }
 
         for (var machine = 0; machine < 2; machine++)
         {
-            AddClient(id => new Processor(this, _world, id, "p", [.. DataPartitions.Skip(Plan.WritersCount)]));
+            AddClient(id => new Processor(Book, _world, id, "p", [.. DataPartitions.Skip(Plan.WritersCount)]));
         }
 
-        AddClient(id => new LogReader(this, _world, id));
+        AddClient(id => new LogReader(Book, _world, id));
     }
 
     public static TopicPartition Transactions { get; } = new("__transaction_state", 0);
@@ -63,31 +61,16 @@ internal sealed class TransactionWorld
     /// <summary>What the processors consume.</summary>
     public static TopicPartition Input { get; } = new(Topic, 0);
 
-    public IReadOnlyList<TopicPartition> DataPartitions { get; } =
+    public static IReadOnlyList<TopicPartition> DataPartitions { get; } =
         [.. Enumerable.Range(0, DataPartitionsCount).Select(index => new TopicPartition(Topic, index))];
 
     public BrokerCluster Cluster { get; }
 
-    /// <summary>The producer ids of clients that do not take a new epoch from every end.</summary>
-    public HashSet<long> ProducersKeepingEpoch { get; } = [];
-
-    public TransactionPlan Plan { get; }
+    public TransactionBook Book { get; }
 
     public PlantedMistake Mistake { get; }
 
-    public History Events => _world.History;
-
-    /// <summary>Whether the producers of an id take a new epoch from every end.</summary>
-    public bool MovesEpoch(string transactionalId) => Cluster.Plan.TransactionVersion == 2 && transactionalId != "w1";
-
-    public WrittenTransaction NewTransaction(string writer)
-    {
-        var transaction = new WrittenTransaction($"{writer}#{_transactions.Count}");
-        _transactions.Add(transaction);
-        return transaction;
-    }
-
-    public void Add(CommittedRead read) => _reads.Add(read);
+    private TransactionPlan Plan => Book.Plan;
 
     /// <summary>Runs the history to its end.</summary>
     /// <exception cref="SimulationFailure">Something did not hold.</exception>
@@ -188,26 +171,16 @@ internal sealed class TransactionWorld
     // Any replica may lead next, so all of them are read.
     private TransactionHistory Collect()
     {
-        var last = DataPartitions.SelectMany(ReplicasOf).SelectMany(replica => ReadAll(replica!));
+        var last = DataPartitions.SelectMany(ReplicasOf).SelectMany(replica => replica!.ReadAllCommitted());
         var offset = 0L;
         CoordinatorsOf(Offsets)!.Groups.Shards.Runners.Single().Look(shard =>
             offset = shard.Offsets.Find(Processor.Group, Input.Topic, Input.Partition)?.Offset ?? 0);
         return new TransactionHistory
         {
-            Transactions = _transactions,
-            Reads = [.. _reads, .. last],
+            Transactions = Book.Transactions,
+            Reads = [.. Book.Reads, .. last],
             Offsets = [new GroupOffset(Processor.Group, Input.ToString(), offset)],
         };
-    }
-
-    private static IEnumerable<CommittedRead> ReadAll(Partition partition)
-    {
-        for (var offset = 0L; offset < partition.LastStableOffset;)
-        {
-            var read = partition.ReadCommitted("last", offset, int.MaxValue);
-            yield return read;
-            offset = read.ToOffset;
-        }
     }
 
     private string? FindLack()
