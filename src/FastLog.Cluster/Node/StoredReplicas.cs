@@ -27,12 +27,12 @@ internal static class StoredReplicas
         foreach (var (directory, count) in missing)
         {
             logger.LogError(
-                "{Count} partition(s) are offline because {Reason}: they stay offline until a restart finds their "
-                + "logs, or finds that other brokers lead them",
+                "{Count} partition(s) are offline because {Reason}. If they stay so, 'fastlog cluster health' says "
+                + "what to do",
                 count,
                 directory == DirectoryIds.Lost
                     ? "their logs were damaged or gone at an earlier start"
-                    : $"their log directory, id {UuidText.Format(directory)}, is");
+                    : $"their log directory, id {UuidText.Format(directory)}, is offline or gone");
         }
     }
 }

@@ -110,7 +110,7 @@ public sealed class TroubledDiskTests
         await cluster.UntilLoggedAsync("is offline until the broker restarts");
         await cluster.RestartAsync(2);
         await cluster.UntilLoggedAsync("is offline until the next start");
-        await cluster.UntilLoggedAsync("they stay offline until a restart");
+        await cluster.UntilLoggedAsync("If they stay so, 'fastlog cluster health'");
         await cluster.UntilAdvisedAsync(2, "log-directories", Advice);
         await cluster.UntilAdvisedAsync("log-directories", Advice);
         cluster.DiskOf(2).Fault = null;
@@ -136,5 +136,24 @@ public sealed class TroubledDiskTests
             : cluster.RunAsync("cluster elect --unclean --topic t:0 --execute"));
 
         await cluster.UntilHealthyAsync(recordsCount);
+    }
+
+    [Fact]
+    public async Task The_only_in_sync_replica_is_gone_while_an_older_one_is_down()
+    {
+        await using var cluster = new OperatedCluster(1);
+        await cluster.StartAsync(1, 2);
+        await cluster.WriteAsync(1, 2);
+        await cluster.StopAsync(2);
+        await using var producer = new Producer(new() { BootstrapServers = cluster.Servers });
+        await producer.ProduceAsync("t", new ProducerRecord { Value = new byte[1] });
+        await cluster.RestartAsync(1, disk => disk.Rename("/data/t-0", "/gone"));
+
+        await cluster.UntilAdvisedAsync("no-leader", "Start broker 2, and check again.");
+        await cluster.StartAsync(2);
+        await cluster.UntilAdvisedAsync("no-leader", "--execute' elects broker 2");
+        await cluster.RunAsync("cluster elect --unclean --topic t:0 --execute");
+
+        await cluster.UntilHealthyAsync();
     }
 }

@@ -138,6 +138,8 @@ internal static class ClusterChecks
         var index = outage.Partition.Index;
         var remedy = outage.Awaited.Count > 0
             ? $"Bring back broker {string.Join(" or ", outage.Awaited)}."
+            : outage.PassedOver.Count > 0
+            ? $"Start broker {string.Join(" and ", outage.PassedOver)}, and check again."
             : "Stop a broker that had a replica, restore an intact copy of the partition's folder, and start the "
                 + "broker.";
         var lastResort = outage.Loss is { } loss

@@ -22,12 +22,18 @@ internal sealed record Outage(
         // One that crashed is of no use alone: it needs another one that is back.
         [.. (Trusted.Any() && Holders.All(IsAway) ? Trusted : Compared).Where(IsAway)];
 
+    /// <summary>The other brokers that are down, whose logs an unclean election would pass over now.</summary>
+    public IReadOnlyList<int> PassedOver =>
+        Choice is null ? [] : [.. Partition.Replicas.Except(Running).Except(Awaited)];
+
     /// <summary>Whom an unclean election takes; null for nobody, or when that cannot be told.</summary>
     public int? UncleanLeader => IsChoiceUnknown ? null : Choice;
 
     /// <summary>What the partition waits for, and why those that are back do not lead.</summary>
-    public string Cause =>
-        string.Join("; ", Holders.Where(Running.Contains).Select(WhyNotLeading).Prepend(Waiting).OfType<string>());
+    public string Cause => string.Join(
+        "; ",
+        Holders.Where(Running.Contains).Select(WhyNotLeading).Prepend(Waiting).OfType<string>()
+            .Concat(PassedOver.Select(id => $"broker {id} is down, and may have more")));
 
     /// <summary>What an unclean election does, without a subject; null when no replica runs that it can take.</summary>
     public string? Loss => Choice is not { } id ? null

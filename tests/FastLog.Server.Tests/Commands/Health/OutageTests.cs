@@ -8,6 +8,8 @@ public sealed class OutageTests
 {
     private const string Third = "waits for broker 3, which is down; ";
     private const string NoneWhole = "has no replica that is known to be complete; ";
+    private const string Second = "broker 2 is down, and may have more; ";
+    private const string Both = $"broker 1 is down, and may have more; {Second}";
     private const string Election = "an unclean election elects broker ";
 
     private static readonly Dictionary<string, Outage> ByNote = new()
@@ -19,12 +21,13 @@ public sealed class OutageTests
             + "offset 10 on"] = Of([3], [1, 2], Log(1, 10)),
         [$"{Third}{Election}2, whose log ends at offset 10, and loses at least offsets 10 to 14 (5 records)"] =
             Of([3], [], Log(1, 8, floor: 15), Log(2, 10, floor: 15)),
-        [$"{Third}{Election}1, whose log ends at offset 20, and loses whatever was acknowledged from offset 7 "
+        [$"{Third}{Second}{Election}1, whose log ends at offset 20, and loses whatever was acknowledged from offset 7 "
             + "on"] = Of([3], [], Log(1, 20, floor: 15) with { LastEpoch = 0, HighWatermark = 7 }),
-        [$"{NoneWhole}broker 3 is back, but its log ends at offset 14 although it once reached 15; {Election}3, whose "
-            + "log ends at offset 14, and loses at least offset 14 (1 record)"] = Of([], [3], Log(3, 14, floor: 15)),
-        [$"{NoneWhole}broker 3 is back, but its log is damaged or gone; {Election}3 with what is left of its log, and "
-            + "loses the rest"] = Of([], [3], Damaged(3)),
+        [$"{NoneWhole}broker 3 is back, but its log ends at offset 14 although it once reached 15; {Both}{Election}3, "
+            + "whose log ends at offset 14, and loses at least offset 14 (1 record)"] =
+            Of([], [3], Log(3, 14, floor: 15)),
+        [$"{NoneWhole}broker 3 is back, but its log is damaged or gone; {Both}{Election}3 with what is left of its "
+            + "log, and loses the rest"] = Of([], [3], Damaged(3)),
         ["waits for the disk of broker 3; broker 3 runs, but its replica is offline"] =
             Of([3], []) with { Running = [3] },
         [$"{Third}{Election}1 and loses what it lacks"] = Of([3], [], Log(1, 8), Log(2, 10)) with { Logs = [] },
