@@ -9,6 +9,9 @@ internal sealed class ConsumeOptions
     private readonly Option<int> _consumers = Options.Positive(
         "--consumers", "Number of consumers, each with its own connection and share of the partitions.", 1);
 
+    private readonly Option<int> _groups = Options.Positive(
+        "--groups", "Number of such sets of consumers. Each set reads every record.", 1);
+
     private readonly Option<int> _fetchMinBytes = Options.Positive(
         "--fetch-min-bytes", "Minimum bytes that a fetch waits for (fetch.min.bytes).", 1);
 
@@ -28,7 +31,8 @@ internal sealed class ConsumeOptions
 
     public void AddTo(Command command)
     {
-        Option[] all = [_consumers, _fetchMinBytes, _fetchMaxWaitMs, _fetchMaxBytes, _partitionFetchMaxBytes, _idleMsMax];
+        Option[] all =
+            [_consumers, _groups, _fetchMinBytes, _fetchMaxWaitMs, _fetchMaxBytes, _partitionFetchMaxBytes, _idleMsMax];
         Array.ForEach(all, command.Options.Add);
     }
 
@@ -36,6 +40,7 @@ internal sealed class ConsumeOptions
     public ConsumeSettings SettingsOf(ParseResult parsed) => new()
     {
         ConsumersCount = parsed.GetValue(_consumers),
+        GroupsCount = parsed.GetValue(_groups),
         FetchMinBytes = parsed.GetValue(_fetchMinBytes),
         FetchMaxWaitMs = parsed.GetValue(_fetchMaxWaitMs),
         FetchMaxBytes = parsed.GetValue(_fetchMaxBytes),

@@ -12,6 +12,7 @@ public static class LoadCommands
         ConsumeCommand.Create(),
         EndToEndCommand.Create(),
         MixedCommand.Create(),
+        WorkloadCommand.Create(),
         ReplayCommand.Create(),
         CommitsCommand.Create(),
         GroupsCommand.Create(),

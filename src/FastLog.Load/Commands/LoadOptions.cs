@@ -104,7 +104,17 @@ internal sealed class LoadOptions
         };
     }
 
-    /// <summary>The same for a load that another condition ends: without --records there is no bound.</summary>
+    /// <summary>An extent from elsewhere, with what the command line says in its place.</summary>
+    public LoadExtent Override(LoadExtent extent, ParseResult parsed)
+    {
+        var given = ExtentOrAllOf(parsed);
+        extent = parsed.GetResult(_warmupRecords) is { Implicit: false }
+            ? extent with { WarmupRecordsCount = given.WarmupRecordsCount, WarmupDuration = null }
+            : extent;
+        return extent with { RecordsCount = given.RecordsCount, Duration = given.Duration ?? extent.Duration };
+    }
+
+    /// <summary>The extent of a load that another condition ends: without --records there is no bound.</summary>
     public LoadExtent ExtentOrAllOf(ParseResult parsed) =>
         ExtentOf(parsed, null) with { RecordsCount = parsed.GetValue(_records) ?? long.MaxValue };
 }

@@ -24,6 +24,12 @@ internal sealed class ProduceOptions(double? rateDefault = null, int lingerMsDef
             : "Default: closed loop, as fast as the client accepts records."),
         "RECORDS_PER_SECOND");
 
+    private readonly Option<bool> _closedLoop = new("--closed-loop")
+    {
+        Description = "Send as fast as the client accepts records, instead of at the default rate.",
+        Hidden = rateDefault is null,
+    };
+
     private readonly Option<int> _partitions = Options.Positive(
         "--partitions", "Number of partitions, if the topic has to be created.", 1);
 
@@ -88,6 +94,9 @@ internal sealed class ProduceOptions(double? rateDefault = null, int lingerMsDef
     private readonly Option<int?> _batchRecordsMax = Options.PositiveIfAny<int>(
         "--batch-records-max", "Maximum records per batch; with 1, each request also carries one record.", "N");
 
+    private readonly Option<int?> _requestSize = Options.PositiveIfAny<int>(
+        "--request-size-bytes", "Maximum size of a request (max.request.size).", "BYTES");
+
     private readonly Option<long> _bufferMemory = Options.Positive(
         "--buffer-memory-bytes",
         "Maximum bytes buffered or in flight, across all producers; less with --batch-records-max 1.",
@@ -115,11 +124,13 @@ internal sealed class ProduceOptions(double? rateDefault = null, int lingerMsDef
         [
             _producers, _rate, _partitions, _flushMessages, _sizes, _payload, _keys, _compression, _acks, _idempotent,
             _transactional, _linger, _batchSize, _batchRecordsMax, _bufferMemory, _inFlight, _spread, _seed,
+            _requestSize, _closedLoop,
         ];
         Array.ForEach(all, command.Options.Add);
     }
 
-    public double? RateOf(ParseResult parsed) => parsed.GetValue(_rate) ?? rateDefault;
+    public double? RateOf(ParseResult parsed) =>
+        parsed.GetValue(_rate) ?? (parsed.GetValue(_closedLoop) ? null : rateDefault);
 
     /// <summary>The topic with what these options say of it.</summary>
     public LoadTarget Complete(LoadTarget target, ParseResult parsed) => target with
@@ -136,6 +147,7 @@ internal sealed class ProduceOptions(double? rateDefault = null, int lingerMsDef
         bool hasKeys = keys.Choice != KeyChoice.None;
         Spread spread = parsed.GetValue(_spread) ?? (hasKeys ? Spread.ByKey : Spread.RoundRobin);
         Refuse(parsed.GetValue(_transactional), "--transactional: use the command transactions");
+        Refuse(parsed.GetValue(_closedLoop) && RateOf(parsed) is not null, "--closed-loop has no --rate");
         Refuse(spread == Spread.ByKey && !hasKeys, "--spread bykey needs keys: give --keys uniform:N or zipf:N");
         Refuse(spread == Spread.Sticky && hasKeys, "--spread sticky is for records without keys: leave --keys or --spread out");
         Refuse(parsed.GetValue(_producers) > ProducersMax, $"--producers can be at most {ProducersMax}");
@@ -152,6 +164,7 @@ internal sealed class ProduceOptions(double? rateDefault = null, int lingerMsDef
             LingerMs = parsed.GetValue(_linger),
             BatchSizeBytes = parsed.GetValue(_batchSize),
             BatchRecordsMax = parsed.GetValue(_batchRecordsMax) ?? int.MaxValue,
+            RequestSizeBytes = parsed.GetValue(_requestSize),
             BufferMemoryBytes = parsed.GetValue(_bufferMemory),
             RequestsInFlightMax = parsed.GetValue(_inFlight),
             Spread = spread,
@@ -167,7 +180,7 @@ internal sealed class ProduceOptions(double? rateDefault = null, int lingerMsDef
         }
     }
 
-    private static Acks ParseAcks(string text) => text switch
+    public static Acks ParseAcks(string text) => text switch
     {
         "all" or "-1" => Acks.All,
         "1" => Acks.Leader,

@@ -42,19 +42,24 @@ internal sealed class ConsumerFleet : IMeasuredFlow, IAsyncDisposable
     public static async Task<ConsumerFleet> StartAsync(
         LoadTarget target, ConsumeSettings settings, bool readsTimes, LoadStop stop)
     {
-        var starts = await PartitionStarts.FindAsync(target, settings.ReadsTail, stop.Token).ConfigureAwait(false);
-        if (settings.ConsumersCount > starts.Count)
+        ConsumerFleet fleet = new(settings, readsTimes, stop);
+        var options = OptionsFor(target, settings);
+        foreach (var one in target.EachTopic)
         {
-            throw new LoadFailedException(
-                $"{settings.ConsumersCount} consumers cannot share the {starts.Count} partitions of topic {target.Topic}");
-        }
+            var starts = await PartitionStarts.FindAsync(one, settings.ReadsTail, stop.Token).ConfigureAwait(false);
+            var count = settings.ConsumersCount;
+            if (count > starts.Count)
+            {
+                throw new LoadFailedException(
+                    $"{count} consumers cannot share the {starts.Count} partitions of topic {one.Topic}");
+            }
 
-        ConsumerFleet fleet = new(settings, readsTimes, stop) { PartitionsCount = starts.Count };
-        ConsumerOptions options = OptionsFor(target, settings);
-        for (int i = 0; i < settings.ConsumersCount; i++)
-        {
-            var own = starts.Where((_, index) => index % settings.ConsumersCount == i);
-            fleet._lanes.Add(new ConsumerLane(options, own, fleet.Counts, fleet.EndToEnd));
+            fleet.PartitionsCount += starts.Count;
+            for (var i = 0; i < count * settings.GroupsCount; i++)
+            {
+                var own = starts.Where((_, index) => index % count == i % count);
+                fleet._lanes.Add(new ConsumerLane(options, own, fleet.Counts, fleet.EndToEnd));
+            }
         }
 
         fleet._reading = Task.WhenAll(fleet._lanes.Select(fleet.ReadAsync));

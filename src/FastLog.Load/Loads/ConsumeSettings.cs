@@ -7,6 +7,9 @@ public sealed record ConsumeSettings
     /// can be no more of them than partitions.</summary>
     public int ConsumersCount { get; init; } = 1;
 
+    /// <summary>So many sets of such clients, each of which reads every record.</summary>
+    public int GroupsCount { get; init; } = 1;
+
     /// <summary>Whether to begin at the end and read what comes from then on, not at the start.</summary>
     public bool ReadsTail { get; init; }
 

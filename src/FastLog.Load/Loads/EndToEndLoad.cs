@@ -6,7 +6,7 @@ using FastLog.Load.Results;
 
 namespace FastLog.Load.Loads;
 
-/// <summary>Produces at a rate while consumers read the tail, and measures from the time a record was meant to be sent
+/// <summary>Produces while consumers read the tail, and measures from the time a record was meant to be sent
 /// until a consumer had it.</summary>
 /// <remarks>Every value begins with that time, in eight bytes; producers and consumers are in one process and so read one
 /// clock.</remarks>
@@ -29,8 +29,9 @@ public sealed class EndToEndLoad(
             await ProducerFleet.OpenAsync(target, produce, carriesTime: true, stop).ConfigureAwait(false);
         await using ConsumerFleet consumers = await ConsumerFleet
             .StartAsync(target, consume with { ReadsTail = true }, readsTimes: true, stop).ConfigureAwait(false);
-        await RunAsync(producers, consumers, "warm-up", LoadQuota.Of(extent.WarmupRecordsCount), stop)
-            .ConfigureAwait(false);
+        var warmup = LoadQuota.Of(extent.WarmupRecordsCount, extent.WarmupDuration);
+        await RunAsync(producers, consumers, "warm-up", warmup, stop).ConfigureAwait(false);
+        var warmupRecordsCount = producers.Acknowledged.RecordsCount;
         cancellationToken.ThrowIfCancellationRequested();
 
         using LoadMeter meter = LoadMeter.Start(target, producers, consumers, stop);
@@ -39,10 +40,9 @@ public sealed class EndToEndLoad(
         FlowResult consumed = consumers.Flow(meter.StartNs);
         return meter.Stop(LoadKind.EndToEnd, producers, extent, flushMessages) with
         {
-            RecordsCount = consumed.RecordsCount,
-            BytesCount = consumed.BytesCount,
+            WarmupRecordsCount = warmupRecordsCount,
             Consumed = consumed,
-            EndToEndLatency = LatencySummary.Of(consumers.EndToEnd!.Total()),
+            EndToEndLatency = consume.GroupsCount == 0 ? null : LatencySummary.Of(consumers.EndToEnd!.Total()),
         };
     }
 
@@ -58,9 +58,10 @@ public sealed class EndToEndLoad(
         long readBefore = consumers.Counts.RecordsCount;
         long storedBefore = producers.Acknowledged.RecordsCount;
         using IDisposable progress = LiveProgress.Start(
-            target, phase, quota.RecordsCount, () => consumers.Counts.RecordsCount - readBefore);
+            target, phase, quota.RecordsCount, () => producers.Acknowledged.RecordsCount - storedBefore);
         await producers.RunAsync(quota, stop.Token).ConfigureAwait(false);
         long stored = producers.Acknowledged.RecordsCount - storedBefore;
-        await consumers.ReachAsync(phase, readBefore + stored, long.MaxValue).ConfigureAwait(false);
+        await consumers.ReachAsync(phase, readBefore + (stored * consume.GroupsCount), long.MaxValue)
+            .ConfigureAwait(false);
     }
 }

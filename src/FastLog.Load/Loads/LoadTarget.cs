@@ -33,6 +33,20 @@ public sealed record LoadTarget
     /// <summary>Whether to say on standard error how far the load is.</summary>
     public bool ShowsProgress { get; init; }
 
+    /// <summary>How many topics there are, each with producers and consumers of its own.</summary>
+    internal int TopicsCount { get; init; } = 1;
+
+    /// <summary>The replicas of a topic that is created; -1 leaves that to the broker.</summary>
+    internal short ReplicasCount { get; init; } = 1;
+
+    /// <summary>The configuration of a topic that is created.</summary>
+    internal IReadOnlyDictionary<string, string> TopicConfigs { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>A target for each topic. Several topics get a number behind their name.</summary>
+    internal IEnumerable<LoadTarget> EachTopic => TopicsCount == 1
+        ? [this]
+        : Enumerable.Range(0, TopicsCount).Select(number => this with { Topic = $"{Topic}-{number}", TopicsCount = 1 });
+
     /// <summary>What a client of that broker needs.</summary>
     internal ClientOptions Client => new() { BootstrapServers = BootstrapServers, Security = Security };
 

@@ -21,12 +21,17 @@ public static class LoadTopic
     {
         ArgumentNullException.ThrowIfNull(target);
         await using AdminClient admin = new(target.Client);
-        if (target.PartitionsCount > 0)
+        string? told = null;
+        foreach (var one in target.EachTopic)
         {
-            await CreateAsync(admin, target, cancellationToken).ConfigureAwait(false);
+            if (one.PartitionsCount > 0)
+            {
+                await CreateAsync(admin, one, cancellationToken).ConfigureAwait(false);
+            }
+
+            told = await FlushMessagesAsync(admin, one.Topic, cancellationToken).ConfigureAwait(false);
         }
 
-        string? told = await FlushMessagesAsync(admin, target.Topic, cancellationToken).ConfigureAwait(false);
         return target.FlushMessages is not { } asked || told is null || told == Text(asked)
             ? told
             : throw new LoadFailedException(
@@ -36,19 +41,22 @@ public static class LoadTopic
 
     private static async Task CreateAsync(AdminClient admin, LoadTarget target, CancellationToken cancellationToken)
     {
-        NewTopic topic = new(target.Topic, target.PartitionsCount, 1);
+        var configs = target.TopicConfigs.ToDictionary();
         if (target.FlushMessages is { } flushMessages)
         {
-            topic = topic with { Configs = new Dictionary<string, string> { [FlushMessages] = Text(flushMessages) } };
+            configs[FlushMessages] = Text(flushMessages);
         }
 
+        NewTopic topic = new(target.Topic, target.PartitionsCount, target.ReplicasCount) { Configs = configs };
         try
         {
             await admin.CreateTopicAsync(topic, cancellationToken: cancellationToken).ConfigureAwait(false);
+            await DescribeNewAsync(admin, target.Topic, cancellationToken).ConfigureAwait(false);
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.InvalidConfig)
         {
-            throw new LoadFailedException($"the broker refuses {FlushMessages}={target.FlushMessages}: {e.Message}", e);
+            var asked = string.Join(", ", configs.Select(config => $"{config.Key}={config.Value}"));
+            throw new LoadFailedException($"the broker refuses {asked}: {e.Message}", e);
         }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
         {

@@ -31,9 +31,12 @@ public sealed class MixedLoad(
             await ProducerFleet.OpenAsync(target, produce, carriesTime: false, stop).ConfigureAwait(false);
         if (extent.WarmupRecordsCount > 0)
         {
-            await producers.RunAsync(LoadQuota.Of(extent.WarmupRecordsCount), stop.Token).ConfigureAwait(false);
+            var warmup = LoadQuota.Of(extent.WarmupRecordsCount, extent.WarmupDuration);
+            await producers.RunAsync(warmup, stop.Token).ConfigureAwait(false);
         }
 
+        var (warmupRecordsCount, dueCount) =
+            (producers.Acknowledged.RecordsCount, backlogRecordsCount * consume.GroupsCount);
         cancellationToken.ThrowIfCancellationRequested();
         using LoadMeter meter = LoadMeter.Start(target, producers, null, stop);
         LoadQuota quota = LoadQuota.Of(extent.RecordsCount, extent.Duration);
@@ -42,9 +45,9 @@ public sealed class MixedLoad(
         await using ConsumerFleet consumers = await ConsumerFleet
             .StartAsync(target, consume with { ReadsTail = false }, readsTimes: false, stop).ConfigureAwait(false);
         meter.Follow(consumers);
-        using (LiveProgress.Start(target, "mixed", backlogRecordsCount, () => consumers.Counts.RecordsCount))
+        using (LiveProgress.Start(target, "mixed", dueCount, () => consumers.Counts.RecordsCount))
         {
-            await consumers.ReachAsync("mixed", backlogRecordsCount, quota.UntilNs).ConfigureAwait(false);
+            await consumers.ReachAsync("mixed", dueCount, quota.UntilNs).ConfigureAwait(false);
         }
 
         FlowResult consumed = consumers.Flow(meter.StartNs);
@@ -55,6 +58,7 @@ public sealed class MixedLoad(
         {
             RecordsCount = result.RecordsCount + consumed.RecordsCount,
             BytesCount = result.BytesCount + consumed.BytesCount,
+            WarmupRecordsCount = warmupRecordsCount,
             Consumed = consumed,
         };
     }

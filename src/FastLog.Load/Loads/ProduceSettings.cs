@@ -47,6 +47,9 @@ public sealed record ProduceSettings
     /// <summary>The most records of a batch; with 1 a request carries one record as well.</summary>
     public int BatchRecordsMax { get; init; } = int.MaxValue;
 
+    /// <summary>The size of a request at most; null for 1 MiB, or two batches if that is more.</summary>
+    public int? RequestSizeBytes { get; init; }
+
     /// <summary>One record a batch, and one batch a request.</summary>
     public bool IsOneRecordPerRequest => BatchRecordsMax == 1;
 

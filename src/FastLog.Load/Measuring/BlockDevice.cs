@@ -35,7 +35,10 @@ public sealed partial record BlockDevice(string StatFile)
     public DeviceCounts Read()
     {
         var fields = File.ReadAllText(StatFile).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return new DeviceCounts(Field(6) * SectorBytes, Field(8), Field(9), fields.Length > 15 ? Field(15) : null);
+        return new DeviceCounts(Field(6) * SectorBytes, Field(8), Field(9), fields.Length > 15 ? Field(15) : null)
+        {
+            WritesCount = Field(4),
+        };
 
         long Field(int index) => long.Parse(fields[index], CultureInfo.InvariantCulture);
     }
@@ -62,7 +65,13 @@ public sealed partial record BlockDevice(string StatFile)
 /// <param name="FlushesCount">Flushes of its write cache; null before Linux 5.5.</param>
 public readonly record struct DeviceCounts(long WrittenBytes, long InFlightCount, long BusyMs, long? FlushesCount)
 {
+    /// <summary>Write requests that it has completed.</summary>
+    public long WritesCount { get; init; }
+
     /// <summary>What it did after an earlier reading.</summary>
     public DeviceCounts Since(DeviceCounts before) => new(
-        WrittenBytes - before.WrittenBytes, InFlightCount, BusyMs - before.BusyMs, FlushesCount - before.FlushesCount);
+        WrittenBytes - before.WrittenBytes, InFlightCount, BusyMs - before.BusyMs, FlushesCount - before.FlushesCount)
+    {
+        WritesCount = WritesCount - before.WritesCount,
+    };
 }

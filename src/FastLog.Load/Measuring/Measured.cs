@@ -12,6 +12,9 @@ public sealed record Measured
     /// <summary>Bytes that the disks of the broker's data wrote, for whomever; null when they are unknown.</summary>
     public long? DeviceWrittenBytes { get; init; }
 
+    /// <summary>In how many requests they wrote that; null when they are unknown.</summary>
+    public long? DeviceWritesCount { get; init; }
+
     /// <summary>How often those disks flushed their write cache; null when that is unknown.</summary>
     public long? DeviceFlushesCount { get; init; }
 

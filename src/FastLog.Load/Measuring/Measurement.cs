@@ -57,6 +57,7 @@ public sealed class Measurement
             Seconds = elapsed.TotalSeconds,
             Broker = broker,
             DeviceWrittenBytes = devices.Length == 0 ? null : devices.Sum(device => device.WrittenBytes),
+            DeviceWritesCount = devices.Length == 0 ? null : devices.Sum(device => device.WritesCount),
             DeviceFlushesCount = devices.Any(device => device.FlushesCount is not null)
                 ? devices.Sum(device => device.FlushesCount)
                 : null,

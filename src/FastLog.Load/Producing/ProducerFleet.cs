@@ -62,12 +62,13 @@ internal sealed class ProducerFleet : IMeasuredFlow, IAsyncDisposable
             PayloadStretch stretch = RecordPayloads.StretchFor(
                 settings.Payload, settings.Sizes, settings.Compression != CompressionType.None, settings.Seed);
             ProducerOptions options = ProducerSettings.OptionsFor(target, settings);
-            for (int i = 0; i < settings.ProducersCount; i++)
+            foreach (var one in target.EachTopic.SelectMany(one => Enumerable.Repeat(one, settings.ProducersCount)))
             {
+                var i = fleet._lanes.Count;
                 Producer producer = new(options);
                 TopicProducer topic =
-                    await producer.OpenTopicAsync(target.Topic, fleet.Acknowledged, stop.Token).ConfigureAwait(false);
-                fleet.PartitionsCount = topic.PartitionsCount;
+                    await producer.OpenTopicAsync(one.Topic, fleet.Acknowledged, stop.Token).ConfigureAwait(false);
+                fleet.PartitionsCount = topic.PartitionsCount * target.TopicsCount;
                 RecordSource source = new(settings, stretch, i, carriesTime);
                 fleet._lanes.Add(new ProducerLane(
                     producer, topic, source, new PartitionTurn(settings.Spread, topic.PartitionsCount, i)));

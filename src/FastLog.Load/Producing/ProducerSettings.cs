@@ -22,7 +22,8 @@ internal static class ProducerSettings
         // A request that has no room for a second batch carries one.
         int requestBytes = settings.IsOneRecordPerRequest
             ? recordBytesMax
-            : Math.Max(RequestBytesMin, Math.Max(2 * settings.BatchSizeBytes, recordBytesMax));
+            : Math.Max(
+                recordBytesMax, settings.RequestSizeBytes ?? Math.Max(RequestBytesMin, 2 * settings.BatchSizeBytes));
         long bufferBytes = Math.Max(settings.BufferMemoryBytes / settings.ProducersCount, settings.IsOneRecordPerRequest ? 1 : 2 * settings.BatchSizeBytes);
         if (settings.IsOneRecordPerRequest)
         {
