@@ -8,6 +8,7 @@
 #   ./runbench.sh --versus [--quick]
 #   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
+#   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
 #   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, and scrubbing
 #
@@ -27,6 +28,12 @@ case " $* " in
   *) publish src/FastLog.Server server ;;
 esac
 
+enter=()
+if [ "${1:-}" = --stand ]; then
+  enter=(bench/stand/enter.sh "${2:-}")
+  set -- "${@:3}" --data-dir artifacts/stand
+fi
+
 command=suite
 if [ "${1:-}" = --tiered ] || [ "${1:-}" = --effects ]; then
   command=${1#--}
@@ -34,4 +41,4 @@ if [ "${1:-}" = --tiered ] || [ "${1:-}" = --effects ]; then
 fi
 
 # In this shell's place, so that a signal to it reaches the program that cleans up.
-exec artifacts/bench/loadgen/FastLog.LoadGen "$command" "$@"
+exec "${enter[@]}" artifacts/bench/loadgen/FastLog.LoadGen "$command" "$@"

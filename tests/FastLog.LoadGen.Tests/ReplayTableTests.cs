@@ -1,4 +1,3 @@
-using System.CommandLine;
 using FastLog.Load.Commands;
 using FastLog.Load.Results;
 using FastLog.LoadGen.Suite.Judging;
@@ -93,9 +92,9 @@ public sealed class ReplayTableTests
         Assert.Equal(
             [
                 "replay-64p-16k|FastLog|yes|100.0|100.0|1,000,000|10,000|0.25 / 4.00|2.50|25.0|"
-                    + "0.25|120.0|500|60 %|30 %|10 %|50 %|-",
+                    + "0.25|120.0|20.00|500|60 %|30 %|10 %|50 %|-",
                 "replay-64p-16k|kafka|no|400.0|160.0|4,000,000|10,000|0.25 / 4.00|0.62|25.0|"
-                    + "0.25|120.0|500|60 %|30 %|10 %|200 %|-",
+                    + "0.25|120.0|5.00|500|60 %|30 %|10 %|200 %|-",
             ],
             VersusRows.Of(report.Versus.Single()).Select(row => string.Join('|', row)));
         Assert.Contains("sustained rate: 200 MB/s", TerminalTable.Render(report), StringComparison.Ordinal);
@@ -112,8 +111,8 @@ public sealed class ReplayTableTests
     [Fact]
     public void The_generator_understands_the_command_line_of_every_row()
     {
-        var generator = new RootCommand { ReplayCommand.Create() };
-        Assert.All(ReplayScenarioTable.All, scenario =>
+        var generator = LoadCommands.Bench();
+        Assert.All(VersusTable.All, scenario =>
         {
             var order = new LoadOrder
             {
@@ -139,6 +138,7 @@ public sealed class ReplayTableTests
             RequestsCount = 10_000,
             GeneratorCpuSeconds = 0.25,
             DeviceWrittenBytes = 120_000_000,
+            DeviceWritesCount = 2_000,
             DeviceFlushesCount = 500,
             DeviceBusySeconds = 0.6,
             SyncAfterSeconds = 0,

@@ -11,12 +11,15 @@ namespace FastLog.LoadGen.Tests;
 public sealed class VersusTests
 {
     [Fact]
-    public void Twelve_replays_and_four_clients_run_and_only_defaults_spare_the_peer_its_syncs()
+    public void Production_loads_come_first_and_only_defaults_spare_the_peer_its_syncs()
     {
         var options = Read("--versus --peer kafka=127.0.0.1:1 --peer-cluster kafka=127.0.0.1:2");
         var own = new Target(Own, "127.0.0.1:3", [], IsPeer: false);
-        Assert.Equal(16, options.Scenarios.Count);
-        Assert.Equal(ReplayScenarioTable.All, options.Scenarios.Take(12), (one, other) => one.Load == other.Load);
+        Assert.Equal(25, options.Scenarios.Count);
+        Assert.Equal(
+            ProductionScenarioTable.All.Concat(ReplayScenarioTable.All),
+            options.Scenarios.Take(21),
+            (one, other) => one.Load == other.Load);
         var unequal = options.Scenarios.Where(scenario =>
             SuiteTopics.IsSynced(own, scenario.Load) != SuiteTopics.IsSynced(options.PeerClusters[0], scenario.Load));
         Assert.Equal(
@@ -24,7 +27,10 @@ public sealed class VersusTests
             unequal);
         Assert.All(unequal, scenario => Assert.True(SuiteTopics.IsSynced(own, scenario.Load)));
         Assert.Equal(
-            ["replay-3n-64p-16k", "replay-3n-1000p-1k"],
+            [
+                "bulk", "usual", "keyed", "steady", "steady-retention", "steady-backlog",
+                "replay-3n-64p-16k", "replay-3n-1000p-1k",
+            ],
             options.Scenarios.Where(ClusterScenarioTable.Has).Select(scenario => scenario.Name));
     }
 

@@ -31,8 +31,8 @@ internal static class SuiteCommand
 
     private static readonly Option<bool> Versus = new("--versus")
     {
-        Description = "Run twelve loads of replayed requests, two of them on three nodes, and four loads of real "
-            + "clients, and judge each against its goal. Goals that are ratios need a --peer named kafka.",
+        Description = "Run the loads of a production cluster, replayed requests and single clients, and judge each "
+            + "against its goal. Goals that are ratios need a --peer named kafka.",
     };
 
     private static readonly Option<bool> List = new("--list") { Description = "List the scenarios and exit." };

@@ -52,7 +52,7 @@ internal sealed class SuiteRun(SuiteOptions options)
 
         QuietDisk disk = new(fresh.FolderPath, options.Extent.ProbeTime * SettleProbeTimesMax);
         double? diskMegabytesPerSecond = null;
-        if (options.Scenarios.Any(scenario => scenario.Load is { Type: LoadType.Replay, IsReading: false }))
+        if (options.Scenarios.Any(scenario => scenario.Load is { IsTimed: true, IsReading: false }))
         {
             _progress.Say("the disk's sustained rate");
             await Task.Run(disk.Settle, cancellationToken);

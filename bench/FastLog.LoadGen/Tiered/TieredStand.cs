@@ -153,8 +153,6 @@ internal sealed class TieredStand : IAsyncDisposable
             $"fastlog.remote.storage.s3.endpoint=http://127.0.0.1:{storePort}",
             $"fastlog.remote.storage.s3.access.key.id={KeyId}",
             $"fastlog.remote.storage.s3.secret.access.key={Secret}",
-            "log.retention.check.interval.ms=1000",
-            "log.initial.task.delay.ms=0",
         ];
         var nodes = BrokerSettings.OfCluster(_addresses, _folder.FolderPath).ToArray();
         ControllerAddress = nodes[0][0].Split("CONTROLLER://")[1];

@@ -21,7 +21,7 @@ internal sealed record Capacity(double? DiskMegabytesPerSecond, int CpusCount)
 
     /// <summary>What was acknowledged as a share of the disk's rate. All replicas are on that disk.</summary>
     public double? AcknowledgedShare(CaseResult? measured, LoadShape load) =>
-        load is { Type: LoadType.Replay, IsReading: false }
+        load is { IsTimed: true, Rate: null, IsReading: false }
             ? measured?.Median(FigureKind.MegabytesPerSecond) * load.ReplicasCount / DiskMegabytesPerSecond
             : null;
 

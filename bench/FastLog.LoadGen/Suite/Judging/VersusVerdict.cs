@@ -9,6 +9,8 @@ namespace FastLog.LoadGen.Suite.Judging;
 internal sealed record VersusVerdict(
     VersusGoal Goal, [property: JsonIgnore] ScenarioResult Result, [property: JsonIgnore] Capacity Capacity)
 {
+    private const double GuardedShareMin = 0.75;
+
     [JsonIgnore]
     public CaseResult? Own => Result.Own(Driver.Rdkafka) ?? Result.Own(Driver.Own);
 
@@ -34,6 +36,12 @@ internal sealed record VersusVerdict(
             if (Goal.SpeedMin is { } speed)
             {
                 yield return ($"speed ≥ {speed}x", OutcomeOf(SpeedRatio - speed));
+            }
+
+            if (Result.Scenario.Load.Guard != Guard.None)
+            {
+                var kept = Ratio.OfSpeed(Result.Cases.FirstOrDefault(one => one.IsPeer), Own, Result.Scenario.Load);
+                yield return ($"≥ {GuardedShareMin:P0} of plaintext", OutcomeOf(kept - GuardedShareMin));
             }
 
             if (Goal.DiskShareMin is { } share)
@@ -64,9 +72,9 @@ internal sealed record VersusVerdict(
         : Parts.All(part => part.Outcome == Outcome.Reached) ? Outcome.Reached
         : Outcome.NotMeasured;
 
-    /// <summary>One for each load of the table that ran; none in a run with neither a replay nor Kafka.</summary>
+    /// <summary>One for each load of the table that ran; none in a run with neither a timed load nor Kafka.</summary>
     public static IEnumerable<VersusVerdict> OfAll(IReadOnlyList<ScenarioResult> results, Capacity capacity) =>
-        results.Any(result => result.Scenario.Load.Type == LoadType.Replay
+        results.Any(result => result.Scenario.Load.IsTimed
             || result.Cases.Any(measured => VersusTable.IsKafka(measured.Target)))
             ? VersusTable.Goals.Join(
                 results, goal => goal.Scenario, result => result.Scenario.Name,

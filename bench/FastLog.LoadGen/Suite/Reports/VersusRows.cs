@@ -26,6 +26,7 @@ internal static class VersusRows
         Median(BrokerCpuMicrosecondsPerRequest, "µs/request"),
         Median(GeneratorCpus),
         Median(DeviceMegabytesPerSecond),
+        Median(DeviceWritesPerMegabyte),
         Median(DeviceFlushesPerSecond),
         Median(DeviceBusyShare),
         ("cores busy", (verdict, measured) => TableRows.Percent(verdict.Capacity.CoresShare(measured))),

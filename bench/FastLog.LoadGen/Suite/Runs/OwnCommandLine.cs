@@ -27,6 +27,11 @@ internal static class OwnCommandLine
             return OfReplay(order, replay);
         }
 
+        if (load.Traffic is { } traffic)
+        {
+            return OfTraffic(order, traffic);
+        }
+
         List<string> arguments =
         [
             order.Target.IsPeerQueue ? PeerQueues.CommandName : Command(load.Type),
@@ -105,21 +110,54 @@ internal static class OwnCommandLine
         return arguments;
     }
 
+    private static string[] Timed(LoadOrder order) =>
+    [
+        Command(order.Scenario.Load.Type),
+        .. To(order.Target),
+        "--topic", order.Topic,
+        "--scenario", order.Scenario.Name,
+        "--timeline-ms", Text(ReplayTimelineMs),
+        "--json",
+        "--duration-seconds", order.Duration.TotalSeconds.ToString(CultureInfo.InvariantCulture),
+        "--warmup-records", Text(order.Scenario.Load.WarmupRecordsCount),
+        .. Watching(order.Target),
+    ];
+
+    private static string[] OfTraffic(LoadOrder order, Traffic traffic)
+    {
+        var load = order.Scenario.Load;
+
+        // This leaves room for all headers, and none for another record.
+        var batchBytes = (traffic.BatchRecords * (load.RecordSizeBytes + 10)) + 100;
+        var requestBytes = batchBytes * traffic.RequestBatches;
+        var connectionsCount = load.ProducersCount * load.ReplicasCount;
+        return
+        [
+            .. Timed(order),
+            load.Type == LoadType.CatchUp ? "--backlog-records" : "--records", Text(order.RecordsCount),
+            .. load.Rate is { } rate ? ["--rate", Text(rate)] : (string[])["--closed-loop"],
+            "--partitions", Text(load.PartitionsCount),
+            "--record-size-bytes", Text(load.RecordSizeBytes),
+            "--producers", Text(load.ProducersCount),
+            "--spread", "sticky",
+            "--linger-ms", Text(load.LingerMs),
+            "--batch-size-bytes", Text(batchBytes),
+            "--request-size-bytes", Text(requestBytes),
+
+            // Twice what can be in flight, so that requests are full.
+            "--buffer-memory-bytes", Text(2L * requestBytes * load.InFlightMax * connectionsCount),
+            "--consumers", "4",
+            "--groups", Text(traffic.GroupsCount),
+        ];
+    }
+
     private static List<string> OfReplay(LoadOrder order, ReplaySettings replay)
     {
         List<string> arguments =
         [
-            "replay",
-            .. To(order.Target),
-            "--topic", order.Topic,
-            "--scenario", order.Scenario.Name,
-            "--timeline-ms", Text(ReplayTimelineMs),
-            "--json",
-            "--duration-seconds", order.Duration.TotalSeconds.ToString(CultureInfo.InvariantCulture),
-            "--warmup-records", Text(order.Scenario.Load.WarmupRecordsCount),
+            .. Timed(order),
             "--connections", Text(replay.ConnectionsCount),
             "--in-flight-max", Text(replay.InFlightMax),
-            .. Watching(order.Target),
         ];
         arguments.AddRange(replay.FetchBytesMax is { } bytesMax
             ? ["--fetch-bytes", Text(bytesMax)]
@@ -196,6 +234,7 @@ internal static class OwnCommandLine
         LoadType.Commits => "commits",
         LoadType.Groups => "groups",
         LoadType.Transactions => "transactions",
+        LoadType.Replay => "replay",
         LoadType.Queue => "queue",
         LoadType.Connections => "connections",
         _ => throw new ArgumentOutOfRangeException(nameof(type)),

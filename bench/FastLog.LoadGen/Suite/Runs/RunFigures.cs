@@ -27,6 +27,8 @@ internal sealed record RunFigures
     /// <summary>What the disk of the broker's data wrote; null when that is unknown.</summary>
     public long? DeviceWrittenBytes { get; init; }
 
+    public long? DeviceWritesCount { get; init; }
+
     public long? DeviceFlushesCount { get; init; }
 
     public double? DeviceBusySeconds { get; init; }
@@ -93,6 +95,7 @@ internal sealed record RunFigures
         FigureKind.SyncedMegabytesPerSecond => Per(BytesCount / 1e6, Seconds + SyncAfterSeconds),
         FigureKind.DeviceMegabytesPerSecond => Per(DeviceWrittenBytes / 1e6, WatchedSeconds),
         FigureKind.DeviceFlushesPerSecond => Per(DeviceFlushesCount, WatchedSeconds),
+        FigureKind.DeviceWritesPerMegabyte => Per(DeviceWritesCount, BytesCount / 1e6),
         FigureKind.DeviceBusyShare => Per(DeviceBusySeconds, WatchedSeconds),
         FigureKind.MachineCpus =>
             Per((Broker?.CpuSeconds ?? 0) + GeneratorCpuSeconds + OthersCpuSeconds, WatchedSeconds),
@@ -109,6 +112,7 @@ internal sealed record RunFigures
         Seconds = measured.Seconds,
         Broker = measured.Broker,
         DeviceWrittenBytes = measured.DeviceWrittenBytes,
+        DeviceWritesCount = measured.DeviceWritesCount,
         DeviceFlushesCount = measured.DeviceFlushesCount,
         DeviceBusySeconds = measured.DeviceBusySeconds,
         GeneratorCpuSeconds = measured.Generator.CpuSeconds,

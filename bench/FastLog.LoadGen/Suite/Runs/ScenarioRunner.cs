@@ -161,7 +161,7 @@ internal sealed class ScenarioRunner(
                 order = order with { Topic = await FillAsync(order, filled, cancellationToken) };
             }
 
-            if (run.Number == 1 && scenario.Load.Type == LoadType.Replay)
+            if (run.Number == 1 && scenario.Load is { IsTimed: true, Type: not LoadType.CatchUp })
             {
                 progress.Say($"{run.Target.Name}: warming up");
                 LoadOrder warmup = order with { Run = 0, Duration = extent.ReplayWarmupTime };
@@ -179,7 +179,7 @@ internal sealed class ScenarioRunner(
             {
                 await Task.Run(disk.Settle, token);
                 figures = await driver.RunAsync(on, token);
-                if (scenario.Load is { Type: LoadType.Replay, IsReading: false })
+                if (scenario.Load is { IsTimed: true, IsReading: false })
                 {
                     // Before the topic is deleted, which would drop the pages that were never written.
                     figures = figures with { SyncAfterSeconds = (await Task.Run(disk.Sync, token)).TotalSeconds };

@@ -36,6 +36,11 @@ internal sealed class SuiteTopics(string runId, int replicasCount)
             configs["flush.messages"] = flushMessages.ToString(CultureInfo.InvariantCulture);
         }
 
+        if (scenario.Load.Traffic?.RetainedBytes is { } bytes)
+        {
+            configs["segment.bytes"] = configs["retention.bytes"] = bytes.ToString(CultureInfo.InvariantCulture);
+        }
+
         NewTopic topic = new(name, scenario.Load.PartitionsCount, (short)replicasCount) { Configs = configs };
         await using AdminClient admin = Admin(target);
         try

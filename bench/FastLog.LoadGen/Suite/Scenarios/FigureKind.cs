@@ -41,6 +41,7 @@ internal enum FigureKind
 
     DeviceMegabytesPerSecond,
     DeviceFlushesPerSecond,
+    DeviceWritesPerMegabyte,
 
     /// <summary>The share of the time in which the disk had at least one request.</summary>
     DeviceBusyShare,
@@ -74,6 +75,7 @@ internal static class Figures
         FigureKind.SyncedMegabytesPerSecond => "MB/s with sync",
         FigureKind.DeviceMegabytesPerSecond => "device MB/s",
         FigureKind.DeviceFlushesPerSecond => "flushes/s",
+        FigureKind.DeviceWritesPerMegabyte => "writes/MB",
         FigureKind.DeviceBusyShare => "device busy",
         FigureKind.MachineCpus => "machine CPUs",
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),

@@ -74,7 +74,13 @@ internal sealed record LoadShape
     /// <summary>The requests of a replay; null for all other loads.</summary>
     public ReplaySettings? Replay { get; init; }
 
-    /// <summary>The nodes that a replay runs on, each with a replica of every partition.</summary>
+    /// <summary>The requests and readers of a production load; null for all others.</summary>
+    public Traffic? Traffic { get; init; }
+
+    /// <summary>Whether it runs for a time, and is held against the disk's sustained rate.</summary>
+    public bool IsTimed => Replay is not null || Traffic is not null;
+
+    /// <summary>The nodes that a timed load runs on, each with a replica of every partition.</summary>
     public int ReplicasCount { get; init; } = 1;
 
     /// <summary>What the counts of records are divided by for a peer of the Kafka protocol.</summary>
@@ -140,7 +146,7 @@ internal sealed record LoadShape
 
     /// <summary>Whether a client moves records; only then disk and network are probed in their sizes.</summary>
     public bool IsOfRecords =>
-        IsLoad && !IsOfGroups && Type is not (LoadType.Connections or LoadType.Queue or LoadType.Replay);
+        IsLoad && !IsOfGroups && !IsTimed && Type is not (LoadType.Connections or LoadType.Queue);
 
     /// <summary>How many writes can be waiting for one sync.</summary>
     public int WritesPerSync => InFlightMax * ProducersCount;

@@ -25,7 +25,7 @@ internal sealed record VersusGoal(
 /// <summary>A figure of another run.</summary>
 internal sealed record RecordedFigure(FigureKind Kind, double Value);
 
-/// <summary>The loads of <c>--versus</c>: replayed requests, then a few loads of real clients.</summary>
+/// <summary>The loads of <c>--versus</c>: those of production, replayed requests, then single clients.</summary>
 internal static class VersusTable
 {
     public const string RecordedSource = "Kafka 4.2.1 on two cores, in earlier runs of four seconds";
@@ -37,6 +37,8 @@ internal static class VersusTable
 
     public static IReadOnlyList<VersusGoal> Goals { get; } =
     [
+        .. ProductionScenarioTable.All.Select(row =>
+            new VersusGoal(row.Name, SpeedMin: row.Load.Guard == Guard.None ? 1 : null)),
         new("replay-1p-1m", Own: new(BrokerCpuSecondsPerGigabyte, 1.2)),
         new("replay-1p-16k", DiskShareMin: 0.9, Own: new(BrokerCpuSecondsPerGigabyte, 2.5)),
         new("replay-64p-16k", DiskShareMin: 0.9, Own: new(BrokerCpuSecondsPerGigabyte, 2.5)),
@@ -60,7 +62,8 @@ internal static class VersusTable
     public static IReadOnlyList<Scenario> All { get; } =
     [
         .. from goal in Goals
-           join scenario in ReplayScenarioTable.All.Concat(ScenarioTable.All) on goal.Scenario equals scenario.Name
+           join scenario in ProductionScenarioTable.All.Concat(ReplayScenarioTable.All).Concat(ScenarioTable.All)
+               on goal.Scenario equals scenario.Name
            select new Scenario { Name = scenario.Name, Title = scenario.Title, Load = Shorten(scenario.Load, goal) },
     ];
 

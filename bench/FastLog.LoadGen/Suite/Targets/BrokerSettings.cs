@@ -64,5 +64,7 @@ internal static class BrokerSettings
         "log.flush.interval.messages=1",
         // What a scenario leaves behind is gone before the next one starts.
         "log.segment.delete.delay.ms=0",
+        "log.retention.check.interval.ms=1000",
+        "log.initial.task.delay.ms=0",
     ];
 }

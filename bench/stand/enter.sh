@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Runs a command with a network of its own, and with another file system on artifacts/stand. Needs root.
+#
+#   bench/stand/enter.sh memory COMMAND...    a tmpfs
+#   bench/stand/enter.sh delays COMMAND...    the same, with 1 ms added to each sync and each round trip; needs cc
+#   bench/stand/enter.sh xfs COMMAND...       XFS in a file
+#   bench/stand/enter.sh ext4 COMMAND...      ext4 with its journal in a file
+#
+# ./runbench.sh --stand KIND calls this. A peer must run inside too: enter with bash, and start both from there.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+stand=$here/../../artifacts/stand
+
+case "${1:-} ${2:+command}" in
+  "memory command" | "delays command" | "xfs command" | "ext4 command") ;;
+  *) echo "usage: $0 memory|delays|xfs|ext4 COMMAND..." >&2 && exit 2 ;;
+esac
+
+# When the first process of the namespaces ends, the kernel takes all others and the mount away.
+[ $$ -eq 1 ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
+kind=$1
+shift
+mkdir -p "$stand"
+ip link set lo up
+if [ "$kind" = xfs ] || [ "$kind" = ext4 ]; then
+  image=$(mktemp "$stand-XXXXXX")
+  truncate --size 40G "$image"
+  "mkfs.$kind" -q "$image"
+  mount -o loop "$image" "$stand"
+  losetup --direct-io=on "$(findmnt -no SOURCE "$stand")"
+  rm "$image"
+else
+  mount -t tmpfs -o size=70% tmpfs "$stand"
+fi
+
+if [ "$kind" = delays ]; then
+  cc -O2 -shared -fPIC -o "$stand/sync-delay.so" "$here/sync-delay.c"
+  cc -O2 -o "$stand/wire-delay" "$here/wire-delay.c"
+  export LD_PRELOAD=$stand/sync-delay.so
+  "$stand/wire-delay"
+
+  # What a program sends to 127.0.0.1 goes out on the wire, and is delivered when it comes back.
+  sysctl -q net.ipv4.conf.wire.{route_localnet,accept_local}=1 net.ipv4.conf.{wire,all}.rp_filter=0
+  ip link set wire up mtu 65000 txqueuelen 10000
+  ip route add 127.0.0.1 dev wire src 127.0.0.1 table 1
+  ip rule add pref 1 iif lo table 1
+  ip rule add pref 2 table local
+  ip rule delete pref 0
+fi
+
+"$@"
