@@ -1,3 +1,4 @@
+using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Client;
@@ -5,6 +6,9 @@ namespace FastLog.Client;
 /// <summary>A topic that is produced to: its partitions' queues and the choice among them.</summary>
 internal sealed class ProducerTopic
 {
+    // About what a record takes in a batch beside its key and value.
+    private const int RecordOverheadBytes = 10;
+
     private readonly Lock _gate = new();
     private readonly ClusterClient _cluster;
     private readonly DeliveryEngine _engine;
@@ -22,7 +26,8 @@ internal sealed class ProducerTopic
         _resources = resources;
 #pragma warning disable CA5394 // Only spreads producers over partitions.
         _sticky = new StickyPartitioner(
-            Random.Shared.Next(metadata.Partitions.Count), _resources.Options.BatchSizeBytes);
+            Random.Shared.Next(metadata.Partitions.Count),
+            _resources.Options.BatchSizeBytes - RecordBatchHeader.SizeInBytes);
 #pragma warning restore CA5394
         Partitions();
     }
@@ -54,7 +59,7 @@ internal sealed class ProducerTopic
     {
         lock (_gate)
         {
-            _sticky.Count(bytes, _metadata.Partitions.Count);
+            _sticky.Count(bytes + RecordOverheadBytes, _metadata.Partitions.Count);
         }
     }
 

@@ -23,11 +23,11 @@ internal struct StickyPartitioner(int firstPartition, int switchAfterBytes)
         return _partition;
     }
 
-    /// <summary>Counts what was put into the current partition, and moves on when it is enough.</summary>
+    /// <summary>Counts what was put into the current partition, and moves on unless as much fits again.</summary>
     public void Count(int bytes, int partitionsCount)
     {
         _bytesHere += bytes;
-        if (_bytesHere >= switchAfterBytes)
+        if (_bytesHere + bytes > switchAfterBytes)
         {
             MoveOn(partitionsCount);
         }

@@ -8,9 +8,9 @@ public class StickyPartitionerTests
         TopicMetadata topic = Topic(1, 1, 1);
         StickyPartitioner sticky = new(firstPartition: 2, switchAfterBytes: 100);
         Assert.Equal(2, sticky.Current(topic));
-        sticky.Count(99, 3);
+        sticky.Count(40, 3);
         Assert.Equal(2, sticky.Current(topic));
-        sticky.Count(1, 3);
+        sticky.Count(40, 3);
         Assert.Equal(0, sticky.Current(topic));
         sticky.Count(500, 3);
         Assert.Equal(1, sticky.Current(topic));
