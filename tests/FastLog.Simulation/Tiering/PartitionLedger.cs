@@ -24,8 +24,11 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
     /// <summary>Whether tiering was switched off: each replica has had a start of its own since.</summary>
     public bool WasSwitchedOff { get; set; }
 
-    /// <summary>Whether a leader had to go on in the store behind records that a switch had let it delete.</summary>
+    /// <summary>Whether a leader had to go on in the store behind records that it was right to delete.</summary>
     public bool HasGap { get; set; }
+
+    /// <summary>How far a lost cluster had deleted records without a mark in the store; -1 if it had not.</summary>
+    public long UnmarkedStart { get; set; } = -1;
 
     public bool HadUncleanElection => _uncleanElections.Count > 0;
 
@@ -33,7 +36,7 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
         !_uncleanElections.Exists(election => election.Epoch > epoch && election.StoreEnd <= offset);
 
     /// <summary>Whether what lies below an offset may be missing although older records are there.</summary>
-    public bool MaySkipTo(long offset) => WasSwitchedOff && offset <= StartMax;
+    public bool MaySkipTo(long offset) => offset <= (WasSwitchedOff ? StartMax : UnmarkedStart);
 
     public void AllowStart(long offset) => StartMax = Math.Max(StartMax, offset);
 
@@ -121,7 +124,8 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
             OnCommitted(record, $"on broker {brokerId}", int.MaxValue);
         }
 
-        foreach (var kept in Firm().Where(record => record.Offset >= Math.Min(start, StartMax)))
+        foreach (var kept in Firm()
+            .Where(record => record.Offset >= Math.Min(start, StartMax) && record.Offset >= UnmarkedStart))
         {
             if (!records.TryGetValue(kept.Offset, out var found) || found.Value != kept.Value)
             {

@@ -171,7 +171,13 @@ internal sealed class TierWatch
                 return $"{partition.Ledger.Name} is uploaded to {remote.EndOffset} of {end}";
             }
 
-            var wanted = remote.Segments.SelectMany(one => Suffixes.Select(suffix => names.Of(one, suffix)))
+            // The manifests of a gap tell the next restore that its offsets were used.
+            unwanted.RemoveWhere(name => name.StartsWith(names.Prefix, StringComparison.Ordinal)
+                && name.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)
+                && remote.Segments.Exists(one => one.IsGap && ObjectNames.Parse(name)?.EndOffset is { } last
+                    && one.FirstOffset < last && last <= one.EndOffset));
+            var wanted = remote.Segments.Where(one => !one.IsGap)
+                .SelectMany(one => Suffixes.Select(suffix => names.Of(one, suffix)))
                 .Concat(remote.StartOffset > 0 ? [names.OfStart(remote.StartOffset)] : []);
             if (wanted.FirstOrDefault(name => !unwanted.Remove(name)) is { } lacking)
             {
@@ -203,6 +209,13 @@ internal sealed class TierWatch
         _world.History.Note($"{ledger.Name} has {remote.StartOffset} to {remote.EndOffset} in the store");
         foreach (var segment in remote.Segments.Skip(remote.IndexOf(endBefore)))
         {
+            // The lost cluster may have deleted expired records while the store refused the mark of their end.
+            if (segment.IsGap && partition.InheritedEnd is not null && segment.EndOffset <= ledger.StartMax)
+            {
+                (ledger.HasGap, ledger.UnmarkedStart) = (true, segment.EndOffset);
+                continue;
+            }
+
             // A leader that adopts a segment rebuilds its manifest afterwards.
             var isAdopted = segment.LeaderEpoch != Topic!.Partitions[partition.Index].LeaderEpoch;
             var described = isAdopted && Store.Find(partition.Names.Of(segment, ObjectNames.Manifest)) is null
@@ -238,8 +251,9 @@ internal sealed class TierWatch
             record.Offset < partition.Ledger.StartMax || record.Offset >= start
             || record.TimestampMs < _world.Clock.NowMs + _clockErrorMsMax - Plan.RetentionMs);
 
-    private List<ReadRecord> RecordsOf(Watched partition, RemoteSegment segment) =>
-        RecordText.Read(new ReadOnlySequence<byte>(Read(partition, segment, ObjectNames.Log)))
+    private List<ReadRecord> RecordsOf(Watched partition, RemoteSegment segment) => segment.IsGap
+        ? []
+        : RecordText.Read(new ReadOnlySequence<byte>(Read(partition, segment, ObjectNames.Log)))
             .FindAll(record => record.Offset >= segment.FirstOffset);
 
     private byte[] Read(Watched partition, RemoteSegment segment, string suffix) =>
