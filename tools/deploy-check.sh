@@ -16,9 +16,11 @@
 #   tools/deploy-check.sh volumes    larger volumes, and annotations for the ServiceAccount
 #   tools/deploy-check.sh tls        TLS for a cluster that runs, and HTTPS
 #   tools/deploy-check.sh uninstall  the pods of a release that is gone do not wait for each other
+#   tools/deploy-check.sh namespace  a namespace that is deleted without an uninstall
 #   tools/deploy-check.sh upgrade    from the last released chart, which it takes from Git
 #
 # The parts from probes to uninstall share one cluster when commas join them in this order, as in probes,outage.
+# The part namespace can take the place of uninstall.
 #
 #   FASTLOG_SERVER=PATH   an executable that is built already: it runs in this machine's files, and no image is made.
 #                         The part compose needs the image.
@@ -39,7 +41,7 @@ source tools/packaging/check/steps.sh
 for tool in python3 ip kcat openssl helm etcd kube-apiserver kube-controller-manager docker-compose; do
   command -v "$tool" >/dev/null || fail "$tool is missing: the head of $0 says how to get it"
 done
-parts=(names single cluster secured "probes,liveness,outage,shrink,volumes" "tls,uninstall" upgrade)
+parts=(names single cluster secured "probes,liveness,outage,shrink,volumes,namespace" "tls,uninstall" upgrade)
 if [ -z "${FASTLOG_SERVER:-}" ]; then
   [ artifacts/image/config.json -nt artifacts/packages/SHA256SUMS ] || tools/package-check.sh container
   parts+=(compose)

@@ -67,7 +67,7 @@ fi
 
 readonly of_clients=CLIENT:$CLIENT_PROTOCOL,EXTERNAL:$CLIENT_PROTOCOL
 readonly of_nodes=INTERNAL:$NODE_PROTOCOL,CONTROLLER:$NODE_PROTOCOL,INTERNAL_TLS:SSL,CONTROLLER_TLS:SSL
-exec fastlog server "/etc/fastlog/server${TLS_MIGRATION:+.$TLS_MIGRATION}.properties" --override \
+exec fastlog server "${SERVER_PROPERTIES:-/etc/fastlog/server.properties}" --override \
   "node.id=$id" \
   "cluster.id=$CLUSTER_ID" \
   "process.roles=$(joined "${roles[@]}")" \

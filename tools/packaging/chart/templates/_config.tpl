@@ -1,10 +1,12 @@
 {{/*
 The files in /etc/fastlog. An upgrade changes them under the old pods too, which must still be able to restart and to
-run their preStop hook. So each step of tls.migration has files of its own.
+run their preStop hook. So each state of TLS has files of its own. Those without one in their name are for the pods of
+older charts, and for commands that read server.properties.
 */}}
 {{- define "fastlog.files" -}}
 {{- $first := eq (include "fastlog.tlsStep" .) "on" | ternary "on" "off" -}}
-{{- range $infix, $step := dict "" $first ".listen" "listen" ".connect" "connect" ".done" "done" }}
+{{- $steps := dict "" $first ".off" "off" ".on" "on" ".listen" "listen" ".connect" "connect" ".done" "done" -}}
+{{- range $infix, $step := $steps }}
 server{{ $infix }}.properties: |
   {{- include "fastlog.serverProperties" (dict "top" $ "step" $step) | nindent 2 }}
 client{{ $infix }}.properties: |

@@ -84,7 +84,9 @@ containers:
       - name: FASTLOG_BOOTSTRAP_SERVER
         value: {{ include "fastlog.internalBootstrap" $top }}
       - name: FASTLOG_COMMAND_CONFIG
-        value: /etc/fastlog/client{{ with $values.tls.migration }}.{{ . }}{{ end }}.properties
+        value: /etc/fastlog/client.{{ include "fastlog.tlsStep" $top }}.properties
+      - name: SERVER_PROPERTIES
+        value: /etc/fastlog/server.{{ include "fastlog.tlsStep" $top }}.properties
       - name: HTTP_SCHEME
         value: {{ $scheme }}
       {{- with $values.tls.migration }}

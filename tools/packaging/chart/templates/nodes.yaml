@@ -20,7 +20,7 @@ metadata:
   labels: {{- include "fastlog.labels" $ | nindent 4 }}
   annotations:
     # As it was written: the API server turns 1024Mi into 1Gi.
-    fastlog/storage-size: {{ $size }}
+    fastlog/storage-size: {{ quote $size }}
 spec:
   replicas: {{ .count }}
   serviceName: {{ $name }}-nodes

@@ -95,6 +95,18 @@ def check_uninstall():
     until("after an uninstall, the last pod does not wait for the others", lambda: third.is_gone, 240)
 
 
+def check_namespace():
+    release, _ = three_nodes()
+    waiting = [release.pods[f"fastlog-{id}"] for id in (1, 2)]
+    release.kubelet.crash("fastlog-0")
+    release.api.must("DELETE", "/api/v1/namespaces/logs")
+    until("deleting the namespace deletes the pods", lambda: all(pod.is_deleted for pod in waiting))
+    throughout("their Service stays, so they wait", lambda: release.api.call("GET", "services/fastlog-nodes")[0] == 200
+               and all(pod.container.is_running() for pod in waiting), 15)
+    release.api.must("DELETE", "services/fastlog-nodes")
+    until("they stop once it is deleted by hand", lambda: all(pod.is_gone for pod in waiting), 240)
+
+
 def check_upgrade():
     release = Release()
     release.chart = SCRATCH / "released.tgz"

@@ -14,7 +14,7 @@ def check_probes():
     until("pod 1 is down and out of sync", lambda: "pair" in release.fastlog("topic", "list", "--under-replicated"))
     kubelet.crash("fastlog-0")
     until("pod 0 is down too, and the last one knows no controller", lambda: not pods["fastlog-2"].answers("/ready"))
-    throughout("that one stays ready", lambda: pods["fastlog-2"].is_ready, 5)
+    throughout("that one stays ready beyond its session", lambda: pods["fastlog-2"].is_ready, 15)
     until("the Service leads to it", client.describe)
     expect("it cannot be evicted", release.evict("fastlog-2"), 429)
     expect("a pod that is down can", release.evict("fastlog-1"), 201)

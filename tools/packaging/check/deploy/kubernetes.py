@@ -9,7 +9,8 @@ import urllib.request
 from machines import GATEWAY, SCRATCH, forward, open_log
 from steps import run, until
 
-CONTROLLERS = "statefulset,disruption,garbagecollector,serviceaccount,root-ca-certificate-publisher-controller"
+CONTROLLERS = ("statefulset,disruption,garbagecollector,namespace,serviceaccount,"
+               "root-ca-certificate-publisher-controller")
 ZONES = ["zone-a", "zone-b", "zone-c"]
 
 

@@ -22,6 +22,7 @@ PARTS = {
     "volumes": changes.check_volumes,
     "tls": changes.check_tls,
     "uninstall": changes.check_uninstall,
+    "namespace": changes.check_namespace,
     "upgrade": changes.check_upgrade,
 }
 
