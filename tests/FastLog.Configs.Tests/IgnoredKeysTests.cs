@@ -36,7 +36,7 @@ public sealed class IgnoredKeysTests
     {
         return
         [
-            .. File.ReadLines(Manual.PathOf("configuration.md"))
+            .. File.ReadLines(Checkout.PathOf("docs/configuration.md"))
                 .SkipWhile(line => line != "## Ignored keys").Skip(1)
                 .TakeWhile(line => !line.StartsWith('#'))
                 .Where(line => line.StartsWith('|'))

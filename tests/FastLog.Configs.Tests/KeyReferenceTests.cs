@@ -7,7 +7,7 @@ public sealed class KeyReferenceTests
     [Fact]
     public void The_manual_has_the_page_that_the_catalogue_gives()
     {
-        var path = Manual.PathOf("keys.md");
+        var path = Checkout.PathOf("docs/keys.md");
         if (Environment.GetEnvironmentVariable("FASTLOG_WRITE_KEYS") == "1")
         {
             File.WriteAllText(path, _page);

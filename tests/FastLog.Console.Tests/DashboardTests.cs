@@ -43,7 +43,7 @@ public sealed class DashboardTests
 
     private static IEnumerable<string> Queries()
     {
-        using JsonDocument dashboard = JsonDocument.Parse(File.ReadAllText(DashboardPath()));
+        using var dashboard = JsonDocument.Parse(File.ReadAllText(Checkout.PathOf("tools/grafana/fastlog.json")));
         foreach (JsonElement panel in dashboard.RootElement.GetProperty("panels").EnumerateArray())
         {
             if (panel.TryGetProperty("targets", out JsonElement targets))
@@ -88,15 +88,4 @@ public sealed class DashboardTests
     private static IEnumerable<string> NamesOf(MetricFamily family) => family.Kind == MetricKind.Histogram
         ? [family.Name + "_bucket", family.Name + "_sum", family.Name + "_count"]
         : [family.Name];
-
-    private static string DashboardPath()
-    {
-        DirectoryInfo? at = new(AppContext.BaseDirectory);
-        while (at is not null && !File.Exists(Path.Combine(at.FullName, "FastLog.sln")))
-        {
-            at = at.Parent;
-        }
-
-        return Path.Combine(at!.FullName, "tools", "grafana", "fastlog.json");
-    }
 }

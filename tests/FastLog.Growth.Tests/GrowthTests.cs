@@ -38,9 +38,10 @@ public sealed class GrowthTests : IDisposable
 
     private async Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments)
     {
+        var server = Environment.GetEnvironmentVariable("FASTLOG_SERVER") ?? $"{AppContext.BaseDirectory}fastlog";
         ProcessStartInfo start = new(
             Path.Combine(AppContext.BaseDirectory, "FastLog.Growth"),
-            [.. arguments, "--fastlog", Path.Combine(AppContext.BaseDirectory, "fastlog"), "--dir", _folder.FullName])
+            [.. arguments, "--fastlog", server, "--dir", _folder.FullName])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

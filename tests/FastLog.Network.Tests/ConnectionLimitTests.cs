@@ -21,7 +21,7 @@ public sealed class ConnectionLimitTests
         using var other = ConnectFrom(Second, host.EndPoint);
         await Until.True(() => host.Listener.ConnectionsOpen == 2, "the other address is served");
         Assert.Equal(1, host.Listener.Counters.ConnectionsRefused);
-        Assert.Contains(host.Log.LoudLines, line => line.Contains("max.connections.per.ip", StringComparison.Ordinal));
+        Assert.Contains(host.Log.Lines, line => line.Contains("max.connections.per.ip", StringComparison.Ordinal));
         first.Dispose();
         await Until.True(() => host.Listener.ConnectionsOpen == 1, "the first one is gone");
         (var again, _) = await host.ConnectServedAsync();

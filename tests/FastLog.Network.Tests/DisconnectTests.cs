@@ -19,7 +19,7 @@ public sealed class DisconnectTests
         peer.Dispose();
         await Until.True(() => host.Processor.Disconnected == 1, "the connection ends");
         Assert.True(connection.IsClosed);
-        Assert.Empty(host.Log.LoudLines);
+        Assert.Empty(host.Log.Lines);
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class DisconnectTests
         await peer.SendAsync(new byte[] { 0, 0 });
         peer.Reset();
         await Until.True(() => host.Processor.Disconnected == 1, "the connection ends");
-        Assert.Empty(host.Log.LoudLines);
+        Assert.Empty(host.Log.Lines);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class DisconnectTests
             for (int answers = random.Next(0, 60); answers > 0; answers--)
             {
                 byte[]? answer = await peer.TryReadFrameAsync();
-                Assert.True(answer is not null, $"seed {seed}: {string.Join('\n', host.Log.AllLines)}");
+                Assert.True(answer is not null, $"seed {seed}: {string.Join('\n', host.Log.Everything)}");
             }
 
             peer.Reset();

@@ -100,7 +100,7 @@ public sealed class FileRegionTests
         host.Processor.TakeHeld().Complete();
         Assert.Null(await peer.TryReadFrameAsync());
         await Until.True(() => file.Released == 1, "the lease is released");
-        Assert.Contains("the file ends at", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("the file ends at", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
     }
 
     [Fact]

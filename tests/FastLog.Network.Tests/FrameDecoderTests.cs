@@ -56,31 +56,6 @@ public sealed class FrameDecoderTests
         Assert.Equal(FrameStatus.BadSize, FrameDecoder.TryTake(ref buffer, 100, out _, out _));
     }
 
-    private static ReadOnlySequence<byte> Split(byte[] bytes, int pieceBytes)
-    {
-        Piece first = new(default, 0);
-        Piece last = first;
-        for (int start = 0; start < bytes.Length; start += pieceBytes)
-        {
-            last = last.Append(bytes.AsMemory(start, Math.Min(pieceBytes, bytes.Length - start)));
-        }
-
-        return new ReadOnlySequence<byte>(first, 0, last, last.Memory.Length);
-    }
-
-    private sealed class Piece : ReadOnlySequenceSegment<byte>
-    {
-        public Piece(ReadOnlyMemory<byte> memory, long index)
-        {
-            Memory = memory;
-            RunningIndex = index;
-        }
-
-        public Piece Append(ReadOnlyMemory<byte> memory)
-        {
-            var next = new Piece(memory, RunningIndex + Memory.Length);
-            Next = next;
-            return next;
-        }
-    }
+    private static ReadOnlySequence<byte> Split(byte[] bytes, int pieceBytes) =>
+        Segments.Cut(bytes, Enumerable.InfiniteSequence(0, pieceBytes).TakeWhile(cut => cut < bytes.Length));
 }

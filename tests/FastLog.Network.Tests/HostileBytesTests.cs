@@ -20,7 +20,7 @@ public sealed class HostileBytesTests
         await peer.SendAsync(size);
         await peer.AssertClosedAsync();
         await Until.True(() => host.Processor.Disconnected == 1, "the connection ends");
-        string line = Assert.Single(host.Log.LoudLines);
+        string line = Assert.Single(host.Log.Lines);
         Assert.Contains(peer.Socket.LocalEndPoint!.ToString()!, line, StringComparison.Ordinal);
         Assert.Contains($"{sizeBytes}", line, StringComparison.Ordinal);
     }
@@ -76,12 +76,12 @@ public sealed class HostileBytesTests
         await peer.SendFrameAsync([1]);
         await peer.SendFrameAsync([0xFF]);
         await peer.SendFrameAsync([2]);
-        await Until.True(() => host.Log.LoudLines.Length > 0, "the mistake is logged");
+        await Until.True(() => host.Log.Lines.Count > 0, "the mistake is logged");
         host.Processor.TakeHeld().Complete();
         Assert.Equal([1], await peer.ReadFrameAsync());
         await peer.AssertClosedAsync();
         Assert.Empty(host.Processor.Held);
-        Assert.Contains("array of 7 elements", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("array of 7 elements", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class HostileBytesTests
         await unlucky.AssertClosedAsync();
         await other.SendFrameAsync([5]);
         Assert.Equal([5], await other.ReadFrameAsync());
-        Assert.Contains("a bug", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("a bug", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -15,7 +15,7 @@ public sealed class IdleTimeoutTests
         time.Advance(TimeSpan.FromSeconds(11));
         Assert.True(connection.IsClosed);
         await peer.AssertClosedAsync();
-        Assert.Contains(host.Log.AllLines, line => line.Contains("idle", StringComparison.Ordinal));
+        Assert.Contains(host.Log.Everything, line => line.Contains("idle", StringComparison.Ordinal));
         peer.Dispose();
     }
 

@@ -66,7 +66,7 @@ public sealed class LoginBoundsTests
         await silent.AssertClosedAsync();
         await slow.AssertClosedAsync();
         await Until.True(() => host.Listener.ConnectionsOpen == 0, "both are gone");
-        Assert.Empty(host.Log.LoudLines);
+        Assert.Empty(host.Log.Lines);
     }
 
     [Fact]

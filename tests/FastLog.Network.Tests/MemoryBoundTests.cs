@@ -56,7 +56,7 @@ public sealed class MemoryBoundTests
 
         await sending;
         Assert.Equal([1], await peer.ReadFrameAsync());
-        Assert.Contains("did not finish its request", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("did not finish its request", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
         slow.Dispose();
         peer.Dispose();
     }
@@ -81,7 +81,7 @@ public sealed class MemoryBoundTests
             "the first client is closed");
 
         Assert.Equal(2, TestPeer.NumberOf(await peer.ReadFrameAsync()));
-        Assert.Contains("did not read its responses", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("did not read its responses", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
         deaf.Dispose();
     }
 

@@ -170,7 +170,7 @@ public sealed class ResponseOrderTests
         first.Complete();
         Assert.Equal(1, TestPeer.NumberOf(await peer.ReadFrameAsync()));
         await peer.AssertClosedAsync();
-        Assert.Contains("an acks=0 produce failed", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("an acks=0 produce failed", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
     }
 
     private static async Task CompleteShuffled(ConcurrentQueue<PendingResponse> held, Random random, int count)

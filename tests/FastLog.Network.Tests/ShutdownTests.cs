@@ -78,7 +78,7 @@ public sealed class ShutdownTests
         using TestPeer peer = host.Connect();
         await peer.SendAsync(TestPeer.NumberedFrame(1));
         await peer.SendAsync(new byte[] { 0x7F, 0xFF, 0xFF, 0xFF });
-        await Until.True(() => host.Log.LoudLines.Length == 1, "the bad size is found");
+        await Until.True(() => host.Log.Lines.Count == 1, "the bad size is found");
         time.Advance(TimeSpan.FromSeconds(40));
         await peer.AssertClosedAsync();
     }

@@ -46,7 +46,7 @@ public sealed class TransportLayerTests : IDisposable
 
         Assert.Equal(isEncrypted ? "CN=localhost" : null, host.Processor.Seen.Last().PeerCertificate?.Subject);
         await Until.True(() => file.Released == 6, "all leases are released");
-        Assert.Empty(host.Log.LoudLines);
+        Assert.Empty(host.Log.Lines);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class TransportLayerTests : IDisposable
         peer.Close();
 
         await Until.True(() => host.Processor.Disconnected == 1, "the connection ends");
-        Assert.Empty(host.Log.LoudLines);
+        Assert.Empty(host.Log.Lines);
         await using var next = await ConnectAsync(endPoint.Port, _ssl, host);
         (await SendAsync(next, 1, [1]).WaitAsync(Until.Limit)).Dispose();
     }
@@ -98,7 +98,7 @@ public sealed class TransportLayerTests : IDisposable
         await Assert.ThrowsAsync<ConnectionLostException>(() => SendAsync(client, 1, [1]).WaitAsync(Until.Limit));
 
         await Until.True(() => file.Released == 1, "the lease is released");
-        Assert.Contains("the file ends at", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("the file ends at", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class TransportLayerTests : IDisposable
         connection.Close("the test closes it");
 
         await Until.True(() => file.Released == 1 && host.Processor.Disconnected == 1, "the connection ends");
-        Assert.Empty(host.Log.LoudLines);
+        Assert.Empty(host.Log.Lines);
         peer.Close();
     }
 
@@ -136,7 +136,7 @@ public sealed class TransportLayerTests : IDisposable
 
         await Until.True(() => host.Listener.Counters.ConnectionsClosed == 1, "the connection ends");
 
-        Assert.Contains("the handshake failed", Assert.Single(host.Log.LoudLines), StringComparison.Ordinal);
+        Assert.Contains("the handshake failed", Assert.Single(host.Log.Lines), StringComparison.Ordinal);
         Assert.Equal(0, host.Processor.Connected);
     }
 

@@ -14,7 +14,7 @@ public class AllocationTests
     public void Reading_a_header_allocates_nothing()
     {
         (byte[] batch, _) = Batch(CompressionType.None);
-        ReadOnlySequence<byte> cut = Segments.Cut(batch, 5, 30, 55);
+        ReadOnlySequence<byte> cut = Segments.Cut(batch, 0, 5, 30, 55);
         Assert.Equal(0, Allocations.OfSteadyState(() =>
         {
             RecordBatchHeader.TryRead(batch, out _);

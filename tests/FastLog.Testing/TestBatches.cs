@@ -64,31 +64,6 @@ public static class TestBatches
     public static ReadOnlySequence<byte> Sequence(byte[] bytes) => new(bytes);
 
     /// <summary>The same bytes in pieces of a given size, as a socket's blocks hold them.</summary>
-    public static ReadOnlySequence<byte> InPieces(byte[] bytes, int pieceBytes)
-    {
-        var first = new Piece(bytes.AsMemory(0, Math.Min(pieceBytes, bytes.Length)), 0);
-        var last = first;
-        for (var from = pieceBytes; from < bytes.Length; from += pieceBytes)
-        {
-            last = last.Append(bytes.AsMemory(from, Math.Min(pieceBytes, bytes.Length - from)));
-        }
-
-        return new ReadOnlySequence<byte>(first, 0, last, last.Memory.Length);
-    }
-
-    private sealed class Piece : ReadOnlySequenceSegment<byte>
-    {
-        public Piece(ReadOnlyMemory<byte> memory, long runningIndex)
-        {
-            Memory = memory;
-            RunningIndex = runningIndex;
-        }
-
-        public Piece Append(ReadOnlyMemory<byte> memory)
-        {
-            var next = new Piece(memory, RunningIndex + Memory.Length);
-            Next = next;
-            return next;
-        }
-    }
+    public static ReadOnlySequence<byte> InPieces(byte[] bytes, int pieceBytes) =>
+        Segments.Cut(bytes, Enumerable.InfiniteSequence(pieceBytes, pieceBytes).TakeWhile(cut => cut < bytes.Length));
 }

@@ -29,11 +29,6 @@ internal sealed class FakeGroup(FakeCluster cluster)
 
     public IReadOnlyList<string> MemberIds => [.. _members.Select(member => member.Id), .. _newMembers.Select(member => member.Id)];
 
-    public bool IsStable => !_isPreparing && !_awaitsSync;
-
-    /// <summary>What the coordinator takes each new member to own; a partition never appears twice.</summary>
-    public IReadOnlyList<IReadOnlyCollection<TopicAndPartition>> NewAssignments => [.. _newMembers.Select(member => member.Current)];
-
     public void Fail(ApiKey api, params ErrorCode[] errors) => Faults[api] = new Queue<ErrorCode>(errors);
 
     public ErrorCode Fault(ApiKey api) =>

@@ -80,9 +80,6 @@ internal sealed class FakePartition
         .Select(header => header.BaseOffset)
         .FirstOrDefault(EndOffset);
 
-    /// <summary>Forgets producers, as after losing the log's end.</summary>
-    public void ForgetProducers() => _producers.Clear();
-
     public void CorruptLastBatch() => _batches[^1][^1] ^= 0xFF;
 
     /// <summary>The batches from the one that holds an offset on, as many as fit and at least one.</summary>

@@ -38,8 +38,6 @@ internal sealed class TurnRunner
     /// <summary>The next append is refused.</summary>
     public bool RefusesNext { get; set; }
 
-    public int LogCount => _log.Count;
-
     public ConsumerGroup Group(string id = "g") => Assert.IsType<ConsumerGroup>(Groups.Find(id));
 
     public void Run(Action<Turn> decide)

@@ -44,8 +44,6 @@ internal sealed class SimulatedLog : ICoordinatorLog
     /// <summary>Called after an append, to flush later.</summary>
     public Action OnAppended { get; set; } = static () => { };
 
-    public int WaitersCount => _waiters.Count;
-
     public int BatchesCount => _batches.Count;
 
     public ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset)

@@ -87,7 +87,6 @@ public sealed class AclClientTests : IAsyncLifetime
         arguments,
         environment: new Dictionary<string, string>
         {
-            ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot,
             ["FASTLOG_BOOTSTRAP_SERVER"] = _broker.Address,
             ["FASTLOG_SECURITY_PROTOCOL"] = "SASL_PLAINTEXT",
             ["FASTLOG_SASL_MECHANISM"] = "PLAIN",

@@ -154,7 +154,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
 
     /// <summary>Runs a second server to its end with these arguments, in this broker's environment.</summary>
     public static Task<ProgramResult> RunServerAsync(params string[] arguments) =>
-        ExternalProgram.RunAsync(TestRunPaths.Server, ["server", .. arguments], environment: ServerEnvironment());
+        ExternalProgram.RunAsync(TestRunPaths.Server, ["server", .. arguments]);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -188,7 +188,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         _process = new Process
         {
             StartInfo = ExternalProgram.StartInfo(
-                TestRunPaths.Server, ["server", .. _arguments], ServerEnvironment()),
+                TestRunPaths.Server, ["server", .. _arguments]),
         };
         _process.OutputDataReceived += (_, e) => lines.Add(e.Data);
         _process.ErrorDataReceived += (_, e) =>
@@ -219,6 +219,4 @@ internal sealed class BrokerProcess : IAsyncDisposable
             throw new InvalidOperationException($"The server is not ready: {e.Message} It wrote:\n{Output}", e);
         }
     }
-
-    private static Dictionary<string, string> ServerEnvironment() => new() { ["DOTNET_ROOT"] = DotnetRoot };
 }

@@ -68,6 +68,7 @@ internal static class ExternalProgram
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
+            Environment = { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot },
         };
         foreach ((string key, string value) in environment ?? new Dictionary<string, string>())
         {

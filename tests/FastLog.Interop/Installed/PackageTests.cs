@@ -10,14 +10,12 @@ public sealed class PackageTests
     public async Task The_packages_hold_a_program_that_serves_with_the_sample_configuration()
     {
         using var folder = new DataDirectory();
-        var environment = new Dictionary<string, string> { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot };
         await ExternalProgram.SucceedAsync(
             "bash",
             [
                 Path.Combine(TestRunPaths.Repository, "tools/packaging/assemble.sh"),
                 Path.GetDirectoryName(TestRunPaths.Server)!, folder.Path,
-            ],
-            environment: environment);
+            ]);
         await ExternalProgram.SucceedAsync(
             "env", ["-C", folder.Path, "sh", "-ec", "dpkg-deb -R *.deb deb; tar -xzf *.gz; diff -r fastlog deb/usr"]);
         var root = Path.Combine(folder.Path, "deb");
@@ -40,13 +38,12 @@ public sealed class PackageTests
         await using var server = RunningProgram.Start(
             fastlog,
             ["server", $"{root}/etc/fastlog/server.properties", .. BrokerProcess.Arguments(port, $"{root}/data")],
-            _ => { },
-            environment);
+            _ => { });
         Assert.NotNull(await server.Output
             .FirstAsync(line => line.Contains($"{build} ready on", StringComparison.Ordinal)).WaitAsync(Wait.Limit));
         string[] topic = ["greetings", "-b", $"127.0.0.1:{port}"];
-        await ExternalProgram.SucceedAsync(fastlog, ["produce", .. topic], "hello\n"u8.ToArray(), environment);
-        var read = await ExternalProgram.SucceedAsync(fastlog, ["consume", .. topic], environment: environment);
+        await ExternalProgram.SucceedAsync(fastlog, ["produce", .. topic], "hello\n"u8.ToArray());
+        var read = await ExternalProgram.SucceedAsync(fastlog, ["consume", .. topic]);
         Assert.Equal("hello\n", read.Text);
     }
 }

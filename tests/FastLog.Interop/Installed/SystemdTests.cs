@@ -21,7 +21,6 @@ public sealed class SystemdTests
             _ => { },
             new Dictionary<string, string>
             {
-                ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot,
                 ["NOTIFY_SOCKET"] = $"@{name}",
             });
 

@@ -18,7 +18,7 @@ public sealed class ToolPackageTests
         string[] asNewUser =
         [
             "--unset=NUGET_PACKAGES", $"--chdir={home}",
-            $"HOME={home}", $"DOTNET_CLI_HOME={home}", $"DOTNET_ROOT={BrokerProcess.DotnetRoot}",
+            $"HOME={home}", $"DOTNET_CLI_HOME={home}",
         ];
         await ExternalProgram.SucceedAsync(
             "dotnet",

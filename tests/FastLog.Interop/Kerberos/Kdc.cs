@@ -18,7 +18,6 @@ public sealed class Kdc : IAsyncLifetime
     /// <summary>What every program needs to use this KDC and nothing of the machine's Kerberos.</summary>
     internal Dictionary<string, string> Variables => new()
     {
-        ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot,
         ["KRB5_CONFIG"] = PathOf("krb5.conf"),
         ["KRB5_KDC_PROFILE"] = PathOf("kdc.conf"),
         ["KRB5RCACHEDIR"] = _files.Path,

@@ -23,8 +23,7 @@ public sealed class StopWhileStartingTests
         await using var server = RunningProgram.Start(
             TestRunPaths.Server,
             ["server", .. arguments],
-            _ => { },
-            new Dictionary<string, string> { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot });
+            _ => { });
         using var waiting = await controller.AcceptSocketAsync(Wait.Timeout());
 
         Assert.Equal(0, await server.TerminateAsync());

@@ -23,8 +23,7 @@ public sealed class SaslBroker : IAsyncLifetime
     {
         await ExternalProgram.SucceedAsync(
             TestRunPaths.Server,
-            ["tls", "dev", _keys.Path],
-            environment: new Dictionary<string, string> { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot });
+            ["tls", "dev", _keys.Path]);
         _broker = await BrokerProcess.StartWithFileAsync((port, directory) => string.Create(
             CultureInfo.InvariantCulture,
             $"""
@@ -67,7 +66,6 @@ public sealed class SaslBroker : IAsyncLifetime
             line], System.Text.Encoding.UTF8.GetBytes(input), new Dictionary<string, string>
             {
                 ["fastlog"] = TestRunPaths.Server,
-                ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot,
                 ["FASTLOG_BOOTSTRAP_SERVER"] = Broker.Address,
                 ["FASTLOG_SECURITY_PROTOCOL"] = "SASL_SSL",
                 ["FASTLOG_SSL_TRUSTSTORE_LOCATION"] = Authority,

@@ -59,8 +59,7 @@ public sealed class SignedTokenTests : IDisposable
     {
         await ExternalProgram.SucceedAsync(
             TestRunPaths.Server,
-            ["tls", "dev", _keys.Path],
-            environment: new Dictionary<string, string> { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot });
+            ["tls", "dev", _keys.Path]);
         var key = _issuer.ExportParameters(includePrivateParameters: false);
         var (modulus, exponent) = (Base64Url.EncodeToString(key.Modulus), Base64Url.EncodeToString(key.Exponent));
         await File.WriteAllTextAsync(

@@ -43,7 +43,6 @@ public sealed class TlsBroker : IAsyncLifetime
         arguments,
         environment: new Dictionary<string, string>
         {
-            ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot,
             ["FASTLOG_BOOTSTRAP_SERVER"] = _broker?.Address ?? "",
         });
 }

@@ -15,7 +15,7 @@ internal sealed class TestHost : IAsyncDisposable
 
     public PinnedBlockPool Pool { get; } = new();
 
-    public TestLog Log { get; } = new();
+    public RecordingLogger Log { get; } = new();
 
     public SocketListener Listener { get; }
 

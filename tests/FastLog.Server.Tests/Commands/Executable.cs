@@ -5,18 +5,16 @@ namespace FastLog.Server.Tests.Commands;
 /// <summary>Runs <c>fastlog</c> as a process, without the profiles and variables of whoever runs the tests.</summary>
 internal sealed class Executable(string folder)
 {
-    private static readonly string Program = Path.Combine(AppContext.BaseDirectory, "fastlog");
-
     public Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>Starts a line of words. If the first is not fastlog, a link of that name is called.</summary>
     public Process Start(string line)
     {
         var words = line.Split(' ');
-        var path = words[0] == "fastlog" ? Program : Path.Combine(folder, words[0]);
+        var path = words[0] == "fastlog" ? Checkout.Executable : Path.Combine(folder, words[0]);
         if (!File.Exists(path))
         {
-            File.CreateSymbolicLink(path, Program);
+            File.CreateSymbolicLink(path, Checkout.Executable);
         }
 
         var start = new ProcessStartInfo(path, words[1..])

@@ -38,8 +38,8 @@ public sealed class UsedKeysTests
     public void Every_used_key_is_read_by_its_name()
     {
         // The keys of listeners are read where those of clients are.
-        var readers = string.Concat(Directory.GetFiles(SourcesOf("FastLog.Configs"), "*.cs")
-            .Concat(Directory.GetFiles(SourcesOf("FastLog.Security"), "*.cs", SearchOption.AllDirectories))
+        var readers = string.Concat(Directory.GetFiles(Checkout.PathOf("src/FastLog.Configs"), "*.cs")
+            .Concat(Directory.GetFiles(Checkout.PathOf("src/FastLog.Security"), "*.cs", SearchOption.AllDirectories))
             .Select(File.ReadAllText));
         // What topics and groups have by default is read through their own keys.
         var defaults = TopicConfigDefinitions.All.Concat(GroupConfig.Catalog.All)
@@ -58,18 +58,6 @@ public sealed class UsedKeysTests
             readers.Contains($"\"{name}\"", StringComparison.Ordinal)
             || readers.Contains(
                 $"\"{Regex.Replace(name, @"\.m(?:in|ax)(\..*)", ".{0}$1")}\"", StringComparison.Ordinal);
-    }
-
-    private static string SourcesOf(string room)
-    {
-        var root = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(root, "FastLog.sln")))
-        {
-            root = Path.GetDirectoryName(root)
-                ?? throw new InvalidOperationException("FastLog.sln is in no folder above.");
-        }
-
-        return Path.Combine(root, "src", room);
     }
 
     private static List<string> GettersAsked(string assembly, string type)

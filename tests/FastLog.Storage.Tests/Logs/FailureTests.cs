@@ -91,19 +91,20 @@ public sealed class FailureTests
     [Fact]
     public void A_full_disk_is_told_once_a_minute_and_not_once_a_write()
     {
-        Lines lines = new();
+        RecordingLogger lines = new();
         LogStand stand = new(logger: lines);
         stand.MustAppend(TestBatches.Make(1));
         stand.Simulation!.CapacityBytes = stand.Simulation.UsedBytes();
         for (int i = 0; i < 1000; i++)
             Assert.Equal(AppendError.NoSpace, stand.Append(1).Error);
         stand.Directory.CheckpointRecoveryPoints();
-        Assert.Equal(["No space left for log directory /data (pwrite"], lines.Errors.Select(line => line[..45]));
+        Assert.Equal(
+            ["No space left for log directory /data (pwrite"], lines.Of(LogLevel.Error).Select(line => line[..45]));
 
         stand.Clock.NowMs += 60_000;
         stand.Append(1);
-        Assert.Equal(2, lines.Errors.Count);
-        Assert.Contains(": 1001 write(s) refused", lines.Errors[1], StringComparison.Ordinal);
+        Assert.Equal(2, lines.Of(LogLevel.Error).Count);
+        Assert.Contains(": 1001 write(s) refused", lines.Of(LogLevel.Error)[1], StringComparison.Ordinal);
         Assert.False(stand.Directory.IsOffline);
     }
 
@@ -144,22 +145,6 @@ public sealed class FailureTests
         stand.Simulation.Fault = (step, _) => step == "ftruncate" ? DiskException.InputOutputError : 0;
         Assert.Equal(AppendError.StorageError, stand.Append(1).Error);
         Assert.True(stand.Directory.IsOffline);
-    }
-
-    private sealed class Lines : ILogger
-    {
-        public List<string> Errors { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (logLevel >= LogLevel.Error)
-                Errors.Add(formatter(state, exception));
-        }
     }
 
     private sealed class Listener : ILogListener

@@ -119,15 +119,9 @@ public sealed class KafkaScriptsTests : IDisposable
     [Fact]
     public void The_list_that_images_link_has_all_names()
     {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(root.FullName, "FastLog.sln")))
-        {
-            root = root.Parent!;
-        }
-
         Assert.Equal(
             KafkaScripts.Names,
-            File.ReadLines(Path.Combine(root.FullName, "src/FastLog.Server/Commands/Scripts/names.txt")));
+            File.ReadLines(Checkout.PathOf("src/FastLog.Server/Commands/Scripts/names.txt")));
     }
 
     private Task<NodeHost> StartAsync(params string[] properties) =>

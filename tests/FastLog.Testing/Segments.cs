@@ -1,38 +1,31 @@
 using System.Buffers;
 
-namespace FastLog.Records.Tests;
+namespace FastLog.Testing;
 
 /// <summary>Cuts bytes into sequences of many segments, empty ones among them.</summary>
-internal static class Segments
+public static class Segments
 {
     public static ReadOnlySequence<byte> Cut(ReadOnlyMemory<byte> bytes, params IEnumerable<int> cuts)
     {
-        Segment first = new(default, 0);
-        Segment last = first;
-        int from = 0;
-        foreach (int cut in cuts.Append(bytes.Length))
+        int[] ends = [.. cuts, bytes.Length];
+        var first = new Segment(bytes[..ends[0]], 0);
+        var last = first;
+        foreach (var (from, to) in ends.Zip(ends[1..]))
         {
-            last = last.Append(bytes[from..cut]);
-            from = cut;
+            last = last.Append(bytes[from..to]);
         }
 
         return new ReadOnlySequence<byte>(first, 0, last, last.Memory.Length);
     }
 
-    public static ReadOnlySequence<byte> CutAtRandom(ReadOnlyMemory<byte> bytes, Random random, int cutsMax)
-    {
-        int[] cuts = new int[random.Next(cutsMax + 1)];
-        for (int i = 0; i < cuts.Length; i++)
-        {
-            cuts[i] = random.Next(bytes.Length + 1);
-        }
+    public static ReadOnlySequence<byte> CutAtRandom(ReadOnlyMemory<byte> bytes, Random random, int cutsMax) =>
+        Cut(bytes, [0, .. RandomCuts(bytes.Length, random, random.Next(cutsMax + 1))]);
 
-        Array.Sort(cuts);
-        return Cut(bytes, cuts);
-    }
+    public static IEnumerable<int> RandomCuts(int length, Random random, int count) =>
+        Enumerable.Range(0, count).Select(_ => random.Next(length + 1)).Order();
 
     public static ReadOnlySequence<byte> CutEverywhere(ReadOnlyMemory<byte> bytes) =>
-        Cut(bytes, Enumerable.Range(1, Math.Max(0, bytes.Length - 1)));
+        Cut(bytes, Enumerable.Range(0, Math.Max(1, bytes.Length)));
 
     private sealed class Segment : ReadOnlySequenceSegment<byte>
     {
