@@ -10,7 +10,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 LC_ALL=C.UTF-8
 # The formatter is done before profiling and recompiling most of its own code would pay.
-export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 DOTNET_GCgen0size=0x10000000
 # The formatter compiles too, and finds the source generator only where the build put it.
 export Configuration=Release
 
@@ -58,9 +58,11 @@ formatter_findings() {
     printf '%s\ndotnet format failed with exit code %d\n' "$output" "$code"
     return
   fi
-  output=${output//"$(pwd -P)/"/}
-  awk -F '(' 'FILENAME == ARGV[1] { new[$0]; next } NF && (!/\): info / || $1 in new)' \
-    <(printf '%s\n' "${new[@]}") - <<<"${output//"$PWD/"/}" | sed 's/ \[[^]]*\]$//'
+  awk -F '(' -v real="$(pwd -P)/" -v given="$PWD/" '
+    function shorten(top) { if (index($0, top) == 1) $0 = substr($0, length(top) + 1) }
+    FILENAME == ARGV[1] { new[$0]; next }
+    { shorten(real); shorten(given) }
+    NF && (!/\): info / || $1 in new)' <(printf '%s\n' "${new[@]}") - <<<"$output" | sed 's/ \[[^]]*\]$//'
 }
 
 # .editorconfig states the limit, but only editors read it.

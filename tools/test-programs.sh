@@ -48,7 +48,8 @@ install_packages() {
 
 install_node_packages() {
   local folder
-  for folder in tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/FastLog.Console.Tests/browser src/FastLog.Console/Page; do
+  has node npm || return 0
+  for folder in "$@"; do
     # A build installs only a part of the page's packages, and removes this copy when it does.
     cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock.json" && continue
     (cd "$folder" && npm ci --silent </dev/null && cp package-lock.json node_modules/.installed-lock.json) ||
@@ -95,10 +96,16 @@ install_minio() {
   fi
 }
 
+# All that the build needs. The other programs are installed while it runs.
+install_page_tools() {
+  has node npm || install_packages
+  install_node_packages src/FastLog.Console/Page
+}
+
 install_programs() {
   say "foreign programs"
   install_packages
-  has node npm && install_node_packages
+  install_node_packages tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/FastLog.Console.Tests/browser
   install_python
   install_minio
   unpack prometheus prometheus promtool

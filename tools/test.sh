@@ -16,35 +16,51 @@ cd "$(dirname "$0")/.."
 
 export PATH="$PATH:/usr/sbin:/sbin"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_USE_MSBUILD_SERVER=0 MSBUILDDISABLENODEREUSE=1
+# Thousands of short processes share the cores. Profiling their code, guarding its pages, threads that spin for work and
+# collectors with threads of their own would only take processor time from the others.
+export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+export DOTNET_gcServer=0 DOTNET_gcConcurrent=0
 readonly configuration=Release
 readonly results="$PWD/artifacts/test-results"
 # When no test has begun or ended for so long, one hangs: its project is ended, and what has passed by then counts.
 test_minutes_max=15
 # For a test runner that does not end by itself although its tests did.
 readonly project_seconds_max=3600
-readonly simulation=FastLog.Simulation
+readonly published=$PWD/artifacts/publish/tests
+# These projects compute: a real clock only ends a test of theirs that is broken. Most others wait for nodes.
+readonly computing='Architecture|Configs|Coordination|Metadata|Packages|Protocol|Records|Storage|StorageBench'
 
-say() { printf '\n== %s\n' "$*"; }
+say() { printf '\n== %s (at %d s)\n' "$*" "$SECONDS"; }
 give_up() { printf '\n%s\n0 passed, 1 failed\n' "$*"; exit 1; }
 
-# MSBuild and the compiler are done before profiling and recompiling most of their own code would pay.
-build() {
-  say "build"
-  DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 \
-    dotnet build "$@" -c "$configuration" -v q --nologo </dev/null || give_up "the build failed"
+# In a process group of its own, which ends with this script.
+in_background() { set -m; "$@" & set +m; }
+trap 'for job in $(jobs -p); do kill -- -"$job"; done 2>/dev/null' EXIT
+
+# MSBuild and the compiler are done before recompiling most of their own code would pay, and their garbage dies young.
+compile() {
+  DOTNET_TC_CallCountThreshold=0x1000 DOTNET_GCgen0size=0x10000000 \
+    dotnet "$@" -c "$configuration" -v q --nologo </dev/null
 }
 
 # One compiler process serves all projects, since starting it with its analyzers takes longer than most compilations.
 # The tests start the executable a thousand times, so they get it as users do: compiled ahead of time.
 build_all() {
-  local options=(-p:RunAnalyzers=true -warnaserror) published=$PWD/artifacts/publish/tests
-  build FastLog.sln "${options[@]}"
-  if [ -z "${FASTLOG_SERVER:-}" ]; then
-    dotnet publish src/FastLog.Server -c "$configuration" --use-current-runtime -o "$published" -v q --nologo \
-      "${options[@]}" </dev/null || give_up "the executable could not be published"
-    export FASTLOG_SERVER=$published/fastlog
-  fi
+  local options=(-p:RunAnalyzers=true -warnaserror)
+  say "build"
+  compile build FastLog.sln "${options[@]}" || return
+  [ -n "${FASTLOG_SERVER:-}" ] || compile publish src/FastLog.Server --use-current-runtime -o "$published" "${options[@]}"
+}
+
+install_and_build() {
+  local building
+  install_page_tools
+  in_background build_all
+  building=$!
+  install_programs
+  wait "$building" || give_up "the build failed"
   dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1
+  export FASTLOG_SERVER=${FASTLOG_SERVER:-$published/fastlog}
 }
 
 check_style() {
@@ -65,7 +81,8 @@ build_quickly() {
   mkdir -p artifacts
   (IFS=, && echo "{ \"solution\": { \"path\": \"../FastLog.sln\", \"projects\": [${paths[*]}] } }") >artifacts/quick.slnf
   [ -e artifacts/console-page/index.html ] && page=
-  build artifacts/quick.slnf -p:RunAnalyzers=false -p:ConsolePage="$page"
+  say "build"
+  compile build artifacts/quick.slnf -p:RunAnalyzers=false -p:ConsolePage="$page" || give_up "the build failed"
 }
 
 # A failure that is no test's.
@@ -118,13 +135,26 @@ run_project() {
   fi
 }
 
+# run_projects ROOMS [-v]: the wanted projects of the rooms A|B, or with -v all others, one after another.
+run_projects() {
+  local name
+  for name in $(printf '%s\n' "${projects[@]}" | grep -xE "${@:2}" "FastLog\.($1)(\.Tests)?"); do
+    run_project "$name"
+  done
+}
+
+run_computing() {
+  renice -n 5 "$BASHPID" >/dev/null
+  run_projects "$computing"
+}
+
 # What needs no real clock takes the processor time that the other tests leave while they wait.
 run_beside() {
   renice -n 15 "$BASHPID" >/dev/null
   # While they leave none, a sound test makes no progress.
   test_minutes_max=45
   $quick || check_style
-  [[ " ${projects[*]} " != *" $simulation "* ]] || run_project "$simulation"
+  run_projects Simulation
 }
 
 quick=false
@@ -145,22 +175,20 @@ if $quick; then
   build_quickly
 else
   source tools/test-programs.sh
-  install_programs
-  build_all
+  install_and_build
 fi
 
 rm -rf "$results" && mkdir -p "$results" && touch "$results/broken"
-# In a process group of its own, which ends with this script.
-set -m
-run_beside >"$results/beside.log" 2>&1 &
+in_background run_beside >"$results/beside.log" 2>&1
 beside=$!
-set +m
-trap 'kill -- -"$beside" 2>/dev/null' EXIT
-for name in "${projects[@]}"; do
-  [ "$name" = "$simulation" ] || run_project "$name"
-done
+# Its clusters leave no room for other tests with a time limit.
+run_projects Interop
+in_background run_computing >"$results/computing.log" 2>&1
+computer=$!
+run_projects "Interop|Simulation|$computing" -v
+wait "$computer" || broken "the tests that compute did not end as they should"
 wait "$beside" || broken "the style checks and the simulation did not end as they should"
-cat "$results/beside.log"
+cat "$results"/{computing,beside}.log
 
 failures=$(tests_that 'Failed|Error|Timeout|Aborted'; cat "$results/broken")
 passed=$(tests_that Passed | wc -l)
