@@ -6,8 +6,8 @@
 #   ./tools/test.sh Storage Interop      the same checks, but only the test projects whose names contain one of the words
 #   ./tools/test.sh --quick [ROOM...]    only what those rooms need is built, and only tests that are not slow are run
 #
-# Without --quick, the source is built with analyzers, and the console's page and the style of C# are checked. That needs
-# Node.js 20.19 or newer. tools/test-programs.sh installs the foreign programs that the tests need.
+# Without --quick, the source is built with analyzers, and the console's page and the style of C# are checked. The page
+# needs Node.js 20.19 or newer. tools/test-programs.sh installs the foreign programs that the tests need.
 # --quick needs only the .NET SDK. A slow test, class or assembly has the trait Speed=Slow.
 #
 # tools/package-check.sh installs, upgrades and purges the packages in a bare Debian; it is too slow to run here.
@@ -28,7 +28,10 @@ test_minutes_max=15
 readonly project_seconds_max=3600
 readonly published=$PWD/artifacts/publish/tests
 # These projects compute: a real clock only ends a test of theirs that is broken. Most others wait for nodes.
-readonly computing='Architecture|Configs|Coordination|Metadata|Packages|Protocol|Records|Storage|StorageBench'
+readonly computing='Architecture|Configs|Coordination|Metadata|Packages|Protocol|Raft|Records|Storage|StorageBench'
+# These start many processes, most of which end before it would pay to compile their warm methods again. Tests that
+# count allocations need that second compilation.
+readonly starting='Aspire|Console|Growth|Interop|Packages|Server'
 
 say() { printf '\n== %s (at %d s)\n' "$*" "$SECONDS"; }
 give_up() { printf '\n%s\n0 passed, 1 failed\n' "$*"; exit 1; }
@@ -47,9 +50,11 @@ compile() {
 # The tests start the executable a thousand times, so they get it as users do: compiled ahead of time.
 build_all() {
   local options=(-p:RunAnalyzers=true -warnaserror)
+  has node npm || options+=(-p:ConsolePage=off)
   say "build"
   compile build FastLog.sln "${options[@]}" || return
-  [ -n "${FASTLOG_SERVER:-}" ] || compile publish src/FastLog.Server --use-current-runtime -o "$published" "${options[@]}"
+  [ -n "${FASTLOG_SERVER:-}" ] ||
+    compile publish src/FastLog.Server --use-current-runtime -o "$published" "${options[@]}"
 }
 
 install_and_build() {
@@ -121,6 +126,7 @@ wanted_projects() {
 # take is bounded by its progress, not in all: a busy machine is slow, and no reason to fail.
 run_project() {
   local name=$1 code TIMEFORMAT="%0R s; processor time: %0U s user, %0S s system"
+  [[ $name =~ ^FastLog\.($starting)(\.Tests)?$ ]] && local -x DOTNET_TC_CallCountThreshold=0x1000
   say "$name"
   time timeout --kill-after=30 "$project_seconds_max" dotnet test "artifacts/bin/$name/${configuration,,}/$name.dll" \
     "${filter[@]}" --nologo --logger "trx;LogFileName=$name.trx" --logger "console;verbosity=minimal" \
@@ -189,6 +195,7 @@ run_projects "Interop|Simulation|$computing" -v
 wait "$computer" || broken "the tests that compute did not end as they should"
 wait "$beside" || broken "the style checks and the simulation did not end as they should"
 cat "$results"/{computing,beside}.log
+say "all have run"
 
 failures=$(tests_that 'Failed|Error|Timeout|Aborted'; cat "$results/broken")
 passed=$(tests_that Passed | wc -l)

@@ -8,6 +8,9 @@ public static class Wait
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
+    // Who spins for longer only takes a core from what is waited for.
+    private static readonly TimeSpan SpinTime = TimeSpan.FromMilliseconds(20);
+
     /// <param name="condition">Asked again and again.</param>
     /// <param name="what">What the failure names; the condition's own text unless a test says it better.</param>
     public static Task UntilAsync(
@@ -33,7 +36,7 @@ public static class Wait
         while (!condition())
         {
             CheckLimit(startedAt, what);
-            Thread.Yield();
+            Thread.Sleep(Stopwatch.GetElapsedTime(startedAt) < SpinTime ? 0 : 1);
         }
     }
 

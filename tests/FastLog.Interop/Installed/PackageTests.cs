@@ -1,4 +1,5 @@
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Installed;
 
@@ -9,6 +10,7 @@ public sealed class PackageTests
     [Fact]
     public async Task The_packages_hold_a_program_that_serves_with_the_sample_configuration()
     {
+        MissingProgramException.ThrowIfMissing("node");
         using var folder = new DataDirectory();
         await ExternalProgram.SucceedAsync(
             "bash",

@@ -71,7 +71,7 @@ public sealed class FileDescriptorTests
     {
         string[] arguments =
         [
-            $"--nofile={filesMax}", Path.Combine(AppContext.BaseDirectory, "fastlog"), "server",
+            $"--nofile={filesMax}", Checkout.Executable, "server",
             .. properties.SelectMany(property => new[] { "--override", property }),
         ];
         return Process.Start(new ProcessStartInfo("prlimit", arguments) { RedirectStandardOutput = true })!;
