@@ -3,6 +3,7 @@ using FastLog.Broker.Fetching;
 using FastLog.Broker.Groups;
 using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Listeners;
+using FastLog.Broker.Mirrors;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Requests;
@@ -67,6 +68,7 @@ public sealed class BrokerMetrics : IDisposable
             ShareMetrics.Attach(coordination, clients.Coordinators.Shares);
             Attach(meter, clients.Counts);
             QuotaMetrics.Attach(meter, clients.Counts.Quotas);
+            MirrorMetrics.Attach(meter, node.Mirrors!);
             _pushed = new PushedMeters(this, clients.Counts.Telemetry);
             if (kafka is not null)
             {

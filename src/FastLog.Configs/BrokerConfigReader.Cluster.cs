@@ -67,6 +67,8 @@ internal sealed partial class BrokerConfigReader
         CleanerWaitMsMax = Long("log.cleaner.replica.wait.max.ms"),
         ScrubPeriodMs = Long("log.scrub.period.ms"),
         ScrubBytesPerSecondMax = Long("log.scrub.io.max.bytes.per.second"),
+        MirrorFetchBytesMax = Int("mirror.fetch.max.bytes"),
+        MirrorFetchersCount = Int("mirror.num.fetchers"),
         FetchPartitionBytesMax = Int("replica.fetch.max.bytes"),
         FetchBytesMax = Int("replica.fetch.response.max.bytes"),
         PooledBytesMax = MemoryDefaults.PooledBytesFor(QueuedRequestBytesMax()),

@@ -47,6 +47,9 @@ public sealed class BrokerConfigValues
     private IReadOnlyDictionary<string, ConfigOrigin> Origins { get; init; } =
         FrozenDictionary<string, ConfigOrigin>.Empty;
 
+    /// <summary>What was given at start, with the keys of config providers, which no catalogue has.</summary>
+    private IReadOnlyDictionary<string, string> Written { get; init; } = None;
+
     /// <summary>The defaults that count in place of the catalogue's on this node.</summary>
     internal IReadOnlyDictionary<string, string> OwnDefaults { get; private init; } = None;
 
@@ -79,7 +82,7 @@ public sealed class BrokerConfigValues
             }
         }
 
-        return new BrokerConfigValues(None, None, Checked(named)) { Origins = sources };
+        return new BrokerConfigValues(None, None, Checked(named)) { Origins = sources, Written = named };
     }
 
     /// <summary>The same values given at start, with other values set at run time.</summary>
@@ -92,11 +95,17 @@ public sealed class BrokerConfigValues
         {
             Origins = Origins,
             OwnDefaults = OwnDefaults,
+            Written = Written,
         };
 
     /// <summary>The same values, with other defaults for some keys.</summary>
     public BrokerConfigValues WithDefaults(IReadOnlyDictionary<string, string> defaults) =>
-        new(_layers[0].Values, _layers[1].Values, _layers[^1].Values) { Origins = Origins, OwnDefaults = defaults };
+        new(_layers[0].Values, _layers[1].Values, _layers[^1].Values)
+        {
+            Origins = Origins,
+            OwnDefaults = defaults,
+            Written = Written,
+        };
 
     /// <summary>The default of a key on this node; null for none.</summary>
     public string? DefaultOf(string name) =>
@@ -118,6 +127,7 @@ public sealed class BrokerConfigValues
         {
             Origins = origins.ToDictionary(),
             OwnDefaults = OwnDefaults,
+            Written = Written,
         };
 
         static bool MayChange(string name) =>
@@ -226,6 +236,14 @@ public sealed class BrokerConfigValues
         places.RemoveRange(0, Math.Max(0, places.FindIndex(place => place.Name == name)));
         return places.Count > 0 && places[0].Name == name ? places : [];
     }
+
+    /// <summary>A value from elsewhere, with its placeholders filled by this node's config providers.</summary>
+    /// <exception cref="FormatException">One cannot be filled; the message holds no secret.</exception>
+    internal string FillPlaceholders(string key, string value) =>
+        Written.ContainsKey(ConfigProviders.Key) || !ConfigProviders.HasPlaceholder(value)
+            ? new ConfigProviders(Written.GetValueOrDefault, Environment.GetEnvironmentVariable).Fill(key, value)
+            : throw new FormatException(
+                $"{key} has a placeholder (set {ConfigProviders.Key} in the properties of every broker)");
 
     private static string[] NamesOf(string name) => Synonyms.TryGetValue(name, out var names) ? names : [name];
 

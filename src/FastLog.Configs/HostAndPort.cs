@@ -13,6 +13,14 @@ public sealed record HostAndPort(string Host, int Port)
             ? string.Create(CultureInfo.InvariantCulture, $"[{Host}]:{Port}")
             : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
+    /// <summary>Reads addresses with commas between them; null when one is none.</summary>
+    internal static List<HostAndPort>? TryParseList(string text)
+    {
+        var parts = text.Split(',', StringSplitOptions.TrimEntries);
+        var addresses = parts.Select(TryParse).OfType<HostAndPort>().ToList();
+        return addresses.Count == parts.Length ? addresses : null;
+    }
+
     /// <summary>Reads <c>host:port</c>; null when it is none.</summary>
     internal static HostAndPort? TryParse(string text)
     {

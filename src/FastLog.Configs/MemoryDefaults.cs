@@ -34,6 +34,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
         (TieringConfig.CacheKey, 16),
         ("fetch.max.bytes", 32),
         ("replica.fetch.response.max.bytes", 64),
+        ("mirror.fetch.max.bytes", 256),
     ];
 
     // The same, where each log directory takes as much.

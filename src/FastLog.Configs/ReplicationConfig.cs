@@ -34,6 +34,12 @@ public sealed record ReplicationConfig
     /// <summary><c>replica.fetch.response.max.bytes</c>: bytes asked for in all.</summary>
     public int FetchBytesMax { get; init; } = 10_485_760;
 
+    /// <summary><c>mirror.fetch.max.bytes</c>: bytes that one fetch of a mirror asks its source for.</summary>
+    public int MirrorFetchBytesMax { get; init; } = 33_554_432;
+
+    /// <summary><c>mirror.num.fetchers</c>: how many such fetches go to each broker of a source at a time.</summary>
+    public int MirrorFetchersCount { get; init; } = 4;
+
     /// <summary>How many bytes of free blocks are kept for the next responses of leaders.</summary>
     public long PooledBytesMax { get; init; } = 67_108_864;
 

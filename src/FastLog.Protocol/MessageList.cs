@@ -166,6 +166,17 @@ public sealed class MessageList<T> : IReadOnlyList<T>
 /// <summary>What lists of structs can do beyond lists of values.</summary>
 public static class MessageListExtensions
 {
+    /// <summary>Lets an initializer take a sequence: <c>Topics = { names.Select(ToTopic) }</c>.</summary>
+    public static void Add<T>(this MessageList<T> list, IEnumerable<T> items)
+    {
+        ArgumentNullException.ThrowIfNull(list);
+        ArgumentNullException.ThrowIfNull(items);
+        foreach (var item in items)
+        {
+            list.Add(item);
+        }
+    }
+
     /// <summary>Appends an element with all fields at their defaults and returns it, reusing one that was cleared.</summary>
     public static T Add<T>(this MessageList<T> list)
         where T : class, IMessageStruct, new()

@@ -38,7 +38,8 @@ internal static class FetchedBatches
         return false;
     }
 
-    private static bool TryReadWhole(in ReadOnlySequence<byte> records, out RecordBatchHeader header) =>
+    /// <summary>Reads the first header, if all of its batch is there.</summary>
+    public static bool TryReadWhole(in ReadOnlySequence<byte> records, out RecordBatchHeader header) =>
         RecordBatchHeader.TryRead(records, out header)
         && header.TotalSizeInBytes >= RecordBatchHeader.SizeInBytes
         && header.TotalSizeInBytes <= records.Length;

@@ -20,7 +20,7 @@ internal sealed class FollowerFetchSession
     public int Count { get; private set; }
 
     /// <summary>All partitions of the round.</summary>
-    public IEnumerable<FollowerReplica> Followers => _entries.Values.Select(entry => entry.Follower);
+    public IEnumerable<IFollower> Followers => _entries.Values.Select(entry => entry.Follower);
 
     /// <summary>Begins a request.</summary>
     public void Begin(FetchRequest request)
@@ -35,11 +35,11 @@ internal sealed class FollowerFetchSession
     }
 
     /// <summary>Asks for a partition; those of one topic come one after the other.</summary>
-    public void Add(FetchRequest request, FollowerReplica follower, in FetchAsk ask, int bytesMax)
+    public void Add(FetchRequest request, IFollower follower, in FetchAsk ask, int bytesMax)
     {
         Count++;
         var replica = follower.Replica;
-        var key = (replica.TopicId, replica.Index);
+        var key = (follower.TopicId, replica.Index);
         if (_entries.TryGetValue(key, out var entry))
         {
             entry.Round = _round;
@@ -55,10 +55,10 @@ internal sealed class FollowerFetchSession
         }
 
         (entry.Follower, entry.Ask, entry.BytesMax) = (follower, ask, bytesMax);
-        if (_topic?.TopicId != replica.TopicId)
+        if (_topic?.TopicId != follower.TopicId)
         {
             _topic = request.Topics.Add();
-            _topic.TopicId = replica.TopicId;
+            _topic.TopicId = follower.TopicId;
         }
 
         var partition = _topic.Partitions.Add();
@@ -112,7 +112,7 @@ internal sealed class FollowerFetchSession
     }
 
     /// <summary>What was asked for a partition of the response; null when nothing was.</summary>
-    public (FollowerReplica Follower, FetchAsk Ask)? Find(Guid topicId, int index) =>
+    public (IFollower Follower, FetchAsk Ask)? Find(Guid topicId, int index) =>
         _entries.TryGetValue((topicId, index), out var entry) ? (entry.Follower, entry.Ask) : null;
 
     /// <summary>Follows what the response says of the session.</summary>
@@ -140,7 +140,7 @@ internal sealed class FollowerFetchSession
 
     private sealed class Entry
     {
-        public required FollowerReplica Follower { get; set; }
+        public required IFollower Follower { get; set; }
 
         public FetchAsk Ask { get; set; }
 

@@ -14,7 +14,7 @@ namespace FastLog.Replication;
 /// <para>Whoever fetches for it holds its gate while the log is written, and <see cref="Stop"/> takes the gate too:
 /// once it has returned nothing of the old leader reaches the log any more.</para>
 /// </summary>
-internal sealed class FollowerReplica : ILogListener
+internal sealed class FollowerReplica : IFollower, ILogListener
 {
     // Nobody reads here until this broker leads, and then consumers that are little behind find records in memory.
     private const int CachedTailBytes = 16 * 1024 * 1024;
@@ -52,6 +52,10 @@ internal sealed class FollowerReplica : ILogListener
     }
 
     public Replica Replica { get; }
+
+    public Guid TopicId => Replica.TopicId;
+
+    public long StartQuery => Replica.Remote is null ? OffsetQueries.Earliest : OffsetQueries.EarliestLocal;
 
     /// <summary>The partition as consumers may read it here.</summary>
     public Partition Partition => Volatile.Read(ref _partition);

@@ -92,14 +92,13 @@ internal sealed class FollowerState(int leaderEpoch, int backoffMsMax)
             return putOff ?? new FollowerStep(FollowerStepKind.Restart, answer.LogStartOffset);
         }
 
-        if (!answer.HasRecords)
-        {
-            return FollowerStep.None;
-        }
-
-        _lastRecordsMs = nowMs;
-        return new FollowerStep(FollowerStepKind.Append);
+        OnServed(answer.HasRecords, nowMs);
+        return answer.HasRecords ? new FollowerStep(FollowerStepKind.Append) : FollowerStep.None;
     }
+
+    /// <summary>The leader has answered, and its log agrees.</summary>
+    public void OnServed(bool hasRecords, long nowMs) =>
+        (_backoffMs, _lastRecordsMs) = (0, hasRecords ? nowMs : _lastRecordsMs);
 
     /// <summary>What came is in the log.</summary>
     public void OnApplied(long logEndOffset, long leaderHighWatermark) =>

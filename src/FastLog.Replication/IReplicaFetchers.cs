@@ -4,5 +4,5 @@ namespace FastLog.Replication;
 internal interface IReplicaFetchers : IAsyncDisposable
 {
     /// <summary>Fetches for a partition from a leader until the partition is stopped.</summary>
-    void Add(int leaderId, FollowerReplica follower);
+    void Add(int leaderId, IFollower follower);
 }

@@ -2,7 +2,6 @@ using FastLog.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
-using FastLog.Protocol.Messages;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;
 
@@ -25,9 +24,6 @@ internal sealed class LeaderConnector(
 {
     // Topics are asked for by their ids.
     private const short FetchVersionMin = 13;
-
-    // More than this is not checked and written on the thread that watches the sockets.
-    private const int LongAnswerBytes = 4 * 1024 * 1024;
 
     /// <summary>Whether the connections serve repairs and scrubbing, which wait for the disk after each answer and so
     /// must not go on where the sockets are watched.</summary>
@@ -54,44 +50,11 @@ internal sealed class LeaderConnector(
         var version = connection.VersionOf(ApiKey.Fetch);
         if (version >= FetchVersionMin)
         {
-            return new Connection(connection, version);
+            return new LeaderConnection(connection, version);
         }
 
         await connection.DisposeAsync().ConfigureAwait(false);
         throw new IOException(
             $"broker {brokerId} speaks Fetch up to version {version}, and followers need {FetchVersionMin}");
-    }
-
-    private sealed class Connection(NodeConnection connection, short fetchVersion) : ILeaderConnection
-    {
-        public short FetchVersion => fetchVersion;
-
-        public bool IsOpen => connection.IsOpen;
-
-        public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
-        {
-            var frame = await connection.SendAsync(request, fetchVersion).ConfigureAwait(false);
-            if (frame.Payload.Length > LongAnswerBytes)
-            {
-                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            }
-
-            try
-            {
-                connection.Decode(frame, response, fetchVersion);
-                return frame;
-            }
-            catch
-            {
-                frame.Dispose();
-                throw;
-            }
-        }
-
-        public Task<TResponse> RequestAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
-            where TResponse : class, IResponse, new() =>
-            connection.RequestAsync(request, cancellation);
-
-        public ValueTask DisposeAsync() => connection.DisposeAsync();
     }
 }

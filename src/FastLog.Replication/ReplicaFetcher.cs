@@ -28,17 +28,18 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private readonly ILeaderConnector _connector;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly HashSet<FollowerReplica> _arrivals = [];
+    private readonly HashSet<IFollower> _arrivals = [];
     private readonly FollowerFetchSession _session = new();
     private readonly FetchWindow _window = new();
     private readonly FetchRequest _request = new();
     private readonly FetchResponse _response = new();
-    private List<FollowerReplica> _followers = [];
+    private List<IFollower> _followers = [];
     private TaskCompletionSource _news;
     private ILeaderConnection? _connection;
     private Task _loop = Task.CompletedTask;
     private bool _isFailing;
     private long _fetchedBytes;
+    private long _answeredMs;
 
     private ReplicaFetcher(
         int leaderId,
@@ -57,6 +58,9 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
     /// <summary>Bytes of records that came from the leader.</summary>
     public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
+
+    /// <summary>When the leader last answered. A partition that it left out had no news then.</summary>
+    public long AnsweredMs => Volatile.Read(ref _answeredMs);
 
     // Those of the same leader, by their lane.
     private ReplicaFetcher[] Lanes { get; set; } = [];
@@ -84,7 +88,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     }
 
     /// <summary>Fetches for a partition from the next round on.</summary>
-    public void Add(FollowerReplica follower)
+    public void Add(IFollower follower)
     {
         lock (_lock)
         {
@@ -179,7 +183,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             }
 
             // Partitions of a topic together: the request then names it once.
-            _followers = [.. _followers.Union(_arrivals).OrderBy(follower => follower.Replica.TopicId)];
+            _followers = [.. _followers.Union(_arrivals).OrderBy(follower => follower.TopicId)];
             _arrivals.Clear();
         }
     }
@@ -254,11 +258,16 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
 
         Complete(_request, connection.FetchVersion, retryAtMs);
-        List<FollowerReplica> outOfRange = [];
+        List<IFollower> outOfRange = [];
         using (await connection.FetchAsync(_request, _response).ConfigureAwait(false))
         {
             _session.OnResponse(_response);
             Apply(outOfRange);
+        }
+
+        if (_response.ErrorCode == ErrorCode.None)
+        {
+            Volatile.Write(ref _answeredMs, _context.NowMs);
         }
 
         if (_response.SessionId == 0)
@@ -268,9 +277,9 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             _followers.RemoveAt(0);
         }
 
-        foreach (var follower in outOfRange)
+        if (outOfRange.Count > 0)
         {
-            await AskOffsetsAsync(connection, follower).ConfigureAwait(false);
+            await AskRangesAsync(connection, outOfRange).ConfigureAwait(false);
         }
     }
 
@@ -293,7 +302,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    private void Apply(List<FollowerReplica> outOfRange)
+    private void Apply(List<IFollower> outOfRange)
     {
         var barrier = new CommitBarrier(_context.Background);
         using var together = OneCommit.Begin();
@@ -328,33 +337,47 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore);
     }
 
-    private async Task AskOffsetsAsync(ILeaderConnection connection, FollowerReplica follower)
+    private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)
     {
-        var end = await AskOffsetAsync(connection, follower, OffsetQueries.Latest).ConfigureAwait(false);
-        var earliest = follower.Replica.Remote is null ? OffsetQueries.Earliest : OffsetQueries.EarliestLocal;
-        var start = await AskOffsetAsync(connection, follower, earliest).ConfigureAwait(false);
-        if (end is { } leaderEnd && start is { } leaderStart)
+        var ends = await AskOffsetsAsync(connection, followers, _ => OffsetQueries.Latest).ConfigureAwait(false);
+        var starts = await AskOffsetsAsync(connection, followers, one => one.StartQuery).ConfigureAwait(false);
+        foreach (var follower in followers)
         {
-            follower.OnLeaderOffsets(leaderStart, leaderEnd);
-        }
-        else
-        {
-            follower.BackOff();
+            var partition = follower.Replica.Log.Partition;
+            if (ends.TryGetValue(partition, out var end) && starts.TryGetValue(partition, out var start))
+            {
+                follower.OnLeaderOffsets(start, end);
+            }
+            else
+            {
+                follower.BackOff();
+            }
         }
     }
 
-    private async Task<long?> AskOffsetAsync(ILeaderConnection connection, FollowerReplica follower, long timestamp)
+    private async Task<Dictionary<TopicPartition, long>> AskOffsetsAsync(
+        ILeaderConnection connection, List<IFollower> followers, Func<IFollower, long> queryOf)
     {
         var request = new ListOffsetsRequest { ReplicaId = _context.NodeId };
-        var topic = request.Topics.Add();
-        topic.Name = follower.Replica.Topic;
-        var partition = topic.Partitions.Add();
-        partition.PartitionIndex = follower.Replica.Index;
-        partition.CurrentLeaderEpoch = follower.Replica.Image.LeaderEpoch;
-        partition.Timestamp = timestamp;
+        foreach (var ofTopic in followers.GroupBy(follower => follower.Replica.Topic))
+        {
+            var topic = request.Topics.Add();
+            topic.Name = ofTopic.Key;
+            foreach (var follower in ofTopic)
+            {
+                var partition = topic.Partitions.Add();
+                partition.PartitionIndex = follower.Replica.Index;
+                partition.CurrentLeaderEpoch = follower.LeaderEpoch;
+                partition.Timestamp = queryOf(follower);
+            }
+        }
+
         var response = await connection.RequestAsync(request, _stopping.Token).ConfigureAwait(false);
-        var found = response.Topics.SelectMany(answer => answer.Partitions).FirstOrDefault();
-        return found is { ErrorCode: ErrorCode.None, Offset: >= 0 } ? found.Offset : null;
+        return response.Topics
+            .SelectMany(topic => topic.Partitions
+                .Where(found => found is { ErrorCode: ErrorCode.None, Offset: >= 0 })
+                .Select(found => (new TopicPartition(topic.Name, found.PartitionIndex), found.Offset)))
+            .ToDictionary();
     }
 
     private async Task FailAsync(Exception reason)
@@ -367,15 +390,16 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
 
         _logger.LogDebug(reason, "Fetching from broker {Leader} failed", _leaderId);
-        await DisconnectAsync().ConfigureAwait(false);
+        await DisconnectAsync(reason.Message).ConfigureAwait(false);
         foreach (var follower in _session.Followers)
         {
             follower.BackOff();
         }
     }
 
-    private async Task DisconnectAsync()
+    private async Task DisconnectAsync(string? reason = null)
     {
+        _followers.ForEach(follower => follower.OnDisconnected(reason));
         _session.Reset();
         _window.Reset();
         if (Interlocked.Exchange(ref _connection, null) is { } connection)

@@ -26,7 +26,7 @@ internal sealed class ReplicaFetchers(ReplicationContext context, ILeaderConnect
     }
 
     /// <inheritdoc/>
-    public void Add(int leaderId, FollowerReplica follower)
+    public void Add(int leaderId, IFollower follower)
     {
         lock (_lock)
         {

@@ -54,6 +54,8 @@ public sealed class ConfigDefinitionTests
             "log.scrub.period.ms",
             "logger.format",
             "metrics.kafka.names.enable",
+            "mirror.fetch.max.bytes",
+            "mirror.num.fetchers",
             "num.sync.threads.per.data.dir",
             "schema.registry.listeners",
         ];

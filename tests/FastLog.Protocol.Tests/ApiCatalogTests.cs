@@ -46,7 +46,7 @@ public sealed class ApiCatalogTests
         Assert.Equal(
             response.ApiKeys.Select(a => (a.ApiKey, a.MinVersion, a.MaxVersion)).Order(),
             ApiCatalog.All
-                .Where(info => info.Listeners.HasFlag(listener) && !info.IsUnstable)
+                .Where(info => info.Listeners.HasFlag(listener) && !info.IsUnstable && info.Key < ApiKey.AlterMirror)
                 .Where(info => !withTelemetryReceiverOnly.Contains(info.Key))
                 .Select(info => ((short)info.Key, info.AdvertisedMinVersion, info.MaxVersion))
                 .Order());

@@ -10,12 +10,13 @@ namespace FastLog.Testing.Brokers;
 /// it.</summary>
 /// <param name="count">How many nodes; their ids begin at 1.</param>
 /// <param name="propertiesOf">Further properties of a node.</param>
-public class BrokerCluster(int count, Func<int, IEnumerable<string>> propertiesOf) : IAsyncLifetime
+/// <param name="clusterId">Its id.</param>
+public class BrokerCluster(
+    int count, Func<int, IEnumerable<string>> propertiesOf, string clusterId = "WholeNodesAAAAAAAAAAAA")
+    : IAsyncLifetime
 {
-    private const string ClusterId = "WholeNodesAAAAAAAAAAAA";
-
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
-    private readonly LoopbackCluster _layout = new(ClusterId, count);
+    private readonly LoopbackCluster _layout = new(clusterId, count);
     private readonly NodeHost?[] _hosts = new NodeHost?[count];
 
     /// <summary>Where all nodes log.</summary>

@@ -48,7 +48,7 @@ internal sealed class OffsetForLeaderEpochHandler(ReplicaRegistry replicas)
         entry.ErrorCode = error;
         if (error == ErrorCode.None)
         {
-            var end = partition!.EndOffsetForEpoch(asked.LeaderEpoch);
+            var end = partition!.EndOffsetForConsumer(asked.LeaderEpoch);
             entry.LeaderEpoch = end.Epoch;
             entry.EndOffset = end.EndOffset;
         }

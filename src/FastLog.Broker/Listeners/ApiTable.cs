@@ -3,6 +3,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Configs;
 using FastLog.Broker.Fetching;
 using FastLog.Broker.Groups;
+using FastLog.Broker.Mirrors;
 using FastLog.Broker.Nodes;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
@@ -27,6 +28,7 @@ internal static class ApiTable
         .. FetchApis.All,
         .. TopicApis.All,
         .. ReplicaApis.All,
+        .. MirrorApis.All,
         .. GroupApis.All,
         .. TransactionApis.All,
         .. ShareApis.All,

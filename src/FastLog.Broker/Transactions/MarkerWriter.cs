@@ -6,6 +6,7 @@ using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
+using FastLog.Storage.Producers;
 
 namespace FastLog.Broker.Transactions;
 
@@ -28,6 +29,17 @@ internal sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator 
 
     private Task<ErrorCode> ReplicateAsync(TransactionMarker marker, Partition partition)
     {
+        if (marker.ProducerId == ProducerReset.ProducerId)
+        {
+            return Task.FromResult(ErrorCode.InvalidProducerIdMapping);
+        }
+
+        if (partition is { IsMirrored: true, Failure: ErrorCode.None })
+        {
+            // It has no record of a transaction of this cluster, whose coordinator would try again for ever.
+            return Task.FromResult(ErrorCode.None);
+        }
+
         var (time, background) = (context.Time, context.Background);
         // The batch is appended before the task is returned, so its buffer need not outlast this call.
         using var batch = new RecordBatchBuilder();

@@ -12,6 +12,7 @@ using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft;
 using FastLog.Replication;
+using FastLog.Replication.Mirroring;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Repair;
 using FastLog.Replication.Tiering;
@@ -133,6 +134,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>What keeps their history in the object store; null on a node that has none.</summary>
     public TieredStorage? Tiering => _parts.Tiering;
 
+    /// <summary>Copies the topics of other clusters; null on a node that is no broker.</summary>
+    public BrokerMirrors? Mirrors => _parts.Mirrors;
+
     /// <summary>The metadata quorum.</summary>
     public IMetadataQuorum Quorum => _parts.Quorum;
 
@@ -237,6 +241,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
             Scrubber!.Start();
             Repairs!.Start();
             Tiering?.Start();
+            Mirrors!.Start();
             _parts.Cleaner.Start(ConfigFollower.OptionsOf(Config.Cleaner));
         }
 
@@ -392,6 +397,11 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         }
 
         await _parts.Moves.DisposeAsync().ConfigureAwait(false);
+        if (Mirrors is { } mirrors)
+        {
+            await mirrors.DisposeAsync().ConfigureAwait(false);
+        }
+
         if (Tiering is { } tiering)
         {
             await tiering.DisposeAsync().ConfigureAwait(false);

@@ -98,6 +98,7 @@ public sealed class ControllerChannel : IControllerChannel
             .AlterPartitionAsync(change, ApiCatalog.Get(ApiKey.AlterPartition).MaxVersion).ConfigureAwait(false),
         AssignReplicasToDirsRequest assignment => await _apis
             .AssignReplicasToDirsAsync(assignment).ConfigureAwait(false),
+        ReportMirrorsRequest report => await _apis.Controller.ReportMirrorsAsync(report).ConfigureAwait(false),
         _ => Local is { } local ? await local(request).ConfigureAwait(false) : null,
     };
 

@@ -9,6 +9,7 @@ using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Raft;
 using FastLog.Replication;
+using FastLog.Replication.Mirroring;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
 using FastLog.Storage;
@@ -42,6 +43,9 @@ internal sealed class NodeParts
 
     /// <summary>Keeps history in the object store; null on a node that has none, or is no broker.</summary>
     public required TieredStorage? Tiering { get; init; }
+
+    /// <summary>Null on a node that is no broker.</summary>
+    public required BrokerMirrors? Mirrors { get; init; }
 
     /// <summary>Moves replicas between the log directories.</summary>
     public required ReplicaMoves Moves { get; init; }
@@ -137,6 +141,9 @@ internal sealed class NodeParts
                 NodeEnvironment.Current.Choose(objects),
                 () => live.In(metadata.Current).Tiering,
                 loggers.CreateLogger<TieredStorage>()),
+            Mirrors = replication?.Replicator.Context is { } context
+                ? new BrokerMirrors(context, replicas, metadata, channel, config, loggers.CreateLogger<BrokerMirrors>())
+                : null,
             Moves = moves,
             Cleaner = cleaner,
             Maintenance = new NodeMaintenance(opened, replicas, loggers.CreateLogger<NodeMaintenance>()),

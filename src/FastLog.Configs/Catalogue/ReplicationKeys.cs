@@ -20,6 +20,11 @@ internal static class ReplicationKeys
         IntKey("num.replica.fetchers", "1", Any, High, ClusterWide,
             "Replica fetcher threads per source broker.")
             .WithoutEffect("a follower always uses three connections to each leader"),
+        IntKey("mirror.fetch.max.bytes", "33554432", AtLeast(1024), Low, ReadOnly,
+            "FastLog's own: maximum bytes in one response to a mirror's fetch.").Used(),
+        IntKey("mirror.num.fetchers", "4", AtLeast(1), Low, ReadOnly,
+            "FastLog's own: parallel fetches of a mirror from each broker of its source. Each takes a share of the "
+            + "partitions. Raise it for a distant source.").Used(),
         IntKey("replica.fetch.backoff.ms", "1000", AtLeast(0), Medium, ReadOnly,
             "Backoff after a failed follower fetch.").Used(),
         IntKey("replica.fetch.max.bytes", "8388608", AtLeast(0), Medium, ReadOnly,

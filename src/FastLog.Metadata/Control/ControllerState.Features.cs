@@ -73,6 +73,9 @@ public sealed partial class ControllerState
             ?? (update is { Name: FeatureLevels.TieredStorageVersion, Level: 0 } && image.ClusterFolder is not null
                 ? "A topic has been tiered, so the metadata has records that need this level."
                 : null)
+            ?? (update is { Name: FeatureLevels.MirrorVersion, Level: 0 } && current > 0
+                ? "The metadata log may have records of mirrors, which need this level."
+                : null)
             ?? (update.Name == FeatureLevels.MetadataVersion && update.Level < FeatureLevels.LowestWithoutLoss(current)
                 ? FindMetadataLoss(update.Type)
                 : null);

@@ -40,6 +40,10 @@ public static class FeatureLevels
     /// </summary>
     public const string TieredStorageVersion = "fastlog.tiered.storage.version";
 
+    /// <summary>Name of the feature that stands for the records of mirrors. The first mirror raises it, with the same
+    /// effect.</summary>
+    public const string MirrorVersion = "fastlog.mirror.version";
+
     /// <summary>metadata.version 33 is what Kafka calls 4.4-IV2.</summary>
     public const short NewestMetadataVersion = 33;
 
@@ -98,6 +102,7 @@ public static class FeatureLevels
         new(ShareVersion, 0, 2),
         new(StreamsVersion, 0, 1),
         new(TieredStorageVersion, 0, 1),
+        new(MirrorVersion, 0, 1),
         new(MetadataVersion, OldestMetadataVersion, NewestMetadataVersion),
     ];
 

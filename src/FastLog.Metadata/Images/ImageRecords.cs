@@ -36,6 +36,7 @@ public static class ImageRecords
 
         Add(records, kept.Where(record => record is not ClientQuotaRecord));
         Add(records, RemoteRecords.Of(image));
+        Add(records, MirrorRecords.Of(image));
         return records;
     }
 

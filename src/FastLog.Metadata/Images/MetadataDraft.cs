@@ -23,6 +23,7 @@ public sealed class MetadataDraft
     private Dictionary<string, IMetadataRecord>? _kept;
     private RemoteFolder? _clusterFolder;
     private ImmutableList<RemoteFolder> _retiredFolders;
+    private ImmutableSortedDictionary<Guid, MirrorImage> _mirrors;
     private long _nextProducerId;
     private long _lastOffset;
     private int _lastEpoch;
@@ -34,6 +35,7 @@ public sealed class MetadataDraft
         ArgumentNullException.ThrowIfNull(before);
         _before = before;
         (_clusterFolder, _retiredFolders) = (before.ClusterFolder, before.RetiredFolders);
+        _mirrors = before.Mirrors;
         _nextProducerId = before.NextProducerId;
         _lastOffset = before.LastOffset;
         _lastEpoch = before.LastEpoch;
@@ -110,6 +112,21 @@ public sealed class MetadataDraft
                 var tiered = FindTopic(log.TopicId);
                 tiered.Remote = RemoteRecords.Apply(tiered.Remote, log);
                 break;
+            case MirrorRecord mirror:
+                Keep(MirrorRecords.Apply(_mirrors.GetValueOrDefault(mirror.MirrorId), mirror));
+                break;
+            case MirrorNoteRecord note:
+                Keep(MirrorRecords.Apply(_mirrors.GetValueOrDefault(note.MirrorId), note));
+                break;
+            case RemoveMirrorRecord gone:
+                _mirrors = _mirrors.Remove(gone.MirrorId);
+                break;
+            case MirrorTopicRecord topic:
+                FindTopic(topic.TopicId).Mirror = MirrorRecords.Apply(FindTopic(topic.TopicId).Mirror, topic);
+                break;
+            case MirrorPartitionRecord part:
+                FindTopic(part.TopicId).Mirror = MirrorRecords.Apply(FindTopic(part.TopicId).Mirror, part);
+                break;
             case var kept when KeptRecords.Covers(kept):
                 KeptRecords.Apply(kept, _kept ??= new(_before.Kept, StringComparer.Ordinal));
                 break;
@@ -136,6 +153,7 @@ public sealed class MetadataDraft
             Kept = _kept ?? _before.Kept,
             ClusterFolder = _clusterFolder,
             RetiredFolders = _retiredFolders,
+            Mirrors = _mirrors,
         };
         return new MetadataDelta(
             _before,
@@ -193,6 +211,8 @@ public sealed class MetadataDraft
         Invariant.Check(_topicsByName.TryAdd(draft.Name, draft), "two topics never have one name");
         return draft;
     }
+
+    private void Keep(MirrorImage mirror) => _mirrors = _mirrors.SetItem(mirror.Id, mirror);
 
     private void Apply(TopicRecord record) => Add(new TopicDraft(record.Name, record.TopicId));
 

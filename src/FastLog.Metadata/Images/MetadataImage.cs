@@ -69,6 +69,10 @@ public sealed class MetadataImage
     /// <summary>Folders of the object store that no topic uses any more, until they are empty.</summary>
     public ImmutableList<RemoteFolder> RetiredFolders { get; init; } = [];
 
+    /// <summary>The mirrors of other clusters, by their ids.</summary>
+    public ImmutableSortedDictionary<Guid, MirrorImage> Mirrors { get; init; } =
+        ImmutableSortedDictionary<Guid, MirrorImage>.Empty;
+
     /// <summary>Records about who may do what, by what they are about. Another object only when one has changed.</summary>
     internal IReadOnlyDictionary<string, IMetadataRecord> Kept { get; init; } = KeptRecords.None;
 
@@ -110,6 +114,9 @@ public sealed class MetadataImage
             }
         }
     }
+
+    /// <summary>The mirror of that name, or null.</summary>
+    public MirrorImage? FindMirror(string name) => Mirrors.Values.FirstOrDefault(mirror => mirror.Name == name);
 
     /// <summary>The broker of that id, or null.</summary>
     /// <param name="id">The broker's node.id.</param>

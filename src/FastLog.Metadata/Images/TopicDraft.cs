@@ -26,6 +26,7 @@ internal sealed class TopicDraft
         _partitions = [.. image.Partitions];
         _overrides = image.Overrides;
         Remote = image.Remote;
+        Mirror = image.Mirror;
     }
 
     public string Name { get; }
@@ -33,6 +34,8 @@ internal sealed class TopicDraft
     public Guid Id { get; }
 
     public RemoteTopic? Remote { get; set; }
+
+    public TopicMirror? Mirror { get; set; }
 
     public void Apply(PartitionRecord record)
     {
@@ -88,5 +91,9 @@ internal sealed class TopicDraft
     }
 
     public TopicImage ToImage() =>
-        new(Name, Id, [.. _partitions], _overrides.Count == 0 ? TopicImage.NoOverrides : _overrides) { Remote = Remote };
+        new(Name, Id, [.. _partitions], _overrides.Count == 0 ? TopicImage.NoOverrides : _overrides)
+        {
+            Remote = Remote,
+            Mirror = Mirror,
+        };
 }

@@ -43,6 +43,9 @@ public sealed class TopicImage
     /// <summary>What it has in the object store; null unless it is tiered.</summary>
     public RemoteTopic? Remote { get; init; }
 
+    /// <summary>Where it is copied from, or was; null unless a mirror has had it.</summary>
+    public TopicMirror? Mirror { get; init; }
+
     /// <summary>Whether clients may not write to it.</summary>
     public bool IsInternal { get; }
 

@@ -70,11 +70,13 @@ public sealed partial class Partition
     /// <summary><see cref="DeleteRecordsBefore"/> on both tiers. Of a tiered topic the controller keeps the start.
     /// </summary>
     /// <returns>None, or why the records are not deleted for certain.</returns>
-    public async Task<ErrorCode> DeleteRecordsAsync(long offset)
+    public Task<ErrorCode> DeleteRecordsAsync(long offset) =>
+        WhyNotDeleted(offset) is not ErrorCode.None and var why ? Task.FromResult(why) : RaiseStartAsync(offset);
+
+    /// <summary>The same whatever the topic's policy is, for an offset up to the high watermark.</summary>
+    internal async Task<ErrorCode> RaiseStartAsync(long offset)
     {
-        if (Replica is { Remote: { } remote, Tiering: { } tiering }
-            && WhyNotDeleted(offset) == ErrorCode.None
-            && offset > remote.StartOffset)
+        if (Replica is { Remote: { } remote, Tiering: { } tiering } && offset > remote.StartOffset)
         {
             try
             {
@@ -87,12 +89,12 @@ public sealed partial class Partition
             }
 
             var error = Failure;
-            await tiering.OffSocketAsync(() => error = error == ErrorCode.None ? DeleteRecordsBefore(offset) : error)
+            await tiering.OffSocketAsync(() => error = error == ErrorCode.None ? RaiseLocalStart(offset) : error)
                 .ConfigureAwait(false);
             return error;
         }
 
-        return DeleteRecordsBefore(offset);
+        return RaiseLocalStart(offset);
     }
 
     private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)

@@ -5,7 +5,7 @@ using FastLog.Storage;
 
 namespace FastLog.Replication.Partitions;
 
-/// <content>Writing: the one way of produces, markers, dead letters and coordinators' records into the log.</content>
+/// <content>Writing: the one way of produces, markers, dead letters, coordinators and mirrors into the log.</content>
 public sealed partial class Partition
 {
     /// <summary>
@@ -27,11 +27,12 @@ public sealed partial class Partition
         PendingWrite? write,
         out AppendResult appended)
     {
-        Invariant.Check(origin != AppendOrigin.Replication, "a leader copies from nobody");
+        Invariant.Check(origin != AppendOrigin.Replication, "what a leader appends is fenced by its epoch");
         appended = default;
         var isOfClient = origin == AppendOrigin.Client;
         write?.IsOfClient = isOfClient;
         var error = isOfClient && TurnsAway(isAcksAll) ? ErrorCode.NotLeaderOrFollower : Failure;
+        error = error == ErrorCode.None ? CheckWriter(origin, ref appended) : error;
         if (error == ErrorCode.None && Replica.TryHoldWrite())
         {
             error = ErrorCode.NotLeaderOrFollower;
@@ -103,17 +104,16 @@ public sealed partial class Partition
 
     /// <summary>Whether this broker began to lead within some time, and another one may have led before.</summary>
     public bool HasTakenOver(int withinMs) =>
-        Log.HasTakenOver(withinMs, hasOtherReplicas: ReplicasCount > 1) || Replica.HasHeldWrite(withinMs);
+        Log.HasTakenOver(withinMs, hasOtherReplicas: ReplicasCount > 1 || Replica.Mirror is not null)
+        || Replica.HasHeldWrite(withinMs);
 
     /// <summary>Raises the log's start on this broker's disk; followers take it over. Waits for the disk.</summary>
     /// <returns>None, or why nothing is deleted.</returns>
-    public ErrorCode DeleteRecordsBefore(long offset)
-    {
-        if (WhyNotDeleted(offset) is not ErrorCode.None and var refusal)
-        {
-            return refusal;
-        }
+    public ErrorCode DeleteRecordsBefore(long offset) =>
+        WhyNotDeleted(offset) is not ErrorCode.None and var refusal ? refusal : RaiseLocalStart(offset);
 
+    private ErrorCode RaiseLocalStart(long offset)
+    {
         try
         {
             Log.AdvanceLogStart(offset);

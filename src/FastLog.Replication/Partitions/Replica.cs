@@ -14,7 +14,8 @@ public sealed partial class Replica
 {
     private PartitionImage _image;
     private TopicSettings _settings;
-    private readonly long _storedHighWatermark;
+    private volatile TopicMirror? _mirror;
+    private long _storedHighWatermark;
     private Partition? _leading;
     private FollowerReplica? _following;
 
@@ -76,6 +77,13 @@ public sealed partial class Replica
     /// <summary>The high watermark that was noted before the start, if the log ends before it; else -1.</summary>
     internal long LostEndOffset => _storedHighWatermark > Log.LogEndOffset ? _storedHighWatermark : -1;
 
+    /// <summary>Where the topic is copied from, or was; null unless a mirror has had it.</summary>
+    internal TopicMirror? Mirror
+    {
+        get => _mirror;
+        set => _mirror = value;
+    }
+
     /// <summary>What fetches for the replica while another node leads.</summary>
     internal FollowerReplica? Following => Volatile.Read(ref _following);
 
@@ -98,6 +106,13 @@ public sealed partial class Replica
     {
         Volatile.Write(ref _settings, settings);
         Log.Config = config;
+    }
+
+    /// <summary>Gives up committed records on purpose, while nobody serves them.</summary>
+    internal void CutTo(long offset)
+    {
+        Log.TruncateTo(offset);
+        _storedHighWatermark = Math.Min(_storedHighWatermark, Log.LogEndOffset);
     }
 
     /// <summary>This node leads, or null: it leads no more.</summary>

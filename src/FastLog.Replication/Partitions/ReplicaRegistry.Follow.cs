@@ -274,6 +274,7 @@ public sealed partial class ReplicaRegistry
             var image = topic.FindPartition(index)!;
             var existing = replicas.Find(index);
             existing?.Update(topic.Remote?.LogOf(index));
+            existing?.Mirror = topic.Mirror;
             if (!image.HasReplica(_nodeId))
             {
                 replicas.Set(index, null);
@@ -311,6 +312,11 @@ public sealed partial class ReplicaRegistry
 
     private void LeadOrFollow(Replica replica)
     {
+        if (!TryCutForMirror(replica))
+        {
+            return;
+        }
+
         if (replica.Image.Leader != _nodeId)
         {
             var leading = replica.Leading;

@@ -41,6 +41,7 @@ public sealed partial class ReplicaRegistry
             var hosted = new Replica(topic.Name, topic.Id, index, log, image, replica.Settings, highWatermark)
             {
                 Tiering = Tiering,
+                Mirror = topic.Mirror,
             };
             hosted.Update(topic.Remote?.LogOf(index));
 

@@ -11,6 +11,9 @@ internal sealed class BackgroundLoop(
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
 
+    /// <summary>What it does, as the log calls it.</summary>
+    public string Work { get; init; } = "Scrubbing or repair";
+
     public void Start(int pauseMs) => _running = context.Background.Run(() => RunAsync(pauseMs));
 
     public async ValueTask DisposeAsync()
@@ -36,7 +39,7 @@ internal sealed class BackgroundLoop(
             catch (SystemException failure) when (!stopping.IsCancellationRequested)
             {
                 // Damaged files may surprise; one of them must not end the care for all others.
-                logger.LogError(failure, "Scrubbing or repair failed, and is tried again");
+                logger.LogError(failure, "{Work} failed, and is tried again", Work);
                 pauseMs = PauseAfterFailureMs;
             }
         }

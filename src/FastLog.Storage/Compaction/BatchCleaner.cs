@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Producers;
 
 namespace FastLog.Storage;
 
@@ -29,7 +30,7 @@ internal sealed class BatchCleaner : IDisposable
         bool isOfNoUse = header.IsControl
             ? transactions.OnControlBatch(header, EndMarker.Read(header, batch.RecordBytes))
             : transactions.OnDataBatch(header);
-        if (header.BaseOffset > context.Keys.LatestOffset)
+        if (header.BaseOffset > context.Keys.LatestOffset || ProducerReset.Matches(header))
             return batch.Bytes;
         staysAnyhow |= context.IsLastOfProducer(header);
         bool dropsAll = isOfNoUse && (!header.IsControl || context.IsPastHorizon(header));

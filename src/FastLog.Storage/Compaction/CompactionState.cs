@@ -56,6 +56,9 @@ public sealed class CompactionState
         Volatile.Write(ref _tombstonesKeptFrom, offset ?? long.MaxValue);
     }
 
+    /// <summary>Whether records may have gone in favour of those from an offset on.</summary>
+    public bool MayHaveCleanedBeyond(long offset) => IsRunning || Volatile.Read(ref _cleanedOffset) > offset;
+
     internal bool TryBegin() => !Interlocked.Exchange(ref _isRunning, true);
 
     internal void End() => Interlocked.Exchange(ref _isRunning, false);

@@ -14,6 +14,10 @@ public enum AppendOrigin
 
     /// <summary>The raft leader of this process: the log gives the offset; control batches are allowed.</summary>
     RaftLeader,
+
+    /// <summary>A leader that copies another cluster: offsets are taken as they are, and the batches must carry the
+    /// epoch that it leads in.</summary>
+    Mirror,
 }
 
 /// <summary>Why nothing was appended. The comment names Kafka's error code.</summary>

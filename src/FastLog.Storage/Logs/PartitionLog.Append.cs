@@ -40,7 +40,8 @@ public sealed partial class PartitionLog
         long nowMs = NowMs;
         BatchAdmission admission = origin == AppendOrigin.Client
             ? BatchAdmission.OfClient(records, config, nowMs)
-            : BatchAdmission.OfTrusted(records, mayEndWithinBatch: origin == AppendOrigin.Replication);
+            : BatchAdmission.OfTrusted(
+                records, mayEndWithinBatch: origin is AppendOrigin.Replication or AppendOrigin.Mirror);
         if (admission.Error != AppendError.None)
             return admission.ToRefusal();
         if (guard is not null)
@@ -153,6 +154,13 @@ public sealed partial class PartitionLog
         if (leaderEpoch < _fencedBelowEpoch)
             return AppendResult.Failed(AppendError.NotLeader, "Another broker leads the partition.");
         leaderEpoch = Math.Max(leaderEpoch, _begunEpoch);
+        if (origin == AppendOrigin.Mirror)
+        {
+            return admission.First.PartitionLeaderEpoch == leaderEpoch
+                ? AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, config, nowMs)
+                : AppendResult.Failed(AppendError.NotLeader, "The leader epoch has changed.");
+        }
+
         if (admission.First.HasProducerId && Judge(records, admission, origin) is { } verdict)
             return verdict;
         return admission.BatchesCount == 1

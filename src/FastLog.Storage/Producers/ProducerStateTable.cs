@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Producers;
 
 namespace FastLog.Storage;
 
@@ -91,6 +92,12 @@ internal sealed partial class ProducerStateTable
     {
         if (!header.HasProducerId)
             return null;
+        if (ProducerReset.Matches(header))
+        {
+            Reset(header.LastOffset);
+            return null;
+        }
+
         ProducerState producer = GetOrAdd(header.ProducerId);
         if (header.ProducerEpoch != producer.Epoch)
         {
@@ -176,6 +183,18 @@ internal sealed partial class ProducerStateTable
                 _producers.Remove(id);
         }
         return before - _producers.Count;
+    }
+
+    // A transaction that is still open here has lost its records with the log's start.
+    private void Reset(long markerOffset)
+    {
+        while (Undecided.FirstOpenOffset is not ProducerState.NoTransaction and var firstOffset)
+        {
+            Undecided.End(firstOffset, markerOffset);
+        }
+
+        _producers.Clear();
+        _guards.Clear();
     }
 
     private AbortedTransactionEntry? EndTransaction(ProducerState producer, long markerOffset, EndMarker end)

@@ -1,3 +1,5 @@
+using FastLog.Storage.Producers;
+
 namespace FastLog.Storage;
 
 /// <summary>Looks in a log's segments for batches that a producer sends again. Used under the log's lock.</summary>
@@ -16,6 +18,7 @@ internal readonly struct RetryLookup(PartitionLog log)
         var (end, count, bytes) = (producer.Batches.Oldest.FirstOffset, (long)RecalledOffsetsMin, 0L);
         while (end > log.CurrentSegments[0].BaseOffset
             && bytes < RecalledBytesMax
+            && producer.LacksEarlierBatches
             && producer.Batches is { Count: < ProducerBatches.Capacity, Oldest.FirstSequence: not 0 })
         {
             var segment = log.CurrentSegments.Floor(end - 1);
@@ -89,7 +92,13 @@ internal readonly struct RetryLookup(PartitionLog log)
         var found = new Stack<ProducerBatch>();
         while (scanner.MoveNext() && scanner.Header is var header && header.LastOffset < end)
         {
-            if (header.LastOffset >= start
+            if (header.LastOffset >= start && ProducerReset.Matches(header))
+            {
+                // What has this id before it was written by a producer of another cluster.
+                found.Clear();
+                producer.LacksEarlierBatches = false;
+            }
+            else if (header.LastOffset >= start
                 && (header.ProducerId, header.ProducerEpoch) == (producer.ProducerId, producer.Epoch)
                 && !header.IsControl
                 && scanner.HasValidCrc())

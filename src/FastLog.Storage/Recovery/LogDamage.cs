@@ -72,7 +72,7 @@ public sealed class LogDamage
     }
 
     /// <summary>Whether a batch that is sent again might be stored twice, which a repair is about to end.</summary>
-    internal bool HoldsProducersBack => UnreplayedOffset is not null && HasOtherCopies && !IsBeyondRepair && !IsStalled;
+    public bool HoldsProducersBack => UnreplayedOffset is not null && HasOtherCopies && !IsBeyondRepair && !IsStalled;
 
     internal IEnumerable<DamagedRange> Ranges => Segments.SelectMany(entry => entry.Value?.Ranges ?? []);
 

@@ -89,6 +89,8 @@ public sealed class GoldenFrameTests
         IEnumerable<(ApiKey, short)> missing =
             from info in ApiCatalog.All
             where info.Listeners != ApiListeners.None && !unrecorded.Contains(info.Key)
+            // From here on they are FastLog's own.
+            where info.Key < ApiKey.AlterMirror
             // The recorded Kafka 4.0 had share groups in their preview versions only.
             where !info.Name.Contains("Share", StringComparison.Ordinal)
             from version in Enumerable.Range(info.MinVersion, info.MaxVersion - info.MinVersion + 1)

@@ -38,7 +38,8 @@ public sealed class NodeDescriptionTests : IAsyncLifetime
         var features = await _admin.DescribeFeaturesAsync();
         Assert.Equal(
             [
-                "eligible.leader.replicas.version 0-1 1", "fastlog.tiered.storage.version 0-1 0",
+                "eligible.leader.replicas.version 0-1 1", "fastlog.mirror.version 0-1 0",
+                "fastlog.tiered.storage.version 0-1 0",
                 "group.version 0-1 1", "kraft.version 0-1 0",
                 "metadata.version 7-33 25", "share.version 0-2 0", "streams.version 0-1 0", "transaction.version 0-2 2",
             ],

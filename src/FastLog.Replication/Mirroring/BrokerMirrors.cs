@@ -1,0 +1,213 @@
+using System.Collections.Immutable;
+using FastLog.Configs;
+using FastLog.Metadata.Control;
+using FastLog.Metadata.Images;
+using FastLog.Network;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Replication.Partitions;
+using FastLog.Replication.Repair;
+using FastLog.Security.Connecting;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication.Mirroring;
+
+/// <summary>Has the mirrored partitions that this broker leads do what the metadata says. Nothing of it runs in a
+/// cluster that never had a mirror.</summary>
+public sealed partial class BrokerMirrors : IAsyncDisposable
+{
+    private const int LookMs = 250;
+    private const int SwitchLookMs = 20;
+    private const int ReportedMax = 1_000;
+
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly ReplicationContext _context;
+    private readonly ReplicaRegistry _replicas;
+    private readonly MetadataPublisher _metadata;
+    private readonly IControllerChannel _controller;
+    private readonly BrokerConfig _config;
+    private readonly ILogger _logger;
+    private readonly PinnedBlockPool _blocks;
+    private volatile ImmutableSortedDictionary<Guid, MirrorSource> _sources =
+        ImmutableSortedDictionary<Guid, MirrorSource>.Empty;
+
+    private BackgroundLoop[]? _loops;
+
+    internal BrokerMirrors(
+        ReplicationContext context,
+        ReplicaRegistry replicas,
+        MetadataPublisher metadata,
+        IControllerChannel controller,
+        BrokerConfig config,
+        ILogger logger)
+    {
+        (_context, _replicas, _metadata, _controller) = (context, replicas, metadata, controller);
+        (_config, _logger) = (config, logger);
+        _blocks = new((long)config.Replication.MirrorFetchBytesMax * config.Replication.MirrorFetchersCount);
+    }
+
+    /// <summary>Bytes of records that each mirror has fetched since its settings last changed.</summary>
+    public IEnumerable<(string Mirror, long Bytes)> FetchedBytes =>
+        _sources.Values.Select(source => (source.Mirror.Name, source.FetchedBytes));
+
+    /// <summary>Connects to the source as a request would have it, and fills in the source's cluster id.</summary>
+    /// <returns>The refusal; null when the controller is to decide.</returns>
+    public async Task<AlterMirrorResponse?> CheckAsync(AlterMirrorRequest request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var image = _metadata.Current;
+        if (ControllerState.CheckMirrorsAreKnown(image) is { } refusal)
+        {
+            return new() { ErrorCode = refusal.Error, ErrorMessage = refusal.Message };
+        }
+
+        var mirror = (MirrorAction)request.Action switch
+        {
+            MirrorAction.Create => new MirrorImage(Guid.Empty, request.Name, "", ""),
+            MirrorAction.Update when request is not { BootstrapServers: null, Properties: null } =>
+                image.FindMirror(request.Name),
+            _ => null,
+        };
+        if (mirror is null)
+        {
+            return null;
+        }
+
+        try
+        {
+            var dialer = DialerOf(ControllerState.Updated(mirror, request));
+            (var connection, request.SourceClusterId) =
+                await dialer.OpenAsync(dialer.Bootstrap, CancellationToken.None).ConfigureAwait(false);
+            await connection.DisposeAsync().ConfigureAwait(false);
+            return null;
+        }
+        catch (RequestFailedException failure)
+        {
+            // Not the failure's own code, which a client would take for trouble with this broker.
+            var message = $"Broker {_context.NodeId} cannot read the source: {failure.Message}";
+            return new() { ErrorCode = ErrorCode.InvalidConfig, ErrorMessage = message };
+        }
+    }
+
+    /// <summary>Returns when nothing is copied any more.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        lock (_lock)
+        {
+            _loops ??= [];
+        }
+
+        foreach (var loop in _loops)
+        {
+            await loop.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await DropSourcesAsync(_ => true).ConfigureAwait(false);
+        _blocks.Dispose();
+    }
+
+    /// <summary>The broker has read the metadata and opened its logs.</summary>
+    internal void Start()
+    {
+        _metadata.Published += delta => StartIfNeeded(delta.After);
+        StartIfNeeded(_metadata.Current);
+    }
+
+    private static IEnumerable<TopicImage> MirroredIn(MetadataImage image) =>
+        image.Topics.Where(topic => topic.Mirror is { IsSwitched: false });
+
+    private void StartIfNeeded(MetadataImage image)
+    {
+        lock (_lock)
+        {
+            if (_loops is null && image.Features.ContainsKey(FeatureLevels.MirrorVersion))
+            {
+                // Log starts wait for the disk, and no switch is to wait for them.
+                _loops = [Loop(LookAsync), Loop(FollowStartsAsync)];
+                Array.ForEach(_loops, loop => loop.Start(pauseMs: 0));
+            }
+        }
+
+        BackgroundLoop Loop(Func<CancellationToken, Task<int>> step) =>
+            new(_context, step, _logger) { Work = "Mirroring" };
+    }
+
+    private async Task<int> LookAsync(CancellationToken stopping)
+    {
+        var image = _metadata.Current;
+        var topics = MirroredIn(image).Where(topic => LedOf(topic).Any()).ToList();
+        await FollowMirrorsAsync(image, topics).ConfigureAwait(false);
+        var request = new ReportMirrorsRequest { BrokerId = _context.NodeId, BrokerEpoch = _context.BrokerEpoch };
+        foreach (var partition in topics.SelectMany(LedOf))
+        {
+            var mirrored = partition.Mirroring ??= new(partition, _context, _logger);
+            mirrored.Follow(_sources.GetValueOrDefault(partition.Replica.Mirror!.MirrorId));
+            if (request.Partitions.Count < ReportedMax && mirrored.Advance() is { } report)
+            {
+                request.Partitions.Add(report);
+            }
+        }
+
+        if (request.Partitions.Count > 0)
+        {
+            // Whatever becomes of it: what the metadata does not show is reported again.
+            Task reported = _controller.SendAsync(request, ReportTimeout, stopping);
+            await reported.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return topics.TrueForAll(topic => topic.Mirror!.IsCopying) ? LookMs : SwitchLookMs;
+    }
+
+    private async Task FollowMirrorsAsync(MetadataImage image, List<TopicImage> topics)
+    {
+        var copied = topics
+            .Where(topic => topic.Mirror!.IsCopying)
+            .GroupBy(topic => topic.Mirror!.MirrorId, topic => topic.Name)
+            .Where(names => image.Mirrors.GetValueOrDefault(names.Key) is { IsPaused: false })
+            .ToDictionary(names => names.Key, names => names.ToArray());
+        await DropSourcesAsync(id => !copied.ContainsKey(id) || !_sources[id].Serves(image.Mirrors[id]))
+            .ConfigureAwait(false);
+        foreach (var (id, names) in copied)
+        {
+            if (_sources.TryGetValue(id, out var source))
+            {
+                source.Watch(names);
+            }
+            else
+            {
+                _sources = _sources.Add(id, new(DialerOf(image.Mirrors[id]), names, _context, _logger));
+            }
+        }
+    }
+
+    private async Task DropSourcesAsync(Func<Guid, bool> isDropped)
+    {
+        foreach (var (id, source) in _sources.Where(one => isDropped(one.Key)))
+        {
+            _sources = _sources.Remove(id);
+            await source.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<int> FollowStartsAsync(CancellationToken stopping)
+    {
+        foreach (var partition in MirroredIn(_metadata.Current).SelectMany(LedOf))
+        {
+            if (partition.Mirroring is { } mirrored && !stopping.IsCancellationRequested)
+            {
+                await mirrored.FollowStartAsync().ConfigureAwait(false);
+            }
+        }
+
+        return LookMs;
+    }
+
+    private IEnumerable<Partition> LedOf(TopicImage topic) => Enumerable.Range(0, topic.PartitionsCount)
+        .Select(index => _replicas.Find(topic.Id, index))
+        .OfType<Partition>()
+        .Where(partition => partition is { IsMirrored: true, Failure: ErrorCode.None });
+
+    private SourceDialer DialerOf(MirrorImage mirror) => new(mirror, _config, _blocks, _context.Time, _logger);
+}

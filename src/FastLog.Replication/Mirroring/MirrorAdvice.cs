@@ -1,0 +1,26 @@
+namespace FastLog.Replication.Mirroring;
+
+/// <summary>Why a partition needs an operator, and what that one can do.</summary>
+internal static class MirrorAdvice
+{
+    public const string Deleted = "The source has no such topic any more. " + Keep + ", or delete the topic.";
+
+    public const string Recreated = "The source's topic was deleted and created again. " + KeepOrCopy;
+
+    private const string Keep = "The records here are kept: go on with them by 'fastlog mirror failover'";
+    private const string KeepOrCopy = Keep + ", or delete the topic here to have it copied again.";
+
+    public static string Truncated(long sourceEnd, long end) =>
+        $"The source ends at offset {sourceEnd} and this copy at {end}: it was truncated or recreated. {KeepOrCopy}";
+
+    public static string Diverged(long offset) =>
+        $"The source has other records at offset {offset} than this copy: it was truncated or recreated. {KeepOrCopy}";
+
+    public static string Replaced(string address, string? found, string expected) =>
+        $"{address} belongs to cluster {found}, and the source is {expected}. {Keep}, or bring the source back.";
+
+    public static string ForeignFormat(int format, long offset) =>
+        $"The source has message format {format} at offset {offset}, and FastLog stores only format 2. Set "
+        + "message.format.version to 0.11.0 or later there. Once the older records have expired or are deleted, run "
+        + "'fastlog mirror resume'.";
+}

@@ -1,0 +1,231 @@
+using System.Buffers;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+
+namespace FastLog.Replication.Mirroring;
+
+/// <summary>
+/// Copies a partition from one leader of the source, as <see cref="SourceAgreement"/> decides. Unlike a follower of
+/// this cluster it never cuts its log: where the source differs, it stops.
+/// </summary>
+internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource source, SourcePlace place) : IFollower
+{
+    private const int HoldMs = 20;
+
+    private readonly FollowerState _pace =
+        new(place.IsEpochExact ? place.LeaderEpoch : -1, source.Context.Options.FetchBackoffMs);
+
+    private readonly SourceAgreement _agreement = new();
+    private volatile ReplicaFetcher? _fetcher;
+    private long _refusedOffset;
+
+    // A session tells nothing of a partition without news, but always answers for one that joins it.
+    private bool _leavesSession = true;
+
+    public Partition Partition => owner.Partition;
+
+    public Replica Replica => Partition.Replica;
+
+    public Guid TopicId { get; } =
+        source.Names.Add(owner.Partition.Topic, place.TopicId, owner.Partition.Replica.TopicId);
+
+    public int LeaderEpoch => _pace.LeaderEpoch;
+
+    public long StartQuery => OffsetQueries.Earliest;
+
+    public ReplicaFetcher? Fetcher => IsCurrent ? _fetcher : null;
+
+    public bool IsThrottled => false;
+
+    /// <summary>Why it does not copy now; null when it does.</summary>
+    public string? Problem { get; private set; } = "The source has not answered yet.";
+
+    private PartitionLog Log => Replica.Log;
+
+    private bool IsCurrent => owner.IsCopiedBy(this);
+
+    private long OffsetToAsk => _agreement.OffsetToAsk(Log.LogStartOffset, Log.LogEndOffset);
+
+    public FetchLane LaneAt(long nowMs) => _pace.LaneAt(nowMs);
+
+    public void MoveTo(ReplicaFetcher fetcher) => _fetcher = fetcher;
+
+    public FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false)
+    {
+        lock (owner.Gate)
+        {
+            if (!Partition.HasEnoughInSyncReplicas && nowMs >= _pace.RetryAtMs)
+            {
+                _agreement.Doubt();
+                Wait(MirroredPartition.TooFewInSync);
+            }
+
+            var offset = OffsetToAsk;
+            if (_leavesSession || nowMs < _pace.RetryAtMs || !owner.IsReadyFor(offset))
+            {
+                _leavesSession = false;
+                retryAtMs = Math.Min(retryAtMs, Math.Max(_pace.RetryAtMs, nowMs + HoldMs));
+                return null;
+            }
+
+            return new FetchAsk(LeaderEpoch, offset, LastEpoch: -1, LogStartOffset: -1);
+        }
+    }
+
+    public FollowerStep OnAnswer(in FetchAsk asked, FetchResponse.PartitionData data)
+    {
+        lock (owner.Gate)
+        {
+            if (!IsCurrent || asked.Offset != OffsetToAsk)
+            {
+                return FollowerStep.None;
+            }
+
+            var end = Log.LogEndOffset;
+            if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
+            {
+                _refusedOffset = asked.Offset;
+                return new(FollowerStepKind.AskOffsets);
+            }
+
+            if (data.ErrorCode != ErrorCode.None)
+            {
+                Interrupt($"The source answers {data.ErrorCode.Name()}.");
+            }
+            else if (_agreement.IsProbing || data.HighWatermark < end)
+            {
+                _agreement.OnSourceShort();
+                Wait($"The source shows records up to offset {data.HighWatermark}, and this copy ends at {end}.");
+            }
+            else if (MirrorBatches.ForeignFormatOf(data.Records.Bytes) is { } format)
+            {
+                owner.Fail(MirrorAdvice.ForeignFormat(format, asked.Offset));
+            }
+            else if (TryCopy(asked.Offset, MirrorBatches.Storable(data.Records.Bytes), data.HighWatermark))
+            {
+                Problem = null;
+                _agreement.Agree();
+                _pace.OnServed(hasRecords: Log.LogEndOffset > end, source.Context.NowMs);
+                _pace.OnApplied(Log.LogEndOffset, data.HighWatermark);
+                owner.OnSourceOffsets(data.LogStartOffset, data.HighWatermark);
+            }
+
+            return Log.LogEndOffset > end ? new(FollowerStepKind.Append) : FollowerStep.None;
+        }
+    }
+
+    public void OnLeaderOffsets(long leaderStart, long leaderEnd)
+    {
+        lock (owner.Gate)
+        {
+            if (!IsCurrent || _refusedOffset != OffsetToAsk)
+            {
+                return;
+            }
+
+            _agreement.OnSourceStart(leaderStart);
+            if (leaderStart > _refusedOffset)
+            {
+                _leavesSession = true;
+                owner.OnSourceOffsets(leaderStart, Math.Max(leaderStart, leaderEnd));
+            }
+            else if (leaderEnd < Log.LogEndOffset)
+            {
+                owner.Fail(MirrorAdvice.Truncated(leaderEnd, Log.LogEndOffset));
+            }
+            else
+            {
+                Interrupt($"The source has refused offset {_refusedOffset}.");
+            }
+        }
+    }
+
+    public void BackOff()
+    {
+        lock (owner.Gate)
+        {
+            Interrupt(Problem ?? "The source does not tell where its log starts and ends.");
+        }
+    }
+
+    public void OnDisconnected(string? reason)
+    {
+        lock (owner.Gate)
+        {
+            _agreement.Doubt();
+            Problem = reason ?? Problem;
+        }
+    }
+
+    private bool TryCopy(long askedOffset, ReadOnlySequence<byte> records, long sourceEnd)
+    {
+        var end = Log.LogEndOffset;
+        if (!RecordBatchHeader.TryRead(records, out var first))
+        {
+            // Other partitions may have filled the answer.
+            return askedOffset == end || (askedOffset > end && askedOffset == sourceEnd && TryBridge(askedOffset));
+        }
+
+        if (askedOffset < end ? !TryCompare(first, end) : !TryBridge(Math.Min(askedOffset, first.BaseOffset)))
+        {
+            return false;
+        }
+
+        if (first.BaseOffset < end && first.NextOffset != end)
+        {
+            owner.Fail(MirrorAdvice.Diverged(end - 1));
+            return false;
+        }
+
+        var news = first.BaseOffset < end ? records.Slice(first.TotalSizeInBytes) : records;
+        return news.IsEmpty || Succeeds(owner.Append(news));
+    }
+
+    private bool TryCompare(in RecordBatchHeader theirs, long end)
+    {
+        try
+        {
+            using var own = Log.ReadBatches(end - 1, end, readBytesMax: 0);
+            if (own.MoveNext() && !SourceAgreement.Matches(own.Header, theirs))
+            {
+                owner.Fail(MirrorAdvice.Diverged(end - 1));
+                return false;
+            }
+
+            return Succeeds(own.Status == ReadStatus.Ok ? null : $"Offset {end - 1} cannot be read here.");
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        {
+            return Succeeds(failure.Message);
+        }
+    }
+
+    private bool TryBridge(long offset) => offset <= Log.LogEndOffset || Succeeds(owner.SkipTo(offset));
+
+    private bool Succeeds(string? problem)
+    {
+        if (problem is not null)
+        {
+            _agreement.Doubt();
+            Wait(problem);
+        }
+
+        return problem is null;
+    }
+
+    private void Interrupt(string problem)
+    {
+        _agreement.Doubt();
+        source.ListSoon();
+        Wait(problem);
+    }
+
+    private void Wait(string problem)
+    {
+        (Problem, _leavesSession) = (problem, true);
+        _pace.BackOff(source.Context.NowMs);
+    }
+}

@@ -1,0 +1,180 @@
+using FastLog.Metadata.Images;
+using FastLog.Platform;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Replication.Repair;
+using FastLog.Security.Connecting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FastLog.Replication.Mirroring;
+
+/// <summary>The cluster that one mirror copies, as this broker reaches it: who leads there, and the fetchers. It lives
+/// until the mirror is paused or its settings change.</summary>
+internal sealed class MirrorSource : IAsyncDisposable
+{
+    private const int LookMs = 100;
+    private const int RetryMsMax = 2_000;
+    private const int RefreshMs = 5_000;
+
+    private readonly SourceDialer _dialer;
+    private readonly ILogger _logger;
+    private readonly BackgroundLoop _listings;
+    private readonly TokenBucket _throttle = new(fillMs: 1_000);
+    private readonly SortedDictionary<(bool HasTopicIds, int Share), ReplicaFetchers> _fetchers = [];
+    private readonly Dictionary<int, int> _nextShares = [];
+    private volatile Dictionary<int, NodeAddress> _brokers = [];
+    private volatile SourceListing _listing = new();
+    private volatile string[] _topics;
+    private volatile bool _isOutdated = true;
+    private NodeConnection? _connection;
+    private string? _problem;
+    private long _listedMs;
+    private int _retryMs;
+    private int _turn;
+    private long _fetchedBytes;
+
+    public MirrorSource(SourceDialer dialer, string[] topics, ReplicationContext context, ILogger logger)
+    {
+        (_dialer, _topics, Context, _logger) = (dialer, topics, context, logger);
+        _listings = new BackgroundLoop(context, ListAsync, logger) { Work = "Mirroring" };
+        _listings.Start(pauseMs: 0);
+    }
+
+    public ReplicationContext Context { get; }
+
+    public MirrorImage Mirror => _dialer.Mirror;
+
+    public SourceListing Listing => _listing;
+
+    public SourceNames Names { get; } = new();
+
+    public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
+
+    /// <summary>What one answer may hold. Under a throttle, the fetchers of a broker share a second's worth.</summary>
+    public int FetchBytesMax => (int)Math.Clamp(
+        Mirror.BytesPerSecond > 0 ? Mirror.BytesPerSecond / Context.Options.MirrorFetchersCount : long.MaxValue,
+        1,
+        Context.Options.MirrorFetchBytesMax);
+
+    /// <summary>How long the next fetch has to wait. It waits once, so fetchers take turns.</summary>
+    public double ThrottleMs =>
+        Mirror.BytesPerSecond > 0 ? Math.Min(_throttle.WaitMs(Mirror.BytesPerSecond, Context.NowMs), int.MaxValue) : 0;
+
+    /// <summary>Whether it still does for the mirror as that is now.</summary>
+    public bool Serves(MirrorImage mirror) => mirror with { Notes = Mirror.Notes } == Mirror;
+
+    /// <summary>Sets the topics that are asked about.</summary>
+    public void Watch(string[] topics) => _topics = topics;
+
+    /// <summary>A partition was not where the listing said, or is not in it.</summary>
+    public void ListSoon() => _isOutdated = true;
+
+    /// <summary>Fetches for a partition until it is stopped. Those of one leader are dealt to its fetchers in turn.
+    /// </summary>
+    public void Add(MirrorFollower follower, in SourcePlace place)
+    {
+        var key = (HasTopicIds: place.TopicId != Guid.Empty, Share: _nextShares.GetValueOrDefault(place.LeaderId));
+        _nextShares[place.LeaderId] = (key.Share + 1) % Context.Options.MirrorFetchersCount;
+        if (!_fetchers.TryGetValue(key, out var fetchers))
+        {
+            // Their failures are shown with the partitions.
+            _fetchers[key] = fetchers = new(Context, new Connector(this, key.HasTopicIds), NullLogger.Instance);
+        }
+
+        fetchers.Add(place.LeaderId, follower);
+    }
+
+    public void CountFetched(long bytes)
+    {
+        Interlocked.Add(ref _fetchedBytes, bytes);
+        _throttle.Take(bytes, Mirror.BytesPerSecond, Context.NowMs);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _listings.DisposeAsync().ConfigureAwait(false);
+        await Task.WhenAll(_fetchers.Values.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await HangUpAsync().ConfigureAwait(false);
+    }
+
+    private async Task<int> ListAsync(CancellationToken stopping)
+    {
+        if (Context.NowMs < _listedMs + (_isOutdated ? _retryMs : RefreshMs))
+        {
+            return LookMs;
+        }
+
+        _retryMs = _isOutdated ? Math.Clamp(_retryMs * 2, LookMs, RetryMsMax) : 0;
+        _isOutdated = false;
+        try
+        {
+            if (_retryMs == RetryMsMax || _connection is { IsOpen: false })
+            {
+                // Trouble that lasts may come from the broker that is asked.
+                await HangUpAsync().ConfigureAwait(false);
+            }
+
+            _listing = await AskAsync(stopping).ConfigureAwait(false);
+            Tell(null);
+        }
+        catch (RequestFailedException failure)
+        {
+            await HangUpAsync().ConfigureAwait(false);
+            _listing = new(_listing, failure.ErrorCode == ErrorCode.InconsistentClusterId
+                ? SourcePlace.Lost(failure.Message)
+                : SourcePlace.Unknown(failure.Message));
+            Tell(failure.Message);
+        }
+
+        _listedMs = Context.NowMs;
+        return LookMs;
+    }
+
+    private async Task<SourceListing> AskAsync(CancellationToken stopping)
+    {
+        if (_connection is null)
+        {
+            NodeAddress[] known = [.. _dialer.Bootstrap.Union(_brokers.Values)];
+            var first = _turn++ % known.Length;
+            (_connection, _) = await _dialer.OpenAsync([.. known[first..], .. known[..first]], stopping)
+                .ConfigureAwait(false);
+        }
+
+        var request = new MetadataRequest
+        {
+            Topics = [.. _topics.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name })],
+            AllowAutoTopicCreation = false,
+        };
+        var response = await _connection.RequestAsync(request, stopping).ConfigureAwait(false);
+        _brokers = response.Brokers.ToDictionary(one => one.NodeId, one => new NodeAddress(one.Host, one.Port));
+        return new(_listing, response, _connection.VersionOf(ApiKey.Metadata), Context.NowMs);
+    }
+
+    private void Tell(string? problem)
+    {
+        if (problem is not null && _problem is null)
+        {
+            _logger.LogWarning("Mirror {Mirror} cannot read its source: {Problem}", Mirror.Name, problem);
+        }
+        else if (problem is null && _problem is not null)
+        {
+            _logger.LogInformation("Mirror {Mirror} reaches its source again", Mirror.Name);
+        }
+
+        _problem = problem;
+    }
+
+    private ValueTask HangUpAsync() => Interlocked.Exchange(ref _connection, null)?.DisposeAsync() ?? default;
+
+    private sealed class Connector(MirrorSource source, bool hasTopicIds) : ILeaderConnector
+    {
+        public async Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation)
+        {
+            var (connection, _) = source._brokers.TryGetValue(brokerId, out var address)
+                ? await source._dialer.OpenAsync([address], cancellation).ConfigureAwait(false)
+                : throw new IOException($"broker {brokerId} of the source is down");
+            return new SourceConnection(source, connection, hasTopicIds, cancellation);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using FastLog.Metadata.Images;
+using FastLog.Protocol.Messages;
+using FastLog.Storage;
+
+namespace FastLog.Replication.Mirroring;
+
+/// <content>
+/// What the controller is told, and the leader's steps of a switch. Each step follows from the log and the metadata, so
+/// any later leader can go on with it.
+/// </content>
+internal sealed partial class MirroredPartition
+{
+    private bool _isSealed;
+    private string? _switchProblem;
+
+    /// <summary>Does the next step of a switch, if one is due.</summary>
+    /// <returns>What the metadata does not show yet; null for nothing.</returns>
+    public ReportMirrorsRequest.PartitionData? Advance()
+    {
+        lock (Gate)
+        {
+            var recorded = Recorded;
+            if (Topic.IsCopying)
+            {
+                var isEpochDue = _sourceEpoch - recorded.SourceEpoch > PartitionMirror.EpochMargin / 2;
+                return _fault is not null || isEpochDue ? NewReport() : null;
+            }
+
+            var end = Log.LogEndOffset;
+            _switchProblem = partition.Replica.AwaitsStore ? "The object store has not said which offsets it has."
+                : Log.Damage.HoldsProducersBack ? "Damaged records hide which transactions are open."
+                : null;
+            if (recorded.IsOpen || _switchProblem is not null || partition.HighWatermark < end)
+            {
+                return null;
+            }
+
+            // This leader may have more of the source's records than the one that reported, and none of its markers.
+            if (recorded.SwitchOffset < 0
+                || (!_isSealed && end != recorded.SwitchOffset && Log.EpochOf(end - 1) < recorded.SwitchEpoch))
+            {
+                return ReportEnd(end);
+            }
+
+            if (_isSealed)
+            {
+                return NewReport();
+            }
+
+            _switchProblem = end == 0 ? null : Append(new(MirrorBatches.Seal(end, OpenTransactions(), UnixMs)));
+            _isSealed = _switchProblem is null;
+            return null;
+        }
+    }
+
+    private List<ActiveProducer> OpenTransactions() =>
+        Log.ActiveProducers().FindAll(producer => producer.CurrentTransactionStartOffset >= 0);
+
+    private ReportMirrorsRequest.PartitionData ReportEnd(long end)
+    {
+        var report = NewReport();
+        report.SwitchOffset = end;
+        report.ProducerIdMax = Log.ActiveProducers().Select(producer => producer.ProducerId).Append(-1).Max();
+        foreach (var open in OpenTransactions())
+        {
+            report.Open.Add(new() { ProducerId = open.ProducerId, FirstOffset = open.CurrentTransactionStartOffset });
+        }
+
+        return report;
+    }
+
+    private ReportMirrorsRequest.PartitionData NewReport() => new()
+    {
+        TopicId = partition.Replica.TopicId,
+        PartitionIndex = partition.Index,
+        LeaderEpoch = partition.LeaderEpoch,
+        SourceEpoch = _sourceEpoch,
+        Fault = _fault,
+        IsSealed = _isSealed,
+    };
+}

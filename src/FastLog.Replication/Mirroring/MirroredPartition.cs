@@ -1,0 +1,204 @@
+using System.Buffers;
+using FastLog.Metadata.Images;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication.Mirroring;
+
+/// <summary>A mirrored partition while this broker leads it: who copies into it, and how far it is.</summary>
+internal sealed partial class MirroredPartition(Partition partition, ReplicationContext context, ILogger logger)
+{
+    public const string TooFewInSync = "Fewer replicas are in sync here than min.insync.replicas asks for.";
+
+    // The leader gets at most twice as far ahead of its followers, who would else drop out of the ISR.
+    private const long StrideBytes = 32 << 20;
+
+    // A copy that was complete so lately has no lag: fetches wait at the source for a while.
+    private const int FreshMs = 2_000;
+
+    private readonly long _ledSinceMs = context.NowMs;
+    private volatile MirrorFollower? _follower;
+    private (MirrorSource? Source, SourcePlace Place) _route;
+    private (long Before, long Last, long BytesSince) _strides;
+    private string? _fault;
+    private int _sourceEpoch;
+    private long _sourceStart;
+    private long _sourceEnd = -1;
+    private long _completeMs = long.MinValue;
+
+    /// <summary>Held while the log is written: nothing is copied behind the end that a switch reports.</summary>
+    public Lock Gate { get; } = new();
+
+    public Partition Partition => partition;
+
+    private PartitionLog Log => partition.Log;
+
+    private TopicMirror Topic => partition.Replica.Mirror!;
+
+    private PartitionMirror Recorded => Topic.Find(partition.Index)!;
+
+    private bool IsCopying => Topic.IsCopying && partition.Failure == ErrorCode.None;
+
+    private long UnixMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private bool IsComplete => _follower is { Problem: null } && Log.LogEndOffset >= _sourceEnd;
+
+    public bool IsCopiedBy(MirrorFollower follower) => _follower == follower && IsCopying;
+
+    /// <summary>Copies from where the source has the partition now; null stops copying.</summary>
+    public void Follow(MirrorSource? source)
+    {
+        MirrorFollower? begun = null;
+        SourcePlace place;
+        lock (Gate)
+        {
+            if (IsComplete && _follower!.Fetcher is { } fetcher)
+            {
+                _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
+            }
+
+            // From here on the metadata decides, where an operator can clear it.
+            _fault = Recorded.Fault is null ? _fault : null;
+            source = IsCopying && (_fault ?? Recorded.Fault) is null ? source : null;
+            place = source?.Listing.Find(partition.Topic, Topic.SourceTopicId, partition.Index) ?? default;
+            if (_route != (source, place))
+            {
+                (_route, _sourceEpoch) = ((source, place), Math.Max(_sourceEpoch, place.LeaderEpoch));
+                _follower = begun = source is null || place.Problem is not null ? null : new(this, source, place);
+                TellOfStop(place.IsLost ? place.Problem : null);
+            }
+        }
+
+        if (begun is not null)
+        {
+            source!.Add(begun, place);
+        }
+        else if (place.Problem is not null)
+        {
+            source!.ListSoon();
+        }
+    }
+
+    /// <summary>
+    /// Whether the followers here are far enough for a fetch. Before offsets are skipped, all must have deleted what
+    /// lies before them: a transaction that is open there can no longer be decided.
+    /// </summary>
+    public bool IsReadyFor(long offset) => partition.HighWatermark >= _strides.Before
+        && (offset <= Log.LogEndOffset || Log.LogEndOffset == 0 || partition.LowWatermark >= Log.LogEndOffset);
+
+    /// <summary>Appends batches with their offsets, in this leader's epoch. The caller holds the gate.</summary>
+    /// <returns>Null, or why they were not appended.</returns>
+    public string? Append(in ReadOnlySequence<byte> records)
+    {
+        try
+        {
+            if (FetchedBatches.HaveGap(records, Log.LogEndOffset))
+            {
+                Log.NoteLeaderCompacted();
+            }
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        {
+            return failure.Message;
+        }
+
+        MirrorBatches.Stamp(records, partition.LeaderEpoch);
+        var error = partition.Replicate(records, AppendOrigin.Mirror, null, isAcksAll: true, null, out var appended);
+        if (error != ErrorCode.None)
+        {
+            return $"Offset {Log.LogEndOffset} cannot be appended: {appended.Message ?? error.Message()}";
+        }
+
+        if ((_strides.BytesSince += records.Length) >= StrideBytes)
+        {
+            _strides = (_strides.Last, Log.LogEndOffset, 0);
+        }
+
+        if (RecordBatchHeader.TryRead(records, out var first) && first.MaxTimestamp > 0)
+        {
+            // All that was written before these records is here.
+            _completeMs = Math.Max(_completeMs, context.NowMs - Math.Max(0, UnixMs - first.MaxTimestamp));
+        }
+
+        return null;
+    }
+
+    /// <summary>Goes on at an offset, because the source has nothing before it.</summary>
+    /// <returns>Null, or why not.</returns>
+    public string? SkipTo(long offset)
+    {
+        var end = Log.LogEndOffset;
+        var problem = Append(new(MirrorBatches.Bridge(end, offset)));
+        if (problem is null && end > 0)
+        {
+            logger.LogWarning(
+                ClusterEvents.Of("mirror-overtaken"),
+                "{Partition}: the source deleted the offsets from {End} to {Offset} before they were mirrored",
+                partition,
+                end,
+                offset);
+        }
+
+        return problem;
+    }
+
+    /// <summary>The source, which agrees with this log, has told where its own starts and ends.</summary>
+    public void OnSourceOffsets(long start, long end)
+    {
+        (_sourceStart, _sourceEnd) = (start, end);
+        _completeMs = IsComplete ? context.NowMs : _completeMs;
+    }
+
+    /// <summary>Stops copying until an operator resumes the mirror.</summary>
+    public void Fail(string advice)
+    {
+        (_fault, _follower, _route, _sourceStart) = (advice, null, default, 0);
+        TellOfStop(advice);
+    }
+
+    /// <summary>Deletes what the source has deleted. Waits for the disk.</summary>
+    public Task FollowStartAsync()
+    {
+        long start;
+        lock (Gate)
+        {
+            start = IsCopying ? Math.Min(_sourceStart, partition.HighWatermark) : 0;
+        }
+
+        return start > partition.LogStartOffset ? partition.RaiseStartAsync(start) : Task.CompletedTask;
+    }
+
+    /// <summary>Adds what only the leader knows to what the metadata says.</summary>
+    public void Describe(DescribeMirrorsResponse.PartitionData data)
+    {
+        lock (Gate)
+        {
+            data.SourceEndOffset = _sourceEnd;
+            if (!Topic.IsCopying)
+            {
+                data.Problem = partition.HasEnoughInSyncReplicas ? _switchProblem : TooFewInSync;
+                return;
+            }
+
+            var lagMs = context.NowMs - (_completeMs == long.MinValue ? _ledSinceMs : _completeMs);
+            data.LagMs = IsComplete && lagMs < FreshMs ? 0 : Math.Max(1, lagMs);
+            data.Problem ??= _fault ?? _route.Place.Problem ?? _follower?.Problem;
+            data.State = (sbyte)((_fault ?? Recorded.Fault) is not null || _route.Place.IsLost ? MirrorState.Failed
+                : _route.Source is null ? (MirrorState)data.State
+                : data.Problem is null ? MirrorState.Mirroring
+                : MirrorState.Waiting);
+        }
+    }
+
+    private void TellOfStop(string? advice)
+    {
+        if (advice is not null)
+        {
+            logger.LogError(ClusterEvents.Of("mirror-failed"), "{Partition} is not mirrored: {Why}", partition, advice);
+        }
+    }
+}

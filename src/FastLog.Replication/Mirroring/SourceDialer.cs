@@ -1,0 +1,85 @@
+using FastLog.Configs;
+using FastLog.Metadata.Images;
+using FastLog.Network;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Security;
+using FastLog.Security.Connecting;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication.Mirroring;
+
+/// <summary>Opens connections to a mirror's source, and to no other cluster that has its address by now.</summary>
+internal sealed class SourceDialer(
+    MirrorImage mirror, BrokerConfig broker, PinnedBlockPool blocks, TimeProvider time, ILogger logger)
+{
+    // Kafka 2.1, the first that sends every codec.
+    private const short FetchVersionMin = 10;
+
+    private volatile ClientSecurity? _security;
+
+    public MirrorImage Mirror => mirror;
+
+    public IReadOnlyList<NodeAddress> Bootstrap { get; } =
+        [.. (HostAndPort.TryParseList(mirror.BootstrapServers) ?? []).Select(at => new NodeAddress(at.Host, at.Port))];
+
+    /// <summary>Connects to the first of some brokers that answers.</summary>
+    /// <exception cref="RequestFailedException">None does; INCONSISTENT_CLUSTER_ID if another cluster did.</exception>
+    public async Task<(NodeConnection Connection, string ClusterId)> OpenAsync(
+        IEnumerable<NodeAddress> addresses, CancellationToken cancellation)
+    {
+        RequestFailedException? told = null;
+        foreach (var address in addresses)
+        {
+            try
+            {
+                return await OpenAsync(address, cancellation).ConfigureAwait(false);
+            }
+            catch (RequestFailedException failure)
+            {
+                // A secret may have been replaced: the next attempt reads it again.
+                _security = null;
+                told = told is null or { ErrorCode: ErrorCode.NetworkException } ? failure : told;
+            }
+            catch (FormatException failure)
+            {
+                throw new RequestFailedException(ErrorCode.InvalidConfig, failure.Message, failure);
+            }
+        }
+
+        throw told ?? new RequestFailedException(ErrorCode.InvalidRequest, "no address is known (expected HOST:PORT)");
+    }
+
+    private async Task<(NodeConnection, string)> OpenAsync(NodeAddress address, CancellationToken cancellation)
+    {
+        var options = new NodeConnectionOptions
+        {
+            ClientId = mirror.Properties.GetValueOrDefault("client.id") ?? $"fastlog-mirror-{mirror.Name}",
+            RequestTimeoutMs = broker.Replication.SocketTimeoutMs,
+            Security = _security ??= mirror.SecurityOn(broker),
+            Logger = logger,
+            TimeProvider = time,
+        };
+        var connection = await NodeConnection.OpenAsync(address, options, blocks, cancellation).ConfigureAwait(false);
+        try
+        {
+            if (connection.VersionOf(ApiKey.Fetch) < FetchVersionMin)
+            {
+                throw new RequestFailedException(ErrorCode.UnsupportedVersion, $"{address} is older than Kafka 2.1");
+            }
+
+            var request = new MetadataRequest { Topics = [], AllowAutoTopicCreation = false };
+            var found = (await connection.RequestAsync(request, cancellation).ConfigureAwait(false)).ClusterId;
+            return mirror.SourceClusterId.Length == 0 || found == mirror.SourceClusterId
+                ? (connection, found ?? "")
+                : throw new RequestFailedException(
+                    ErrorCode.InconsistentClusterId,
+                    MirrorAdvice.Replaced(address.ToString(), found, mirror.SourceClusterId));
+        }
+        catch
+        {
+            await connection.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+}

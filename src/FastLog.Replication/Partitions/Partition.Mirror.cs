@@ -1,0 +1,45 @@
+using FastLog.Protocol;
+using FastLog.Replication.Mirroring;
+using FastLog.Storage;
+
+namespace FastLog.Replication.Partitions;
+
+/// <content>A partition whose records come from another cluster, or did.</content>
+public sealed partial class Partition
+{
+    /// <summary>Whether only its mirror may write to it.</summary>
+    public bool IsMirrored => LeaderEpoch < Replica.Mirror?.Find(Index)?.OpenEpoch;
+
+    /// <summary>What copies into it; null until <see cref="BrokerMirrors"/> has seen that it is mirrored.</summary>
+    internal MirroredPartition? Mirroring { get; set; }
+
+    /// <summary>
+    /// <see cref="EndOffsetForEpoch"/> for a consumer, which may bring an epoch of the source along. Whatever it read
+    /// before the switch, on either cluster, holds up to the end of the source's records.
+    /// </summary>
+    public EpochEndOffset EndOffsetForConsumer(int epoch) =>
+        epoch >= 0 && Replica.Mirror?.Find(Index) is { IsOpen: true } mirror && epoch < mirror.OpenEpoch && !IsMirrored
+            ? EndOffsetForEpoch(mirror.OpenEpoch - 1) with { Epoch = epoch }
+            : EndOffsetForEpoch(epoch);
+
+    // During the switch a producer is told to try again.
+    private ErrorCode CheckWriter(AppendOrigin origin, ref AppendResult refusal)
+    {
+        if (IsMirrored == (origin == AppendOrigin.Mirror))
+        {
+            return ErrorCode.None;
+        }
+
+        if (Replica.Mirror is not { IsCopying: true })
+        {
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
+        refusal = new()
+        {
+            Message = "The topic is a read-only mirror of another cluster. Write there, or open it with "
+                + "'fastlog mirror promote'.",
+        };
+        return ErrorCode.PolicyViolation;
+    }
+}

@@ -1,0 +1,266 @@
+using FastLog.Broker.Tests.Harness;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Records;
+using FastLog.Storage;
+
+namespace FastLog.Broker.Tests.Mirrors;
+
+/// <summary>One broker mirrors a source without topic ids, which begins with the batches "a b" and "c".</summary>
+public sealed class OldSourceTests : IAsyncLifetime, IDisposable
+{
+    private readonly OldKafka _source = new();
+    private TestBroker _broker = null!;
+    private TestClient _client = null!;
+
+    public async Task InitializeAsync()
+    {
+        _source.Append(TestBatch.Of("a", "b"));
+        _source.Append(TestBatch.Of("c"));
+        _broker = await TestBroker.StartAsync(new PosixFileSystem(), PropertiesIn);
+        _client = _broker.Connect();
+    }
+
+    public async Task DisposeAsync() => await _broker.DisposeAsync();
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _source.Dispose();
+    }
+
+    [Fact]
+    public async Task Batches_are_copied_unchanged_but_for_their_leader_epoch_and_producers_are_refused()
+    {
+        _source.Append(TestBatch.Packed(CompressionType.Zstd, "d"), offset: 10);
+        _client.Mirror(_source.Address, new() { Configs = { MirrorRequests.Entries("compression.type=gzip") } });
+
+        Assert.Equal(11, (await _client.CopiedAsync(11)).SourceEndOffset);
+        _source.Batches.ForEach(batch => RecordBatchHeader.WritePartitionLeaderEpoch(batch, 0));
+        Assert.Equal(_source.Batches.SelectMany(one => one), FetchedRecord.BytesOf(_client.FetchOne("t", 0).Records));
+        var refusal = _client.TryProduce("t", TestBatch.Of("x"));
+        Assert.Equal(ErrorCode.PolicyViolation, refusal.ErrorCode);
+        Assert.Contains("fastlog mirror promote", refusal.ErrorMessage);
+    }
+
+    [Fact]
+    public async Task A_new_producer_with_an_id_of_the_source_is_not_taken_for_a_duplicate()
+    {
+        _source.Append(TestBatch.Idempotent(5, 0, 0, "theirs"));
+        _source.Append(TestBatch.Idempotent(5, 0, 1, "theirs"));
+        _source.Append(TestBatch.Idempotent(1L << 60, 0, 0, "theirs"));
+        await MirrorAsync(6);
+        await _client.SwitchAsync();
+
+        Assert.Equal(7, _client.Produce("t", TestBatch.Idempotent(5, 0, 0, "ours")));
+        Assert.Equal(8, _client.Produce("t", TestBatch.Idempotent(5, 0, 1, "ours")));
+        await RestartAsync();
+        Assert.Equal(7, _client.Produce("t", TestBatch.Idempotent(5, 0, 0, "ours")));
+        Assert.True(_broker.Server.Image.NextProducerId > 1L << 60);
+    }
+
+    [Fact]
+    public async Task A_failover_aborts_open_transactions_which_no_coordinator_here_could_end()
+    {
+        var local = new TransactionalClient(_client, "local");
+        local.Init();
+        _source.Append(InTransaction(local.ProducerId));
+        _source.Append(TestBatch.Of("d"));
+        await MirrorAsync(5);
+        Assert.Equal(ErrorCode.None, local.Add("t"));
+        Assert.Equal(ErrorCode.None, local.End(isCommit: true, 3));
+        local.Init();
+        _source.IsSilent = true;
+
+        var switched = await _client.SwitchAsync();
+
+        Assert.Equal((5, 3), (switched.SwitchOffset, Assert.Single(switched.Aborted).FirstOffset));
+        Assert.Equal(["a", "b", "c", "d"], _client.ReadCommitted("t"));
+    }
+
+    [Fact]
+    public async Task A_consumer_of_the_source_sees_neither_an_older_epoch_nor_a_truncation_after_the_switch()
+    {
+        _source.LeaderEpoch = 5_000;
+        await MirrorAsync();
+        await Wait.UntilAsync(() => _broker.Server.Image.FindTopic("t")!.Mirror!.Find(0)!.SourceEpoch == 5_000);
+        await RestartAsync();
+        _source.Append(TestBatch.Of("d"));
+        await _client.CopiedAsync(4);
+        _source.IsSilent = true;
+        await RestartAsync();
+        await _client.SwitchAsync();
+
+        Assert.True(_broker.Server.Image.FindPartition("t", 0)!.LeaderEpoch > 5_000);
+        var request = new OffsetForLeaderEpochRequest
+        {
+            Topics = { new() { Topic = "t", Partitions = { new(), new() { LeaderEpoch = 5_000 } } } },
+        };
+        Assert.All(_client.Send(request, 3).Topics[0].Partitions, answer => Assert.Equal(5, answer.EndOffset));
+    }
+
+    [Fact]
+    public async Task A_switched_topic_never_resumes()
+    {
+        await MirrorAsync();
+        await _client.SwitchAsync();
+        _source.Append(TestBatch.Of("late"));
+
+        _client.Alter(MirrorAction.Resume);
+        var again = _client.TryAlter(MirrorAction.AddTopics, new() { Topics = { new() { Name = "t" } } });
+        _client.Alter(MirrorAction.Delete);
+        await RestartAsync();
+
+        Assert.Equal(ErrorCode.TopicAlreadyExists, again.Topics[0].ErrorCode);
+        Assert.Equal(3, (await _client.UntilAsync(MirrorState.Switched)).SwitchOffset);
+        Assert.Equal(4, _client.Produce("t", TestBatch.Of("ours")));
+    }
+
+    [Fact]
+    public async Task An_idle_partition_takes_over_the_log_start_and_a_new_leader_deletes_no_more()
+    {
+        await MirrorAsync();
+        _source.Start = 1;
+        await Wait.UntilAsync(() => _client.StartOffset("t") == 1);
+
+        await RestartAsync();
+        _source.Append(TestBatch.Of("d"));
+        await _client.CopiedAsync(4);
+        Assert.Equal(["b", "c", "d"], _client.ReadCommitted("t", 1));
+    }
+
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(101, true)]
+    [InlineData(10_000_000_000, true)]
+    public async Task A_mirror_that_retention_overtakes_goes_on_and_no_transaction_hangs(long start, bool isInBatch)
+    {
+        _source.Append(InTransaction(9));
+        await MirrorAsync(4);
+        _source.Restart(() =>
+        {
+            _source.Start = start;
+            _source.Append(isInBatch ? TestBatch.Of("gone", "kept") : TestBatch.Of("gone"), start - 1);
+        });
+
+        await Wait.UntilAsync(() => _client.StartOffset("t") == start);
+        await RestartAsync();
+        _source.Append(TestBatch.Of("new"));
+        await _client.CopiedAsync(start + (isInBatch ? 2 : 1));
+        Assert.Equal(isInBatch ? ["kept", "new"] : ["new"], _client.ReadCommitted("t", start));
+    }
+
+    [Theory]
+    [InlineData(0, 0, "ends at offset 0")]
+    [InlineData(1, 0, "ends at offset 2")]
+    [InlineData(1, 5, "other records at offset 2")]
+    public async Task A_truncated_source_stops_the_partition_until_it_is_resumed(int kept, int added, string advice)
+    {
+        await MirrorAsync();
+        var whole = _source.Batches.ToList();
+        _source.Restart(() =>
+        {
+            _source.Batches.RemoveRange(kept, whole.Count - kept);
+            Enumerable.Repeat("other", added).ToList().ForEach(value => _source.Append(TestBatch.Of(value)));
+        });
+
+        await Wait.UntilAsync(() => _broker.Server.Image.FindTopic("t")!.Mirror!.Find(0)!.Fault is not null);
+        _source.Restart(() => _source.Start = 100);
+        await RestartAsync();
+        Assert.Contains(advice, (await _client.UntilAsync(MirrorState.Failed)).Problem);
+        Assert.Equal(["a", "b", "c"], _client.ReadCommitted("t"));
+
+        _source.Start = 0;
+        _source.Batches.Clear();
+        _source.Batches.AddRange(whole);
+        _client.Alter(MirrorAction.Resume);
+        await _client.CopiedAsync(3);
+    }
+
+    [Fact]
+    public async Task Retries_get_past_a_lagging_high_watermark_another_cluster_and_compaction()
+    {
+        await MirrorAsync();
+        _source.Restart(() => _source.HighWatermark = 2);
+        await _client.UntilAsync(seen => seen.Problem?.Contains("up to offset 2") == true);
+
+        _source.Restart(() => (_source.HighWatermark, _source.ClusterId) = (null, "other"));
+        Assert.Contains("belongs to cluster other", (await _client.UntilAsync(MirrorState.Failed)).Problem);
+
+        _source.Restart(() =>
+        {
+            _source.ClusterId = "old";
+            _source.Append(TestBatch.Of("d"), offset: 5);
+            _source.Batches.RemoveAt(1);
+        });
+        await _client.CopiedAsync(6);
+    }
+
+    [Fact]
+    public async Task An_old_message_format_stops_the_partition_behind_what_can_be_stored()
+    {
+        _source.Append(TestBatch.Forged(TestBatch.Of("old"), batch => batch[RecordBatchHeader.MagicOffset] = 1));
+        _client.Mirror(_source.Address);
+
+        Assert.Contains("message format 1 at offset 3", (await _client.UntilAsync(MirrorState.Failed)).Problem);
+    }
+
+    [Fact]
+    public async Task Lag_is_not_zero_before_the_first_fetch_and_a_silent_source_does_not_delay_a_stop()
+    {
+        _client.Alter(MirrorAction.Create, new() { BootstrapServers = _source.Address });
+        _source.IsSilent = true;
+        _client.AddTopic(new());
+        await Wait.UntilAsync(() => _source.UnansweredCount > 0);
+
+        var waiting = await _client.UntilAsync(MirrorState.Waiting);
+        Assert.Equal(-1, waiting.SourceEndOffset);
+        Assert.NotEqual(0, waiting.LagMs);
+        await RestartAsync().WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
+    public async Task A_throttle_holds_fetches_back_until_it_is_lifted()
+    {
+        _source.Append(TestBatch.Sized(10_000));
+        _client.Alter(MirrorAction.Create, new() { BootstrapServers = _source.Address, BytesPerSecond = 1 });
+        _client.AddTopic(new());
+        await _client.CopiedAsync(4);
+        _source.Append(TestBatch.Of("d"));
+
+        Assert.Equal(4, (await _client.UntilAsync(seen => seen.LagMs > 0)).EndOffset);
+        _client.Alter(MirrorAction.Update, new() { BytesPerSecond = 0 });
+        await _client.CopiedAsync(5);
+    }
+
+    private static string[] PropertiesIn(string directory) =>
+    [
+        $"log.dirs={directory}/logs",
+        $"{FastLog.Configs.TieringConfig.UrlKey}=file://{directory}/store",
+        "remote.log.manager.task.interval.ms=5",
+        "log.initial.task.delay.ms=0",
+        "log.retention.check.interval.ms=20",
+        "replica.socket.timeout.ms=600000",
+        "transaction.state.log.num.partitions=1",
+    ];
+
+    private static byte[] InTransaction(long producerId) => TestBatch.Build(
+        builder => builder.TryAppend(TestBatch.NowMs, default, keyIsNull: true, "open"u8, valueIsNull: false),
+        producerId: producerId,
+        epoch: 0,
+        baseSequence: 0,
+        isTransactional: true);
+
+    private async Task MirrorAsync(long end = 3)
+    {
+        _client.Mirror(_source.Address);
+        await _client.CopiedAsync(end);
+    }
+
+    private async Task RestartAsync()
+    {
+        _client.Dispose();
+        await _broker.RestartAsync(PropertiesIn(_broker.DirectoryPath));
+        _client = _broker.Connect();
+    }
+}
