@@ -10,7 +10,7 @@
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
 #   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
-#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, and scrubbing
+#   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, scrubbing and mirrors
 #
 # --help says all, --list the scenarios, those of a cluster with --cluster.
 #

@@ -2,6 +2,7 @@ using System.Net;
 using FastLog.Broker;
 using FastLog.Configs;
 using FastLog.Hosting.Balancing;
+using FastLog.Hosting.Mirrors;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting;
@@ -18,6 +19,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly BackgroundConsole _console;
     private readonly BackgroundRegistry _registry;
     private readonly BackgroundBalancing _balancing;
+    private readonly BackgroundMirrors _mirrors;
     private Task? _stopped;
 
     private NodeHost(
@@ -32,6 +34,7 @@ public sealed class NodeHost : IAsyncDisposable
         _console = console;
         _registry = registry;
         _balancing = new BackgroundBalancing(server.Node, options.Loggers, options.Time);
+        _mirrors = new BackgroundMirrors(server.Node, options.Loggers, options.Time);
     }
 
     /// <summary>The configuration that the node started with.</summary>
@@ -130,6 +133,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         await using (Server.ConfigureAwait(false))
         {
+            await _mirrors.DisposeAsync().ConfigureAwait(false);
             await _balancing.DisposeAsync().ConfigureAwait(false);
             await _console.DisposeAsync().ConfigureAwait(false);
             await _registry.DisposeAsync().ConfigureAwait(false);

@@ -9,12 +9,15 @@ public static class InternalTopics
     /// <summary>The topic of the group coordinator.</summary>
     public const string ConsumerOffsets = "__consumer_offsets";
 
+    /// <summary>The topic of the schema registry.</summary>
+    public const string Schemas = "_schemas";
+
     private static readonly Dictionary<string, string> Contents = new()
     {
         [ConsumerOffsets] = "every group's offsets",
         ["__transaction_state"] = "the state of every transaction",
         ["__share_group_state"] = "the progress of every share group",
-        ["_schemas"] = "the schema of every schema id",
+        [Schemas] = "the schema of every schema id",
     };
 
     /// <summary>Whether a topic is one of them. Brokers do not tell clients that of the registry's.</summary>

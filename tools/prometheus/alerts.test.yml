@@ -452,3 +452,33 @@ tests:
             exp_annotations:
               summary: "Segments on a wait for upload, and its disks keep them meanwhile."
               action: "'fastlog cluster health' names the partitions. Look for an open transaction or a slow store."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_mirror_lag_seconds{job="fastlog",instance="a",mirror="old"}
+        values: 0x9 60+60x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogMirrorLagging
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, mirror: old }
+            exp_annotations:
+              summary: "Mirror old is more than 5 minutes behind its source."
+              action: "'fastlog mirror describe' says why. Catch up before the source's retention or compaction does."
+
+  - interval: 1m
+    input_series:
+      - series: fastlog_mirror_partitions{job="fastlog",instance="a",mirror="old",state="failed"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogMirrorFailed
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: fastlog, mirror: old }
+            exp_annotations:
+              summary: "Partitions of mirror old have stopped copying."
+              action: "'fastlog mirror describe' says what to do. The copy keeps its records."

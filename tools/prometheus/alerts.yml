@@ -265,3 +265,21 @@ groups:
         annotations:
           summary: "Segments on {{ $labels.instance }} wait for upload, and its disks keep them meanwhile."
           action: "'fastlog cluster health' names the partitions. Look for an open transaction or a slow store."
+
+      - alert: FastLogMirrorLagging
+        expr: max by (job, mirror) (fastlog_mirror_lag_seconds) > 300
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} is more than 5 minutes behind its source."
+          action: "'fastlog mirror describe' says why. Catch up before the source's retention or compaction does."
+
+      - alert: FastLogMirrorFailed
+        expr: max by (job, mirror) (fastlog_mirror_partitions{state="failed"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions of mirror {{ $labels.mirror }} have stopped copying."
+          action: "'fastlog mirror describe' says what to do. The copy keeps its records."

@@ -11,17 +11,19 @@ internal static class EffectsCommand
         ("cores", "throughput on one core and on more, with the log on a tmpfs", CoresRow.RunAsync),
         ("old-reads", "the latency of new records while old ones are read from the disk", OldReadsRow.RunAsync),
         ("scrub", "throughput with and without scrubbing", ScrubRow.RunAsync),
+        ("mirror", "a mirror catches up, beside a new follower and from far away", MirrorRows.CatchUpAsync),
+        ("mirror-idle", "the processor time for 10,000 mirrored partitions without traffic", MirrorRows.IdleAsync),
     ];
 
     private static readonly Option<string> MemoryDirectory = new("--memory-dir")
     {
-        Description = "A folder on a tmpfs with 4 GB of free space, for the scenario cores.",
+        Description = "A folder on a tmpfs with 4 GB of free space, for the scenarios cores and mirror-idle.",
         DefaultValueFactory = _ => "/dev/shm",
     };
 
     public static Command Create()
     {
-        var command = new Command("effects", "Measure what more cores, old reads and scrubbing do to one broker.")
+        var command = new Command("effects", "Measure what more cores, old reads, scrubbing and mirroring do.")
         {
             MemoryDirectory,
         };

@@ -102,7 +102,7 @@ internal sealed class Stand(string server, string parentFolder, CancellationToke
         _folder.Dispose();
     }
 
-    private AdminClient NewAdmin() => new(new ClientOptions { BootstrapServers = Endpoint.ToString() });
+    public AdminClient NewAdmin() => new(new ClientOptions { BootstrapServers = Endpoint.ToString() });
 
-    private void Settle() => new QuietDisk(_folder.FolderPath, SettleTimeMax).Settle();
+    public void Settle() => new QuietDisk(_folder.FolderPath, SettleTimeMax).Settle();
 }

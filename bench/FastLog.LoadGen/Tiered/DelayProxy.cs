@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace FastLog.LoadGen.Tiered;
 
-/// <summary>Makes an HTTP server on loopback seem far away, and counts the requests to it.</summary>
+/// <summary>Makes a server on loopback seem far away, and counts the HTTP requests to it.</summary>
 internal sealed class DelayProxy : IDisposable
 {
     private const int BufferBytes = 512 * 1024;
@@ -21,6 +21,9 @@ internal sealed class DelayProxy : IDisposable
 
     /// <summary>How long each request is held back.</summary>
     public int DelayMs { get; set; }
+
+    /// <summary>False for a protocol with several requests under way: all bytes to the server are delayed.</summary>
+    public bool IsHttp { get; init; } = true;
 
     public long RequestsCount => Interlocked.Read(ref _requestsCount);
 
@@ -54,8 +57,15 @@ internal sealed class DelayProxy : IDisposable
     private async Task ForwardAsync(NetworkStream client, NetworkStream server)
     {
         var buffer = new byte[BufferBytes];
+        var sent = Task.CompletedTask;
         while (await client.ReadAsync(buffer) is > 0 and var count)
         {
+            if (!IsHttp)
+            {
+                sent = SendAfterAsync(Task.WhenAll(sent, Task.Delay(DelayMs)), buffer[..count]);
+                continue;
+            }
+
             if (BeginsRequest(buffer.AsSpan(0, count)))
             {
                 Interlocked.Increment(ref _requestsCount);
@@ -63,6 +73,12 @@ internal sealed class DelayProxy : IDisposable
             }
 
             await server.WriteAsync(buffer.AsMemory(0, count));
+        }
+
+        async Task SendAfterAsync(Task due, byte[] bytes)
+        {
+            await due;
+            await server.WriteAsync(bytes);
         }
     }
 }

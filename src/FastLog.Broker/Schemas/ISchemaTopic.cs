@@ -30,6 +30,9 @@ public sealed record SchemaTopicAnswer(ErrorCode Error, string? Message = null)
     /// <summary>The topic that was read: one that was deleted and made anew has another id.</summary>
     public Guid TopicId { get; init; }
 
+    /// <summary>Changes when a mirror takes the topic over, which may put other records at known offsets.</summary>
+    public object? Origin { get; init; }
+
     /// <summary>Whole batches; none at the end.</summary>
     public ReadOnlyMemory<byte> Batches { get; init; }
 

@@ -37,8 +37,9 @@ internal sealed class SchemaTopic(CoordinatorContext context, TopicCreation topi
         : await CreateAsync().ConfigureAwait(false);
 
     public async Task<SchemaTopicAnswer> AppendAsync(Guid topicId, long endOffset, ReadOnlyMemory<byte> batch) =>
-        Topic is { } topic && topic.Id == topicId ? await AskAsync(topic, endOffset, batch).ConfigureAwait(false)
-        : new(SchemaTopicAnswer.Overtaken);
+        Topic is not { } topic || topic.Id != topicId ? new(SchemaTopicAnswer.Overtaken)
+        : topic.Mirror is { IsCopying: true } ? new(ErrorCode.PolicyViolation)
+        : await AskAsync(topic, endOffset, batch).ConfigureAwait(false);
 
     /// <summary>Answers a call of this broker or another one.</summary>
     public Task<DescribeClusterResponse> AnswerAsync(DescribeClusterRequest call)
@@ -141,6 +142,7 @@ internal sealed class SchemaTopic(CoordinatorContext context, TopicCreation topi
         return new SchemaTopicAnswer(answer.ErrorCode, answer.ErrorMessage)
         {
             TopicId = topic.Id,
+            Origin = topic.Mirror,
             Batches = answer.SchemaBatches,
             EndOffset = answer.SchemaEndOffset,
         };

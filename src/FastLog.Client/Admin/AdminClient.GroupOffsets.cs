@@ -41,6 +41,19 @@ public sealed partial class AdminClient
             cancellationToken);
     }
 
+    /// <summary>All that a group has committed, once no open transaction holds offsets for it. Brokers before Kafka 2.5
+    /// do not wait for that.</summary>
+    /// <exception cref="KafkaException">UnstableOffsetCommit, GroupAuthorizationFailed, ...</exception>
+    public async Task<IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>> ListStableGroupOffsetsAsync(
+        string groupId, CancellationToken cancellationToken = default)
+    {
+        GroupOffsets group = new(new GroupCoordinator(groupId, _cluster, _options));
+        return await AskCoordinatorAsync(
+            groupId,
+            connection => group.FetchAsync(connection, null, GroupIdentity.Nobody, cancellationToken),
+            cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Sets what a group has committed; it must have no members that could do so themselves.</summary>
     /// <exception cref="KafkaException">UnknownMemberId or RebalanceInProgress when it has members; UnknownTopicOrPartition,
     /// ...</exception>

@@ -52,7 +52,8 @@ internal sealed class ApiException(int status, string message) : Exception(messa
         ErrorCode.SaslAuthenticationFailed => StatusCodes.Status401Unauthorized,
         ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
             or ErrorCode.TransactionalIdAuthorizationFailed => StatusCodes.Status403Forbidden,
-        ErrorCode.UnknownTopicOrPartition or ErrorCode.GroupIdNotFound => StatusCodes.Status404NotFound,
+        ErrorCode.UnknownTopicOrPartition or ErrorCode.GroupIdNotFound or ErrorCode.ResourceNotFound =>
+            StatusCodes.Status404NotFound,
         ErrorCode.TopicAlreadyExists or ErrorCode.NonEmptyGroup => StatusCodes.Status409Conflict,
         _ => error.IsRetriable() ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest,
     };

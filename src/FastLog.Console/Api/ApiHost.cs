@@ -56,6 +56,7 @@ internal sealed class ApiHost : IAsyncDisposable
         RecordApi.Map(api);
         MoveApi.Map(api);
         BalanceApi.Map(api);
+        MirrorApi.Map(api);
         GroupApi.Map(api);
         QueueApi.Map(api);
         SchemaApi.Map(api);

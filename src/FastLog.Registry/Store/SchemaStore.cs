@@ -30,6 +30,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
     private long _answeredCount;
     private long _readAt = time.GetTimestamp();
     private SchemaTopicAnswer? _failure;
+    private object? _origin;
 
     /// <summary>What was read last.</summary>
     public RegistryState State => _state;
@@ -188,6 +189,9 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
         {
             ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge => new RegistryException(
                 RegistryError.TooLarge, "The change is larger than max.message.bytes of the topic _schemas."),
+            ErrorCode.PolicyViolation => new RegistryException(
+                RegistryError.NotPermitted,
+                "The registry is read-only while _schemas is mirrored: make the change at the source."),
             SchemaTopicAnswer.Overtaken => new RegistryException(
                 RegistryError.Timeout, $"The topic _schemas has changes that are not committed yet.{doubt}"),
             var error => new RegistryException(
@@ -201,12 +205,19 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
     private async Task<SchemaTopicAnswer?> TryReadToEndAsync()
     {
         var state = Age > AbsenceMax ? RegistryState.Empty : _state;
+        var origin = _origin;
         while (true)
         {
             var read = await topic.ReadAsync(state.EndOffset);
             if (read.Error != ErrorCode.None)
             {
                 return read;
+            }
+
+            if (!Equals(read.Origin, origin))
+            {
+                (state, origin) = (RegistryState.Empty, read.Origin);
+                continue;
             }
 
             if (state.EndOffset > 0 && (read.TopicId != state.TopicId || read.EndOffset < state.EndOffset))
@@ -220,6 +231,7 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
             if (state.EndOffset >= read.EndOffset)
             {
                 _state = state;
+                _origin = origin;
                 Volatile.Write(ref _readAt, time.GetTimestamp());
                 return null;
             }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using FastLog.Server.Commands.Acls;
 using FastLog.Server.Commands.Debugging;
 using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Mirrors;
 using FastLog.Server.Commands.Output;
 using FastLog.Server.Commands.Profiles;
 using FastLog.Server.Commands.Quotas;
@@ -47,6 +48,7 @@ internal static class CommandTree
         root.Add(ShareCommand.Create());
         root.Add(TransactionCommand.Create());
         root.Add(ClusterCommand.Create());
+        root.Add(MirrorCommand.Create());
         root.Add(AclCommand.Create());
         root.Add(StorageCommand.Create());
         root.Add(TlsCommand.Create());

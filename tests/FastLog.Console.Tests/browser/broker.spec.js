@@ -301,6 +301,19 @@ test("transactions and subscriptions to client metrics are listed", async ({ pag
   await user.sees("No subscriptions");
 });
 
+test("a mirror shows its lag, and is paused and resumed", async ({ page, user }) => {
+  const copy = await startBroker();
+  await finish(copy.client("mirror", "create", "old", "--from", broker.address, "--topics", "orders"));
+  await page.goto(`${copy.url}#/mirrors`);
+  await user.click("old");
+  await expect(user.rows("topics")).toHaveText([/ordersMirroring30/]);
+  await user.inspect("mirror");
+  await user.act("Pause");
+  await expect(user.rows("topics")).toHaveText([/Paused/]);
+  await user.act("Resume");
+  copy.child.kill("SIGKILL");
+});
+
 test("an open tail does not keep the broker from stopping, and the page says that it is gone", async ({
   page,
   user,

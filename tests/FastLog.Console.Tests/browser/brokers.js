@@ -64,7 +64,7 @@ export async function startBroker(...properties) {
   }
   const produce = (topic, records) =>
     finish(client("produce", topic, "--json"), records.map((record) => `${JSON.stringify(record)}\n`).join(""));
-  return { child, url, client, api, produce };
+  return { child, address, url, client, api, produce };
 }
 
 // Below the ports that Linux hands out by itself, since a broker may be given one of those before its controller binds.

@@ -43,6 +43,10 @@ public sealed class MonitoringTests
             kcat -b $FASTLOG_BOOTSTRAP_SERVER -C -e -t t -p 0 -o 999999 # out of range, for the panel of errors
             """);
 
+        await using var source = await ServerCluster.StartCombinedAsync(1);
+        await ShellAsync($"$fastlog topic create far -b {source.BootstrapServers}");
+        await ShellAsync($"$fastlog mirror create m --from {source.BootstrapServers}");
+
         var panels = JsonNode.Parse(await File.ReadAllTextAsync(PathOf("tools/grafana/fastlog.json")))!["panels"]!;
         var queries = panels.AsArray().SelectMany(panel => panel!["targets"]?.AsArray() ?? [])
             .Select(target => Regex.Replace((string)target!["expr"]!, @"\$(instance|topic)", ".*"))

@@ -27,6 +27,10 @@ internal sealed class Relay : IDisposable
     /// <summary>The requests that it has passed on.</summary>
     public ConcurrentQueue<(ApiKey Api, string ClientId)> Passed { get; } = [];
 
+    /// <summary>To pass for an old broker: its APIs with their highest versions. Other requests end a connection.
+    /// </summary>
+    public IReadOnlyDictionary<ApiKey, short>? Versions { get; set; }
+
     /// <summary>Chooses requests by their API and client id.</summary>
     public void Hold(Func<ApiKey, string, bool> isHeld) => _isHeld = isHeld;
 
@@ -58,6 +62,17 @@ internal sealed class Relay : IDisposable
         await Task.WhenAny(PassRequestsAsync(front, back), back.CopyToAsync(front));
     }
 
+    // In version 0: the error, a count of 32 bits, and for each API its key and its range.
+    private byte[] VersionsAnswer(byte[] correlationId, bool isRefused)
+    {
+        int[] words = isRefused
+            ? [(int)ErrorCode.UnsupportedVersion, 0, 0]
+            : [0, 0, Versions!.Count, .. Versions.SelectMany(api => new[] { (int)api.Key, 0, api.Value })];
+        return [0, 0, .. Bytes(4 + (2 * words.Length)), .. correlationId, .. words.SelectMany(Bytes)];
+
+        static byte[] Bytes(int word) => [(byte)(word >> 8), (byte)word];
+    }
+
     private async Task PassRequestsAsync(Stream from, Stream to)
     {
         var size = new byte[sizeof(int)];
@@ -74,6 +89,14 @@ internal sealed class Relay : IDisposable
                 await _released.Task;
             }
 
+            var version = BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(2));
+            if (Versions is not null && api == ApiKey.ApiVersions)
+            {
+                await from.WriteAsync(VersionsAnswer(request[4..8], isRefused: version > 0));
+                continue;
+            }
+
+            Assert.False(version > Versions?[api]);
             await to.WriteAsync((byte[])[.. size, .. request]);
             Passed.Enqueue((api, clientId));
         }

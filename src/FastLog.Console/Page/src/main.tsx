@@ -13,6 +13,7 @@ import { ClientMetrics, Transactions } from "./views/clients";
 import { Cluster } from "./views/cluster";
 import { Events } from "./views/events";
 import { Group, Groups } from "./views/groups";
+import { Mirror, Mirrors } from "./views/mirrors";
 import { Reassignments } from "./views/reassignments";
 import { Schemas, Subject } from "./views/schemas";
 import { Security } from "./views/security";
@@ -31,6 +32,7 @@ const sections: Section[] = [
   },
   { title: "Schemas", icon: "M7 3C3 3 6 10 3 10c3 0 0 7 4 7M13 3c4 0 1 7 4 7-3 0 0 7-4 7", All: Schemas, One: Subject },
   { title: "Reassignments", icon: "M3 6h14l-3-3M17 14H3l3 3", All: Reassignments },
+  { title: "Mirrors", icon: "M10 2v16M7 6L2 14h5zM13 6l5 8h-5z", All: Mirrors, One: Mirror },
   { title: "Events", icon: "M10 3a7 7 0 100 14 7 7 0 000-14M10 6v4l3 2", All: Events },
   { title: "Transactions", icon: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4", All: Transactions },
   { title: "Security", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", All: Security },

@@ -15,13 +15,16 @@ internal sealed record CheckReport(HealthStatus Status, IReadOnlyList<HealthChec
     public int Write(bool isJson, TextWriter? writer = null)
     {
         CommandOutput.Write(this, isJson, WriteForPeople, writer);
-        return Status switch
-        {
-            HealthStatus.Ok => 0,
-            HealthStatus.Warning => CommandLine.WarningExitCode,
-            _ => CommandLine.FailedExitCode,
-        };
+        return ExitCode();
     }
+
+    /// <summary>The exit code of a command that ends with it.</summary>
+    public int ExitCode() => Status switch
+    {
+        HealthStatus.Ok => 0,
+        HealthStatus.Warning => CommandLine.WarningExitCode,
+        _ => CommandLine.FailedExitCode,
+    };
 
     private static void WriteForPeople(CheckReport report, TextWriter writer)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using FastLog.Client;
 using FastLog.Cluster.Health;
+using FastLog.Operations.Mirrors;
 
 namespace FastLog.Server.Commands.Health;
 
@@ -71,6 +72,8 @@ internal static class ClusterHealthCommand
             checks.Add(ClusterChecks.Quorum(quorum));
             var balancing = admin.DescribeBalancingAsync(cancellationToken);
             checks.AddRange(BalanceChecks.Of(brokers, await AskAsync("balancing", balancing).ConfigureAwait(false)));
+            var listing = await AskAsync("mirror", admin.ListMirrorsAsync(cancellationToken)).ConfigureAwait(false);
+            checks.AddRange(listing?.Mirrors.Select(MirrorStatus.Of).Select(MirrorChecks.Of) ?? []);
         }
 
         if (await AskAsync("partitions", ReadPartitionsAsync()).ConfigureAwait(false) is { } partitions)

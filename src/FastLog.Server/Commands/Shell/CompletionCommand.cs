@@ -127,6 +127,12 @@ internal static class CompletionCommand
                 return await registry.ListSubjectsAsync(cancellationToken: deadline.Token).ConfigureAwait(false);
             }
 
+            if (kind == NameKind.Mirror)
+            {
+                var listing = await admin.ListMirrorsAsync(deadline.Token).ConfigureAwait(false);
+                return listing.Mirrors.Select(mirror => mirror.Name);
+            }
+
             return kind == NameKind.Topic
                 ? (await admin.ListTopicsAsync(deadline.Token).ConfigureAwait(false))
                     .Where(topic => !topic.IsInternal).Select(topic => topic.Name)

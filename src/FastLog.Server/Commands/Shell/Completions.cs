@@ -13,6 +13,7 @@ internal enum NameKind
     Group,
     Profile,
     Subject,
+    Mirror,
 }
 
 /// <summary>What may stand at the end of a command line.</summary>
@@ -72,10 +73,12 @@ internal sealed record Completions(IEnumerable<(string Word, string? Description
         (command.Parents.FirstOrDefault()?.Name, command.Name, symbol.Name) switch
         {
             (_, _, "topic" or "--topic") or ("topic", not "create", "name") => new([], NameKind.Topic),
-            (_, _, "group" or "--group") => new([], NameKind.Group),
+            (_, _, "group" or "--group" or "--ignore-group") => new([], NameKind.Group),
+            (_, not "create", "mirror") => new([], NameKind.Mirror),
             ("schema", _, "subject") or (_, _, "--key-schema" or "--value-schema") => new([], NameKind.Subject),
             (_, _, "profile" or ProfileOption.Name) => new([], NameKind.Profile),
-            ("topic", _, "--config") => OfWords(TopicConfigDefinitions.Catalog.All.Select(key => $"{key.Name}=")),
+            ("topic" or "mirror", _, "--config") =>
+                OfWords(TopicConfigDefinitions.Catalog.All.Select(key => $"{key.Name}=")),
             ("topic", _, "--delete-config") => OfWords(TopicConfigDefinitions.Catalog.All.Select(key => key.Name)),
             (_, _, "--override") => OfWords(BrokerConfigDefinitions.All.Select(key => $"{key.Name}=")),
             _ => OfWords(ChoicesOf(symbol)),

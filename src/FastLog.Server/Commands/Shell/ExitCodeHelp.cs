@@ -25,7 +25,7 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
         var usage = (CommandLine.UsageExitCode, "The command line is invalid.");
         return CommandTree.PathOf(command).Split(' ')[1..] switch
         {
-            ["doctor"] or ["cluster", "health"] =>
+            ["doctor"] or ["cluster", "health"] or ["mirror", "verify"] =>
             [
                 (0, "All checks passed."),
                 (CommandLine.FailedExitCode, "A check failed, or the checks could not be run."),
@@ -39,6 +39,8 @@ internal sealed class ExitCodeHelp(HelpAction help) : SynchronousCommandLineActi
                 usage,
                 (CommandLine.WarningExitCode, "A stop interrupts something without redundancy; waiting does not help."),
             ],
+            ["mirror", "create" or "reverse" or "promote"] =>
+                [done, failed, usage, (CommandLine.WarningExitCode, "Done, but something is not copied.")],
             ["storage", "info"] => [done, (CommandLine.FailedExitCode, "A directory has a problem."), usage],
             ["log", "verify"] =>
                 [done, failed, (CommandLine.UsageExitCode, "Damage was found, or the command line is invalid.")],

@@ -1,0 +1,49 @@
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>One kind of the notes that a mirror has in the metadata log: what must outlast a broker.</summary>
+/// <param name="prefix">How their names begin.</param>
+public sealed class MirrorNotes(string prefix)
+{
+    private const int AtOnceMax = 1_000;
+
+    /// <summary>By the part of the sync: why it fails.</summary>
+    public static MirrorNotes Problems { get; } = new("problem.");
+
+    /// <summary>The topics that were switched. They are not copied again, even if they are deleted here.</summary>
+    public static MirrorNotes Switched { get; } = new("switched.");
+
+    /// <summary>As TOPIC/GROUP: the group has read more of the topic at the source than the copy has.</summary>
+    public static MirrorNotes HeldBack { get; } = new("held.");
+
+    /// <summary>The ACLs that the mirror created, which are the only ones that it deletes.</summary>
+    public static MirrorNotes Acls { get; } = new("acl.");
+
+    /// <summary>Sets and removes notes of a mirror.</summary>
+    public static async Task WriteAsync(
+        AdminClient here,
+        string mirror,
+        IEnumerable<KeyValuePair<string, string?>> notes,
+        CancellationToken cancellationToken)
+    {
+        foreach (var some in notes.Chunk(AtOnceMax))
+        {
+            await here.AlterMirrorAsync(mirror, new(MirrorAction.Update) { Notes = some }, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Whether any of some notes is of this kind.</summary>
+    public bool AreIn(IReadOnlyDictionary<string, string> notes) =>
+        notes.Keys.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>A mirror's notes of this kind.</summary>
+    public Dictionary<string, string> Of(MirrorDescription mirror) => mirror.Notes
+        .Where(note => note.Key.StartsWith(prefix, StringComparison.Ordinal))
+        .ToDictionary(note => note.Key[prefix.Length..], note => note.Value);
+
+    /// <summary>The change that sets one, or with null removes it.</summary>
+    public KeyValuePair<string, string?> Set(string name, string? value = "") => new(prefix + name, value);
+}

@@ -1,0 +1,198 @@
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>A topic that a new mirror copies.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Partitions">How many partitions it has.</param>
+/// <param name="Replicas">How many replicas it has here.</param>
+/// <param name="Records">How many offsets are to be copied; null if the source does not say.</param>
+/// <param name="Cut">For a topic that exists here: how many offsets are cut off its end, markers included.</param>
+public sealed record PlannedTopic(string Name, int Partitions, int Replicas, long? Records, long? Cut);
+
+/// <summary>What a new mirror will copy. Finding that out checks the connection and the rights, and changes nothing.
+/// </summary>
+public sealed class MirrorPlan
+{
+    private readonly MirrorLink _link;
+    private readonly MirrorSettings _settings;
+    private readonly List<NewMirroredTopic> _copies = [];
+    private readonly List<GroupPositions> _groups = [];
+    private readonly Dictionary<TopicAndPartition, long> _commonEnds = [];
+    private readonly Dictionary<string, (int Replicas, long Cut, long[] Offsets)> _takenOver = [];
+    private readonly MirrorChange _change;
+
+    private MirrorPlan(MirrorLink link, MirrorSettings settings, MirrorChange change) =>
+        (_link, _settings, _change) = (link, settings, change);
+
+    /// <summary>The id of the source.</summary>
+    public string? SourceClusterId { get; private set; }
+
+    /// <summary>The topics.</summary>
+    public List<PlannedTopic> Topics { get; } = [];
+
+    /// <summary>The groups that have offsets in them.</summary>
+    public List<string> Groups => _groups.ConvertAll(group => group.Id);
+
+    /// <summary>What will not follow.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Asks both clusters.</summary>
+    /// <param name="link">The clusters.</param>
+    /// <param name="settings">What is to follow.</param>
+    /// <param name="change">The request that creates the mirror, or updates it for a reversal.</param>
+    /// <param name="reverses">Whether to take over the topics that one cluster has switched from the other.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <exception cref="KafkaException">The records could not be copied.</exception>
+    public static async Task<MirrorPlan> MakeAsync(
+        MirrorLink link,
+        MirrorSettings settings,
+        MirrorChange change,
+        bool reverses,
+        CancellationToken cancellationToken)
+    {
+        var plan = new MirrorPlan(link, settings, change);
+        var topics = (await link.Source.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
+            .Where(settings.Selects).ToList();
+        await link.Here.AlterMirrorAsync(link.Name, change with { ValidateOnly = true }, cancellationToken)
+            .ConfigureAwait(false);
+        if (await link.Source.ListUnreadableTopicsAsync(topics.Select(topic => topic.Name), cancellationToken)
+            .ConfigureAwait(false) is [_, ..] unreadable)
+        {
+            throw new KafkaException(
+                ErrorCode.TopicAuthorizationFailed,
+                $"the source does not let this user read {string.Join(", ", unreadable)}: "
+                + "allow Read there, or leave them out with --exclude");
+        }
+
+        topics = await plan.SettleExistingAsync(topics, reverses, cancellationToken).ConfigureAwait(false);
+        await plan.PlanTopicsAsync(topics, cancellationToken).ConfigureAwait(false);
+        await plan.FindGroupsAsync(cancellationToken).ConfigureAwait(false);
+        return plan;
+    }
+
+    /// <summary>Creates the mirror with its topics. A topic that is refused becomes a warning.</summary>
+    public async Task CarryOutAsync(CancellationToken cancellationToken)
+    {
+        // Before the cut, after which a group that is too far can no longer be told from one that has read on.
+        if (_commonEnds.Count > 0
+            && await GroupSync.MoveBackAsync(_link.Here, _commonEnds, _groups, cancellationToken).ConfigureAwait(false)
+                is [var problem, ..])
+        {
+            throw new KafkaException(ErrorCode.InvalidRequest, problem);
+        }
+
+        await _link.Here.AlterMirrorAsync(_link.Name, _change, cancellationToken).ConfigureAwait(false);
+        Warnings.AddRange(
+            await new TopicSync(_link).AddAsync(_copies, _settings, cancellationToken).ConfigureAwait(false));
+        await _link.NoteAsync(_takenOver.Keys.Select(name => MirrorNotes.Switched.Set(name, null)), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private static IEnumerable<TopicAndPartition> PartitionsOf(TopicMetadata topic) =>
+        topic.Partitions.Select(partition => new TopicAndPartition(topic.Name, partition.Index));
+
+    /// <returns>The topics without those that exist here and cannot be taken over.</returns>
+    private async Task<List<TopicMetadata>> SettleExistingAsync(
+        List<TopicMetadata> topics, bool reverses, CancellationToken cancellationToken)
+    {
+        var (_, here, source) = _link;
+        SourceClusterId = (await source.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).ClusterId;
+        var clusterId = (await here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).ClusterId;
+        var wanted = topics.ToDictionary(topic => topic.Name);
+        var existing = (await here.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
+            .Where(topic => wanted.ContainsKey(topic.Name)).ToList();
+        var ours = await MirroredAsync(here).ConfigureAwait(false);
+        var theirs = existing.Count > 0 ? await MirroredAsync(source).ConfigureAwait(false) : [];
+        var survey = new OffsetSurvey(here, existing.SelectMany(PartitionsOf));
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        survey.RequireAll();
+        foreach (var topic in existing)
+        {
+            var name = topic.Name;
+            var own = PartitionsOf(topic).Select(partition => ends[partition]).ToArray();
+            var (cuts, refusal) = TopicRules.TakeOver(
+                new(clusterId, topic, ours.GetValueOrDefault(name)),
+                new(SourceClusterId, wanted[name], theirs.GetValueOrDefault(name)),
+                own,
+                reverses);
+            if (cuts is null)
+            {
+                Warnings.Add(refusal!);
+                wanted.Remove(name);
+                continue;
+            }
+
+            PartitionsOf(topic).ToList().ForEach(partition => _commonEnds[partition] = cuts[partition.Partition]);
+            if (!cuts.SequenceEqual(own) && TopicRules.IsCompacted(
+                await TopicSync.ConfigsAsync(here, name, cancellationToken).ConfigureAwait(false)))
+            {
+                // The records that go may have replaced older ones, which only copying from the start brings back.
+                cuts = [.. cuts.Zip(own, (cut, end) => cut < end ? 0 : cut)];
+            }
+
+            _takenOver[name] = (topic.Partitions[0].Replicas.Count, own.Sum() - cuts.Sum(), cuts);
+        }
+
+        return topics.FindAll(topic => wanted.ContainsKey(topic.Name));
+
+        async Task<Dictionary<string, MirroredTopic>> MirroredAsync(AdminClient admin)
+        {
+            try
+            {
+                var listing = await admin.ListMirrorsAsync(cancellationToken).ConfigureAwait(false);
+                return listing.Topics.ToDictionary(topic => topic.Name);
+            }
+            catch (KafkaException e) when (e.ErrorCode == ErrorCode.ClusterAuthorizationFailed && !reverses)
+            {
+                return [];
+            }
+        }
+    }
+
+    private async Task PlanTopicsAsync(List<TopicMetadata> topics, CancellationToken cancellationToken)
+    {
+        var (copies, problems) =
+            await new TopicSync(_link).PlanAsync(topics, _settings, cancellationToken).ConfigureAwait(false);
+        Warnings.AddRange(problems.Select(problem => $"configs will not follow: {problem}"));
+        var survey = new OffsetSurvey(_link.Source, topics.SelectMany(PartitionsOf));
+        var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        foreach (var (topic, copy) in topics.Zip(copies))
+        {
+            var exists = _takenOver.TryGetValue(topic.Name, out var old);
+            long? records = PartitionsOf(topic).All(ends.ContainsKey)
+                ? PartitionsOf(topic).Sum(one =>
+                    ends[one] - Math.Max(starts[one], exists ? old.Offsets.ElementAtOrDefault(one.Partition) : 0))
+                : null;
+            var replicas = exists ? old.Replicas : copy.Topic.ReplicationFactor;
+            _copies.Add(copy with { CutOffsets = old.Offsets });
+            Topics.Add(new(topic.Name, topic.Partitions.Count, replicas, records, exists ? old.Cut : null));
+        }
+
+        if (topics.Count == 0)
+        {
+            Warnings.Add($"no topic to copy matches {_settings.Topics}; a topic without Describe is not seen");
+        }
+    }
+
+    private async Task FindGroupsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var listed = _settings.Groups
+                ? await _link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
+                : [];
+            var (groups, problems) = await GroupSync.ReadAsync(
+                _link.Source, listed, [.. Topics.Select(topic => topic.Name)], isStable: false, cancellationToken)
+                .ConfigureAwait(false);
+            _groups.AddRange(groups.Where(group => group.Offsets.Count > 0));
+            Warnings.AddRange(problems.Select(problem => $"offsets will not follow: {problem}"));
+        }
+        catch (KafkaException e)
+        {
+            Warnings.Add($"offsets will not follow: {e.Message}");
+        }
+    }
+}

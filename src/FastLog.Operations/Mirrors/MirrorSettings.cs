@@ -1,0 +1,63 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using FastLog.Client;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>What a mirror follows, as its operator has chosen.</summary>
+public sealed record MirrorSettings
+{
+    private const string Note = "settings";
+
+    /// <summary>A regular expression that the whole name of a topic must match.</summary>
+    public string Topics { get; init; } = ".*";
+
+    /// <summary>One that it must not match.</summary>
+    public string Exclude { get; init; } = "__.*|_confluent.*";
+
+    /// <summary>Topic configs that count here in place of the source's.</summary>
+    public IReadOnlyDictionary<string, string> Configs { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The replicas of new topics; null for as many as at the source, if there are enough brokers.</summary>
+    public short? ReplicationFactor { get; init; }
+
+    /// <summary>Whether the offsets of groups follow.</summary>
+    public bool Groups { get; init; } = true;
+
+    /// <summary>Whether ACLs follow.</summary>
+    public bool Acls { get; init; } = true;
+
+    /// <summary>How often the source is asked for all that is not a record.</summary>
+    public int SyncIntervalMs { get; init; } = 5_000;
+
+    /// <summary>The settings in a mirror's notes. A mirror without any follows nothing but its records.</summary>
+    public static MirrorSettings In(IReadOnlyDictionary<string, string> notes) => notes.TryGetValue(Note, out var json)
+        ? JsonSerializer.Deserialize<MirrorSettings>(json, JsonSerializerOptions.Web)!
+        : new MirrorSettings { Topics = "", Groups = false, Acls = false };
+
+    /// <summary>The note that holds them.</summary>
+    public KeyValuePair<string, string?> ToNote() =>
+        new(Note, JsonSerializer.Serialize(this, JsonSerializerOptions.Web));
+
+    /// <summary>Tries both patterns.</summary>
+    /// <exception cref="FormatException">One of them is no regular expression.</exception>
+    public void CheckPatterns() => _ = (Matches("", Topics), Matches("", Exclude));
+
+    /// <summary>Whether the patterns choose a topic.</summary>
+    public bool Selects(string topic) => Matches(topic, Topics) && !Matches(topic, Exclude);
+
+    /// <summary>The same, but never a topic that belongs to the source's brokers.</summary>
+    public bool Selects(TopicMetadata topic) => !topic.IsInternal && Selects(topic.Name);
+
+    private static bool Matches(string topic, string pattern)
+    {
+        try
+        {
+            return Regex.IsMatch(topic, $"^(?:{pattern})$", RegexOptions.NonBacktracking);
+        }
+        catch (Exception e) when (e is ArgumentException or NotSupportedException)
+        {
+            throw new FormatException($"{pattern} is not a regular expression: {e.Message}", e);
+        }
+    }
+}

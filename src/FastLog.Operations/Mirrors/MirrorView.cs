@@ -1,0 +1,29 @@
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>A mirror and the topics of its source, at one moment.</summary>
+/// <param name="Mirror">The mirror.</param>
+/// <param name="SourceTopics">All topics that the source shows, by name.</param>
+public sealed record MirrorView(MirrorDescription Mirror, IReadOnlyDictionary<string, TopicMetadata> SourceTopics)
+{
+    /// <summary>What the mirror follows.</summary>
+    public MirrorSettings Settings { get; } = MirrorSettings.In(Mirror.Notes);
+
+    /// <summary>The topics whose configs and partition counts follow. The retention of another topic under the old
+    /// name must not delete the only copy, and without topic ids only partitions that copy rule that out.</summary>
+    public IEnumerable<MirroredTopic> Followed => Mirror.Topics.Where(topic => topic.IsCopying && HasSource(topic)
+        && topic.Partitions.All(partition => partition.State == MirrorState.Mirroring
+            || (partition.State != MirrorState.Failed && topic.SourceTopicId != Guid.Empty)));
+
+    /// <summary>The source's topics that the mirror should have and does not.</summary>
+    public IEnumerable<TopicMetadata> Missing => SourceTopics.Values
+        .ExceptBy(
+            Mirror.Topics.Select(topic => topic.Name).Concat(MirrorNotes.Switched.Of(Mirror).Keys), topic => topic.Name)
+        .Where(Settings.Selects);
+
+    /// <summary>Whether the source still has the topic that was copied, as far as its id tells.</summary>
+    public bool HasSource(MirroredTopic topic) => SourceTopics.TryGetValue(topic.Name, out var there)
+        && (there.Id == topic.SourceTopicId || there.Id == Guid.Empty || topic.SourceTopicId == Guid.Empty);
+}

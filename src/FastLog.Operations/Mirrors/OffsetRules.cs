@@ -1,0 +1,30 @@
+using FastLog.Client;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>Decides where a group stands in the copy of a partition. It asks nobody.</summary>
+internal static class OffsetRules
+{
+    /// <summary>What to commit here; null for nothing.</summary>
+    /// <param name="source">What the group has committed at the source.</param>
+    /// <param name="before">What it had there at the look before, if there was one.</param>
+    /// <param name="here">What it has here.</param>
+    /// <param name="endOffset">The end of the copy. Beyond it, the group would skip what a failover appends.</param>
+    /// <param name="hasRunHere">Whether the group has had members here.</param>
+    public static OffsetAndMetadata? Next(
+        OffsetAndMetadata source, long? before, OffsetAndMetadata? here, long endOffset, bool hasRunHere)
+    {
+        // The source's leader epochs mean nothing here.
+        var wanted = new OffsetAndMetadata(Math.Min(source.Offset, endOffset), Metadata: source.Metadata);
+        if (here is not { } known || known.Offset < wanted.Offset)
+        {
+            return wanted;
+        }
+
+        // A group that is further here was either reset at the source, or has moved here and read on.
+        var livesAtSource = before is null ? !hasRunHere : before != source.Offset;
+        var differs = known.Offset > source.Offset
+            || (known.Offset == wanted.Offset && known.Metadata != wanted.Metadata);
+        return livesAtSource && differs ? wanted : null;
+    }
+}

@@ -1,0 +1,184 @@
+using System.Collections.Concurrent;
+using FastLog.Client;
+using FastLog.Operations.Groups;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>The planned switch. Until its one request that switches, it does only what the sync does anyway, so it can
+/// be interrupted and run again at any moment.</summary>
+/// <remarks>A mirror cannot lock its source. So it waits until nothing has moved there for a while, and afterwards
+/// looks whether something has.</remarks>
+/// <param name="link">The clusters.</param>
+/// <param name="names">The topics; none for all.</param>
+/// <param name="progress">Is told what it waits for.</param>
+public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names, SwitchProgress progress)
+{
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250);
+
+    private readonly TopicSync _topics = new(link);
+    private readonly GroupSync _groups = new(link, _ => true);
+    private readonly List<string> _warnings = [];
+    private Dictionary<TopicAndPartition, long> _sourceEnds = [];
+    private Dictionary<string, GroupPositions> _sourceGroups = [];
+
+    /// <summary>For how long no record and no offset may have come to the source.</summary>
+    public TimeSpan QuietTime { get; init; }
+
+    /// <summary>Groups that may go on reading at the source.</summary>
+    public IReadOnlyCollection<string> IgnoredGroups { get; init; } = [];
+
+    /// <summary>Waits and switches. For topics that are switched already, it only looks at the source again.</summary>
+    /// <exception cref="KafkaException">Waiting would not help.</exception>
+    public async Task<SwitchReport> RunAsync(CancellationToken cancellationToken)
+    {
+        var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
+        var followed = MirrorSwitch.Choose(view.Mirror, names).Intersect(view.Followed);
+        var problems = await _topics
+            .CopyConfigsAsync(view.Mirror.IsPaused ? [] : followed, view.Settings, cancellationToken)
+            .ConfigureAwait(false);
+        var topics = await WaitAsync(cancellationToken).ConfigureAwait(false);
+        var report = await MirrorSwitch.RunAsync(link.Here, link.Name, topics, progress, cancellationToken)
+            .ConfigureAwait(false);
+        view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
+        problems.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
+        problems.AddRange(view.Missing.Where(_ => names.Count == 0).Select(one => $"topic {one.Name} is not copied"));
+        var ends = await AskAsync(link.Source, StartPosition.Latest, topics, problems, cancellationToken)
+            .ConfigureAwait(false);
+        var partitions = report.Partitions.Select(one => one with
+        {
+            NotCopied = ends.TryGetValue(new(one.Topic, one.Partition), out var end)
+                ? Math.Max(0, end - one.SwitchOffset)
+                : null,
+        }).ToList();
+        var late = partitions.Where(one => one.NotCopied > 0).Select(one =>
+            $"{one.Topic}-{one.Partition} was written to at the source after the switch: stop that producer, and "
+            + $"bring over the records from offset {one.SwitchOffset} on");
+        return new SwitchReport(partitions, report.Aborted, [], [.. late, .. _warnings, .. problems]);
+    }
+
+    private async Task<List<MirroredTopic>> WaitAsync(CancellationToken cancellationToken)
+    {
+        for (var wasClear = false; ;)
+        {
+            List<string> obstacles = [];
+            try
+            {
+                var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
+                var chosen = MirrorSwitch.Choose(view.Mirror, names);
+                var copying = chosen.FindAll(topic => topic.IsCopying);
+                if (copying.Count == 0 && chosen.Count > 0)
+                {
+                    return chosen;
+                }
+
+                await FindObstaclesAsync(view, copying, obstacles, cancellationToken).ConfigureAwait(false);
+                if (wasClear && obstacles.Count == 0)
+                {
+                    return chosen;
+                }
+            }
+            catch (KafkaException e) when (e.IsRetriable || e.ErrorCode == ErrorCode.BrokerNotAvailable)
+            {
+                obstacles.Add(e.Message);
+            }
+
+            wasClear = obstacles.Count == 0;
+            progress.Obstacles = wasClear ? [$"the source must rest for {QuietTime.TotalSeconds} s"] : obstacles;
+            await Task.Delay(wasClear ? QuietTime : LookPeriod, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task FindObstaclesAsync(
+        MirrorView view, List<MirroredTopic> topics, List<string> obstacles, CancellationToken cancellationToken)
+    {
+        if (PromotionRules.Refusal(view.Mirror, topics) is { } refusal)
+        {
+            throw new KafkaException(ErrorCode.InvalidRequest, refusal);
+        }
+
+        _warnings.Clear();
+        if (names.Count == 0)
+        {
+            var (absent, _) = await _topics.FindMissingAsync(view, cancellationToken).ConfigureAwait(false);
+            obstacles.AddRange(absent.Select(topic => $"topic {topic.Name} is not copied yet"));
+        }
+
+        var ofGroups = view.Settings.Groups
+            ? await CopyGroupsAsync(view, [.. topics.Select(topic => topic.Name)], cancellationToken)
+                .ConfigureAwait(false)
+            : [];
+        obstacles.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
+        var starts = await AskAsync(link.Here, StartPosition.Earliest, topics, ofGroups, cancellationToken)
+            .ConfigureAwait(false);
+        var sourceStarts = await AskAsync(link.Source, StartPosition.Earliest, topics, ofGroups, cancellationToken)
+            .ConfigureAwait(false);
+        ofGroups.AddRange(
+            _sourceGroups.Values.Select(one => PromotionRules.Obstacle(one, starts, sourceStarts)).OfType<string>());
+
+        // The ends come last, so that they are fresh at the switch.
+        var ends = await AskAsync(link.Source, StartPosition.Latest, topics, obstacles, cancellationToken)
+            .ConfigureAwait(false);
+        foreach (var copy in topics.SelectMany(topic => topic.Partitions))
+        {
+            if (ends.TryGetValue(copy.Partition, out var end)
+                && PromotionRules.Obstacle(copy, end, _sourceEnds.GetValueOrDefault(copy.Partition, end)) is { } text)
+            {
+                obstacles.Add(text);
+            }
+        }
+
+        _sourceEnds = ends;
+        obstacles.AddRange([.. ofGroups.Except(obstacles)]);
+    }
+
+    private async Task<Dictionary<TopicAndPartition, long>> AskAsync(
+        AdminClient admin,
+        StartPosition position,
+        List<MirroredTopic> topics,
+        List<string> problems,
+        CancellationToken cancellationToken)
+    {
+        var survey = new OffsetSurvey(admin, topics.SelectMany(topic => topic.Partitions, (_, one) => one.Partition));
+        var offsets = await survey.AskAsync(position, cancellationToken).ConfigureAwait(false);
+        var side = admin == link.Source ? "at the source" : "here";
+        problems.AddRange(survey.Missing.Select(missing => $"{side}, {missing.Message}"));
+        return offsets;
+    }
+
+    /// <returns>The obstacles: there are none once a look has found nothing left to copy.</returns>
+    private async Task<List<string>> CopyGroupsAsync(
+        MirrorView view, HashSet<string> topics, CancellationToken cancellationToken)
+    {
+        var listed = await link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var (groups, unread) = await GroupSync.ReadAsync(
+            link.Source, listed.ExceptBy(IgnoredGroups, one => one.GroupId), topics, isStable: true, cancellationToken)
+            .ConfigureAwait(false);
+        ConcurrentBag<string?> busy = [];
+        var undescribed = await MirrorLink.ForEachAsync(groups, JudgeAsync, cancellationToken).ConfigureAwait(false);
+        _sourceGroups = groups.ToDictionary(group => group.Id);
+        var outcome = await _groups.CopyAsync(groups, view.Mirror, cancellationToken).ConfigureAwait(false);
+        _warnings.AddRange(outcome.Kept.Select(group =>
+            $"group {group} keeps other offsets than it has at the source, as it does when it has read here"));
+
+        // The groups of a coordinator that is down are missing from the list without an error.
+        var offline = (await OffsetsTopic.PartitionsAsync(link.Source, cancellationToken).ConfigureAwait(false))
+            .Where(partition => partition.LeaderId < 0)
+            .Select(partition => $"{InternalTopics.ConsumerOffsets}-{partition.Index} has no leader");
+        return
+        [
+            .. busy.OfType<string>().Order(StringComparer.Ordinal),
+            .. unread.Concat(undescribed).Concat(offline).Select(problem => $"at the source, {problem}"),
+            .. outcome.Problems,
+            .. outcome.Moved.Select(group => $"the offsets of group {group} are being copied"),
+        ];
+
+        async Task JudgeAsync(GroupPositions group)
+        {
+            var described = await link.Source.DescribeGroupAsync(group.Id, cancellationToken).ConfigureAwait(false);
+            var hasMoved = group.Offsets.Except(_sourceGroups.GetValueOrDefault(group.Id, group).Offsets).Any();
+            busy.Add(PromotionRules.Obstacle(described, group.Offsets.Count > 0, topics)
+                ?? (hasMoved ? $"group {group.Id} still commits at the source" : null));
+        }
+    }
+}

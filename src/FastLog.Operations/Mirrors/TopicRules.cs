@@ -1,0 +1,147 @@
+using System.Globalization;
+using FastLog.Client;
+using FastLog.Protocol;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>Decides what the copy of a topic looks like. It asks nobody.</summary>
+internal static class TopicRules
+{
+    private const string MinInSync = "min.insync.replicas";
+    private const string SegmentBytes = "segment.bytes";
+    private const int SegmentBytesMin = 1 << 20;
+
+    private static readonly string[] TimestampBounds =
+        ["message.timestamp.before.max.ms", "message.timestamp.after.max.ms"];
+
+    // What is kept and what is accepted. The source's defaults count too: a shorter one here would delete history.
+    private static readonly string[] Effective =
+    [
+        "cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms",
+        "max.compaction.lag.ms", "max.message.bytes", "compression.type", "message.timestamp.type", .. TimestampBounds,
+    ];
+
+    // Tuning, which counts only where it was set for the topic.
+    private static readonly string[] Explicit =
+    [
+        SegmentBytes, "segment.ms", "segment.jitter.ms", "min.cleanable.dirty.ratio", "compression.gzip.level",
+        "compression.lz4.level", "compression.zstd.level",
+    ];
+
+    /// <summary>The configs that a copy is to have.</summary>
+    public static Dictionary<string, string> Configs(IReadOnlyList<ConfigEntry> source, MirrorSettings settings)
+    {
+        var configs = source
+            .Where(entry => entry.Value is not null && (Effective.Contains(entry.Name)
+                || (entry.Source == ConfigSource.DynamicTopic && Explicit.Contains(entry.Name))))
+            .ToDictionary(entry => entry.Name, entry => entry.Value!);
+
+        // Kafka had one bound for both directions until 3.6, and allowed tiny segments until 4.0.
+        if (ValueOf(source, "message.timestamp.difference.max.ms") is { } bound)
+        {
+            Array.ForEach(TimestampBounds, name => configs.TryAdd(name, bound));
+        }
+
+        if (NumberOf(configs.GetValueOrDefault(SegmentBytes)) < SegmentBytesMin)
+        {
+            configs[SegmentBytes] = $"{SegmentBytesMin}";
+        }
+
+        return WithoutTiersIfCompacted(settings.Configs.UnionBy(configs, config => config.Key).ToDictionary());
+    }
+
+    /// <summary>What must change so that a copy has them.</summary>
+    public static List<ConfigChange> Changes(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
+    [
+        .. wanted.Where(config => ValueOf(here, config.Key) != config.Value)
+            .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)),
+    ];
+
+    /// <summary>A new copy. It keeps all records unless the source's configs are known and say otherwise.</summary>
+    public static NewMirroredTopic CopyOf(
+        TopicMetadata topic, IReadOnlyList<ConfigEntry> source, MirrorSettings settings, int brokersCount)
+    {
+        // A partition that is being moved has more replicas for a while.
+        var replicasCount = settings.ReplicationFactor
+            ?? (short)Math.Clamp(topic.Partitions.Min(partition => partition.Replicas.Count), 1, brokersCount);
+        var configs = FirstConfigs(topic.Name, source, settings);
+        if (NumberOf(ValueOf(source, MinInSync)) is > 1 and var count && count < replicasCount)
+        {
+            configs.TryAdd(MinInSync, $"{count}");
+        }
+
+        return new(new NewTopic(topic.Name, topic.Partitions.Count, replicasCount) { Configs = configs }, topic.Id);
+    }
+
+    /// <summary>The same copy, as if the source had not told its configs.</summary>
+    public static NewMirroredTopic WithoutSourceConfigs(NewMirroredTopic copy, MirrorSettings settings) =>
+        copy with { Topic = copy.Topic with { Configs = FirstConfigs(copy.Topic.Name, [], settings) } };
+
+    /// <summary>Where the partitions of a topic that exists here are cut to become a copy, or why they are not.
+    /// </summary>
+    public static (long[]? Cuts, string? Refusal) TakeOver(TopicSide here, TopicSide there, long[] ends, bool reverses)
+    {
+        var name = here.Topic.Name;
+        return CommonEnds(here, there) switch
+        {
+            _ when here.Mirrored is { State: not MirrorState.Switched } => (null, $"topic {name} is mirrored already"),
+            _ when there.Mirrored is { State: not MirrorState.Switched } copy && copy.SourceClusterId == here.ClusterId
+                => (null, $"topic {name} is not copied, because the source copies it from here: promote it there"),
+            _ when ends.Length > there.Topic.Partitions.Count => (null, Conflict(name)),
+            { } common when reverses => ([.. common.Zip(ends, Math.Min)], null),
+            { } => (null, $"topic {name} is not copied, because it was switched: see 'fastlog mirror reverse'"),
+            _ => ends.Max() == 0 ? (ends, null) : (null, Conflict(name)),
+        };
+    }
+
+    /// <summary>Why a topic of the source is not copied.</summary>
+    public static string Conflict(string topic) =>
+        $"topic {topic} is not copied, because it exists here: delete it here, or leave it out with --exclude";
+
+    public static bool IsCompacted(IReadOnlyList<ConfigEntry> configs) => Compacts(ValueOf(configs, "cleanup.policy"));
+
+    private static string? ValueOf(IReadOnlyList<ConfigEntry> configs, string name) =>
+        configs.FirstOrDefault(entry => entry.Name == name)?.Value;
+
+    private static Dictionary<string, string> FirstConfigs(
+        string topic, IReadOnlyList<ConfigEntry> source, MirrorSettings settings)
+    {
+        var configs = Configs(source, settings);
+        configs.TryAdd("cleanup.policy", topic == InternalTopics.Schemas ? "compact" : "delete");
+        configs.TryAdd("retention.ms", "-1");
+        configs.TryAdd("retention.bytes", "-1");
+        return WithoutTiersIfCompacted(configs);
+    }
+
+    // One setting covers all topics of a mirror, and compacted ones cannot be tiered.
+    private static Dictionary<string, string> WithoutTiersIfCompacted(Dictionary<string, string> configs)
+    {
+        if (Compacts(configs.GetValueOrDefault("cleanup.policy")))
+        {
+            configs.Remove("remote.storage.enable");
+        }
+
+        return configs;
+    }
+
+    private static bool Compacts(string? policy) => policy?.Contains("compact", StringComparison.Ordinal) == true;
+
+    /// <summary>Up to where each partition of a topic is the same on both sides, because one was switched from the
+    /// other; null if neither was.</summary>
+    private static long[]? CommonEnds(TopicSide here, TopicSide there)
+    {
+        var switches = new[] { SwitchOf(here, there), SwitchOf(there, here) }.OfType<MirroredTopic>().ToList();
+        return switches.Count == 0 ? null : [.. here.Topic.Partitions.Select(partition =>
+            switches.Max(topic => topic.Partitions.ElementAtOrDefault(partition.Index)?.SwitchOffset ?? 0))];
+
+        static MirroredTopic? SwitchOf(TopicSide copy, TopicSide source) =>
+            copy.Mirrored is { State: MirrorState.Switched } topic
+            && (topic.SourceClusterId, topic.SourceTopicId) == (source.ClusterId, source.Topic.Id) ? topic : null;
+    }
+
+    private static long? NumberOf(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+}
+
+/// <summary>A topic on one of two clusters, and what that cluster knows of where it came from.</summary>
+internal sealed record TopicSide(string? ClusterId, TopicMetadata Topic, MirroredTopic? Mirrored);

@@ -1,0 +1,29 @@
+using FastLog.Cluster.Health;
+using FastLog.Operations.Mirrors;
+using FastLog.Protocol;
+using FastLog.Server.Commands.Mirrors;
+
+namespace FastLog.Server.Commands.Health;
+
+/// <summary>The line of <c>cluster health</c> on a mirror.</summary>
+internal static class MirrorChecks
+{
+    private const long LagMsMax = 300_000;
+
+    /// <summary>Only a partition that needs an operator is a failure: with all else this cluster is sound.</summary>
+    public static HealthCheck Of(MirrorStatus mirror)
+    {
+        var status = mirror switch
+        {
+            { State: MirrorState.Failed } => HealthStatus.Failed,
+            { State: MirrorState.Mirroring or MirrorState.Switched, Problems: [], LagMs: not > LagMsMax } =>
+                HealthStatus.Ok,
+            _ => HealthStatus.Warning,
+        };
+        return new HealthCheck(
+            "mirror",
+            status,
+            string.Join("; ", mirror.Problems.Take(1).Prepend($"{mirror.Name}: {MirrorOutput.Sentence(mirror)}")),
+            status == HealthStatus.Ok ? null : $"'fastlog mirror describe {mirror.Name}' shows its topics.");
+    }
+}

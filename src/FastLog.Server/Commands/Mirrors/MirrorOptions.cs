@@ -1,0 +1,104 @@
+using System.CommandLine;
+using FastLog.Client;
+using FastLog.Configs;
+using FastLog.Operations.Mirrors;
+using FastLog.Protocol;
+
+namespace FastLog.Server.Commands.Mirrors;
+
+/// <summary>The options that say what a mirror is like, for <c>create</c>, <c>update</c> and <c>reverse</c>.</summary>
+internal sealed class MirrorOptions(bool needsSource)
+{
+    private const int SyncIntervalMsMin = 100;
+
+    private static readonly MirrorSettings Defaults = new();
+
+    private readonly Option<string?> _from = new("--from")
+    {
+        Description = "Brokers of the source, separated by commas.",
+        HelpName = "HOST:PORT",
+        Required = needsSource,
+    };
+
+    private readonly Option<string?> _topics = Of<string?>(
+        "--topics", "PATTERN", "Copy the topics whose whole name matches this regular expression. Default: all.");
+
+    private readonly Option<string?> _exclude =
+        Of<string?>("--exclude", "PATTERN", $"Add no topic that matches this one. Default: {Defaults.Exclude}");
+
+    private readonly Option<string[]> _configs = Of<string[]>(
+        "--config", "key=value", "A topic config that counts in place of the source's; key= ends that. Repeatable.");
+
+    private readonly Option<short?> _replicationFactor = Of<short?>(
+        "--replication-factor", "N", "The replicas of new topics. Default: as at the source, at most all brokers.");
+
+    private readonly Option<long?> _throttle =
+        Of<long?>("--throttle", "BYTES", "Copy at most this many bytes per second to each broker; 0 for no limit.");
+
+    private readonly Option<bool?> _groups =
+        Of<bool?>("--groups", "true|false", "Whether the offsets of groups follow: true (the default) or false.");
+
+    private readonly Option<bool?> _acls =
+        Of<bool?>("--acls", "true|false", "Whether ACLs follow: true (the default) or false.");
+
+    private readonly Option<int?> _interval = Of<int?>(
+        "--sync-interval-ms",
+        "MS",
+        $"How often new topics, configs, offsets and ACLs are looked for. Default: {Defaults.SyncIntervalMs}.");
+
+    /// <summary>The options, for one command.</summary>
+    public Option[] All =>
+    [
+        _from, SourceConfig.Option(), _topics, _exclude, _configs, _replicationFactor, _throttle, _groups, _acls,
+        _interval,
+    ];
+
+    /// <summary>The settings that a command line asks for, and the request that creates or updates a mirror.</summary>
+    /// <exception cref="FormatException">A value makes no sense.</exception>
+    public (MirrorSettings Settings, MirrorChange Change) Read(ParseResult parsed, MirrorDescription? existing)
+    {
+        var old = existing is null ? Defaults : MirrorSettings.In(existing.Notes);
+        var settings = new MirrorSettings
+        {
+            Topics = parsed.GetValue(_topics) ?? old.Topics,
+            Exclude = parsed.GetValue(_exclude) ?? old.Exclude,
+            Configs = (parsed.GetValue(_configs) ?? []).Select(ConfigOf).UnionBy(old.Configs, config => config.Key)
+                .Where(config => config.Value.Length > 0).ToDictionary(),
+            ReplicationFactor = parsed.GetValue(_replicationFactor) ?? old.ReplicationFactor,
+            Groups = parsed.GetValue(_groups) ?? old.Groups,
+            Acls = parsed.GetValue(_acls) ?? old.Acls,
+            SyncIntervalMs = parsed.GetValue(_interval) ?? old.SyncIntervalMs,
+        };
+        settings.CheckPatterns();
+        RequireAtLeast(_replicationFactor, settings.ReplicationFactor, 1);
+        RequireAtLeast(_interval, settings.SyncIntervalMs, SyncIntervalMsMin);
+        RequireAtLeast(_throttle, parsed.GetValue(_throttle), 0);
+        return (settings, new MirrorChange(existing is null ? MirrorAction.Create : MirrorAction.Update)
+        {
+            BootstrapServers = parsed.GetValue(_from),
+            Properties = SourceConfig.ForBrokers(parsed),
+            BytesPerSecond = parsed.GetValue(_throttle),
+            Notes = [settings.ToNote()],
+        });
+    }
+
+    private static Option<T> Of<T>(string name, string value, string description) =>
+        new(name) { Description = description, HelpName = value };
+
+    private static KeyValuePair<string, string> ConfigOf(string text)
+    {
+        var config = KeyValueText.Parse(text, "--config");
+        var refusal = TopicConfigDefinitions.Catalog.Find(config.Key) is not { } key ? "topics have no such key"
+            : config.Value.Length > 0 ? key.WhyRefused(config.Value)
+            : null;
+        return refusal is null ? config : throw new FormatException($"--config {text}: {refusal}");
+    }
+
+    private static void RequireAtLeast(Option option, long? value, long min)
+    {
+        if (value < min)
+        {
+            throw new FormatException($"{option.Name} cannot be below {min}");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.CommandLine;
+using FastLog.Cluster.Health;
+using FastLog.Operations.Mirrors;
+using FastLog.Server.Commands.Health;
+using FastLog.Server.Commands.Output;
+
+namespace FastLog.Server.Commands.Mirrors;
+
+/// <summary><c>fastlog mirror verify</c>: compares a mirror with its source.</summary>
+internal static class VerifyMirrorCommand
+{
+    private const int PlainProgressMs = 10_000;
+
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var topics = MirrorCommand.Topics();
+        var command = MirrorCommand.Named(
+            "verify", "Read both sides, and compare them by checksum.", topics, SourceConfig.Option());
+        command.SetRun(async (parsed, cancellationToken) =>
+        {
+            try
+            {
+                var partitions =
+                    await VerifyAsync(parsed, parsed.GetValue(topics) ?? [], cancellationToken).ConfigureAwait(false);
+                var nothing = HealthCheck.Warning("verify", "the mirror has no topics", "Check its patterns.");
+                var report =
+                    CheckReport.Of([.. partitions.GroupBy(one => one.Topic).SelectMany(Judge).DefaultIfEmpty(nothing)]);
+                MirrorCommand.Print(
+                    parsed, new { report.Status, Partitions = partitions }, (_, writer) => report.Write(false, writer));
+                return report.ExitCode();
+            }
+            catch (OperationCanceledException)
+            {
+                return CommandLine.Fail("interrupted before all was compared", CommandLine.FailedExitCode);
+            }
+        });
+        return command;
+    }
+
+    private static async Task<List<VerifiedPartition>> VerifyAsync(
+        ParseResult parsed, string[] topics, CancellationToken cancellationToken)
+    {
+        await using var here = ClientCommand.Connect(parsed);
+        var mirror =
+            await here.DescribeMirrorAsync(MirrorCommand.NameIn(parsed), cancellationToken).ConfigureAwait(false);
+        await using var source = SourceConfig.Connect(parsed, mirror.BootstrapServers, mirror);
+        var verification = new Verification(new MirrorLink(mirror.Name, here, source));
+        using var progress = ProgressLine.Start(
+            rate => $"compared {verification.DoneCount} of {verification.TotalCount} offsets, "
+                + $"{ByteSize.Show(verification.ReadBytes)}, {ByteSize.Show((long)rate)}/s",
+            () => verification.ReadBytes,
+            plainPeriodMs: PlainProgressMs);
+        return await verification.RunAsync(topics, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static IEnumerable<HealthCheck> Judge(IGrouping<string, VerifiedPartition> topic)
+    {
+        var equal = topic.Where(one => one.Failure is null).ToList();
+        if (equal.Count > 0)
+        {
+            var later = equal.Sum(one => one.Behind) is > 0 and var count ? $"; {count} later ones not compared" : "";
+            yield return HealthCheck.Ok(
+                topic.Key, $"{equal.Sum(one => one.EqualRecords)} equal records in {equal.Count} partition(s){later}");
+        }
+
+        foreach (var one in topic)
+        {
+            if ((one.Failure ?? one.Warning) is { } text)
+            {
+                var status = one.Failure is null ? HealthStatus.Warning : HealthStatus.Failed;
+                yield return new HealthCheck($"{one.Topic}-{one.Partition}", status, text);
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using System.Text.Json.Nodes;
+using FastLog.Client;
+using FastLog.Operations.Mirrors;
+using FastLog.Server.Tests.Commands;
+
+namespace FastLog.Server.Tests.Mirrors;
+
+[Trait("Speed", "Slow")]
+public sealed class MirrorSwitchTests : TwoSites
+{
+    [Fact]
+    public async Task A_promotion_waits_for_transactions_and_consumers_and_copies_their_last_commit()
+    {
+        await StartMirroringAsync();
+        await using var producer = await Source.BeginTransactionAsync();
+        await using var consumer = new Consumer(new() { BootstrapServers = Source.Address, GroupId = "g" });
+        consumer.Subscribe(["t"]);
+        await consumer.RecordsAsync(Wait.Timeout()).FirstAsync(record => record.Offset == 1);
+
+        var progress = new SwitchProgress();
+        var promoting = PromoteAsync(progress);
+        await Wait.UntilAsync(() => progress.Obstacles.Contains("t-0 has an open transaction from offset 3 on"));
+        await producer.AbortTransactionAsync();
+        await Wait.UntilAsync(() => progress.Obstacles is [var only] && only.StartsWith("group g still reads"));
+        Assert.False(progress.HasBegun);
+        await consumer.CloseAsync();
+
+        Assert.Equal([new("t", 0, 5, 0)], (await promoting).Partitions);
+        Assert.InRange(await Source.CommittedAsync(), 1, 2);
+        Assert.Equal(await Source.CommittedAsync(), await Here.CommittedAsync());
+        await Here.WriteAsync(1);
+        await AssertEqualAsync(Here.LinkTo(Source), 4);
+
+        await Source.WriteAsync(2);
+        await Source.WriteAsync(1, "late");
+        var again = await PromoteAsync();
+        Assert.Equal(2, again.Partitions[0].NotCopied);
+        Assert.Contains("from offset 5 on", again.Warnings[0]);
+        Assert.Equal("topic late is not copied", again.Warnings[1]);
+    }
+
+    [Fact]
+    public async Task A_failover_lists_the_transactions_that_it_aborted_and_the_groups_that_it_moved_back()
+    {
+        await StartMirroringAsync();
+        await using var producer = await Source.BeginTransactionAsync();
+        await Source.CommitAsync(9);
+        await Here.UntilCommittedAsync(4);
+        await Wait.UntilAsync(async () => MirrorNotes.HeldBack.AreIn((await Here.DescribeAsync()).Notes));
+        Source.Relay.Hold((_, _) => true);
+
+        var report = await Here.FailOverAsync();
+
+        Assert.Equal(3, Assert.Single(report.Aborted).FirstOffset);
+        Assert.Equal([new("g", "t")], report.MovedBack);
+        Assert.Equal(4, await Here.CommittedAsync());
+    }
+
+    [Theory]
+    [InlineData("delete", 2, 2, 5, 3)]
+    [InlineData("compact", 5, 5, 1, 1)]
+    public async Task A_reversal_cuts_what_the_old_source_got_since_and_moves_its_groups_back(
+        string policy, long cut, long toCopy, long committed, long movedTo)
+    {
+        await StartMirroringAsync([$"log.cleanup.policy={policy}"]);
+        await Here.FailOverAsync();
+        await Here.WriteAsync(1);
+        await Source.WriteAsync(2);
+        await Source.CommitAsync(5);
+        await Here.CommitAsync(committed);
+        Here.Relay.Hold((_, client) => client == "fastlog-mirror-sync");
+
+        var plan = await Source.MirrorAsync(Here, reverses: true);
+
+        Assert.Equal([new("t", 1, 1, toCopy, cut)], plan.Topics);
+        Assert.Equal(movedTo, await Source.CommittedAsync());
+        await new Promotion(Source.LinkTo(Here), [], new()).RunAsync(Wait.Timeout());
+        await AssertEqualAsync(Source.LinkTo(Here), 4);
+    }
+
+    [Fact]
+    public async Task The_commands_take_a_secured_source_from_a_first_look_to_the_switch()
+    {
+        const string Login = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+        await StartAsync(
+        [
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,FAR:SASL_PLAINTEXT",
+            "sasl.enabled.mechanisms=PLAIN",
+            $"listener.name.far.plain.sasl.jaas.config={Login} user_reader=\"sesame\";",
+        ]);
+        await File.WriteAllTextAsync(Path.Combine(Here.Folder, "login"), $"""
+            security.protocol=SASL_PLAINTEXT
+            sasl.mechanism=PLAIN
+            sasl.jaas.config={Login} username="reader" password="sesame";
+            """);
+        await Task.WhenAll(Source.WriteAsync(1, "own"), Here.WriteAsync(1, "own"), Source.CommitAsync(2));
+        var shell = new Executable(Here.Folder) { Variables = { ["FASTLOG_BOOTSTRAP_SERVER"] = Here.Address } };
+        var create = $"mirror create m --from {Source.Relay.Address} --source-config login --sync-interval-ms 100";
+
+        await ExpectAsync($"{create} --dry-run", 3, "topic own is not copied, because it exists here");
+        await ExpectAsync($"{create} --exclude own --config retention.ms=-1", 0, @"\nt +1 +1 +3 +new\n");
+        await Here.UntilCommittedAsync(2);
+        Assert.Equal("-1", await Here.ConfigAsync("retention.ms"));
+        var json = await shell.SucceedAsync("fastlog mirror describe m --json");
+        Assert.DoesNotContain("sesame", json);
+        Assert.Equal(3, (int)JsonNode.Parse(json)!["offsets"]![0]!["end"]!);
+        Assert.Matches("ok +mirror +m: mirroring, 0 record", (await shell.RunAsync("fastlog cluster health")).Output);
+        await ExpectAsync("mirror verify m", 2, "add --source-config");
+        await ExpectAsync("mirror verify m --source-config login", 0, "3 equal records");
+        await ExpectAsync("mirror promote m --source-config login --wait 1", 1, "nothing was switched");
+        await ExpectAsync("mirror promote m --source-config login --quiet-seconds 0", 0, @"\nt +0 +3 +0\n");
+        await ExpectAsync("mirror delete m", 0, "deleted mirror m");
+
+        async Task ExpectAsync(string line, int exitCode, string pattern)
+        {
+            var result = await shell.RunAsync($"fastlog {line}");
+            Assert.Matches(pattern, result.Output + result.Errors);
+            Assert.Equal(exitCode, result.ExitCode);
+        }
+    }
+}

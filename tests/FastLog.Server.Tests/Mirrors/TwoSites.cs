@@ -1,0 +1,42 @@
+using FastLog.Operations.Mirrors;
+
+namespace FastLog.Server.Tests.Mirrors;
+
+/// <summary>Tests with a source that has three records in topic t, and an empty cluster.</summary>
+public abstract class TwoSites : IAsyncLifetime
+{
+    internal Site Source { get; } = new();
+
+    internal Site Here { get; } = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Here.DisposeAsync();
+        await Source.DisposeAsync();
+    }
+
+    internal async Task StartAsync(string[]? source = null, string[]? here = null)
+    {
+        await Task.WhenAll(Source.StartAsync(source ?? []), Here.StartAsync(here ?? []));
+        await Source.WriteAsync(3);
+    }
+
+    internal async Task StartMirroringAsync(string[]? source = null, string[]? here = null)
+    {
+        await StartAsync(source, here);
+        await Here.MirrorAsync(Source);
+        await Here.UntilCopiedAsync(3);
+    }
+
+    internal Task<SwitchReport> PromoteAsync(SwitchProgress? progress = null) =>
+        new Promotion(Here.LinkTo(Source), [], progress ?? new()).RunAsync(Wait.Timeout());
+
+    internal static async Task AssertEqualAsync(MirrorLink link, long recordsCount)
+    {
+        var partitions = await new Verification(link).RunAsync([], Wait.Timeout());
+        Assert.All(partitions, partition => Assert.Null(partition.Failure ?? partition.Warning));
+        Assert.Equal(recordsCount, partitions.Sum(partition => partition.EqualRecords));
+    }
+}
