@@ -455,8 +455,9 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             BatchScanner scanner = new(file, window, 0, segment.SizeInBytes);
             while (scanner.MoveNext(segment.Holes))
             {
-                // Where the first epoch began is not known any more; it covers what compaction took from before.
-                long from = _epochs.LatestEpoch < 0 ? Math.Min(start, scanner.Header.BaseOffset) : scanner.Header.BaseOffset;
+                // What compaction took from before may be of earlier epochs, whose holders would be told to cut it.
+                var isFromStart = _epochs.LatestEpoch < 0 && !MayHaveGaps;
+                long from = isFromStart ? Math.Min(start, scanner.Header.BaseOffset) : scanner.Header.BaseOffset;
                 _epochs.Assign(scanner.Header.PartitionLeaderEpoch, from);
             }
         }

@@ -40,6 +40,20 @@ public sealed class CompactionTests
         Assert.Equal(CleanerOutcome.NothingToClean, Clean(stand).Outcome);
     }
 
+    [Fact]
+    public void An_epoch_that_was_compacted_away_ends_no_earlier_after_a_crash()
+    {
+        var stand = Stand();
+        stand.MustAppend(CompactionRecords.Batch([("a", "1"), ("b", "1")]), leaderEpoch: 3);
+        stand.MustAppend(CompactionRecords.Batch([("a", "2"), ("b", "2")]), leaderEpoch: 5);
+        Seal(stand);
+        Clean(stand);
+
+        stand.CutPower(survival: 0);
+
+        Assert.Equal(new EpochEndOffset(3, 2), stand.Log.EndOffsetForEpoch(3));
+    }
+
     [Theory]
     [InlineData(TimestampType.CreateTime)]
     [InlineData(TimestampType.LogAppendTime)]
