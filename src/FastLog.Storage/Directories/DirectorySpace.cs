@@ -49,6 +49,13 @@ public sealed class DirectorySpace
         }
     }
 
+    /// <summary>Refuses a write that would take the room of the reserve, unless that can be filled by now.</summary>
+    internal void RequireReserve()
+    {
+        KeepReserve();
+        Reserve.ThrowUnlessWhole();
+    }
+
     /// <summary>Whether fewer bytes are free. A disk that does not tell may still take them.</summary>
     internal bool Lacks(long bytes)
     {

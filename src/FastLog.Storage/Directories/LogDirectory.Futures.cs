@@ -139,7 +139,7 @@ public sealed partial class LogDirectory
 
     private FutureLog MakeFuture(PartitionLog log)
     {
-        Space.Reserve.ThrowUnlessWhole();
+        Space.RequireReserve();
         var partition = log.Partition;
         Checkpoints.Remove(partition);
         var path = Path.Combine(DirectoryPath, FutureDirectoryName.Of(partition, NodeEnvironment.Current.NewId()));

@@ -103,7 +103,7 @@ public sealed partial class LogDirectory
         bool isExisting = _unopened.TryGetValue(partition, out Guid? knownId) || _files.DirectoryExists(path);
         if (!isExisting)
         {
-            Space.Reserve.ThrowUnlessWhole();
+            Space.RequireReserve();
             Checkpoints.Remove(partition);
             _files.CreateDirectory(path);
             lock (_rootLock)

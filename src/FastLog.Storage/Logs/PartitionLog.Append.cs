@@ -108,8 +108,7 @@ public sealed partial class PartitionLog
         {
             if (!mayUseReserve)
             {
-                _store.Space.KeepReserve();
-                _store.Space.Reserve.ThrowUnlessWhole();
+                _store.Space.RequireReserve();
             }
 
             lock (_lock)

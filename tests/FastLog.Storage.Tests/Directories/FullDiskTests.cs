@@ -102,7 +102,7 @@ public sealed class FullDiskTests
         Assert.True(refused.IsOutOfSpace);
 
         stand.Simulation!.CapacityBytes = long.MaxValue;
-        stand.Directory.Space.KeepReserve();
+        stand.Directory.CreateOrOpen(new("other", 0), Guid.NewGuid(), Small);
         Assert.Equal(AppendError.None, stand.Log.Append(batch, AppendOrigin.Client, 0).Error);
         Assert.Equal(ReserveBytes, stand.Files.FileLength(Path.Combine(stand.RootPath, SpaceReserve.FileName)));
     }
