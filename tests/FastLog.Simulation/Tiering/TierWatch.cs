@@ -216,8 +216,10 @@ internal sealed class TierWatch
                 continue;
             }
 
-            // A leader that adopts a segment rebuilds its manifest afterwards.
-            var isAdopted = segment.LeaderEpoch != Topic!.Partitions[partition.Index].LeaderEpoch;
+            // A leader that adopts a segment rebuilds its manifest afterwards. So does one whose metadata comes from
+            // a copy, in which the segment was not yet committed.
+            var isAdopted = segment.LeaderEpoch != Topic!.Partitions[partition.Index].LeaderEpoch
+                || segment.EndOffset <= partition.InheritedEnd;
             var described = isAdopted && Store.Find(partition.Names.Of(segment, ObjectNames.Manifest)) is null
                 ? segment
                 : SegmentManifest.Decode(Read(partition, segment, ObjectNames.Manifest)).Segment;
