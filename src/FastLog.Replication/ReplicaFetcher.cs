@@ -265,7 +265,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             Apply(outOfRange);
         }
 
-        if (_response.ErrorCode == ErrorCode.None)
+        // Under a quota Kafka answers with nothing, whatever it has.
+        if (_response is { ErrorCode: ErrorCode.None, ThrottleTimeMs: 0 })
         {
             Volatile.Write(ref _answeredMs, _context.NowMs);
         }

@@ -34,7 +34,7 @@ internal sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator 
             return Task.FromResult(ErrorCode.InvalidProducerIdMapping);
         }
 
-        if (partition is { IsMirrored: true, Failure: ErrorCode.None })
+        if (partition is { IsCopying: true, Failure: ErrorCode.None })
         {
             // It has no record of a transaction of this cluster, whose coordinator would try again for ever.
             return Task.FromResult(ErrorCode.None);

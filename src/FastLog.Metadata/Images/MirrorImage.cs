@@ -33,6 +33,24 @@ public sealed record MirrorImage(Guid Id, string Name, string BootstrapServers, 
     /// <summary>How a broker connects to the source. Only its own config providers fill placeholders: a request must
     /// not decide which of its files and variables may be read.</summary>
     /// <exception cref="FormatException">A property cannot be used; the message names it.</exception>
-    public ClientSecurity SecurityOn(BrokerConfig broker) => ClientSecurity.Read(
-        key => Properties.TryGetValue(key, out var value) ? broker.Values.FillPlaceholders(key, value) : null);
+    public ClientSecurity SecurityOn(BrokerConfig broker) => ClientSecurity.Read(key =>
+    {
+        if (!Properties.TryGetValue(key, out var written))
+        {
+            return null;
+        }
+
+        var value = broker.Values.FillPlaceholders(key, written);
+        var isProvided = value != written && written.StartsWith("${", StringComparison.Ordinal)
+            && written.IndexOf('}', StringComparison.Ordinal) == written.Length - 1;
+        return isProvided || !SendsFile(key, value)
+            ? value
+            : throw new FormatException(
+                $"{key}: a mirror may not name a file that brokers send elsewhere (let one of their config providers "
+                + "give the whole value, as in ${env:SOURCE_TOKEN_FILE})");
+    });
+
+    private static bool SendsFile(string key, string value) => key == "sasl.oauthbearer.token.endpoint.url"
+        ? !value.StartsWith("http", StringComparison.OrdinalIgnoreCase)
+        : key.EndsWith(".file", StringComparison.Ordinal);
 }

@@ -7,6 +7,13 @@ internal static class MirrorAdvice
 
     public const string Recreated = "The source's topic was deleted and created again. " + KeepOrCopy;
 
+    public const string MarkerMayBeGone = "The copy stood still inside a transaction for longer than "
+        + "delete.retention.ms, and the source may have compacted away how that ended. " + KeepOrCopy
+        + " 'fastlog mirror resume' accepts that aborted records may appear as committed.";
+
+    public const string EpochFell = "The source starts behind this copy's end and its leader epoch has fallen, so "
+        + "its topic was probably recreated. " + KeepOrCopy;
+
     private const string Keep = "The records here are kept: go on with them by 'fastlog mirror failover'";
     private const string KeepOrCopy = Keep + ", or delete the topic here to have it copied again.";
 

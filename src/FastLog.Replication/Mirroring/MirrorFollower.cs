@@ -21,6 +21,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     private readonly SourceAgreement _agreement = new();
     private volatile ReplicaFetcher? _fetcher;
     private long _refusedOffset;
+    private long? _listingsAtRefusal;
 
     // A session tells nothing of a partition without news, but always answers for one that joins it.
     private bool _leavesSession = true;
@@ -46,6 +47,12 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     private PartitionLog Log => Replica.Log;
 
     private bool IsCurrent => owner.IsCopiedBy(this);
+
+    // The only hint where there is neither a topic id nor a batch to compare, and records here to lose.
+    private bool MayBeRecreated => place.TopicId == Guid.Empty && HasRecords
+        && place.LeaderEpoch >= 0 && place.LeaderEpoch < owner.SourceEpoch;
+
+    private bool HasRecords => Partition.LogStartOffset < Log.LogEndOffset;
 
     private long OffsetToAsk => _agreement.OffsetToAsk(Log.LogStartOffset, Log.LogEndOffset);
 
@@ -106,7 +113,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             }
             else if (TryCopy(asked.Offset, MirrorBatches.Storable(data.Records.Bytes), data.HighWatermark))
             {
-                Problem = null;
+                (Problem, _listingsAtRefusal) = (null, null);
                 _agreement.Agree();
                 _pace.OnServed(hasRecords: Log.LogEndOffset > end, source.Context.NowMs);
                 _pace.OnApplied(Log.LogEndOffset, data.HighWatermark);
@@ -126,8 +133,19 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
                 return;
             }
 
+            var isPlainRetention = leaderStart > _refusedOffset && (place.TopicId != Guid.Empty || !HasRecords);
+            if (!(isPlainRetention || IsPlaceConfirmed()))
+            {
+                Interrupt($"The source has refused offset {_refusedOffset}.");
+                return;
+            }
+
             _agreement.OnSourceStart(leaderStart);
-            if (leaderStart > _refusedOffset)
+            if (leaderStart > _refusedOffset && MayBeRecreated)
+            {
+                owner.Fail(MirrorAdvice.EpochFell);
+            }
+            else if (leaderStart > _refusedOffset)
             {
                 _leavesSession = true;
                 owner.OnSourceOffsets(leaderStart, Math.Max(leaderStart, leaderEnd));
@@ -160,6 +178,11 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         }
     }
 
+    // Whether the listings since the first refusal name the same leader and epoch.
+    private bool IsPlaceConfirmed() =>
+        source.ListingsCount >= (_listingsAtRefusal ??= source.ListingsCount) + source.ListingsToConfirm
+        && source.Listing.Find(Partition.Topic, place.TopicId, Partition.Index) == place;
+
     private bool TryCopy(long askedOffset, ReadOnlySequence<byte> records, long sourceEnd)
     {
         var end = Log.LogEndOffset;
@@ -181,6 +204,12 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         }
 
         var news = first.BaseOffset < end ? records.Slice(first.TotalSizeInBytes) : records;
+        if (owner.MayLackMarker(news))
+        {
+            owner.Fail(MirrorAdvice.MarkerMayBeGone);
+            return false;
+        }
+
         return news.IsEmpty || Succeeds(owner.Append(news));
     }
 
@@ -195,6 +224,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
                 return false;
             }
 
+            owner.OnCompared();
             return Succeeds(own.Status == ReadStatus.Ok ? null : $"Offset {end - 1} cannot be read here.");
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)

@@ -15,7 +15,7 @@ internal sealed class MirrorSource : IAsyncDisposable
 {
     private const int LookMs = 100;
     private const int RetryMsMax = 2_000;
-    private const int RefreshMs = 5_000;
+    private const int RefreshMs = 15_000;
 
     private readonly SourceDialer _dialer;
     private readonly ILogger _logger;
@@ -23,16 +23,17 @@ internal sealed class MirrorSource : IAsyncDisposable
     private readonly TokenBucket _throttle = new(fillMs: 1_000);
     private readonly SortedDictionary<(bool HasTopicIds, int Share), ReplicaFetchers> _fetchers = [];
     private readonly Dictionary<int, int> _nextShares = [];
+    private readonly Dictionary<NodeAddress, long> _askedTurns = [];
     private volatile Dictionary<int, NodeAddress> _brokers = [];
     private volatile SourceListing _listing = new();
     private volatile string[] _topics;
     private volatile bool _isOutdated = true;
-    private NodeConnection? _connection;
     private string? _problem;
     private long _listedMs;
     private int _retryMs;
-    private int _turn;
+    private long _turn;
     private long _fetchedBytes;
+    private long _listingsCount;
 
     public MirrorSource(SourceDialer dialer, string[] topics, ReplicationContext context, ILogger logger)
     {
@@ -46,6 +47,11 @@ internal sealed class MirrorSource : IAsyncDisposable
     public MirrorImage Mirror => _dialer.Mirror;
 
     public SourceListing Listing => _listing;
+
+    public long ListingsCount => Volatile.Read(ref _listingsCount);
+
+    /// <summary>After so many more listings, a new one has come from a second broker if there is one.</summary>
+    public int ListingsToConfirm => _brokers.Count > 1 ? 4 : 2;
 
     public SourceNames Names { get; } = new();
 
@@ -95,11 +101,12 @@ internal sealed class MirrorSource : IAsyncDisposable
     {
         await _listings.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(_fetchers.Values.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
-        await HangUpAsync().ConfigureAwait(false);
     }
 
     private async Task<int> ListAsync(CancellationToken stopping)
     {
+        // Trouble after a calm is looked into at once.
+        _retryMs = !_isOutdated && Context.NowMs > _listedMs + RetryMsMax ? 0 : _retryMs;
         if (Context.NowMs < _listedMs + (_isOutdated ? _retryMs : RefreshMs))
         {
             return LookMs;
@@ -109,18 +116,12 @@ internal sealed class MirrorSource : IAsyncDisposable
         _isOutdated = false;
         try
         {
-            if (_retryMs == RetryMsMax || _connection is { IsOpen: false })
-            {
-                // Trouble that lasts may come from the broker that is asked.
-                await HangUpAsync().ConfigureAwait(false);
-            }
-
             _listing = await AskAsync(stopping).ConfigureAwait(false);
+            Interlocked.Increment(ref _listingsCount);
             Tell(null);
         }
         catch (RequestFailedException failure)
         {
-            await HangUpAsync().ConfigureAwait(false);
             _listing = new(_listing, failure.ErrorCode == ErrorCode.InconsistentClusterId
                 ? SourcePlace.Lost(failure.Message)
                 : SourcePlace.Unknown(failure.Message));
@@ -131,24 +132,28 @@ internal sealed class MirrorSource : IAsyncDisposable
         return LookMs;
     }
 
+    // Another broker each time: one that is cut off from its cluster answers as if nothing had changed.
     private async Task<SourceListing> AskAsync(CancellationToken stopping)
     {
-        if (_connection is null)
-        {
-            NodeAddress[] known = [.. _dialer.Bootstrap.Union(_brokers.Values)];
-            var first = _turn++ % known.Length;
-            (_connection, _) = await _dialer.OpenAsync([.. known[first..], .. known[..first]], stopping)
-                .ConfigureAwait(false);
-        }
-
+        NodeAddress[] known = [.. _dialer.Bootstrap.Union(_brokers.Values)];
+        var (connection, _) = await _dialer
+            .OpenAsync(known.OrderBy(address => _askedTurns.GetValueOrDefault(address)).Select(Note), stopping)
+            .ConfigureAwait(false);
+        await using var closing = connection.ConfigureAwait(false);
         var request = new MetadataRequest
         {
             Topics = [.. _topics.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name })],
             AllowAutoTopicCreation = false,
         };
-        var response = await _connection.RequestAsync(request, stopping).ConfigureAwait(false);
+        var response = await connection.RequestAsync(request, stopping).ConfigureAwait(false);
         _brokers = response.Brokers.ToDictionary(one => one.NodeId, one => new NodeAddress(one.Host, one.Port));
-        return new(_listing, response, _connection.VersionOf(ApiKey.Metadata), Context.NowMs);
+        return new(_listing, response, connection.VersionOf(ApiKey.Metadata), Context.NowMs);
+
+        NodeAddress Note(NodeAddress address)
+        {
+            _askedTurns[address] = ++_turn;
+            return address;
+        }
     }
 
     private void Tell(string? problem)
@@ -164,8 +169,6 @@ internal sealed class MirrorSource : IAsyncDisposable
 
         _problem = problem;
     }
-
-    private ValueTask HangUpAsync() => Interlocked.Exchange(ref _connection, null)?.DisposeAsync() ?? default;
 
     private sealed class Connector(MirrorSource source, bool hasTopicIds) : ILeaderConnector
     {

@@ -21,11 +21,14 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     private const int FreshMs = 2_000;
 
     private readonly long _ledSinceMs = context.NowMs;
+    private readonly OverdueMarkers _overdue = new();
     private volatile MirrorFollower? _follower;
     private (MirrorSource? Source, SourcePlace Place) _route;
     private (long Before, long Last, long BytesSince) _strides;
     private string? _fault;
+    private PartitionMirror? _recordedAtFault;
     private int _sourceEpoch;
+    private long _acceptedEnd = -1;
     private long _sourceStart;
     private long _sourceEnd = -1;
     private long _completeMs = long.MinValue;
@@ -34,6 +37,9 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     public Lock Gate { get; } = new();
 
     public Partition Partition => partition;
+
+    /// <summary>The highest leader epoch that the source is known to have had.</summary>
+    public int SourceEpoch => Math.Max(_sourceEpoch, Recorded.SourceEpoch);
 
     private PartitionLog Log => partition.Log;
 
@@ -61,11 +67,15 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
                 _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
             }
 
-            // From here on the metadata decides, where an operator can clear it.
-            _fault = Recorded.Fault is null ? _fault : null;
+            _acceptedEnd = (_fault ?? Recorded.Fault) == MirrorAdvice.MarkerMayBeGone ? Log.LogEndOffset : _acceptedEnd;
+
+            // Once the report is in, the metadata decides. An operator may have cleared the fault there already.
+            _fault = ReferenceEquals(Recorded, _recordedAtFault) ? _fault : null;
             source = IsCopying && (_fault ?? Recorded.Fault) is null ? source : null;
             place = source?.Listing.Find(partition.Topic, Topic.SourceTopicId, partition.Index) ?? default;
-            if (_route != (source, place))
+            var isStale = source == _route.Source && _follower is { Problem: null }
+                && place.Problem is null && place.LeaderEpoch < _route.Place.LeaderEpoch;
+            if (_route != (source, place) && !isStale)
             {
                 (_route, _sourceEpoch) = ((source, place), Math.Max(_sourceEpoch, place.LeaderEpoch));
                 _follower = begun = source is null || place.Problem is not null ? null : new(this, source, place);
@@ -89,6 +99,20 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     /// </summary>
     public bool IsReadyFor(long offset) => partition.HighWatermark >= _strides.Before
         && (offset <= Log.LogEndOffset || Log.LogEndOffset == 0 || partition.LowWatermark >= Log.LogEndOffset);
+
+    /// <summary>The log still agrees with the source after an interruption.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public void OnCompared()
+    {
+        if (Log.Config.IsCompacted && Log.LogEndOffset != _acceptedEnd && OpenTransactions() is { Count: > 0 } open
+            && UnixMs - Log.ReadLastWrittenMs() > Log.Config.DeleteRetentionMs)
+        {
+            _overdue.Expect(open.Select(producer => producer.ProducerId));
+        }
+    }
+
+    /// <inheritdoc cref="OverdueMarkers.MayBeMissingIn"/>
+    public bool MayLackMarker(in ReadOnlySequence<byte> records) => _overdue.MayBeMissingIn(records, Log.LogEndOffset);
 
     /// <summary>Appends batches with their offsets, in this leader's epoch. The caller holds the gate.</summary>
     /// <returns>Null, or why they were not appended.</returns>
@@ -133,6 +157,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     {
         var end = Log.LogEndOffset;
         var problem = Append(new(MirrorBatches.Bridge(end, offset)));
+        _overdue.Forget();
         if (problem is null && end > 0)
         {
             logger.LogWarning(
@@ -157,6 +182,8 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     public void Fail(string advice)
     {
         (_fault, _follower, _route, _sourceStart) = (advice, null, default, 0);
+        _overdue.Forget();
+        _recordedAtFault = Recorded;
         TellOfStop(advice);
     }
 

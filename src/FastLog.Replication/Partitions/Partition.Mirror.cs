@@ -7,8 +7,11 @@ namespace FastLog.Replication.Partitions;
 /// <content>A partition whose records come from another cluster, or did.</content>
 public sealed partial class Partition
 {
+    /// <summary>Whether it is mirrored, and its switch has not begun.</summary>
+    public bool IsCopying => Replica.Mirror is { IsCopying: true };
+
     /// <summary>Whether only its mirror may write to it.</summary>
-    public bool IsMirrored => LeaderEpoch < Replica.Mirror?.Find(Index)?.OpenEpoch;
+    internal bool IsMirrored => LeaderEpoch < Replica.Mirror?.Find(Index)?.OpenEpoch;
 
     /// <summary>What copies into it; null until <see cref="BrokerMirrors"/> has seen that it is mirrored.</summary>
     internal MirroredPartition? Mirroring { get; set; }
@@ -30,7 +33,7 @@ public sealed partial class Partition
             return ErrorCode.None;
         }
 
-        if (Replica.Mirror is not { IsCopying: true })
+        if (!IsCopying)
         {
             return ErrorCode.NotLeaderOrFollower;
         }

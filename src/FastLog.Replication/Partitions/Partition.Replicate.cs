@@ -126,7 +126,7 @@ public sealed partial class Partition
     }
 
     private ErrorCode WhyNotDeleted(long offset) =>
-        Log.Config is { IsCompacted: true, IsDeleted: false } ? ErrorCode.PolicyViolation
+        IsMirrored || Log.Config is { IsCompacted: true, IsDeleted: false } ? ErrorCode.PolicyViolation
         : offset < 0 || offset > HighWatermark ? ErrorCode.OffsetOutOfRange
         : ErrorCode.None;
 

@@ -19,6 +19,12 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>When the last records were written here, whatever their timestamps are.</summary>
+    /// <exception cref="DiskException">The disk failed.</exception>
+    public long ReadLastWrittenMs() => Array.FindLast(Segments, segment => segment.SizeInBytes > 0) is { } last
+        ? _store.Files.FileModifiedMs(last.Log.File.Path)
+        : NowMs;
+
     /// <summary>To be called before a cleaning removes any; false when the log is gone or was cut.</summary>
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     internal bool TryPersistTombstoneOffset(long cutsCount)

@@ -41,6 +41,8 @@ internal sealed class OldKafka : IDisposable
 
     public int UnansweredCount { get; private set; }
 
+    public Action? OnStartAsked { get; set; }
+
     public List<byte[]> Batches { get; } = [];
 
     private long End => Math.Max(Start, Batches.Count == 0 ? 0 : NextOffsetOf(Batches[^1]));
@@ -109,6 +111,11 @@ internal sealed class OldKafka : IDisposable
         writer.WriteInt32(header.CorrelationId);
         Answer(request).Encode(ref writer, header.ApiVersion);
         writer.Flush();
+        if (request is ListOffsetsRequest { Topics: [{ Partitions: [{ Timestamp: -2 }] }] })
+        {
+            OnStartAsked?.Invoke();
+        }
+
         return output.WrittenSpan.ToArray();
     }
 

@@ -1,4 +1,5 @@
 using FastLog.Broker.Tests.Harness;
+using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -197,6 +198,22 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_deposed_leader_of_the_source_that_lacks_records_is_no_truncation()
+    {
+        await MirrorAsync();
+        var last = _source.Batches[1];
+        _source.Restart(() => _source.Batches.Remove(last));
+        _source.OnStartAsked = () =>
+        {
+            _source.LeaderEpoch++;
+            _source.Append(last);
+            _source.Append(TestBatch.Of("d"));
+        };
+
+        await _client.CopiedAsync(4);
+    }
+
+    [Fact]
     public async Task An_old_message_format_stops_the_partition_behind_what_can_be_stored()
     {
         _source.Append(TestBatch.Forged(TestBatch.Of("old"), batch => batch[RecordBatchHeader.MagicOffset] = 1));
@@ -233,13 +250,72 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
         await _client.CopiedAsync(5);
     }
 
+    [Fact]
+    public async Task A_tiered_copy_keeps_the_gaps_of_its_source()
+    {
+        var configs = MirrorRequests.Entries("remote.storage.enable=true", "local.retention.ms=1", "segment.bytes=100");
+        _source.Start = 2;
+        _client.Mirror(_source.Address, new() { Configs = { configs } });
+        await _client.CopiedAsync(3);
+        foreach (var offset in new[] { 10, 20, 30 })
+        {
+            _source.Append(TestBatch.Of($"{offset}"), offset);
+            await _client.CopiedAsync(offset + 1);
+        }
+
+        await Wait.UntilAsync(() => _broker.Server.Image.FindTopic("t")!.Remote!.LogOf(0).EndOffset > 20);
+        await Wait.UntilAsync(() => Directory.GetFiles($"{_broker.DirectoryPath}/logs/t-0", "*.log").Length == 1);
+        await Wait.UntilAsync(() => _client.ReadCommitted("t", 5) is ["10"]);
+        _source.Start = 20;
+        await Wait.UntilAsync(() => _client.StartOffset("t") == 20);
+    }
+
+    [Fact]
+    public async Task A_recreated_source_that_starts_behind_the_copy_is_not_taken_for_retention()
+    {
+        await MirrorAsync();
+        _source.Restart(() => (_source.Start, _source.LeaderEpoch) = (100, 0));
+
+        Assert.Contains("epoch has fallen", (await _client.UntilAsync(MirrorState.Failed)).Problem);
+        Assert.Equal(ErrorCode.PolicyViolation, await _broker.Server.Node.Replicas.Find("t", 0)!.DeleteRecordsAsync(1));
+        Assert.Equal(["a", "b", "c"], _client.ReadCommitted("t"));
+    }
+
+    [Fact]
+    public async Task A_marker_that_may_have_been_compacted_away_stops_the_partition_until_that_is_accepted()
+    {
+        _source.Append(InTransaction(9));
+        var configs = MirrorRequests.Entries("cleanup.policy=compact", "delete.retention.ms=0");
+        _client.Mirror(_source.Address, new() { Configs = { configs } });
+        await _client.CopiedAsync(4);
+        _source.Restart(() => _source.Append(InTransaction(9), offset: 5));
+
+        await Wait.UntilAsync(() => _broker.Server.Image.FindTopic("t")!.Mirror!.Find(0)!.Fault is not null);
+        Assert.Contains("delete.retention.ms", (await _client.UntilAsync(MirrorState.Failed)).Problem);
+        _client.Alter(MirrorAction.Resume);
+        await _client.CopiedAsync(6);
+    }
+
+    [Fact]
+    public void A_request_cannot_have_a_file_of_the_broker_sent_as_a_token()
+    {
+        var properties = MirrorRequests.Entries(
+            "security.protocol=SASL_PLAINTEXT",
+            "sasl.mechanism=OAUTHBEARER",
+            $"sasl.oauthbearer.token.endpoint.url=file://{_broker.DirectoryPath}/logs/meta.properties");
+        var request = new AlterMirrorRequest { BootstrapServers = _source.Address, Properties = properties };
+
+        Assert.Contains("may not name a file", _client.TryAlter(MirrorAction.Create, request).ErrorMessage);
+    }
+
     private static string[] PropertiesIn(string directory) =>
     [
         $"log.dirs={directory}/logs",
-        $"{FastLog.Configs.TieringConfig.UrlKey}=file://{directory}/store",
+        $"{TieringConfig.UrlKey}=file://{Directory.CreateDirectory($"{directory}/store").FullName}",
         "remote.log.manager.task.interval.ms=5",
         "log.initial.task.delay.ms=0",
         "log.retention.check.interval.ms=20",
+        "replica.fetch.backoff.ms=50",
         "replica.socket.timeout.ms=600000",
         "transaction.state.log.num.partitions=1",
     ];
