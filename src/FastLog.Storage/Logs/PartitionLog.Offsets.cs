@@ -97,16 +97,18 @@ public sealed partial class PartitionLog
     {
         if (!segment.Log.TryAcquire())
             return TimestampedOffset.None;
-        long from;
+        (long TimestampMs, long Offset) entry;
         try
         {
             MakeReady(segment);
-            from = Math.Max(startOffset, segment.TimeIndex.OffsetAtOrBefore(timestampMs));
+            entry = segment.TimeIndex.AtOrBefore(timestampMs);
         }
         finally
         {
             segment.Log.Dispose();
         }
+
+        var from = entry.Offset > startOffset && MatchesBatch(segment, entry) ? entry.Offset : startOffset;
         using PooledBufferWriter scratch = new();
         using BatchCursor batches = ReadBatches(from, segment.NextOffset);
         while (batches.MoveNext())
@@ -120,6 +122,13 @@ public sealed partial class PartitionLog
         if (batches.Status == ReadStatus.StorageError)
             throw new LogUnavailableException(Partition);
         return TimestampedOffset.None;
+    }
+
+    // The index has no checksum, and a search from a wrong entry would skip records.
+    private bool MatchesBatch(LogSegment segment, (long TimestampMs, long Offset) entry)
+    {
+        using var batches = ReadBatches(entry.Offset, segment.NextOffset, readBytesMax: 0);
+        return batches.MoveNext() && batches.Header.MaxTimestamp == entry.TimestampMs;
     }
 
     private static TimestampedOffset FindInBatch(

@@ -19,6 +19,24 @@ internal static class IndexChecks
         return segment.TimeIndex.Last.Offset < Math.Max(nextOffset, segment.BaseOffset + 1);
     }
 
+    /// <summary>Whether a sound batch contradicts the entry that stands for the segment's largest timestamp.</summary>
+    public static bool IsLastTimeWrong(LogSegment segment, long sizeInBytes)
+    {
+        var (timestampMs, offset) = segment.TimeIndex.Last;
+        var file = new SalvagedFile(segment.Log.File, sizeInBytes);
+        var scanner = BatchScanner.From(segment, stackalloc byte[BatchScanner.WindowBytes], offset, sizeInBytes, file);
+        while (scanner.MoveNext() && scanner.Header.BaseOffset <= offset)
+        {
+            if (scanner.Header.LastOffset >= offset)
+            {
+                using var crc = new BatchCrc(file);
+                return scanner.Header.MaxTimestamp != timestampMs && crc.IsValid(scanner.Header, scanner.Position);
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Goes through all entries after an unclean stop and keeps those before the first one that cannot be true.</summary>
     /// <returns>Whether any went.</returns>
     public static bool KeepTrustedEntries(LogSegment segment, long offsetLimit, long sizeInBytes)

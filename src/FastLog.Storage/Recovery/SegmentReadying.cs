@@ -19,7 +19,9 @@ internal static class SegmentReadying
             if (segment.IsReady)
                 return;
             (long nextOffset, int size) = segment.Tail;
-            bool fits = IndexChecks.HaveSaneTails(segment, nextOffset, size) && !AreTooShort(segment, size, indexIntervalBytes);
+            bool fits = IndexChecks.HaveSaneTails(segment, nextOffset, size)
+                && !AreTooShort(segment, size, indexIntervalBytes)
+                && !IndexChecks.IsLastTimeWrong(segment, size);
             if (fits && segment.IsSealedAndSynced)
                 (segment.MaxTimestampMs, segment.MaxTimestampOffset) = segment.TimeIndex.Last;
             else

@@ -36,11 +36,13 @@ internal sealed class TimeIndex(IFile file, IndexCache cache, long baseOffset)
         Append(entry);
     }
 
-    /// <summary>An offset before which no record has a timestamp at or beyond the given one.</summary>
-    public long OffsetAtOrBefore(long timestampMs)
+    /// <summary>An entry before whose batch no record has a timestamp at or beyond the given one.</summary>
+    public (long TimestampMs, long Offset) AtOrBefore(long timestampMs)
     {
         Span<byte> entry = stackalloc byte[EntrySizeBytes];
-        return Floor(new ByTimestamp(timestampMs), entry) < 0 ? baseOffset : baseOffset + OffsetOf(entry);
+        return Floor(new ByTimestamp(timestampMs), entry) < 0
+            ? (-1, baseOffset)
+            : (TimestampOf(entry), baseOffset + OffsetOf(entry));
     }
 
     /// <summary>Drops the entries of batches at or beyond an offset.</summary>

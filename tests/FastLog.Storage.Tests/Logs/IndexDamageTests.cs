@@ -50,6 +50,29 @@ public sealed class IndexDamageTests
         }
     }
 
+    [Theory]
+    [InlineData(BatchesCount / 2)]
+    [InlineData(1)]
+    public async Task Whatever_bit_of_a_time_index_turns_no_search_skips_a_record(int entriesFromEnd)
+    {
+        var (stand, _, _) = await Write(isRolled: true);
+        var path = stand.LogPath(0, SegmentNames.TimeIndex);
+        var whole = stand.Simulation!.ReadAll(path);
+        var entryStart = whole.Length - entriesFromEnd * TimeIndex.EntrySizeBytes;
+        for (var bit = 0; bit < TimeIndex.EntrySizeBytes * 8; bit++)
+        {
+            await Turn(stand, path, entryStart + bit / 8, bit % 8);
+
+            Assert.All(
+                Enumerable.Range(0, BatchesCount),
+                offset => Assert.Equal(offset, stand.Log.OffsetForTimestamp(ManualClock.StartMs + offset).Offset));
+            if (!stand.Simulation.ReadAll(path).SequenceEqual(whole))
+            {
+                await Turn(stand, path, entryStart + bit / 8, bit % 8);
+            }
+        }
+    }
+
     // A start that was clean looks at the tails of the indexes and no further.
     private static async Task Turn(LogStand stand, string path, int position, int bit)
     {
