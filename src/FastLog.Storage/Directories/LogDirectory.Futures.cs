@@ -56,6 +56,10 @@ public sealed partial class LogDirectory
         ArgumentNullException.ThrowIfNull(log);
         Invariant.Check(log.Home != this, "a log moves to another directory");
         ForgetArriving(log.Partition);
+
+        // A start that finds the copy's folder without the log's takes the log for lost.
+        var source = (LogDirectory)log.Home;
+        source.Guarded(source.SyncRootIfDirty);
         try
         {
             lock (LockOf(log.Partition))

@@ -63,6 +63,17 @@ public sealed class FutureLogTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_power_cut_leaves_no_copy_without_its_log()
+    {
+        _b.BeginMove(Create(_a));
+
+        _files.Crash(survival: 0);
+        Reopen();
+
+        Assert.Equal(Assert.Single(_b.ArrivingPartitions()), Assert.Single(_a.ExistingPartitions()));
+    }
+
+    [Fact]
     public void What_was_queued_for_a_sync_in_the_old_directory_is_synced_in_the_new_one()
     {
         var log = Create(_a);
