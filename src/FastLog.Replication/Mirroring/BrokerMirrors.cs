@@ -16,7 +16,7 @@ namespace FastLog.Replication.Mirroring;
 /// cluster that never had a mirror.</summary>
 public sealed partial class BrokerMirrors : IAsyncDisposable
 {
-    private const int LookMs = 250;
+    private const int LookMs = 500;
     private const int SwitchLookMs = 20;
     private const int ReportedMax = 1_000;
 
@@ -30,10 +30,14 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     private readonly BrokerConfig _config;
     private readonly ILogger _logger;
     private readonly PinnedBlockPool _blocks;
+    private readonly BackgroundLoop _looks;
+
+    // Log starts wait for the disk, and no switch is to wait for them.
+    private readonly BackgroundLoop _starts;
     private volatile ImmutableSortedDictionary<Guid, MirrorSource> _sources =
         ImmutableSortedDictionary<Guid, MirrorSource>.Empty;
 
-    private BackgroundLoop[]? _loops;
+    private bool _mayStart = true;
 
     internal BrokerMirrors(
         ReplicationContext context,
@@ -45,6 +49,8 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     {
         (_context, _replicas, _metadata, _controller) = (context, replicas, metadata, controller);
         (_config, _logger) = (config, logger);
+        _looks = new(context, LookAsync, logger) { Work = "Mirroring" };
+        _starts = new(context, FollowStartsAsync, logger) { Work = "Mirroring" };
         _blocks = new((long)config.Replication.MirrorFetchBytesMax * config.Replication.MirrorFetchersCount);
     }
 
@@ -96,14 +102,11 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     {
         lock (_lock)
         {
-            _loops ??= [];
+            _mayStart = false;
         }
 
-        foreach (var loop in _loops)
-        {
-            await loop.DisposeAsync().ConfigureAwait(false);
-        }
-
+        await _looks.DisposeAsync().ConfigureAwait(false);
+        await _starts.DisposeAsync().ConfigureAwait(false);
         await DropSourcesAsync(_ => true).ConfigureAwait(false);
         _blocks.Dispose();
     }
@@ -111,27 +114,36 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     /// <summary>The broker has read the metadata and opened its logs.</summary>
     internal void Start()
     {
-        _metadata.Published += delta => StartIfNeeded(delta.After);
-        StartIfNeeded(_metadata.Current);
+        _metadata.Published += delta =>
+        {
+            if (delta.TouchedTopicIds.Count > 0 || delta.After.Mirrors != delta.Before.Mirrors)
+            {
+                OnChanged(delta.After);
+            }
+        };
+        OnChanged(_metadata.Current);
     }
 
     private static IEnumerable<TopicImage> MirroredIn(MetadataImage image) =>
         image.Topics.Where(topic => topic.Mirror is { IsSwitched: false });
 
-    private void StartIfNeeded(MetadataImage image)
+    private void OnChanged(MetadataImage image)
     {
-        lock (_lock)
+        if (!image.Features.ContainsKey(FeatureLevels.MirrorVersion))
         {
-            if (_loops is null && image.Features.ContainsKey(FeatureLevels.MirrorVersion))
-            {
-                // Log starts wait for the disk, and no switch is to wait for them.
-                _loops = [Loop(LookAsync), Loop(FollowStartsAsync)];
-                Array.ForEach(_loops, loop => loop.Start(pauseMs: 0));
-            }
+            return;
         }
 
-        BackgroundLoop Loop(Func<CancellationToken, Task<int>> step) =>
-            new(_context, step, _logger) { Work = "Mirroring" };
+        lock (_lock)
+        {
+            _looks.Wake();
+            if (_mayStart)
+            {
+                _mayStart = false;
+                _looks.Start(pauseMs: 0);
+                _starts.Start(LookMs);
+            }
+        }
     }
 
     private async Task<int> LookAsync(CancellationToken stopping)
@@ -177,7 +189,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
             }
             else
             {
-                _sources = _sources.Add(id, new(DialerOf(image.Mirrors[id]), names, _context, _logger));
+                _sources = _sources.Add(id, new(DialerOf(image.Mirrors[id]), names, _looks.Wake, _context, _logger));
             }
         }
     }

@@ -18,6 +18,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     private const int RefreshMs = 15_000;
 
     private readonly SourceDialer _dialer;
+    private readonly Action _onListed;
     private readonly ILogger _logger;
     private readonly BackgroundLoop _listings;
     private readonly TokenBucket _throttle = new(fillMs: 1_000);
@@ -30,14 +31,15 @@ internal sealed class MirrorSource : IAsyncDisposable
     private volatile bool _isOutdated = true;
     private string? _problem;
     private long _listedMs;
-    private int _retryMs;
+    private volatile int _retryMs;
     private long _turn;
     private long _fetchedBytes;
     private long _listingsCount;
 
-    public MirrorSource(SourceDialer dialer, string[] topics, ReplicationContext context, ILogger logger)
+    public MirrorSource(
+        SourceDialer dialer, string[] topics, Action onListed, ReplicationContext context, ILogger logger)
     {
-        (_dialer, _topics, Context, _logger) = (dialer, topics, context, logger);
+        (_dialer, _topics, _onListed, Context, _logger) = (dialer, topics, onListed, context, logger);
         _listings = new BackgroundLoop(context, ListAsync, logger) { Work = "Mirroring" };
         _listings.Start(pauseMs: 0);
     }
@@ -71,7 +73,13 @@ internal sealed class MirrorSource : IAsyncDisposable
     public bool Serves(MirrorImage mirror) => mirror with { Notes = Mirror.Notes } == Mirror;
 
     /// <summary>Sets the topics that are asked about.</summary>
-    public void Watch(string[] topics) => _topics = topics;
+    public void Watch(string[] topics)
+    {
+        if (!topics.SequenceEqual(_topics))
+        {
+            (_topics, _retryMs) = (topics, 0);
+        }
+    }
 
     /// <summary>A partition was not where the listing said, or is not in it.</summary>
     public void ListSoon() => _isOutdated = true;
@@ -129,6 +137,7 @@ internal sealed class MirrorSource : IAsyncDisposable
         }
 
         _listedMs = Context.NowMs;
+        _onListed();
         return LookMs;
     }
 

@@ -9,12 +9,16 @@ internal sealed class BackgroundLoop(
     private const int PauseAfterFailureMs = 10_000;
 
     private readonly CancellationTokenSource _stopping = new();
+    private volatile TaskCompletionSource? _news;
     private Task _running = Task.CompletedTask;
 
     /// <summary>What it does, as the log calls it.</summary>
     public string Work { get; init; } = "Scrubbing or repair";
 
     public void Start(int pauseMs) => _running = context.Background.Run(() => RunAsync(pauseMs));
+
+    /// <summary>Ends the pause, or the next one if a step is under way. To be called once before the start.</summary>
+    public void Wake() => context.Background.Give(_news ??= context.Background.NewSignal());
 
     public async ValueTask DisposeAsync()
     {
@@ -31,7 +35,9 @@ internal sealed class BackgroundLoop(
         var stopping = _stopping.Token;
         while (true)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), context.Time, stopping).ConfigureAwait(false);
+            var pause = Task.Delay(TimeSpan.FromMilliseconds(pauseMs), context.Time, stopping);
+            await (_news is { } news ? Task.WhenAny(pause, news.Task).Unwrap() : pause).ConfigureAwait(false);
+            _news = _news is null ? null : context.Background.NewSignal();
             try
             {
                 pauseMs = await stepAsync(stopping).ConfigureAwait(false);
