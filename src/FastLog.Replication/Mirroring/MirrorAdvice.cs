@@ -7,9 +7,9 @@ internal static class MirrorAdvice
 
     public const string Recreated = "The source's topic was deleted and created again. " + KeepOrCopy;
 
-    public const string MarkerMayBeGone = "The copy stood still inside a transaction for longer than "
-        + "delete.retention.ms, and the source may have compacted away how that ended. " + KeepOrCopy
-        + " 'fastlog mirror resume' accepts that aborted records may appear as committed.";
+    public const string Overdue = "The copy stood still for longer than delete.retention.ms, and the source may have "
+        + "compacted away tombstones and transaction markers. " + KeepOrCopy
+        + " 'fastlog mirror resume' accepts that deleted keys and aborted records may live on here.";
 
     public const string EpochFell = "The source starts behind this copy's end and its leader epoch has fallen, so "
         + "its topic was probably recreated. " + KeepOrCopy;

@@ -192,7 +192,10 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             return askedOffset == end || (askedOffset > end && askedOffset == sourceEnd && TryBridge(askedOffset));
         }
 
-        if (askedOffset < end ? !TryCompare(first, end) : !TryBridge(Math.Min(askedOffset, first.BaseOffset)))
+        var joins = askedOffset < end
+            ? TryCompare(first, end, sourceEnd)
+            : TryBridge(Math.Min(askedOffset, first.BaseOffset));
+        if (!joins)
         {
             return false;
         }
@@ -204,16 +207,16 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         }
 
         var news = first.BaseOffset < end ? records.Slice(first.TotalSizeInBytes) : records;
-        if (owner.MayLackMarker(news))
+        if (owner.Overdue.AreThinnedIn(news, end))
         {
-            owner.Fail(MirrorAdvice.MarkerMayBeGone);
+            owner.Fail(MirrorAdvice.Overdue);
             return false;
         }
 
         return news.IsEmpty || Succeeds(owner.Append(news));
     }
 
-    private bool TryCompare(in RecordBatchHeader theirs, long end)
+    private bool TryCompare(in RecordBatchHeader theirs, long end, long sourceEnd)
     {
         try
         {
@@ -224,7 +227,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
                 return false;
             }
 
-            owner.OnCompared();
+            owner.OnCompared(sourceEnd);
             return Succeeds(own.Status == ReadStatus.Ok ? null : $"Offset {end - 1} cannot be read here.");
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)

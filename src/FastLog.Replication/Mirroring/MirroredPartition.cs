@@ -21,7 +21,6 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     private const int FreshMs = 2_000;
 
     private readonly long _ledSinceMs = context.NowMs;
-    private readonly OverdueMarkers _overdue = new();
     private volatile MirrorFollower? _follower;
     private (MirrorSource? Source, SourcePlace Place) _route;
     private (long Before, long Last, long BytesSince) _strides;
@@ -40,6 +39,8 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
 
     /// <summary>The highest leader epoch that the source is known to have had.</summary>
     public int SourceEpoch => Math.Max(_sourceEpoch, Recorded.SourceEpoch);
+
+    public OverdueOffsets Overdue { get; private set; }
 
     private PartitionLog Log => partition.Log;
 
@@ -67,7 +68,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
                 _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
             }
 
-            _acceptedEnd = (_fault ?? Recorded.Fault) == MirrorAdvice.MarkerMayBeGone ? Log.LogEndOffset : _acceptedEnd;
+            _acceptedEnd = (_fault ?? Recorded.Fault) == MirrorAdvice.Overdue ? Log.LogEndOffset : _acceptedEnd;
 
             // Once the report is in, the metadata decides. An operator may have cleared the fault there already.
             _fault = ReferenceEquals(Recorded, _recordedAtFault) ? _fault : null;
@@ -102,17 +103,16 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
 
     /// <summary>The log still agrees with the source after an interruption.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void OnCompared()
+    public void OnCompared(long sourceEnd)
     {
-        if (Log.Config.IsCompacted && Log.LogEndOffset != _acceptedEnd && OpenTransactions() is { Count: > 0 } open
-            && UnixMs - Log.ReadLastWrittenMs() > Log.Config.DeleteRetentionMs)
+        if (Log.Config is { IsCompacted: true, DeleteRetentionMs: var keptMs }
+            && Log.LogEndOffset != _acceptedEnd
+            && _completeMs <= context.NowMs - keptMs
+            && Log.ReadLastWrittenMs() <= UnixMs - keptMs)
         {
-            _overdue.Expect(open.Select(producer => producer.ProducerId));
+            Overdue = new(sourceEnd);
         }
     }
-
-    /// <inheritdoc cref="OverdueMarkers.MayBeMissingIn"/>
-    public bool MayLackMarker(in ReadOnlySequence<byte> records) => _overdue.MayBeMissingIn(records, Log.LogEndOffset);
 
     /// <summary>Appends batches with their offsets, in this leader's epoch. The caller holds the gate.</summary>
     /// <returns>Null, or why they were not appended.</returns>
@@ -157,7 +157,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     {
         var end = Log.LogEndOffset;
         var problem = Append(new(MirrorBatches.Bridge(end, offset)));
-        _overdue.Forget();
+        Overdue = default;
         if (problem is null && end > 0)
         {
             logger.LogWarning(
@@ -182,7 +182,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     public void Fail(string advice)
     {
         (_fault, _follower, _route, _sourceStart) = (advice, null, default, 0);
-        _overdue.Forget();
+        Overdue = default;
         _recordedAtFault = Recorded;
         TellOfStop(advice);
     }

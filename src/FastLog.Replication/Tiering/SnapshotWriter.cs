@@ -89,7 +89,7 @@ internal sealed class SnapshotWriter : IDisposable
         var last = chain.Parts is [.., { IsLast: true } found] ? found : null;
         _own = _own?.Last is null || (last == _own.Last && chain.Missing is null) ? _own : null;
         _hasLeftovers = names.Count > (_own?.Parts.Count + 1 ?? 0);
-        if (last is not null && last != _own?.Last && !HoldsPositions
+        if (last is not null && last != _own?.Last && !HoldsPositions && !IsCutOnPurpose(last)
             && (last == _kept || await HasLostRecordsAsync(chain).ConfigureAwait(false)))
         {
             // Remembered, because compaction may remove the batch that shows it.
@@ -109,6 +109,10 @@ internal sealed class SnapshotWriter : IDisposable
             (names.Max(name => SnapshotPart.Parse(name)?.Generation) ?? 0) + 1);
         return null;
     }
+
+    // A mirror has taken the topic over since, and the replicas have kept what it cut.
+    private bool IsCutOnPurpose(SnapshotPart last) =>
+        last.Epoch < _partition.Replica.Mirror?.Find(_partition.Index)?.CutEpoch;
 
     private IOException LastCopy(SnapshotPart last) => new(
         $"the store has records before offset {last.EndOffset} that this log has lost; to go on without them, "

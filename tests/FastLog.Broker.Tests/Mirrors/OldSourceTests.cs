@@ -282,18 +282,36 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_marker_that_may_have_been_compacted_away_stops_the_partition_until_that_is_accepted()
+    public async Task A_tombstone_or_marker_that_may_be_compacted_away_stops_the_partition_until_that_is_accepted()
     {
-        _source.Append(InTransaction(9));
+        _source.Append(TestBatch.Of("d"));
         var configs = MirrorRequests.Entries("cleanup.policy=compact", "delete.retention.ms=0");
         _client.Mirror(_source.Address, new() { Configs = { configs } });
         await _client.CopiedAsync(4);
-        _source.Restart(() => _source.Append(InTransaction(9), offset: 5));
+        _source.Restart(() => _source.Append(TestBatch.Of("f"), offset: 5));
 
         await Wait.UntilAsync(() => _broker.Server.Image.FindTopic("t")!.Mirror!.Find(0)!.Fault is not null);
         Assert.Contains("delete.retention.ms", (await _client.UntilAsync(MirrorState.Failed)).Problem);
         _client.Alter(MirrorAction.Resume);
         await _client.CopiedAsync(6);
+    }
+
+    [Fact]
+    public async Task The_snapshot_of_a_compacted_topic_follows_the_cut_after_a_drill()
+    {
+        var configs = MirrorRequests.Entries("cleanup.policy=compact", $"{TieringRules.SnapshotKey}=true");
+        _client.Mirror(_source.Address, new() { Configs = { configs } });
+        await _client.CopiedAsync(3);
+        await _client.SwitchAsync();
+        await Wait.UntilAsync(() => HasSnapshotUpTo(4) && !HasSnapshotUpTo(3));
+
+        _client.AddTopic(new() { CutOffsets = [3] });
+
+        await Wait.UntilAsync(() => HasSnapshotUpTo(3) && !HasSnapshotUpTo(4));
+
+        bool HasSnapshotUpTo(long end) => Directory
+            .EnumerateFiles($"{_broker.DirectoryPath}/store", $"*-{end:D20}-0-*.last.log", SearchOption.AllDirectories)
+            .Any();
     }
 
     [Fact]
