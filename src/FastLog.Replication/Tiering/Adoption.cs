@@ -145,8 +145,10 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
         }).ConfigureAwait(false);
 
         // A copy of a disk may end with records that were never committed, and that a later leader has replaced.
+        // Without an unclean election since that leader, only such a copy can lead with them.
+        var isCopy = IsMetadataOld || led.Partition.Replica.Image.UncleanEpoch <= uploaded?.PartitionLeaderEpoch;
         return uploaded == own || (own?.PartitionLeaderEpoch < uploaded?.PartitionLeaderEpoch
-            && _localEnd < found.EndOffset && IsMetadataOld && !MayHaveNewRecords(found));
+            && _localEnd < found.EndOffset && isCopy && !MayHaveNewRecords(found));
     }
 
     /// <returns>The start that takes none of the log's own records.</returns>
