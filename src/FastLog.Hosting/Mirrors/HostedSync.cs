@@ -87,7 +87,7 @@ internal sealed class HostedSync : IAsyncDisposable
                 link,
                 topic => IsCopying(_node.Image.FindTopic(topic), _mirror),
                 (part, problem) => ReportAsync(here, part, problem));
-            sync.Parts["acls"] = new AclSync(link).FollowAsync;
+            sync.Parts[MirrorSync.AclsPart] = new AclSync(link).FollowAsync;
             await sync.RunAsync(time, _stop.Token).ConfigureAwait(false);
         }
         catch (FormatException e)

@@ -22,6 +22,7 @@ public sealed class MirrorPlan
     private readonly Dictionary<TopicAndPartition, long> _commonEnds = [];
     private readonly Dictionary<string, (int Replicas, long Cut, long[] Offsets)> _takenOver = [];
     private readonly MirrorChange _change;
+    private Dictionary<TopicAndPartition, long> _ends = [];
 
     private MirrorPlan(MirrorLink link, MirrorSettings settings, MirrorChange change) =>
         (_link, _settings, _change) = (link, settings, change);
@@ -75,6 +76,13 @@ public sealed class MirrorPlan
     /// <summary>Creates the mirror with its topics. A topic that is refused becomes a warning.</summary>
     public async Task CarryOutAsync(CancellationToken cancellationToken)
     {
+        var ends = await AskEndsAsync(_commonEnds.Keys, cancellationToken).ConfigureAwait(false);
+        if (ends.Except(_ends).ToList() is [var grown, ..])
+        {
+            throw new KafkaException(
+                ErrorCode.InvalidRequest, $"{grown.Key} is still written to here: stop its producers");
+        }
+
         // Before the cut, after which a group that is too far can no longer be told from one that has read on.
         if (_commonEnds.Count > 0
             && await GroupSync.MoveBackAsync(_link.Here, _commonEnds, _groups, cancellationToken).ConfigureAwait(false)
@@ -93,6 +101,15 @@ public sealed class MirrorPlan
     private static IEnumerable<TopicAndPartition> PartitionsOf(TopicMetadata topic) =>
         topic.Partitions.Select(partition => new TopicAndPartition(topic.Name, partition.Index));
 
+    private async Task<Dictionary<TopicAndPartition, long>> AskEndsAsync(
+        IEnumerable<TopicAndPartition> partitions, CancellationToken cancellationToken)
+    {
+        var survey = new OffsetSurvey(_link.Here, partitions);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        survey.RequireAll();
+        return ends;
+    }
+
     /// <returns>The topics without those that exist here and cannot be taken over.</returns>
     private async Task<List<TopicMetadata>> SettleExistingAsync(
         List<TopicMetadata> topics, bool reverses, CancellationToken cancellationToken)
@@ -105,13 +122,11 @@ public sealed class MirrorPlan
             .Where(topic => wanted.ContainsKey(topic.Name)).ToList();
         var ours = await MirroredAsync(here).ConfigureAwait(false);
         var theirs = existing.Count > 0 ? await MirroredAsync(source).ConfigureAwait(false) : [];
-        var survey = new OffsetSurvey(here, existing.SelectMany(PartitionsOf));
-        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
-        survey.RequireAll();
+        _ends = await AskEndsAsync(existing.SelectMany(PartitionsOf), cancellationToken).ConfigureAwait(false);
         foreach (var topic in existing)
         {
             var name = topic.Name;
-            var own = PartitionsOf(topic).Select(partition => ends[partition]).ToArray();
+            var own = PartitionsOf(topic).Select(partition => _ends[partition]).ToArray();
             var (cuts, refusal) = TopicRules.TakeOver(
                 new(clusterId, topic, ours.GetValueOrDefault(name)),
                 new(SourceClusterId, wanted[name], theirs.GetValueOrDefault(name)),

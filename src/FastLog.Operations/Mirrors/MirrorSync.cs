@@ -13,6 +13,9 @@ public sealed class MirrorSync
     /// <summary>The name under which a failure to look at the source is reported.</summary>
     public const string SourcePart = "source";
 
+    /// <summary>The name of the part that a host adds for ACLs.</summary>
+    public const string AclsPart = "acls";
+
     private const int ProblemsNotedMax = 5;
 
     private readonly MirrorLink _link;

@@ -98,6 +98,11 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         }
 
         _warnings.Clear();
+        if (view.Settings.Acls && MirrorNotes.Problems.Of(view.Mirror).TryGetValue(MirrorSync.AclsPart, out var why))
+        {
+            _warnings.Add($"the ACLs have not followed: {why}");
+        }
+
         if (names.Count == 0)
         {
             var (absent, _) = await _topics.FindMissingAsync(view, cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using FastLog.Client;
 using FastLog.Operations.Mirrors;
+using FastLog.Protocol;
 using FastLog.Server.Tests.Commands;
 
 namespace FastLog.Server.Tests.Mirrors;
@@ -76,6 +77,21 @@ public sealed class MirrorSwitchTests : TwoSites
         Assert.Equal(movedTo, await Source.CommittedAsync());
         await new Promotion(Source.LinkTo(Here), [], new()).RunAsync(Wait.Timeout());
         await AssertEqualAsync(Source.LinkTo(Here), 4);
+    }
+
+    [Fact]
+    public async Task An_empty_topic_that_gets_a_record_during_the_checks_is_not_taken_over()
+    {
+        await StartAsync();
+        await Here.Admin.CreateTopicAsync(new("t"));
+        var isChecked = false;
+        Source.Relay.Hold((api, _) => isChecked |= api == ApiKey.ListGroups);
+        var creating = Here.MirrorAsync(Source);
+        await Wait.UntilAsync(() => isChecked);
+        await Here.WriteAsync(1);
+        Source.Relay.Release();
+
+        Assert.Contains("still written to here", (await Assert.ThrowsAsync<KafkaException>(() => creating)).Message);
     }
 
     [Fact]
