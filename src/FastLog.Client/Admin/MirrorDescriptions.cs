@@ -68,6 +68,13 @@ public sealed record MirroredPartition(TopicAndPartition Partition, MirrorState 
 
     /// <summary>The transactions that the switch aborted.</summary>
     public IReadOnlyList<(long ProducerId, long FirstOffset)> Aborted { get; init; } = [];
+
+    /// <summary>How far the source is known to be beyond an offset. Only a partition that copies can say 0.</summary>
+    public long? LagFrom(long? offset) => (SourceEndOffset - offset) switch
+    {
+        <= 0 => State == MirrorState.Mirroring ? 0 : null,
+        var lag => lag,
+    };
 }
 
 /// <summary>A topic that a mirror is to copy.</summary>

@@ -90,7 +90,8 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         var noted = MirrorNotes.HeldBack.Of(mirror);
         var notes = groups
             .SelectMany(group => group.Offsets.GroupBy(pair => $"{pair.Key.Topic}/{group.Id}"))
-            .Select(read => (read.Key, IsHeld: read.Any(pair => pair.Value.Offset > ends.GetValueOrDefault(pair.Key))))
+            .Where(read => read.All(pair => ends.ContainsKey(pair.Key)))
+            .Select(read => (read.Key, IsHeld: read.Any(pair => pair.Value.Offset > ends[pair.Key])))
             .Where(read => read.IsHeld != noted.ContainsKey(read.Key) && isCopying(read.Key.Split('/')[0]))
             .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null));
         await link.NoteAsync(notes, cancellationToken).ConfigureAwait(false);

@@ -69,6 +69,11 @@ public sealed class MirrorPlan
 
         topics = await plan.SettleExistingAsync(topics, reverses, cancellationToken).ConfigureAwait(false);
         await plan.PlanTopicsAsync(topics, cancellationToken).ConfigureAwait(false);
+        if (change.Action == MirrorAction.Update)
+        {
+            await plan.DropRefusedAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         await plan.FindGroupsAsync(cancellationToken).ConfigureAwait(false);
         return plan;
     }
@@ -76,22 +81,30 @@ public sealed class MirrorPlan
     /// <summary>Creates the mirror with its topics. A topic that is refused becomes a warning.</summary>
     public async Task CarryOutAsync(CancellationToken cancellationToken)
     {
-        var ends = await AskEndsAsync(_commonEnds.Keys, cancellationToken).ConfigureAwait(false);
-        if (ends.Except(_ends).ToList() is [var grown, ..])
+        // The commit of an open transaction would be acknowledged after its records are cut.
+        foreach (var isolation in Enum.GetValues<IsolationLevel>())
         {
-            throw new KafkaException(
-                ErrorCode.InvalidRequest, $"{grown.Key} is still written to here: stop its producers");
+            var ends = await AskEndsAsync(_commonEnds.Keys, isolation, cancellationToken).ConfigureAwait(false);
+            if (ends.Except(_ends).ToList() is [var busy, ..])
+            {
+                throw new KafkaException(
+                    ErrorCode.InvalidRequest,
+                    $"{busy.Key} is still written to here: stop its producers, and let their transactions end");
+            }
         }
 
+        await _link.Here.AlterMirrorAsync(_link.Name, _change, cancellationToken).ConfigureAwait(false);
+        await DropRefusedAsync(cancellationToken).ConfigureAwait(false);
+
         // Before the cut, after which a group that is too far can no longer be told from one that has read on.
-        if (_commonEnds.Count > 0
-            && await GroupSync.MoveBackAsync(_link.Here, _commonEnds, _groups, cancellationToken).ConfigureAwait(false)
+        var common = _commonEnds.Where(end => _takenOver.ContainsKey(end.Key.Topic)).ToDictionary();
+        if (common.Count > 0
+            && await GroupSync.MoveBackAsync(_link.Here, common, _groups, cancellationToken).ConfigureAwait(false)
                 is [var problem, ..])
         {
             throw new KafkaException(ErrorCode.InvalidRequest, problem);
         }
 
-        await _link.Here.AlterMirrorAsync(_link.Name, _change, cancellationToken).ConfigureAwait(false);
         Warnings.AddRange(
             await new TopicSync(_link).AddAsync(_copies, _settings, cancellationToken).ConfigureAwait(false));
         await _link.NoteAsync(_takenOver.Keys.Select(name => MirrorNotes.Switched.Set(name, null)), cancellationToken)
@@ -102,9 +115,9 @@ public sealed class MirrorPlan
         topic.Partitions.Select(partition => new TopicAndPartition(topic.Name, partition.Index));
 
     private async Task<Dictionary<TopicAndPartition, long>> AskEndsAsync(
-        IEnumerable<TopicAndPartition> partitions, CancellationToken cancellationToken)
+        IEnumerable<TopicAndPartition> partitions, IsolationLevel isolation, CancellationToken cancellationToken)
     {
-        var survey = new OffsetSurvey(_link.Here, partitions);
+        var survey = new OffsetSurvey(_link.Here, partitions, isolation);
         var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
         survey.RequireAll();
         return ends;
@@ -122,7 +135,8 @@ public sealed class MirrorPlan
             .Where(topic => wanted.ContainsKey(topic.Name)).ToList();
         var ours = await MirroredAsync(here).ConfigureAwait(false);
         var theirs = existing.Count > 0 ? await MirroredAsync(source).ConfigureAwait(false) : [];
-        _ends = await AskEndsAsync(existing.SelectMany(PartitionsOf), cancellationToken).ConfigureAwait(false);
+        _ends = await AskEndsAsync(existing.SelectMany(PartitionsOf), IsolationLevel.ReadUncommitted, cancellationToken)
+            .ConfigureAwait(false);
         foreach (var topic in existing)
         {
             var name = topic.Name;
@@ -143,8 +157,7 @@ public sealed class MirrorPlan
             if (!cuts.SequenceEqual(own) && TopicRules.IsCompacted(
                 await TopicSync.ConfigsAsync(here, name, cancellationToken).ConfigureAwait(false)))
             {
-                // The records that go may have replaced older ones, which only copying from the start brings back.
-                cuts = [.. cuts.Zip(own, (cut, end) => cut < end ? 0 : cut)];
+                cuts = TopicRules.CutsIfCompacted(cuts, own, ours.GetValueOrDefault(name));
             }
 
             _takenOver[name] = (topic.Partitions[0].Replicas.Count, own.Sum() - cuts.Sum(), cuts);
@@ -189,6 +202,22 @@ public sealed class MirrorPlan
         if (topics.Count == 0)
         {
             Warnings.Add($"no topic to copy matches {_settings.Topics}; a topic without Describe is not seen");
+        }
+    }
+
+    /// <summary>Leaves out the topics that the controller would not cut. It says so only of a mirror that exists.
+    /// </summary>
+    private async Task DropRefusedAsync(CancellationToken cancellationToken)
+    {
+        var cut = _copies.FindAll(copy => copy.CutOffsets is not null);
+        var trial = new MirrorChange(MirrorAction.AddTopics) { Topics = cut, ValidateOnly = true };
+        var refused = await _link.Here.AlterMirrorAsync(_link.Name, trial, cancellationToken).ConfigureAwait(false);
+        _copies.RemoveAll(copy => refused.ContainsKey(copy.Topic.Name));
+        Topics.RemoveAll(topic => refused.ContainsKey(topic.Name));
+        foreach (var (name, refusal) in refused)
+        {
+            _takenOver.Remove(name);
+            Warnings.Add(refusal.Message);
         }
     }
 

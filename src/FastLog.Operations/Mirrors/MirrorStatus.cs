@@ -46,7 +46,7 @@ public record MirrorStatus(
     public static MirrorStatus Of(string name, IReadOnlyList<MirroredPartition> partitions)
     {
         var copying = partitions.Where(one => one.State is not (MirrorState.Switching or MirrorState.Switched));
-        var lags = copying.Select(one => one.SourceEndOffset - one.EndOffset).ToList();
+        var lags = copying.Select(one => one.LagFrom(one.EndOffset)).ToList();
         var problems = partitions.Where(one => one.Problem is not null)
             .OrderBy(one => one.State != MirrorState.Failed)
             .GroupBy(one => one.Problem, one => one.Partition)
@@ -55,7 +55,7 @@ public record MirrorStatus(
             name,
             Array.Find(ByUrgency, state => partitions.Any(one => one.State == state)),
             partitions.Count,
-            lags.Count == 0 || lags.Contains(null) ? null : lags.Sum(lag => Math.Max(0, lag!.Value)),
+            lags.Count == 0 || lags.Contains(null) ? null : lags.Sum(),
             copying.Max(one => one.LagMs),
             [.. problems.Take(ProblemsMax)]);
     }

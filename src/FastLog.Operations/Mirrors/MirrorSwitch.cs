@@ -90,13 +90,12 @@ public static class MirrorSwitch
     private static SwitchReport ReportOf(
         IReadOnlyList<MirroredTopic> before, List<MirroredPartition> after, List<MovedGroup> movedBack)
     {
-        var sourceEnds = before.SelectMany(topic => topic.Partitions)
-            .ToDictionary(one => one.Partition, one => one.SourceEndOffset);
+        var copies = before.SelectMany(topic => topic.Partitions).ToDictionary(one => one.Partition);
         var switched = after.ConvertAll(one => new SwitchedPartition(
             one.Partition.Topic,
             one.Partition.Partition,
             one.SwitchOffset ?? 0,
-            sourceEnds.GetValueOrDefault(one.Partition) - one.SwitchOffset is { } lag ? Math.Max(0, lag) : null));
+            copies.GetValueOrDefault(one.Partition)?.LagFrom(one.SwitchOffset)));
         var aborted = after.SelectMany(one => one.Aborted, (one, open) =>
             new AbortedTransaction(one.Partition.Topic, one.Partition.Partition, open.ProducerId, open.FirstOffset));
         return new SwitchReport(switched, [.. aborted], movedBack, []);

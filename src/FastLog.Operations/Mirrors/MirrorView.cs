@@ -11,11 +11,10 @@ public sealed record MirrorView(MirrorDescription Mirror, IReadOnlyDictionary<st
     /// <summary>What the mirror follows.</summary>
     public MirrorSettings Settings { get; } = MirrorSettings.In(Mirror.Notes);
 
-    /// <summary>The topics whose configs and partition counts follow. The retention of another topic under the old
-    /// name must not delete the only copy, and without topic ids only partitions that copy rule that out.</summary>
+    /// <summary>The topics whose configs and partition counts follow. The retention of a recreated or restored source
+    /// must not delete the only copy, and only partitions that copy rule that out.</summary>
     public IEnumerable<MirroredTopic> Followed => Mirror.Topics.Where(topic => topic.IsCopying && HasSource(topic)
-        && topic.Partitions.All(partition => partition.State == MirrorState.Mirroring
-            || (partition.State != MirrorState.Failed && topic.SourceTopicId != Guid.Empty)));
+        && topic.Partitions.All(partition => partition.State == MirrorState.Mirroring));
 
     /// <summary>The source's topics that the mirror should have and does not.</summary>
     public IEnumerable<TopicMetadata> Missing => SourceTopics.Values

@@ -32,15 +32,12 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
     /// <exception cref="KafkaException">Waiting would not help.</exception>
     public async Task<SwitchReport> RunAsync(CancellationToken cancellationToken)
     {
-        var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
-        var followed = MirrorSwitch.Choose(view.Mirror, names).Intersect(view.Followed);
-        var problems = await _topics
-            .CopyConfigsAsync(view.Mirror.IsPaused ? [] : followed, view.Settings, cancellationToken)
-            .ConfigureAwait(false);
-        var topics = await WaitAsync(cancellationToken).ConfigureAwait(false);
+        // A source that is down from the start is told at once; later outages are waited out.
+        await link.LookAsync(cancellationToken).ConfigureAwait(false);
+        var (topics, problems) = await WaitAsync(cancellationToken).ConfigureAwait(false);
         var report = await MirrorSwitch.RunAsync(link.Here, link.Name, topics, progress, cancellationToken)
             .ConfigureAwait(false);
-        view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
+        var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
         problems.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
         problems.AddRange(view.Missing.Where(_ => names.Count == 0).Select(one => $"topic {one.Name} is not copied"));
         var ends = await AskAsync(link.Source, StartPosition.Latest, topics, problems, cancellationToken)
@@ -57,8 +54,10 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         return new SwitchReport(partitions, report.Aborted, [], [.. late, .. _warnings, .. problems]);
     }
 
-    private async Task<List<MirroredTopic>> WaitAsync(CancellationToken cancellationToken)
+    private async Task<(List<MirroredTopic> Topics, List<string> ConfigProblems)> WaitAsync(
+        CancellationToken cancellationToken)
     {
+        List<string> problems = [];
         for (var wasClear = false; ;)
         {
             List<string> obstacles = [];
@@ -69,13 +68,19 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
                 var copying = chosen.FindAll(topic => topic.IsCopying);
                 if (copying.Count == 0 && chosen.Count > 0)
                 {
-                    return chosen;
+                    return (chosen, problems);
                 }
 
                 await FindObstaclesAsync(view, copying, obstacles, cancellationToken).ConfigureAwait(false);
                 if (wasClear && obstacles.Count == 0)
                 {
-                    return chosen;
+                    return (chosen, problems);
+                }
+
+                if (obstacles.Count == 0)
+                {
+                    problems = await _topics.CopyConfigsAsync(copying, view.Settings, cancellationToken)
+                        .ConfigureAwait(false);
                 }
             }
             catch (KafkaException e) when (e.IsRetriable || e.ErrorCode == ErrorCode.BrokerNotAvailable)

@@ -94,9 +94,22 @@ internal static class TopicRules
         };
     }
 
+    /// <summary>The cuts of a compacted topic. The records that go may have replaced older ones, which only copying
+    /// from the start brings back. The one marker of a switch has replaced nothing.</summary>
+    public static long[] CutsIfCompacted(long[] cuts, long[] ends, MirroredTopic? switched) =>
+    [
+        .. cuts.Select((cut, index) => (ends[index] - cut) switch
+        {
+            0 => cut,
+            1 when switched?.Partitions.ElementAtOrDefault(index)?.SwitchOffset == cut => cut,
+            _ => 0,
+        }),
+    ];
+
     /// <summary>Why a topic of the source is not copied.</summary>
     public static string Conflict(string topic) =>
-        $"topic {topic} is not copied, because it exists here: delete it here, or leave it out with --exclude";
+        $"topic {topic} is not copied, because it exists here: leave it out with --exclude, "
+        + "or delete it here if you do not need its records";
 
     public static bool IsCompacted(IReadOnlyList<ConfigEntry> configs) => Compacts(ValueOf(configs, "cleanup.policy"));
 

@@ -64,6 +64,30 @@ public sealed class MirrorRulesTests
         Assert.NotNull(PromotionRules.Obstacle(fresh with { SourceEndOffset = 0 }, sourceEnd: 3, sourceEndBefore: 3));
     }
 
+    [Theory]
+    [InlineData(MirrorState.Waiting)]
+    [InlineData(MirrorState.Paused)]
+    [InlineData(MirrorState.Failed)]
+    public void A_partition_that_does_not_copy_claims_no_lag_of_zero_and_takes_no_configs(MirrorState state)
+    {
+        var topic = new MirroredTopic(
+            "t", "a", Guid.NewGuid(), default, [new(Site.T0, state) { EndOffset = 3, SourceEndOffset = 3 }]);
+        Dictionary<string, string> none = [];
+        var view = new MirrorView(
+            new("m", "", "a", none!, 0, false, none, [topic]),
+            new Dictionary<string, TopicMetadata> { ["t"] = new("t", topic.SourceTopicId, false, []) });
+        Assert.Empty(view.Followed);
+        Assert.Null(MirrorStatus.Of(view.Mirror).LagRecords);
+    }
+
+    [Fact]
+    public void A_compacted_partition_is_copied_again_unless_it_loses_only_the_marker_of_its_switch()
+    {
+        var partition = new MirroredPartition(Site.T0, MirrorState.Switched) { SwitchOffset = 3 };
+        var topic = new MirroredTopic("t", "a", default, MirrorState.Switched, [partition, partition]);
+        Assert.Equal([3, 0, 0, 3], TopicRules.CutsIfCompacted([3, 3, 3, 3], [4, 5, 4, 3], topic));
+    }
+
     [Fact]
     public void A_copy_that_keeps_up_with_a_producer_is_not_promoted()
     {

@@ -55,6 +55,8 @@ public sealed class MirrorSwitchTests : TwoSites
         Assert.Equal(3, Assert.Single(report.Aborted).FirstOffset);
         Assert.Equal([new("g", "t")], report.MovedBack);
         Assert.Equal(4, await Here.CommittedAsync());
+        var refusal = await Assert.ThrowsAsync<KafkaException>(() => Source.MirrorAsync(Here, reverses: true));
+        Assert.Contains("let their transactions end", refusal.Message);
     }
 
     [Theory]

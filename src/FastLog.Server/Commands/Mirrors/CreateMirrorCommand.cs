@@ -47,9 +47,9 @@ internal static class CreateMirrorCommand
                 await plan.CarryOutAsync(CancellationToken.None).ConfigureAwait(false);
             }
 
-            var ending = executes ? $"mirror {name} is copying: 'fastlog mirror describe {name}' shows how far it is"
-                : reverses ? Preview.Ending
-                : "nothing was changed";
+            var ending = !executes ? (reverses ? Preview.Ending : "nothing was changed")
+                : existing is { IsPaused: true } ? $"mirror {name} is paused: run 'fastlog mirror resume {name}'"
+                : $"mirror {name} is copying: 'fastlog mirror describe {name}' shows how far it is";
             MirrorCommand.Print(
                 parsed,
                 new Document(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes),
