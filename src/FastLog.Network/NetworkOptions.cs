@@ -63,6 +63,12 @@ public sealed record NetworkOptions
     /// <summary>How plaintext connections send regions of files.</summary>
     public FileRegionSending FileRegionSending { get; init; }
 
+    /// <summary>What a connection gathers for one send. A client that does not read holds that much, so it is less
+    /// where sockets are kept small to save memory.</summary>
+    internal int SendBlockBytes => SocketSendBufferBytes is > 0 and < PinnedBlockPool.LargeBytes
+        ? PinnedBlockPool.MediumBytes
+        : PinnedBlockPool.LargeBytes;
+
     /// <summary>Throws <see cref="ArgumentOutOfRangeException"/> for values that nothing could work with.</summary>
     internal void Check()
     {

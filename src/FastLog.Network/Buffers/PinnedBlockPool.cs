@@ -22,8 +22,11 @@ public sealed class PinnedBlockPool : MemoryPool<byte>
     /// <summary>The largest block that is kept.</summary>
     public const int LargestPooledBytes = 1024 * 1024;
 
+    /// <summary>What a connection sends records from.</summary>
+    internal const int LargeBytes = 256 * 1024;
+
     private static readonly int[] ClassBytes =
-        [1024, SmallBytes, 16 * 1024, MediumBytes, 256 * 1024, LargestPooledBytes];
+        [1024, SmallBytes, 16 * 1024, MediumBytes, LargeBytes, LargestPooledBytes];
 
     private readonly BlockStack[] _classes;
     private readonly long _cacheBytesMax;

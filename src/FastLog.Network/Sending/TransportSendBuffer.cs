@@ -46,8 +46,11 @@ public sealed class TransportSendBuffer
     /// the loop may be on a thread that watches many sockets, and these must not wait along.</summary>
     internal PoolHop Hop { get; } = new();
 
+    /// <summary>How much is gathered for one send.</summary>
+    internal int BlockBytes { get; init; } = PinnedBlockPool.MediumBytes;
+
     /// <summary>The free rest of the gathering block, not empty after <see cref="FlushAsync"/>.</summary>
-    public Memory<byte> Space => (_block ??= _pool.RentBlock(PinnedBlockPool.MediumBytes)).Memory[_filled..];
+    public Memory<byte> Space => (_block ??= _pool.RentBlock(BlockBytes)).Memory[_filled..];
 
     /// <summary>The gathered bytes that were not sent yet.</summary>
     public ReadOnlyMemory<byte> Gathered => _block is null ? default : _block.Memory[.._filled];

@@ -39,7 +39,8 @@ public sealed class Connection
         ListenerName = listenerName;
         Queue = new ResponseQueue(this, context.Budget, context.Options);
         _reading = new ConnectionReadLoop(this, context, new TransportPipeReader(transport, context.Pool));
-        _sending = new ConnectionSendLoop(this, context, new TransportSendBuffer(transport, context.Pool));
+        var output = new TransportSendBuffer(transport, context.Pool) { BlockBytes = context.Options.SendBlockBytes };
+        _sending = new ConnectionSendLoop(this, context, output);
         _lastActive = _started = context.Time.GetTimestamp();
     }
 

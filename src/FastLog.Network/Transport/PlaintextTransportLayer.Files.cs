@@ -63,7 +63,7 @@ public sealed partial class PlaintextTransportLayer
             {
                 // The socket is full, and .NET cannot await that it has room. The send of a chunk that was read waits
                 // until the socket took all of it, so that the kernel can go on from there.
-                sent = output.Read(region, offset, left);
+                sent = output.Read(region, offset, Math.Min(left, PinnedBlockPool.MediumBytes));
                 await output.FlushAsync().ConfigureAwait(false);
             }
 

@@ -15,7 +15,10 @@ namespace FastLog.Security.Tls;
 [SuppressMessage("Design", "CA1001", Justification = "A transport ends with Close, which disposes the stream.")]
 internal sealed class TlsTransportLayer : TransportLayer
 {
-    private readonly HandshakeStream _encrypted;
+    // So much is encrypted ahead of the socket.
+    private const int SendBytesMax = 256 * 1024;
+
+    private readonly EncryptedStream _encrypted;
     private readonly SslStream _stream;
     private readonly Func<SslStream, CancellationToken, Task> _authenticate;
     private X509Certificate2? _peerCertificate;
@@ -29,7 +32,7 @@ internal sealed class TlsTransportLayer : TransportLayer
     {
         try
         {
-            _encrypted = new HandshakeStream(socket);
+            _encrypted = new EncryptedStream(socket);
         }
         catch (IOException)
         {
@@ -85,15 +88,34 @@ internal sealed class TlsTransportLayer : TransportLayer
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes)
     {
-        try
+        for (var sent = 0; sent < bytes.Length;)
         {
-            await _stream.WriteAsync(bytes).ConfigureAwait(false);
-            return bytes.Length;
+            var part = bytes.Slice(sent, Math.Min(bytes.Length - sent, SendBytesMax));
+            Expect(part.Length);
+            sent += await WriteAsync(part, isLast: true).ConfigureAwait(false);
         }
-        catch (IOException e)
+
+        return bytes.Length;
+    }
+
+    /// <inheritdoc/>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public override async ValueTask<int> SendAsync(List<ArraySegment<byte>> pieces)
+    {
+        var total = 0;
+        foreach (var piece in pieces)
         {
-            throw Broken(e);
+            total += Math.Min(piece.Count, SendBytesMax - total);
         }
+
+        Expect(total);
+        for (int i = 0, left = total; left > 0; i++)
+        {
+            var piece = pieces[i].AsMemory(0, Math.Min(pieces[i].Count, left));
+            left -= await WriteAsync(piece, isLast: piece.Length == left).ConfigureAwait(false);
+        }
+
+        return total;
     }
 
     /// <inheritdoc/>
@@ -101,6 +123,28 @@ internal sealed class TlsTransportLayer : TransportLayer
     {
         base.Close();
         _stream.Dispose();
+    }
+
+    // Each record adds a head and a tag.
+    private void Expect(int plainBytes) => _encrypted.ExpectedBytes = plainBytes + (plainBytes / 128);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<int> WriteAsync(ReadOnlyMemory<byte> bytes, bool isLast)
+    {
+        try
+        {
+            await _stream.WriteAsync(bytes).ConfigureAwait(false);
+            if (isLast)
+            {
+                await _encrypted.SendWrittenAsync().ConfigureAwait(false);
+            }
+
+            return bytes.Length;
+        }
+        catch (IOException e)
+        {
+            throw Broken(e);
+        }
     }
 
     /// <summary>A peer that refuses this side's certificate may say so only after the handshake (TLS 1.3).</summary>
