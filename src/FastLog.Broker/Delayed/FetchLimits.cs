@@ -1,3 +1,4 @@
+using FastLog.Broker.Authorization;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Delayed;
@@ -13,6 +14,7 @@ namespace FastLog.Broker.Delayed;
 /// <param name="FollowerEpoch">Its broker epoch; -1 when its version carries none.</param>
 /// <param name="RackId">The consumer's rack; null for a version that cannot be sent to another replica.</param>
 /// <param name="MayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
+/// <param name="Access">Knows what the fetcher may read; null when everybody may read everything.</param>
 internal readonly record struct FetchLimits(
     int MinBytes,
     int MaxBytes,
@@ -22,7 +24,8 @@ internal readonly record struct FetchLimits(
     int FollowerId = -1,
     long FollowerEpoch = -1,
     string? RackId = null,
-    Func<bool>? MayBeReplaced = null)
+    Func<bool>? MayBeReplaced = null,
+    AccessControl? Access = null)
 {
     /// <summary>A replica copies the log and needs every batch, also those without records.</summary>
     public bool IsFollower => FollowerId >= 0;

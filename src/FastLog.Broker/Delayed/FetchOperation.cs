@@ -44,7 +44,7 @@ internal sealed class FetchOperation(
     private long _waitLeftMs;
     private Action? _readFromDisk;
 
-    /// <summary>What is read; the handler fills in the targets before <see cref="Start"/>.</summary>
+    /// <summary>What is read; without a session the handler fills it in before <see cref="Start"/>.</summary>
     public FetchReads Reads => _reads;
 
     /// <summary>Begins a new life for one request.</summary>
@@ -65,6 +65,20 @@ internal sealed class FetchOperation(
     /// <summary>Reads and answers, now or later. The caller must not touch the operation afterwards.</summary>
     public void Start()
     {
+        if (_session.Session is { } session)
+        {
+            lock (session)
+            {
+                session.Begin(_reads, _limits, wheel.ElapsedMs());
+            }
+        }
+        else
+        {
+            // A fetch of nothing has nothing to wait for.
+            _expired |= _reads.All.IsEmpty;
+        }
+
+        _reads.Check(_context, _limits);
         if (_limits.IsFollower)
         {
             // The high watermark may move, and a producer get its answer.
@@ -161,6 +175,16 @@ internal sealed class FetchOperation(
                 final = _expired;
             }
 
+            if (_timed && _session.Session is { } session)
+            {
+                lock (session)
+                {
+                    session.GoOn(_reads, final ? wheel.ElapsedMs() : null);
+                }
+
+                _reads.Check(_context, _limits);
+            }
+
             var satisfied = _reads.ReadAll(replicas, _limits, mayWaitForDisk);
             if (_reads.NeedsDisk)
             {
@@ -206,6 +230,18 @@ internal sealed class FetchOperation(
             }
         }
 
+        if (_session.Session is { } session)
+        {
+            lock (session)
+            {
+                Hold();
+                if (!session.TryWait(this))
+                {
+                    Release();
+                }
+            }
+        }
+
         lock (_lock)
         {
             if (_woken || _expired)
@@ -238,6 +274,11 @@ internal sealed class FetchOperation(
 
     private void StopWaiting()
     {
+        if (_session.Session?.StopWaiting(this) == true)
+        {
+            Release();
+        }
+
         foreach (ref readonly var read in _reads.All)
         {
             if (read.Partition is { } partition)
@@ -248,7 +289,8 @@ internal sealed class FetchOperation(
         }
     }
 
-    private void Wake(bool expired)
+    /// <summary>Called once by each place at which the operation waits.</summary>
+    internal void Wake(bool expired)
     {
         bool queue;
         lock (_lock)

@@ -18,6 +18,7 @@ internal sealed class FetchReads
 
     private PartitionRead[] _reads = new PartitionRead[ReadsInitially];
     private int _count;
+    private int _checkedCount;
 
     /// <summary>All partitions in serving order.</summary>
     public ReadOnlySpan<PartitionRead> All => _reads.AsSpan(0, _count);
@@ -45,26 +46,33 @@ internal sealed class FetchReads
 
     /// <summary>Adds a partition to fetch from.</summary>
     /// <param name="target">What is wanted.</param>
-    /// <param name="node">The session's entry for it; null outside a session.</param>
-    public void Add(in FetchTarget target, LinkedListNode<SessionPartition>? node)
+    /// <param name="inSession">The session's entry for it; null outside a session.</param>
+    public void Add(in FetchTarget target, SessionPartition? inSession)
     {
         if (_count == _reads.Length)
         {
             Array.Resize(ref _reads, _count * 2);
         }
 
-        _reads[_count++] = new PartitionRead { Target = target, SessionNode = node };
+        _reads[_count++] = new PartitionRead { Target = target, InSession = inSession };
     }
 
-    /// <summary>Notes which partitions the sender may not read: a follower all or none, a consumer by their
-    /// topics.</summary>
-    public void Check(AccessControl access, in RequestContext context, bool isFollower)
+    /// <summary>Notes which of the newly added partitions the sender may not read: a follower all or none, a consumer
+    /// by their topics.</summary>
+    public void Check(in RequestContext context, in FetchLimits limits)
     {
-        var isForbidden = isFollower && context.CheckCluster() != ErrorCode.None;
-        string? checkedTopic = null;
-        foreach (ref var read in _reads.AsSpan(0, _count))
+        if (_checkedCount == _count || limits.Access is not { } access)
         {
-            if (!isFollower)
+            return;
+        }
+
+        var added = _reads.AsSpan(_checkedCount.._count);
+        _checkedCount = _count;
+        var isForbidden = limits.IsFollower && context.CheckCluster() != ErrorCode.None;
+        string? checkedTopic = null;
+        foreach (ref var read in added)
+        {
+            if (!limits.IsFollower)
             {
                 var topic = read.Target.Topic ?? access.Authorizer.Image.FindTopic(read.Target.TopicId)?.Name;
                 if (topic is null)
@@ -89,7 +97,7 @@ internal sealed class FetchReads
     public void Clear()
     {
         Array.Clear(_reads, 0, _count);
-        _count = 0;
+        _count = _checkedCount = 0;
         if (_reads.Length > ReadsKeptMax)
         {
             _reads = new PartitionRead[ReadsInitially];
@@ -133,7 +141,7 @@ internal sealed class FetchReads
 
     /// <summary>
     /// Reads every partition anew within the limits. True when the answer need not wait: enough bytes, or news that the
-    /// client must hear at once (an error, a diverging epoch), or nothing to wait for, or more records than one read
+    /// client must hear at once (an error, a diverging epoch), or more records than one read
     /// gives, since it ends with its segment: more would come to no fetch that waited.
     /// </summary>
     /// <param name="replicas">Where the partitions are.</param>
@@ -143,7 +151,7 @@ internal sealed class FetchReads
     {
         NeedsDisk = false;
         var bytes = 0L;
-        var urgent = _count == 0;
+        var urgent = false;
         var hasMore = false;
         for (var i = 0; i < _count; i++)
         {
@@ -333,7 +341,7 @@ internal sealed class FetchReads
 internal struct PartitionRead
 {
     public FetchTarget Target;
-    public LinkedListNode<SessionPartition>? SessionNode;
+    public SessionPartition? InSession;
     public Partition? Partition;
     public ErrorCode Error;
     public long HighWatermark;

@@ -114,9 +114,10 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         for (var i = 0; i < all.Length; i++)
         {
             ref readonly var read = ref all[i];
-            if (read.SessionNode is { } node)
+            if (read.InSession is { } known)
             {
-                var changed = session.Session!.Report(node, NewsOf(read));
+                var changed = session.Session!.Report(known, NewsOf(read));
+                session.Session.RestIfIdle(reads, read);
                 if (session.Incremental && !changed)
                 {
                     continue;

@@ -6,10 +6,10 @@ namespace FastLog.Broker.FetchSessions;
 /// What one incremental fetcher asked for so far (KIP-227): its partitions in the order in which they are served,
 /// and what it was last told about each. Not thread-safe by itself: the owner locks it.
 /// </summary>
-internal sealed class FetchSession(int id, bool usesTopicIds, bool privileged)
+internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privileged)
 {
-    private readonly Dictionary<(string? Topic, Guid TopicId, int Partition), LinkedListNode<SessionPartition>> _byName = [];
-    private readonly LinkedList<SessionPartition> _inOrder = new();
+    private readonly Dictionary<(string? Topic, Guid TopicId, int Partition), SessionPartition> _byName = [];
+    private readonly LinkedList<SessionPartition> _ready = new();
 
     /// <summary>Nonzero session id.</summary>
     public int Id { get; } = id;
@@ -33,10 +33,10 @@ internal sealed class FetchSession(int id, bool usesTopicIds, bool privileged)
     public int CountedPartitions { get; set; }
 
     /// <summary>Partitions in the session.</summary>
-    public int Count => _inOrder.Count;
+    public int Count => _byName.Count;
 
-    /// <summary>Partitions in serving order: those that returned data last come last.</summary>
-    public LinkedList<SessionPartition> InOrder => _inOrder;
+    /// <summary>The partitions that do not rest, in serving order: those that returned data last come last.</summary>
+    public IReadOnlyCollection<SessionPartition> Ready => _ready;
 
     /// <summary>Moves to the next epoch: 1 to 2147483647, then 1 again.</summary>
     public void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
@@ -45,23 +45,25 @@ internal sealed class FetchSession(int id, bool usesTopicIds, bool privileged)
     public void Upsert(in FetchTarget target)
     {
         var key = KeyOf(target.Topic, target.TopicId, target.PartitionIndex);
-        if (_byName.TryGetValue(key, out var node))
+        if (!_byName.TryGetValue(key, out var known))
         {
-            node.Value.Request = target;
+            _byName.Add(key, known = new SessionPartition(this));
         }
-        else
+
+        known.Request = target;
+        if (known.Node.List != _ready)
         {
-            node = _inOrder.AddLast(new SessionPartition { Request = target });
-            _byName.Add(key, node);
+            known.MoveTo(_ready);
         }
     }
 
     /// <summary>Forgets a partition; unknown ones are ignored.</summary>
     public void Forget(string? topic, Guid topicId, int partition)
     {
-        if (_byName.Remove(KeyOf(topic, topicId, partition), out var node))
+        if (_byName.Remove(KeyOf(topic, topicId, partition), out var known))
         {
-            _inOrder.Remove(node);
+            known.MoveTo(null);
+            known.StopWatching();
         }
     }
 
@@ -69,17 +71,15 @@ internal sealed class FetchSession(int id, bool usesTopicIds, bool privileged)
     /// Decides whether an incremental response must mention the partition, and remembers what it was told. One that
     /// returns data moves to the end, so that the partitions behind it are not starved by the response's size limit.
     /// </summary>
-    public bool Report(LinkedListNode<SessionPartition> node, in PartitionNews news)
+    public bool Report(SessionPartition known, in PartitionNews news)
     {
-        var known = node.Value;
         var changed = news.HasRecords || news.Error != ErrorCode.None || news.IsSentElsewhere
             || known.HighWatermark != news.HighWatermark || known.LogStartOffset != news.LogStartOffset;
         known.HighWatermark = news.Error == ErrorCode.None ? news.HighWatermark : -1;
         known.LogStartOffset = news.LogStartOffset;
-        if (news.HasRecords && node.List is not null)
+        if (news.HasRecords && known.Node.List == _ready)
         {
-            _inOrder.Remove(node);
-            _inOrder.AddLast(node);
+            known.MoveTo(_ready);
         }
 
         return changed;
@@ -87,19 +87,6 @@ internal sealed class FetchSession(int id, bool usesTopicIds, bool privileged)
 
     private (string? Topic, Guid TopicId, int Partition) KeyOf(string? topic, Guid topicId, int partition) =>
         UsesTopicIds ? (null, topicId, partition) : (topic, Guid.Empty, partition);
-}
-
-/// <summary>A partition of a session.</summary>
-internal sealed class SessionPartition
-{
-    /// <summary>What the fetcher last asked for.</summary>
-    public FetchTarget Request { get; set; }
-
-    /// <summary>High watermark it was last told; -1 before the first response.</summary>
-    public long HighWatermark { get; set; } = -1;
-
-    /// <summary>Log start offset it was last told; -1 before the first response.</summary>
-    public long LogStartOffset { get; set; } = -1;
 }
 
 /// <summary>What a response would say about a partition.</summary>

@@ -122,6 +122,14 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
         return Math.Max(1, MemoryMarshal.Read<int>(bytes) & int.MaxValue);
     }
 
+    private static void Close(FetchSession session)
+    {
+        lock (session)
+        {
+            session.Close();
+        }
+    }
+
     private bool TryRemove(int id)
     {
         if (!_sessions.TryRemove(id, out var session))
@@ -130,6 +138,9 @@ public sealed class FetchSessionCache(int slotsMax, TimeProvider time)
         }
 
         _partitionsCount -= session.CountedPartitions;
+
+        // Not here, because a session's lock comes before the cache's.
+        NodeEnvironment.Current.Queue(Close, session);
         return true;
     }
 

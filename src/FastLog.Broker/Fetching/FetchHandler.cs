@@ -84,41 +84,21 @@ internal sealed class FetchHandler : RequestHandler
             FollowerId: isFollower ? replicaId : ConsumerReplicaId,
             FollowerEpoch: hasState ? request.ReplicaState.ReplicaEpoch : -1,
             RackId: context.Version >= RackVersionMin && !isFollower ? request.RackId : null,
-            MayBeReplaced: MayBeReplaced);
+            MayBeReplaced: MayBeReplaced,
+            Access: context.Access);
 
         var operation = _operations.Rent();
         operation.Begin(asker, session, limits);
-        AddTargets(operation.Reads, request, session, usesTopicIds: context.Version >= 13);
-        if (context.Access is { } access)
+        if (session is { Session: null, Error: ErrorCode.None })
         {
-            operation.Reads.Check(access, context, isFollower);
+            AddTargets(operation.Reads, request, usesTopicIds: context.Version >= 13);
         }
 
         operation.Start();
     }
 
-    /// <summary>Notes what a request, or its session, asks for.</summary>
-    internal static void AddTargets(
-        FetchReads reads, FetchRequest request, in FetchContext context, bool usesTopicIds)
+    private static void AddTargets(FetchReads reads, FetchRequest request, bool usesTopicIds)
     {
-        if (context.Error != ErrorCode.None)
-        {
-            return;
-        }
-
-        if (context.Session is { } session)
-        {
-            lock (session)
-            {
-                for (var node = session.InOrder.First; node is not null; node = node.Next)
-                {
-                    reads.Add(node.Value.Request, node);
-                }
-            }
-
-            return;
-        }
-
         foreach (var topic in request.Topics)
         {
             foreach (var partition in topic.Partitions)

@@ -55,6 +55,24 @@ public sealed class AclHandlersTests(GuardedBroker guarded) : IClassFixture<Guar
         Assert.Empty(Describe(name).Resources);
     }
 
+    [Fact]
+    public void A_resting_partition_of_a_fetch_session_gives_no_records_to_somebody_without_the_right()
+    {
+        var name = "t-" + Guid.NewGuid();
+        guarded.Admin.CreateTopic(name);
+        using var alice = guarded.ConnectAs("alice");
+        var opening = RecordRequests.Fetch().From(name, 0);
+        opening.SessionEpoch = 0;
+        var next = RecordRequests.Fetch(maxWaitMs: 300_000);
+        (next.SessionId, next.SessionEpoch) = (guarded.Admin.Send(opening, 12).SessionId, 1);
+
+        alice.SendOnly(alice.Frame(next, 12));
+        guarded.Admin.Produce(name, TestBatch.Of("v"));
+
+        var told = alice.Receive<FetchResponse>(ApiKey.Fetch, 12).Only();
+        Assert.Equal((ErrorCode.TopicAuthorizationFailed, 0), (told.ErrorCode, told.Records.SizeInBytes));
+    }
+
     [Theory]
     [MemberData(nameof(BadOnes))]
     public void What_can_be_no_ACL_is_refused_and_the_others_are_created(string why, AclBinding bad)

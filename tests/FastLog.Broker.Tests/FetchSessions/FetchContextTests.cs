@@ -101,7 +101,7 @@ public sealed class FetchContextTests
     public void A_response_mentions_a_partition_again_only_with_news_and_data_moves_it_to_the_end()
     {
         var session = Open(("a", 0), ("a", 1)).Session!;
-        var node = session.InOrder.First!;
+        var node = session.Ready.First();
 
         Assert.True(session.Report(node, new PartitionNews(ErrorCode.None, false, false, 5, 0)));
         Assert.False(session.Report(node, new PartitionNews(ErrorCode.None, false, false, 5, 0)));
@@ -177,5 +177,5 @@ public sealed class FetchContextTests
     }
 
     private static IEnumerable<int> PartitionsOf(FetchSession session) =>
-        session.InOrder.Select(partition => partition.Request.PartitionIndex);
+        session.Ready.Select(partition => partition.Request.PartitionIndex);
 }

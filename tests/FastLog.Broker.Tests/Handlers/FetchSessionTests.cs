@@ -134,6 +134,25 @@ public sealed class FetchSessionTests(BrokerFixture fixture) : HandlerTests(fixt
     }
 
     [Fact]
+    public void Resting_partitions_wake_a_fetch_whenever_their_records_come()
+    {
+        const int Partitions = 3;
+        var topic = NewTopic(Partitions);
+        var id = Open(topic, Partitions).SessionId;
+        using var consumer = Broker.Connect();
+        var request = RecordRequests.Fetch(maxWaitMs: 300_000);
+        for (var i = 0; i < 30; i++)
+        {
+            consumer.SendOnly(consumer.Frame(InSession(request, id, i + 1), 12));
+            Client.Produce(topic, TestBatch.Of("news"), partition: i % Partitions);
+
+            var told = consumer.Receive<FetchResponse>(ApiKey.Fetch, 12).Only();
+            Assert.Equal(i % Partitions, told.PartitionIndex);
+            request = RecordRequests.Fetch(maxWaitMs: 300_000).From(topic, told.HighWatermark, told.PartitionIndex);
+        }
+    }
+
+    [Fact]
     public void Pipelined_requests_of_one_session_are_answered_in_order()
     {
         var topic = NewTopic();

@@ -1,0 +1,155 @@
+using FastLog.Broker.Delayed;
+using FastLog.Protocol;
+using FastLog.Replication.Partitions;
+
+namespace FastLog.Broker.FetchSessions;
+
+/// <content>
+/// A partition whose fetcher has all of it rests: fetches pass it over until its log wakes it or a request names it.
+/// What moves no offset (a new leader epoch, a later log start, a lost right) is found by a sweep over all partitions.
+/// </content>
+internal sealed partial class FetchSession
+{
+    /// <summary>The usual wait of a fetch, which hears of such things no sooner.</summary>
+    internal const int ConsumerSweepMs = 500;
+
+    /// <summary>A sweep also tells each partition that its follower is alive, well before that counts as late.
+    /// </summary>
+    internal const int FollowerSweepMs = 100;
+
+    private readonly LinkedList<SessionPartition> _resting = new();
+
+    // Logs take only this lock, so a flusher never waits while a response is built. It guards the next two fields.
+    private readonly Lock _waking = new();
+    private readonly Queue<SessionPartition> _woken = new();
+    private FetchOperation? _waiting;
+
+    // Those of the newest fetch. An older one, whose client has given up on it, takes no more partitions.
+    private FetchReads? _reads;
+    private long _sweepAtMs;
+    private int _sweptWaitMs;
+    private bool _isClosed;
+
+    /// <summary>A fetch begins: gives it the partitions that may have news.</summary>
+    public void Begin(FetchReads reads, in FetchLimits limits, long nowMs)
+    {
+        // A leader expects its follower's next fetch by the wait that it heard of last.
+        var sweeps = nowMs >= _sweepAtMs || limits.IsFollower != Privileged
+            || (Privileged && limits.MaxWaitMs > _sweptWaitMs);
+        if (sweeps)
+        {
+            _sweepAtMs = nowMs + (Privileged ? FollowerSweepMs : ConsumerSweepMs);
+            _sweptWaitMs = limits.MaxWaitMs;
+        }
+
+        _reads = reads;
+        foreach (var known in _ready)
+        {
+            reads.Add(known.Request, known);
+        }
+
+        AddWoken(reads, sweeps);
+    }
+
+    /// <summary>Gives a fetch that has waited the partitions that were woken meanwhile.</summary>
+    /// <param name="reads">What the fetch has so far.</param>
+    /// <param name="expiredAtMs">The time, if its wait is up. It then sweeps if that is due.</param>
+    public void GoOn(FetchReads reads, long? expiredAtMs)
+    {
+        if (reads == _reads)
+        {
+            AddWoken(reads, sweeps: expiredAtMs >= _sweepAtMs);
+        }
+    }
+
+    /// <summary>Lets a partition rest if its fetcher was told all, and all is committed.</summary>
+    public void RestIfIdle(FetchReads reads, in PartitionRead read)
+    {
+        var (known, offset) = (read.InSession!, read.Target.FetchOffset);
+        var isIdle = read.Error == ErrorCode.None && offset == read.UpperBound && offset == read.HighWatermark;
+        if (isIdle && reads == _reads && !_isClosed && known.Node.List == _ready && known.Request == read.Target
+            && known.TryWatch(read.Partition!, Privileged ? ReadIsolation.Follower : ReadIsolation.ReadUncommitted))
+        {
+            known.MoveTo(_resting);
+        }
+    }
+
+    /// <summary>Has a fetch called once, when a resting partition is woken: at once if one is already.</summary>
+    /// <returns>False if it will not be called, because a newer fetch has begun.</returns>
+    public bool TryWait(FetchOperation fetch)
+    {
+        if (fetch.Reads != _reads)
+        {
+            return false;
+        }
+
+        lock (_waking)
+        {
+            WakeFetch();
+            _waiting = fetch;
+            if (_woken.Count > 0)
+            {
+                WakeFetch();
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Ends a wait; false if the fetch was called, or did not wait. Needs no lock of the owner.</summary>
+    public bool StopWaiting(FetchOperation fetch)
+    {
+        lock (_waking)
+        {
+            var waits = _waiting == fetch;
+            _waiting = waits ? null : _waiting;
+            return waits;
+        }
+    }
+
+    /// <summary>A partition's log has news. Needs no lock of the owner.</summary>
+    public void OnWoken(SessionPartition known)
+    {
+        lock (_waking)
+        {
+            _woken.Enqueue(known);
+            WakeFetch();
+        }
+    }
+
+    /// <summary>The session has ended: no log keeps it alive. A fetch that still waits gets all partitions.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        foreach (var known in _byName.Values)
+        {
+            known.StopWatching();
+        }
+    }
+
+    private void WakeFetch()
+    {
+        _waiting?.Wake(expired: false);
+        _waiting = null;
+    }
+
+    private void AddWoken(FetchReads reads, bool sweeps)
+    {
+        while ((TakeWoken() ?? (sweeps ? _resting.First?.Value : null)) is { } known)
+        {
+            if (known.Node.List == _resting)
+            {
+                known.MoveTo(_ready);
+                reads.Add(known.Request, known);
+            }
+        }
+    }
+
+    private SessionPartition? TakeWoken()
+    {
+        lock (_waking)
+        {
+            return _woken.TryDequeue(out var known) ? known : null;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using FastLog.Protocol;
+using FastLog.Replication.Partitions;
+
+namespace FastLog.Broker.FetchSessions;
+
+/// <summary>A partition of a session. The session's lock guards it, except for the calls of its log.</summary>
+internal sealed class SessionPartition : IOffsetWaiter
+{
+    private readonly FetchSession _session;
+    private volatile Partition? _watched;
+
+    public SessionPartition(FetchSession session) => (_session, Node) = (session, new(this));
+
+    /// <summary>Its place among the ready or the resting partitions; in neither list once it is forgotten.</summary>
+    public LinkedListNode<SessionPartition> Node { get; }
+
+    /// <summary>What the fetcher last asked for.</summary>
+    public FetchTarget Request { get; set; }
+
+    /// <summary>High watermark it was last told; -1 before the first response.</summary>
+    public long HighWatermark { get; set; } = -1;
+
+    /// <summary>Log start offset it was last told; -1 before the first response.</summary>
+    public long LogStartOffset { get; set; } = -1;
+
+    /// <summary>Leaves its place for the end of a list.</summary>
+    public void MoveTo(LinkedList<SessionPartition>? list)
+    {
+        Node.List?.Remove(Node);
+        list?.AddLast(Node);
+    }
+
+    /// <summary>Has the session told of records beyond the fetch offset; false if it would not be.</summary>
+    public bool TryWatch(Partition partition, ReadIsolation isolation)
+    {
+        if (_watched is { } watched)
+        {
+            // Offsets only grow, so the earlier wait ends no later than a new one would.
+            return watched == partition;
+        }
+
+        _watched = partition;
+        if (partition.TryWaitForRecords(this, isolation, Request.FetchOffset))
+        {
+            return true;
+        }
+
+        _watched = null;
+        return false;
+    }
+
+    /// <summary>Ends the wait as if there were news.</summary>
+    public void StopWatching()
+    {
+        if (_watched?.RemoveWaiter(this) > 0)
+        {
+            Wake();
+        }
+    }
+
+    void IOffsetWaiter.OnOffsetReached(Partition p) => Wake();
+
+    void IOffsetWaiter.OnPartitionFailed(Partition p, ErrorCode error) => Wake();
+
+    private void Wake()
+    {
+        _watched = null;
+        _session.OnWoken(this);
+    }
+}

@@ -1,0 +1,121 @@
+using FastLog.Broker.Delayed;
+using FastLog.Broker.FetchSessions;
+using FastLog.Broker.Tests.Handlers;
+using FastLog.Broker.Tests.Harness;
+using FastLog.Protocol.Messages;
+
+namespace FastLog.Broker.Tests.FetchSessions;
+
+/// <summary>Which partitions of a session a fetch looks at, on the logs of a real broker.</summary>
+public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests(fixture)
+{
+    private const short Version = 12;
+
+    private readonly FetchSessionCache _sessions = new(slotsMax: 1, TimeProvider.System);
+    private FetchLimits _limits = new(1, 1 << 20, MaxWaitMs: 0, ReadCommitted: false, MayHaveZstd: true);
+    private FetchContext _context;
+    private string _topic = "";
+
+    private FetchSession Session => _context.Session!;
+
+    [Fact]
+    public void A_partition_is_looked_at_from_its_first_record_until_the_fetcher_has_all()
+    {
+        Open();
+        Assert.Empty(Fetch());
+
+        Produce(1);
+        Assert.Equal([1], Fetch());
+        Assert.Equal([1], Fetch());
+
+        Ask(1, offset: 1);
+        Assert.Equal([1], Fetch());
+        Assert.Empty(Fetch());
+    }
+
+    [Theory]
+    [InlineData(-1, FetchSession.ConsumerSweepMs)]
+    [InlineData(7, FetchSession.FollowerSweepMs)]
+    public void A_sweep_looks_at_all_and_leaves_one_wait_at_each_log(int followerId, int sweepMs)
+    {
+        Open(followerId);
+
+        Assert.Empty(Fetch(sweepMs - 1));
+        Assert.Equal([0, 1, 2], Fetch(sweepMs));
+        Assert.Empty(Fetch(sweepMs + 1));
+        Assert.Equal(1, WaitersOf(0));
+    }
+
+    [Fact]
+    public void All_partitions_hear_of_a_follower_that_begins_to_wait_longer()
+    {
+        Open(followerId: 7);
+        _limits = _limits with { MaxWaitMs = 500 };
+
+        Assert.Equal([0, 1, 2], Fetch());
+        Assert.Empty(Fetch());
+    }
+
+    [Fact]
+    public void A_partition_with_an_error_does_not_rest()
+    {
+        Open();
+        Ask(2, offset: 9);
+
+        Assert.Equal([2], Fetch());
+        Assert.Equal([2], Fetch());
+    }
+
+    [Fact]
+    public void A_record_that_comes_between_read_and_answer_is_not_missed()
+    {
+        Open();
+        Ask(0, offset: 0);
+
+        Fetch(beforeAnswer: () => Produce(0));
+
+        Assert.Equal([0], Fetch());
+    }
+
+    [Fact]
+    public void Logs_let_go_of_forgotten_partitions_and_of_ended_sessions()
+    {
+        Open();
+        Session.Forget(_topic, Guid.Empty, 0);
+        Assert.Equal((0, 1), (WaitersOf(0), WaitersOf(1)));
+        Assert.Empty(Fetch());
+
+        _sessions.Remove(Session.Id);
+
+        Wait.Until(() => WaitersOf(1) + WaitersOf(2) == 0);
+    }
+
+    private void Open(int followerId = -1)
+    {
+        _topic = NewTopic(partitions: 3);
+        _limits = _limits with { FollowerId = followerId };
+        var request = RecordRequests.Fetch().From(_topic, 0, 0).From(_topic, 0, 1).From(_topic, 0, 2);
+        request.SessionEpoch = 0;
+        _context = FetchContext.For(request, Version, _sessions, _limits.IsFollower);
+        Assert.Equal([0, 1, 2], Fetch());
+    }
+
+    // The session waited first, so it is told before the producer.
+    private void Produce(int partition) => Client.Produce(_topic, TestBatch.Of("news"), partition: partition);
+
+    private void Ask(int partition, long offset) =>
+        Session.Upsert(new FetchTarget(_topic, Guid.Empty, partition, offset, 1 << 20, -1, -1));
+
+    private int[] Fetch(long nowMs = 0, Action? beforeAnswer = null)
+    {
+        var reads = new FetchReads();
+        Session.Begin(reads, _limits, nowMs);
+        reads.ReadAll(Broker.Server.Replicas, _limits);
+        reads.ReleaseLeases();
+        beforeAnswer?.Invoke();
+        FetchResponses.Fill(new FetchResponse(), _context, reads, Version);
+        return [.. reads.All.ToArray().Select(read => read.Target.PartitionIndex)];
+    }
+
+    private int WaitersOf(int partition) => Broker.Server.Replicas.Find(_topic, partition)!.HighWatermarkWaitersCount;
+}
