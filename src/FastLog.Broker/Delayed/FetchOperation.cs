@@ -15,7 +15,7 @@ namespace FastLog.Broker.Delayed;
 /// <remarks>
 /// One thread at a time runs the operation. Wake-ups (a partition's flusher thread, the wheel) only mark it and, when
 /// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. Records that may come from the
-/// disk are read by <see cref="DiskReaders"/>, except for a follower: producers wait for it, so it does not
+/// disk are read by <see cref="DiskReaders"/>, a follower's by the pool: producers wait for it, so it does not
 /// queue behind consumers of old records.
 /// </remarks>
 internal sealed class FetchOperation(
@@ -86,7 +86,7 @@ internal sealed class FetchOperation(
             _reads.TellLeaders(replicas, _limits);
         }
 
-        Run(mayWaitForDisk: _limits.IsFollower);
+        Run(mayWaitForDisk: _limits.IsFollower && NodeEnvironment.Current.IsOnPool);
     }
 
     void IThreadPoolWorkItem.Execute()
@@ -190,7 +190,15 @@ internal sealed class FetchOperation(
             {
                 _reads.ReleaseLeases();
                 _context.Response.MarkWaiting();
-                DiskReaders.Queue(_readFromDisk ??= ReadFromDisk);
+                if (_limits.IsFollower)
+                {
+                    NodeEnvironment.Current.Queue(this);
+                }
+                else
+                {
+                    DiskReaders.Queue(_readFromDisk ??= ReadFromDisk);
+                }
+
                 return false;
             }
 
