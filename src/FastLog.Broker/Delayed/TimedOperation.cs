@@ -10,6 +10,9 @@ public abstract class TimedOperation
 
     internal TimedOperation? Previous { get; set; }
 
+    /// <summary>The <see cref="DeadlineRing"/> in which it was scheduled last.</summary>
+    internal int RingIndex { get; set; }
+
     /// <summary>Tick at which the operation is due; -1 while it is not in the wheel.</summary>
     internal long DueTick { get; set; } = -1;
 

@@ -1,5 +1,4 @@
 using FastLog.Platform;
-using FastLog.Records;
 
 namespace FastLog.Broker.Delayed;
 
@@ -12,25 +11,17 @@ namespace FastLog.Broker.Delayed;
 /// <remarks>
 /// The wheel itself reads no clock: <see cref="Advance"/> is told the time. <see cref="Run"/> is the thin shell that
 /// does so from a background thread, which sleeps until the first bucket that holds anything.
-/// Lock order: the wheel's lock is a leaf, no other lock is taken inside it.
+/// Each core schedules in a <see cref="DeadlineRing"/> of its own, so requests share no lock.
 /// </remarks>
 public sealed class TimerWheel : IDisposable
 {
     /// <summary>Length of one tick, milliseconds: how late a deadline may be noticed.</summary>
     public const int TickMs = 5;
 
-    private const int BucketCount = 1024;
-
-    private readonly Lock _lock = new();
-    private readonly TimedOperation?[] _buckets = new TimedOperation?[BucketCount];
+    private readonly DeadlineRing[] _rings;
     private readonly TimeProvider _time;
     private readonly long _startTimestamp;
     private IWorker? _worker;
-    private long _currentTick;
-
-    // The tick up to which the thread means to sleep: only an earlier deadline has to wake it.
-    private long _wakeTick = long.MaxValue;
-    private int _count;
     private bool _isStopping;
 
     /// <summary>Creates a wheel whose time starts now.</summary>
@@ -38,10 +29,14 @@ public sealed class TimerWheel : IDisposable
     {
         _time = time;
         _startTimestamp = time.GetTimestamp();
+
+        // In a simulation the order of deadlines must not depend on the core.
+        var count = NodeEnvironment.Current.HasThreads ? Environment.ProcessorCount : 1;
+        _rings = [.. Enumerable.Range(0, count).Select(_ => new DeadlineRing())];
     }
 
     /// <summary>Operations that are scheduled at present.</summary>
-    public int Count => Volatile.Read(ref _count);
+    public int Count => _rings.Sum(ring => ring.Count);
 
     /// <summary>Whether the broker stops: nobody should begin to wait for long.</summary>
     internal bool IsStopping => Volatile.Read(ref _isStopping);
@@ -59,25 +54,8 @@ public sealed class TimerWheel : IDisposable
     internal void Schedule(TimedOperation operation, long delayMs)
     {
         var dueMs = ElapsedMs() + Math.Max(delayMs, 0);
-        bool isEarlier;
-        lock (_lock)
-        {
-            Invariant.Check(operation.DueTick < 0, "an operation is scheduled once at a time");
-            operation.DueTick = Math.Max((dueMs + TickMs - 1) / TickMs, _currentTick + 1);
-            ref var head = ref _buckets[operation.DueTick % BucketCount];
-            operation.Next = head;
-            if (head is not null)
-            {
-                head.Previous = operation;
-            }
-
-            head = operation;
-            _count++;
-            isEarlier = operation.DueTick < _wakeTick;
-            _wakeTick = Math.Min(_wakeTick, operation.DueTick);
-        }
-
-        if (isEarlier)
+        var index = operation.RingIndex = Thread.GetCurrentProcessorId() % _rings.Length;
+        if (_rings[index].Add(operation, (dueMs + TickMs - 1) / TickMs))
         {
             _worker?.Wake();
         }
@@ -85,21 +63,9 @@ public sealed class TimerWheel : IDisposable
 
     /// <summary>
     /// Takes an operation out. True: its deadline will not be called. False: it was not scheduled, or its
-    /// deadline has been or is about to be called.
+    /// deadline has been or is about to be called. Not to be called while another thread schedules it.
     /// </summary>
-    internal bool Cancel(TimedOperation operation)
-    {
-        lock (_lock)
-        {
-            if (operation.DueTick < 0)
-            {
-                return false;
-            }
-
-            Unlink(operation);
-            return true;
-        }
-    }
+    internal bool Cancel(TimedOperation operation) => _rings[operation.RingIndex].Cancel(operation);
 
     /// <summary>The time since the wheel was made; it never goes back.</summary>
     internal long ElapsedMs() => (long)_time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
@@ -107,127 +73,34 @@ public sealed class TimerWheel : IDisposable
     /// <summary>Moves the wheel to <paramref name="elapsedMs"/> since its start and calls what has become due.</summary>
     internal void Advance(long elapsedMs)
     {
-        TimedOperation? due = null;
-        lock (_lock)
+        foreach (var ring in _rings)
         {
-            var targetTick = elapsedMs / TickMs;
-            // More than one turn behind (the thread slept): every bucket is visited once, which is enough.
-            var firstTick = Math.Max(_currentTick + 1, targetTick - BucketCount + 1);
-            for (var tick = firstTick; tick <= targetTick; tick++)
-            {
-                due = TakeDue(_buckets[tick % BucketCount], targetTick, due);
-            }
-
-            _currentTick = Math.Max(_currentTick, targetTick);
+            ring.Advance(elapsedMs / TickMs);
         }
-
-        CallAll(due);
     }
 
     /// <summary>The broker stops: calls the deadlines of operations that end with it, whenever they were due.</summary>
     internal void Stop()
     {
-        TimedOperation? due = null;
-        lock (_lock)
+        Volatile.Write(ref _isStopping, true);
+        foreach (var ring in _rings)
         {
-            _isStopping = true;
-            foreach (var bucket in _buckets)
-            {
-                for (var operation = bucket; operation is not null;)
-                {
-                    var next = operation.Next;
-                    due = operation.EndsWithBroker ? Take(operation, due) : due;
-                    operation = next;
-                }
-            }
+            ring.Stop();
         }
-
-        CallAll(due);
     }
 
     /// <summary>Stops the thread; what is still scheduled is never called.</summary>
     public void Dispose() => _worker?.Close();
 
-    private static void CallAll(TimedOperation? due)
-    {
-        while (due is not null)
-        {
-            var next = due.Next;
-            due.Next = null;
-            due.OnDeadline();
-            due = next;
-        }
-    }
-
-    private TimedOperation? TakeDue(TimedOperation? bucket, long targetTick, TimedOperation? due)
-    {
-        for (var operation = bucket; operation is not null;)
-        {
-            var next = operation.Next;
-            if (operation.DueTick <= targetTick)
-            {
-                due = Take(operation, due);
-            }
-
-            operation = next;
-        }
-
-        return due;
-    }
-
-    private TimedOperation Take(TimedOperation operation, TimedOperation? due)
-    {
-        Unlink(operation);
-        operation.Next = due;
-        return operation;
-    }
-
-    private void Unlink(TimedOperation operation)
-    {
-        if (operation.Previous is { } previous)
-        {
-            previous.Next = operation.Next;
-        }
-        else
-        {
-            _buckets[operation.DueTick % BucketCount] = operation.Next;
-        }
-
-        if (operation.Next is { } next)
-        {
-            next.Previous = operation.Previous;
-        }
-
-        operation.Next = null;
-        operation.Previous = null;
-        operation.DueTick = -1;
-        _count--;
-    }
-
     private int Turn()
     {
         Advance(ElapsedMs());
-        return PlanSleepMs();
-    }
-
-    /// <summary>Time to the first bucket that holds anything; for ever when none does.</summary>
-    private int PlanSleepMs()
-    {
-        lock (_lock)
+        var wakeTick = long.MaxValue;
+        foreach (var ring in _rings)
         {
-            if (_count == 0)
-            {
-                _wakeTick = long.MaxValue;
-                return Timeout.Infinite;
-            }
-
-            _wakeTick = _currentTick + 1;
-            while (_buckets[_wakeTick % BucketCount] is null)
-            {
-                _wakeTick++;
-            }
-
-            return (int)Math.Max((_wakeTick * TickMs) - ElapsedMs(), 1);
+            wakeTick = Math.Min(wakeTick, ring.PlanWake());
         }
+
+        return wakeTick == long.MaxValue ? Timeout.Infinite : (int)Math.Max((wakeTick * TickMs) - ElapsedMs(), 1);
     }
 }

@@ -2,34 +2,58 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace FastLog.Network;
 
-/// <summary>Free blocks of one size; the last one released is rented first, while it is still in the caches.</summary>
+/// <summary>
+/// Free blocks of one size, in a pile for each core. A core rents first what it released last, while that is still in
+/// its caches, and takes from other piles only when its own is empty.
+/// </summary>
 internal sealed class BlockStack
 {
-    private readonly Lock _gate = new();
-    private PinnedBlock? _top;
+    private readonly Pile[] _piles = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ => new Pile())];
 
-    public void Push(PinnedBlock block)
-    {
-        lock (_gate)
-        {
-            block.NextFree = _top;
-            _top = block;
-        }
-    }
+    public void Push(PinnedBlock block) => _piles[Thread.GetCurrentProcessorId() % _piles.Length].Push(block);
 
     public bool TryPop([NotNullWhen(true)] out PinnedBlock? block)
     {
-        lock (_gate)
+        var core = Thread.GetCurrentProcessorId();
+        block = null;
+        for (var i = 0; i < _piles.Length && block is null; i++)
         {
-            block = _top;
-            if (block is null)
+            block = _piles[(core + i) % _piles.Length].Pop();
+        }
+
+        return block is not null;
+    }
+
+    private sealed class Pile
+    {
+        private readonly Lock _gate = new();
+        private volatile PinnedBlock? _top;
+
+        public void Push(PinnedBlock block)
+        {
+            lock (_gate)
             {
-                return false;
+                (block.NextFree, _top) = (_top, block);
+            }
+        }
+
+        public PinnedBlock? Pop()
+        {
+            if (_top is null)
+            {
+                return null;
             }
 
-            _top = block.NextFree;
-            block.NextFree = null;
-            return true;
+            lock (_gate)
+            {
+                var block = _top;
+                if (block is not null)
+                {
+                    (_top, block.NextFree) = (block.NextFree, null);
+                }
+
+                return block;
+            }
         }
     }
 }

@@ -7,6 +7,7 @@ namespace FastLog.Network;
 /// <remarks>
 /// Unfinished requests could fill the bound and wait for each other for ever. So one at a time may leave it and arrive
 /// to its end. Lock order: the gate of a <see cref="ResponseQueue"/>, then this one's; waiters are woken outside of it.
+/// The gate is taken only while some request is at the bound.
 /// </remarks>
 /// <param name="bytesMax">The bound; less than 0 for none.</param>
 internal sealed class ArrivalBudget(long bytesMax)
@@ -17,6 +18,7 @@ internal sealed class ArrivalBudget(long bytesMax)
     private long _reservedBytes;
     private long _arrivedBytes;
     private long _lastNumber;
+    private int _atBoundCount;
 
     /// <summary>How much of these requests has arrived.</summary>
     public long ArrivedBytes => Interlocked.Read(ref _arrivedBytes);
@@ -36,11 +38,24 @@ internal sealed class ArrivalBudget(long bytesMax)
     /// </summary>
     public bool TryReserve(Claim claim, long arrivedBytes, long wantedBytes)
     {
+        Interlocked.Add(ref _arrivedBytes, arrivedBytes - claim.ArrivedBytes);
+        claim.ArrivedBytes = arrivedBytes;
+        claim.Number = claim.IsOpen ? claim.Number : Interlocked.Increment(ref _lastNumber);
+        if (!claim.IsAtBound)
+        {
+            claim.WantedBytes = wantedBytes;
+            if (wantedBytes <= claim.ReservedBytes || (Volatile.Read(ref _atBoundCount) == 0 && TryGrantWithin(claim)))
+            {
+                return true;
+            }
+
+            // Before the next look, so that a release after it takes the gate.
+            claim.IsAtBound = true;
+            Interlocked.Increment(ref _atBoundCount);
+        }
+
         lock (_gate)
         {
-            _arrivedBytes += arrivedBytes - claim.ArrivedBytes;
-            claim.ArrivedBytes = arrivedBytes;
-            claim.Number = claim.IsOpen ? claim.Number : ++_lastNumber;
             if (wantedBytes <= claim.ReservedBytes || claim.IsWaiting)
             {
                 return !claim.IsWaiting;
@@ -50,6 +65,11 @@ internal sealed class ArrivalBudget(long bytesMax)
             var isNext = claim == _beyond || !_waiting.TryPeek(out _, out var oldest) || claim.Number < oldest;
             if (isNext && TryGrant(claim))
             {
+                if (claim != _beyond)
+                {
+                    LeaveBound(claim);
+                }
+
                 return true;
             }
 
@@ -67,20 +87,28 @@ internal sealed class ArrivalBudget(long bytesMax)
             return;
         }
 
-        lock (_gate)
+        if (claim.IsAtBound)
         {
-            if (claim.IsWaiting)
+            lock (_gate)
             {
-                _waiting.Remove(claim, out _, out _);
-            }
+                if (claim.IsWaiting)
+                {
+                    _waiting.Remove(claim, out _, out _);
+                }
 
-            _arrivedBytes -= claim.ArrivedBytes;
-            _reservedBytes -= claim == _beyond ? 0 : claim.ReservedBytes;
-            _beyond = claim == _beyond ? null : _beyond;
-            (claim.Number, claim.ArrivedBytes, claim.ReservedBytes, claim.IsWaiting) = (0, 0, 0, false);
+                if (claim == _beyond)
+                {
+                    (_beyond, claim.ReservedBytes) = (null, 0);
+                }
+
+                LeaveBound(claim);
+            }
         }
 
-        while (GrantNext() is { } next)
+        Interlocked.Add(ref _arrivedBytes, -claim.ArrivedBytes);
+        Interlocked.Add(ref _reservedBytes, -claim.ReservedBytes);
+        (claim.Number, claim.ArrivedBytes, claim.ReservedBytes, claim.IsWaiting) = (0, 0, 0, false);
+        while (Volatile.Read(ref _atBoundCount) > 0 && GrantNext() is { } next)
         {
             next.Wake();
         }
@@ -100,29 +128,51 @@ internal sealed class ArrivalBudget(long bytesMax)
         }
     }
 
+    private void LeaveBound(Claim claim)
+    {
+        claim.IsAtBound = false;
+        Interlocked.Decrement(ref _atBoundCount);
+    }
+
     private bool TryGrant(Claim claim)
     {
-        var moreBytes = claim.WantedBytes - claim.ReservedBytes;
-        if (claim != _beyond && (bytesMax < 0 || _reservedBytes + moreBytes <= bytesMax))
+        if (claim != _beyond && TryGrantWithin(claim))
         {
-            _reservedBytes += moreBytes;
+            return true;
         }
-        else if (_beyond is null)
+
+        if (_beyond is null)
         {
             _beyond = claim;
-            _reservedBytes -= claim.ReservedBytes;
+            Interlocked.Add(ref _reservedBytes, -claim.ReservedBytes);
         }
         else if (claim != _beyond)
         {
             return false;
         }
 
-        claim.ReservedBytes = claim.WantedBytes;
-        claim.GrantsCount++;
+        claim.Grant();
         return true;
     }
 
-    /// <summary>What one connection has, for one request after the other. The budget's gate guards it.</summary>
+    private bool TryGrantWithin(Claim claim)
+    {
+        var moreBytes = claim.WantedBytes - claim.ReservedBytes;
+        long before;
+        do
+        {
+            before = Interlocked.Read(ref _reservedBytes);
+            if (bytesMax >= 0 && before + moreBytes > bytesMax)
+            {
+                return false;
+            }
+        }
+        while (Interlocked.CompareExchange(ref _reservedBytes, before + moreBytes, before) != before);
+        claim.Grant();
+        return true;
+    }
+
+    /// <summary>What one connection has, for one request after the other.</summary>
     /// <param name="wake">Has the connection ask again.</param>
     internal sealed class Claim(Action wake)
     {
@@ -135,12 +185,18 @@ internal sealed class ArrivalBudget(long bytesMax)
 
         public long WantedBytes { get; set; }
 
+        /// <summary>It may be waiting, or beyond the bound, and so the gate guards it. Only its connection sets this.
+        /// </summary>
+        public bool IsAtBound { get; set; }
+
         public bool IsWaiting { get; set; }
 
         /// <summary>Grows as long as the connection gets on.</summary>
-        public long GrantsCount { get; set; }
+        public long GrantsCount { get; private set; }
 
         public bool IsOpen => Number != 0;
+
+        public void Grant() => (ReservedBytes, GrantsCount) = (WantedBytes, GrantsCount + 1);
 
         public void Wake() => wake();
     }
