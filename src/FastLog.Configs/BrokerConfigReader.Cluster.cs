@@ -72,6 +72,7 @@ internal sealed partial class BrokerConfigReader
         FetchPartitionBytesMax = Int("replica.fetch.max.bytes"),
         FetchBytesMax = Int("replica.fetch.response.max.bytes"),
         PooledBytesMax = MemoryDefaults.PooledBytesFor(QueuedRequestBytesMax()),
+        FetchersCount = Math.Max(1, Int("num.replica.fetchers")),
         FetchBytesMin = Int("replica.fetch.min.bytes"),
         FetchWaitMsMax = Int("replica.fetch.wait.max.ms"),
         FetchBackoffMs = Int("replica.fetch.backoff.ms"),

@@ -40,6 +40,9 @@ public sealed record ReplicationConfig
     /// <summary><c>mirror.num.fetchers</c>: how many such fetches go to each broker of a source at a time.</summary>
     public int MirrorFetchersCount { get; init; } = 4;
 
+    /// <summary><c>num.replica.fetchers</c>: into how many shares the partitions of one leader are divided.</summary>
+    public int FetchersCount { get; init; } = 1;
+
     /// <summary>How many bytes of free blocks are kept for the next responses of leaders.</summary>
     public long PooledBytesMax { get; init; } = 67_108_864;
 

@@ -38,7 +38,7 @@ internal sealed class BrokerReplication : IAsyncDisposable
         var context = new ReplicationContext(nodeId, BrokerEpoch, options, replicas.StandingOf, _isrChanges, time);
         var logger = loggers.CreateLogger(ReplicationLoggers.ReplicaFetchers);
         var connector = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time, logger);
-        _fetchers = new ReplicaFetchers(context, connector, logger);
+        _fetchers = new ReplicaFetchers(context, connector, logger) { SharesCount = () => options().FetchersCount };
         _replicator = new Replicator(context, replicas, _fetchers, loggers.CreateLogger(ReplicationLoggers.Replicator));
         var others = new LeaderConnector(nodeId, options, replicas.EndPointOf, _blocks, time, logger)
         {

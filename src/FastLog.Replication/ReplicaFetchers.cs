@@ -2,7 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication;
 
-/// <summary>The fetchers of this broker, one for each <see cref="FetchLane"/> of each leader that it follows.</summary>
+/// <summary>The fetchers of this broker, one for each <see cref="FetchLane"/> of each share of a leader's
+/// partitions.</summary>
 /// <param name="context">What the replicas share.</param>
 /// <param name="connector">Reaches other brokers.</param>
 /// <param name="logger">Where trouble is told.</param>
@@ -10,8 +11,12 @@ internal sealed class ReplicaFetchers(ReplicationContext context, ILeaderConnect
     : IReplicaFetchers
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<int, IReadOnlyList<ReplicaFetcher>> _fetchers = [];
+    private readonly Dictionary<(int LeaderId, int Share), IReadOnlyList<ReplicaFetcher>> _fetchers = [];
+    private readonly Dictionary<int, int> _nextShares = [];
     private bool _isDisposed;
+
+    /// <summary>Into how many shares the partitions of a leader are divided now.</summary>
+    public Func<int> SharesCount { get; init; } = static () => 1;
 
     /// <summary>Bytes of records that came from leaders.</summary>
     public long FetchedBytes
@@ -35,10 +40,13 @@ internal sealed class ReplicaFetchers(ReplicationContext context, ILeaderConnect
                 return;
             }
 
-            if (!_fetchers.TryGetValue(leaderId, out var fetchers))
+            // In turn, and not by index: a leader often has every third partition, which would all meet in one share.
+            var share = _nextShares.GetValueOrDefault(leaderId) % SharesCount();
+            _nextShares[leaderId] = share + 1;
+            if (!_fetchers.TryGetValue((leaderId, share), out var fetchers))
             {
                 fetchers = ReplicaFetcher.Start(leaderId, context, connector, logger);
-                _fetchers.Add(leaderId, fetchers);
+                _fetchers.Add((leaderId, share), fetchers);
             }
 
             // It changes over once it keeps up.

@@ -89,7 +89,24 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         Assert.Equal((10, -1), (next.Offset, next.DurableOffset));
     }
 
-    private async Task GetRecordsAsync(long highWatermark)
+    [Fact]
+    public async Task With_more_fetchers_a_partition_does_not_wait_for_the_answer_to_another()
+    {
+        await using var fetchers = new ReplicaFetchers(_context, _leader, NullLogger.Instance)
+        {
+            SharesCount = () => 3,
+        };
+
+        foreach (var index in (int[])[3, 6, 9])
+        {
+            var log = _directory.CreateOrOpen(new TopicPartition("t", index), _log.TopicId, new LogConfig());
+            fetchers.Add(leaderId: 1, Follow(log));
+
+            Assert.Equal(0, (await _leader.NextFetchAsync()).Offset);
+        }
+    }
+
+    private FollowerReplica Follow(PartitionLog log)
     {
         var image = new PartitionImage
         {
@@ -100,8 +117,13 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
             PartitionEpoch = 0,
         };
         var settings = LiveBrokerConfig.Defaults.In(MetadataImage.Empty("cluster")).TopicDefaults;
-        var replica = new Replica("t", _log.TopicId, 0, _log, image, settings, 0);
-        _lanes[(int)FetchLane.CatchUp].Add(new FollowerReplica(replica, _context, NullLogger.Instance));
+        var replica = new Replica("t", log.TopicId, log.Partition.Partition, log, image, settings, 0);
+        return new FollowerReplica(replica, _context, NullLogger.Instance);
+    }
+
+    private async Task GetRecordsAsync(long highWatermark)
+    {
+        _lanes[(int)FetchLane.CatchUp].Add(Follow(_log));
         var fetch = await _leader.NextFetchAsync();
 
         _files.OnSyncing = path =>

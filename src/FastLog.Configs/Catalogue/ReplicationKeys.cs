@@ -18,8 +18,8 @@ internal static class ReplicationKeys
             "Threads that move replicas between directories.")
             .WithoutEffect("replicas move one at a time, as fast as the disks allow"),
         IntKey("num.replica.fetchers", "1", Any, High, ClusterWide,
-            "Replica fetcher threads per source broker.")
-            .WithoutEffect("a follower always uses three connections to each leader"),
+            "Fetchers per leader, with up to three connections each. A change applies to a partition from its next "
+            + "leader epoch.").Used(),
         IntKey("mirror.fetch.max.bytes", "33554432", AtLeast(1024), Low, ReadOnly,
             "FastLog's own: maximum bytes in one response to a mirror's fetch.").Used(),
         IntKey("mirror.num.fetchers", "4", AtLeast(1), Low, ReadOnly,
