@@ -94,7 +94,7 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     }
 
     /// <summary>What a pool of the network keeps: enough for the requests that may be arriving at a time.</summary>
-    internal static long PooledBytesFor(long queuedBytes) => Math.Min(queuedBytes / 2, 64 * MiB);
+    internal static long PooledBytesFor(long queuedBytes) => queuedBytes / 2;
 
     private static long BatchBytesOf(BrokerConfig config) => NumberOf(config.Values.Get("message.max.bytes").Value);
 
