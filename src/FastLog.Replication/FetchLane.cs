@@ -10,7 +10,7 @@ internal enum FetchLane
     /// <summary>Those that keep up and get records: few enough, as a rule, for short rounds.</summary>
     Tail,
 
-    /// <summary>Those that have all and got nothing for a while. A leader looks at each partition that a fetch is
-    /// about, so thousands of these would slow down every round of the others.</summary>
+    /// <summary>Those that have all and got nothing for a while. A follower looks at each partition of its
+    /// round, and so does a Kafka leader: thousands of these would slow down every round of the others.</summary>
     Idle,
 }

@@ -27,7 +27,7 @@ internal static class ClientNames
         Add(TrafficCount.BytesOut, "Bytes that consumers fetched");
         Add(TrafficCount.TotalProduceRequests, "Partitions in produce requests");
         Add(TrafficCount.FailedProduceRequests, "Batches that were not appended");
-        Add(TrafficCount.TotalFetchRequests, "Partitions in fetch requests");
+        Add(TrafficCount.TotalFetchRequests, "Partitions that fetches looked at");
         Add(TrafficCount.FailedFetchRequests, "Reads that failed on the disk");
         names.Counter(NameOf(TrafficCount.ReplicationBytesOut), "Bytes that followers fetched.", () =>
             traffic.Total(TrafficCount.ReplicationBytesOut));
