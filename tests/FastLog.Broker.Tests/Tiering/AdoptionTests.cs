@@ -196,6 +196,28 @@ public sealed class AdoptionTests : TieredTests
         Assert.Equal(Values(0, 6), Client.Consume());
     }
 
+    [Fact]
+    public async Task A_single_upload_replaces_the_end_that_a_later_leader_had_replaced()
+    {
+        Create([1, 2]);
+        Write(2);
+        await StopAsync(2);
+        Write(1, "old");
+        await StopAsync(1);
+        var backup = RemoteRecords.Of(Remote.Folder, Controller.Image.FindTopic("t")!.Id, RemoteFolderState.InUse);
+        Start(2);
+        Controller.Elect("t", 2, isr: [2]);
+        await WriteHistoryAsync(3);
+        await StopAsync(2);
+
+        Controller.Decide(_ => [backup]);
+        Lead();
+        await AdoptedAsync();
+        Write(1);
+
+        Assert.Equal(Values(0, 6), Client.Consume());
+    }
+
     private async Task WritePastBackupAsync()
     {
         Create([1]);
