@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
@@ -25,6 +26,9 @@ internal sealed record LedFolder(
     public PartitionLog Log => Partition.Log;
 
     public StoreFaults Faults { get; } = new();
+
+    /// <summary>The lost segments that an operator has given up, until the controller has recorded that.</summary>
+    public required ConcurrentDictionary<RemoteSegment, bool> GivenUp { get; init; }
 
     /// <summary>Lists what begins up to an offset.</summary>
     public Task<StoredPartition> ListAsync(long lastOffset = long.MaxValue) =>

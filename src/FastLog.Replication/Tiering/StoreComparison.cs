@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Storage.Logs;
 using FastLog.Tiering.Objects;
@@ -18,7 +17,6 @@ internal sealed class StoreComparison
 
     private readonly LedFolder _led;
     private readonly Chore _chore;
-    private readonly ConcurrentDictionary<RemoteSegment, bool> _givenUp = new();
     private long _askedCount = 1;
     private long _answeredCount;
     private long _comparedMs;
@@ -69,7 +67,7 @@ internal sealed class StoreComparison
 
         foreach (var segment in remote.SegmentsIn(range.FirstOffset, range.EndOffset))
         {
-            _givenUp[segment] = true;
+            _led.GivenUp[segment] = true;
         }
 
         Ask();
@@ -197,7 +195,7 @@ internal sealed class StoreComparison
 
     private async Task<bool> SkipAsync()
     {
-        var asked = _givenUp.Keys.ToHashSet();
+        var asked = _led.GivenUp.Keys.ToHashSet();
         var gaps = _led.Faults.Lacking.Where(asked.Contains)
             .Select(lost => RemoteSegment.Gap(lost.FirstOffset, lost.EndOffset)).ToList();
         foreach (var some in gaps.Chunk(Adoption.SegmentsAtOnce))
@@ -212,7 +210,7 @@ internal sealed class StoreComparison
 
         foreach (var segment in asked)
         {
-            _givenUp.TryRemove(segment, out _);
+            _led.GivenUp.TryRemove(segment, out _);
         }
 
         return gaps.Count > 0;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
@@ -23,6 +24,7 @@ internal sealed class TieredReplica : IDisposable
     private readonly int _leaderEpoch;
     private readonly CancellationToken _end;
     private readonly (StoreClaim Claim, bool MayChange) _ownership;
+    private readonly ConcurrentDictionary<RemoteSegment, bool> _givenUp;
     private readonly Chore _probe;
     private readonly Chore _check;
     private readonly Chore _skip;
@@ -37,12 +39,15 @@ internal sealed class TieredReplica : IDisposable
         (_leading, _leaderEpoch) = (replica.Leading, replica.Image.LeaderEpoch);
         _seenEndOffset = before?._folder == folder ? Volatile.Read(ref before._seenEndOffset) : 0;
         _seenLeaderEpoch = before?._folder == folder ? before._seenLeaderEpoch : -1;
+        _givenUp = before?._folder == folder ? before._givenUp : new(concurrencyLevel: 1, capacity: 0);
         _ownership = Ownership;
         _probe = new Chore($"Finding the end of {replica} in the store", ProbeAsync, _end);
         _check = new Chore($"Finding {replica} in the store", CheckAsync, _end);
         _skip = new Chore($"Starting {replica} from the store", SkipAsync, _end);
         _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end);
-        Leader = _leading is null ? null : new TieredLeader(new(tiering, _leading, _leaderEpoch, Names, _end));
+        Leader = _leading is null
+            ? null
+            : new TieredLeader(new(tiering, _leading, _leaderEpoch, Names, _end) { GivenUp = _givenUp });
     }
 
     /// <summary>What it does beyond that as the leader; null for a follower.</summary>
