@@ -1,6 +1,5 @@
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Nodes;
-using FastLog.Broker.Requests;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using static FastLog.Broker.Authorization.Needs;
@@ -30,7 +29,6 @@ internal static class MirrorApis
                 (request, _) => controller.Node.Controller.ReportMirrorsAsync(request))),
     ];
 
-    private static RequestHandler<AlterMirrorRequest, AlterMirrorResponse> Decider(NodeService controller) =>
-        new NodeRequestHandler<AlterMirrorRequest, AlterMirrorResponse>(
-            (request, _) => controller.Node.Controller.AlterMirrorAsync(request));
+    private static NodeRequestHandler<AlterMirrorRequest, AlterMirrorResponse> Decider(NodeService controller) =>
+        new((request, _) => controller.Node.Controller.AlterMirrorAsync(request));
 }

@@ -17,6 +17,7 @@ namespace FastLog.Replication.Mirroring;
 public sealed partial class BrokerMirrors : IAsyncDisposable
 {
     private const int LookMs = 500;
+    private const int CalmLookMs = 10_000;
     private const int SwitchLookMs = 20;
     private const int ReportedMax = 1_000;
 
@@ -38,6 +39,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         ImmutableSortedDictionary<Guid, MirrorSource>.Empty;
 
     private bool _mayStart = true;
+    private bool _areStartsDue;
 
     internal BrokerMirrors(
         ReplicationContext context,
@@ -124,6 +126,12 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         OnChanged(_metadata.Current);
     }
 
+    /// <summary>Something has happened that the metadata does not tell of.</summary>
+    internal void LookSoon() => _looks.Wake();
+
+    /// <summary>A partition starts before its source.</summary>
+    internal void FollowStartsSoon() => Volatile.Write(ref _areStartsDue, true);
+
     private static IEnumerable<TopicImage> MirroredIn(MetadataImage image) =>
         image.Topics.Where(topic => topic.Mirror is { IsSwitched: false });
 
@@ -154,7 +162,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         var request = new ReportMirrorsRequest { BrokerId = _context.NodeId, BrokerEpoch = _context.BrokerEpoch };
         foreach (var partition in topics.SelectMany(LedOf))
         {
-            var mirrored = partition.Mirroring ??= new(partition, _context, _logger);
+            var mirrored = partition.Mirroring ??= new(partition, this, _context, _logger);
             mirrored.Follow(_sources.GetValueOrDefault(partition.Replica.Mirror!.MirrorId));
             if (request.Partitions.Count < ReportedMax && mirrored.Advance() is { } report)
             {
@@ -169,7 +177,9 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
             await reported.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return topics.TrueForAll(topic => topic.Mirror!.IsCopying) ? LookMs : SwitchLookMs;
+        return topics.Exists(topic => !topic.Mirror!.IsCopying) ? SwitchLookMs
+            : request.Partitions.Count > 0 ? LookMs
+            : CalmLookMs;
     }
 
     private async Task FollowMirrorsAsync(MetadataImage image, List<TopicImage> topics)
@@ -189,7 +199,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
             }
             else
             {
-                _sources = _sources.Add(id, new(DialerOf(image.Mirrors[id]), names, _looks.Wake, _context, _logger));
+                _sources = _sources.Add(id, new(DialerOf(image.Mirrors[id]), names, LookSoon, _context, _logger));
             }
         }
     }
@@ -205,7 +215,8 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
 
     private async Task<int> FollowStartsAsync(CancellationToken stopping)
     {
-        foreach (var partition in MirroredIn(_metadata.Current).SelectMany(LedOf))
+        var topics = Interlocked.Exchange(ref _areStartsDue, false) ? MirroredIn(_metadata.Current) : [];
+        foreach (var partition in topics.SelectMany(LedOf))
         {
             if (partition.Mirroring is { } mirrored && !stopping.IsCancellationRequested)
             {

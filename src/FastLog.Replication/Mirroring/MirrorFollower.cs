@@ -92,6 +92,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             }
 
             var end = Log.LogEndOffset;
+            owner.NoteQuiet();
             if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
             {
                 _refusedOffset = asked.Offset;
@@ -174,6 +175,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         lock (owner.Gate)
         {
             _agreement.Doubt();
+            owner.NoteQuiet();
             Problem = reason ?? Problem;
         }
     }
@@ -258,6 +260,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     private void Wait(string problem)
     {
+        owner.NoteQuiet();
         (Problem, _leavesSession) = (problem, true);
         _pace.BackOff(source.Context.NowMs);
     }

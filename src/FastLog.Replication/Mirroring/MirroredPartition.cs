@@ -10,7 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication.Mirroring;
 
 /// <summary>A mirrored partition while this broker leads it: who copies into it, and how far it is.</summary>
-internal sealed partial class MirroredPartition(Partition partition, ReplicationContext context, ILogger logger)
+internal sealed partial class MirroredPartition(
+    Partition partition, BrokerMirrors mirrors, ReplicationContext context, ILogger logger)
 {
     public const string TooFewInSync = "Fewer replicas are in sync here than min.insync.replicas asks for.";
 
@@ -63,11 +64,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
         SourcePlace place;
         lock (Gate)
         {
-            if (IsComplete && _follower!.Fetcher is { } fetcher)
-            {
-                _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
-            }
-
+            NoteQuiet();
             _acceptedEnd = (_fault ?? Recorded.Fault) == MirrorAdvice.Overdue ? Log.LogEndOffset : _acceptedEnd;
 
             // Once the report is in, the metadata decides. An operator may have cleared the fault there already.
@@ -176,6 +173,16 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
     {
         (_sourceStart, _sourceEnd) = (start, end);
         _completeMs = IsComplete ? context.NowMs : _completeMs;
+        AskForStart();
+    }
+
+    /// <summary>A complete copy was still so when its fetcher last got an answer without news of it.</summary>
+    public void NoteQuiet()
+    {
+        if (IsComplete && _follower!.Fetcher is { } fetcher)
+        {
+            _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
+        }
     }
 
     /// <summary>Stops copying until an operator resumes the mirror.</summary>
@@ -185,6 +192,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
         Overdue = default;
         _recordedAtFault = Recorded;
         TellOfStop(advice);
+        mirrors.LookSoon();
     }
 
     /// <summary>Deletes what the source has deleted. Waits for the disk.</summary>
@@ -194,6 +202,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
         lock (Gate)
         {
             start = IsCopying ? Math.Min(_sourceStart, partition.HighWatermark) : 0;
+            AskForStart();
         }
 
         return start > partition.LogStartOffset ? partition.RaiseStartAsync(start) : Task.CompletedTask;
@@ -211,6 +220,7 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
                 return;
             }
 
+            NoteQuiet();
             var lagMs = context.NowMs - (_completeMs == long.MinValue ? _ledSinceMs : _completeMs);
             data.LagMs = IsComplete && lagMs < FreshMs ? 0 : Math.Max(1, lagMs);
             data.Problem ??= _fault ?? _route.Place.Problem ?? _follower?.Problem;
@@ -218,6 +228,14 @@ internal sealed partial class MirroredPartition(Partition partition, Replication
                 : _route.Source is null ? (MirrorState)data.State
                 : data.Problem is null ? MirrorState.Mirroring
                 : MirrorState.Waiting);
+        }
+    }
+
+    private void AskForStart()
+    {
+        if (IsCopying && _sourceStart > partition.LogStartOffset)
+        {
+            mirrors.FollowStartsSoon();
         }
     }
 
