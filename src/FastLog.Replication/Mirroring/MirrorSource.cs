@@ -22,8 +22,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly BackgroundLoop _listings;
     private readonly TokenBucket _throttle = new(fillMs: 1_000);
-    private readonly SortedDictionary<(bool HasTopicIds, int Share), ReplicaFetchers> _fetchers = [];
-    private readonly Dictionary<int, int> _nextShares = [];
+    private readonly SortedDictionary<bool, ReplicaFetchers> _fetchers = [];
     private readonly Dictionary<NodeAddress, long> _askedTurns = [];
     private volatile Dictionary<int, NodeAddress> _brokers = [];
     private volatile SourceListing _listing = new();
@@ -84,16 +83,17 @@ internal sealed class MirrorSource : IAsyncDisposable
     /// <summary>A partition was not where the listing said, or is not in it.</summary>
     public void ListSoon() => _isOutdated = true;
 
-    /// <summary>Fetches for a partition until it is stopped. Those of one leader are dealt to its fetchers in turn.
-    /// </summary>
+    /// <summary>Fetches for a partition until it is stopped.</summary>
     public void Add(MirrorFollower follower, in SourcePlace place)
     {
-        var key = (HasTopicIds: place.TopicId != Guid.Empty, Share: _nextShares.GetValueOrDefault(place.LeaderId));
-        _nextShares[place.LeaderId] = (key.Share + 1) % Context.Options.MirrorFetchersCount;
-        if (!_fetchers.TryGetValue(key, out var fetchers))
+        var hasTopicIds = place.TopicId != Guid.Empty;
+        if (!_fetchers.TryGetValue(hasTopicIds, out var fetchers))
         {
             // Their failures are shown with the partitions.
-            _fetchers[key] = fetchers = new(Context, new Connector(this, key.HasTopicIds), NullLogger.Instance);
+            _fetchers[hasTopicIds] = fetchers = new(Context, new Connector(this, hasTopicIds), NullLogger.Instance)
+            {
+                SharesCount = () => Context.Options.MirrorFetchersCount,
+            };
         }
 
         fetchers.Add(place.LeaderId, follower);
