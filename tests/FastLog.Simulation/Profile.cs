@@ -1,6 +1,7 @@
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Disks;
 using FastLog.Simulation.Healing;
+using FastLog.Simulation.Mirrors;
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Quorum;
 using FastLog.Simulation.Tiering;
@@ -24,6 +25,7 @@ internal sealed record Profile(string Name, Func<int, Action<string>?, string?> 
         new("rot", RotHistory.FindFailure),
         new("tiered", static (seed, tell) => TieredHistory.FindFailure(seed, BrokerMistake.None, tell)),
         new("disasters", static (seed, tell) => DisasterHistory.FindFailure(seed, tell)),
+        new("mirror", static (seed, tell) => MirrorHistory.FindFailure(seed, BrokerMistake.None, tell)),
         new("transactions", static (seed, tell) => TransactionHistories.FindFailure(seed, PlantedMistake.None, tell)),
         new("quorum", static (seed, tell) => Histories.FindFailure(seed, Mistake.None, tell)),
     ];

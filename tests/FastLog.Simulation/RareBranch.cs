@@ -1,4 +1,5 @@
 using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Mirrors;
 
 namespace FastLog.Simulation;
 
@@ -22,6 +23,8 @@ internal sealed record RareBranch(string Name, string Mark, string Profile)
         new("a replica moves to another directory", "has moved to /", "brokers"),
         new("a node steps back", "This node steps back", "healing"),
         new("segments are adopted from the store", "adopts what the store has", "disasters"),
+        new("a mirror's switch aborts a transaction", MirrorHistory.AbortNote, "mirror"),
+        new("a reversed mirror cuts its log", "(mirror-cut)", "mirror"),
     ];
 
     public bool IsIn(string line) => line.Contains(Mark, StringComparison.Ordinal);

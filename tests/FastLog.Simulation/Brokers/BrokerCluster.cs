@@ -18,7 +18,6 @@ namespace FastLog.Simulation.Brokers;
 /// </summary>
 internal sealed class BrokerCluster
 {
-    public const string ClusterId = "simulated-cluster-001g";
     public const string Topic = "t";
     public const string FailoverNote = "takes over from controller";
 
@@ -43,7 +42,9 @@ internal sealed class BrokerCluster
         Mistake = mistake;
         _world = world;
         Network = new SimulatedNetwork(_world);
+        Gateway = Network.NewRoute();
         Plan = mistake.Suit(drawPlan(_world));
+        Image = MetadataImage.Empty(Plan.ClusterId);
         if (History.IsTold)
         {
             History.Note($"seed {seed}: {Plan}");
@@ -64,8 +65,14 @@ internal sealed class BrokerCluster
 
     public SimulatedNetwork Network { get; }
 
+    /// <summary>The cluster at the other site, if there is one.</summary>
+    public BrokerCluster? Remote { get; set; }
+
+    /// <summary>How that cluster's nodes reach this one's.</summary>
+    public SimulatedNetwork Gateway { get; }
+
     /// <summary>The newest metadata that any node has known to be committed.</summary>
-    public MetadataImage Image { get; private set; } = MetadataImage.Empty(ClusterId);
+    public MetadataImage Image { get; private set; }
 
     public SyncedRecordsCheck Synced { get; } = new();
 
@@ -115,12 +122,15 @@ internal sealed class BrokerCluster
     {
         if (!_checks.TryGetValue((topic, partition), out var check))
         {
-            check = new PartitionRecordsCheck($"{topic}-{partition}");
+            check = new PartitionRecordsCheck(Plan.NameOf($"{topic}-{partition}"));
             _checks.Add((topic, partition), check);
         }
 
         return check;
     }
+
+    /// <summary>An operator gives up what clients have written and read so far.</summary>
+    public void ForgetRecords() => _checks.Clear();
 
     public IEnumerable<PartitionImage> PartitionsOn(int brokerId) =>
         Image.Topics.SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
@@ -165,7 +175,8 @@ internal sealed class BrokerCluster
     public SimulatedConnection Connect(SimulatedMachine caller, int nodeId, int port, Action? onConnected = null)
     {
         var callee = Nodes.First(node => node.Id == nodeId);
-        var connection = SimulatedConnection.Open(_world, Network, caller, callee, port, onConnected);
+        var route = Remote?.Nodes.Contains(caller) == true ? Gateway : Network;
+        var connection = SimulatedConnection.Open(_world, route, caller, callee, port, onConnected);
         var tap = new WireTap(this, caller, callee, port);
         (connection.Tap, connection.Peer.Tap) = (tap.OnRequest, tap.OnResponse);
         Connecting?.Invoke(connection);
@@ -350,7 +361,7 @@ internal sealed class BrokerCluster
                 if (_noted.GetValueOrDefault((topic.Name, index)) != partition)
                 {
                     _noted[(topic.Name, index)] = partition;
-                    _world.History.Note($"{topic.Name}-{index} is {Describe(partition)}");
+                    _world.History.Note($"{topic.Name}-{Plan.NameOf(index)} is {Describe(partition)}");
                 }
             }
         }

@@ -13,6 +13,11 @@ internal sealed record BrokerPlan
 
     private const int FirstControllerId = 101;
 
+    /// <summary>Which of two clusters that run side by side; 0 where there is one.</summary>
+    public int Site { get; init; }
+
+    public string ClusterId => $"simulated-cluster-{Site}01g";
+
     public required int BrokersCount { get; init; }
 
     public int ControllersCount { get; init; } = 1;
@@ -90,6 +95,11 @@ internal sealed record BrokerPlan
     public int AppendBufferBytes { get; init; } = 64 * 1024;
 
     public required ReplicationConfig Replication { get; init; }
+
+    public string HostOf(int id) => $"10.{Site}.{id / 256}.{id % 256}";
+
+    /// <summary>What events call a node or a partition of this cluster.</summary>
+    public string NameOf(object part) => Site == 0 ? $"{part}" : $"{part}@{Site}";
 
     public IEnumerable<int> ControllerIds() => Enumerable.Range(IsCombined ? 1 : FirstControllerId, ControllersCount);
 

@@ -22,14 +22,14 @@ internal sealed class NodeLog(SimulatedWorld world, SimulatedMachine machine, Pr
         if (logLevel >= LogLevel.Error
             && (exception is SystemException and not IOException || !hasCause(formatter(state, exception))))
         {
-            world.Fail($"node {machine.Id} logs an error: {formatter(state, exception)} {exception}");
+            world.Fail($"node {machine} logs an error: {formatter(state, exception)} {exception}");
         }
 
         if (world.History.IsTold)
         {
             var line = $"{formatter(state, exception)} {exception?.Message}".ReplaceLineEndings(" ");
             var kind = eventId.Name is { } name ? $" ({name})" : "";
-            world.History.Note($"  node {machine.Id} logs {logLevel}{kind}: {line}");
+            world.History.Note($"  node {machine} logs {logLevel}{kind}: {line}");
         }
     }
 

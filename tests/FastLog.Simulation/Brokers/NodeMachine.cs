@@ -51,7 +51,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     public TieredStorage? Tiering => Node?.Tiering;
 
     /// <summary>The metadata as far as this node has read it.</summary>
-    public MetadataImage Image => Node?.Image ?? MetadataImage.Empty(BrokerCluster.ClusterId);
+    public MetadataImage Image => Node?.Image ?? MetadataImage.Empty(cluster.Plan.ClusterId);
 
     /// <summary>Whether it has started, and was not asked to stop.</summary>
     public bool IsServing { get; private set; }
@@ -62,7 +62,9 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     /// <summary>How much longer than usual a sync takes, that of its metadata too.</summary>
     public int SlowSyncMs { get; set; }
 
-    public static string HostOf(int id) => $"10.0.{id / 256}.{id % 256}";
+    public override string Host => cluster.Plan.HostOf(Id);
+
+    public override string ToString() => cluster.Plan.NameOf(Id);
 
     /// <summary>What <c>fastlog storage format</c> does before the first start.</summary>
     public void Format()
@@ -75,7 +77,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         using (NewEnvironment().Enter())
         {
             StorageFormatter.Format(
-                new() { Config = Config, ClusterId = BrokerCluster.ClusterId, Features = features }, Disk, Clock);
+                new() { Config = Config, ClusterId = cluster.Plan.ClusterId, Features = features }, Disk, Clock);
         }
     }
 
@@ -167,7 +169,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         if (Replicas?.Replicas.Any(replica => replica.HighWatermark == replica.Log.LogEndOffset
             && replica.Log.CurrentSegments is [.., { Log.WrittenEnd: < long.MaxValue }]) == true)
         {
-            World.History.Note($"broker {Id} {GatheredNote}");
+            World.History.Note($"broker {this} {GatheredNote}");
         }
 
         if (_whenDown is { } next)
@@ -214,7 +216,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     {
         if (IsUp && !_isStopping)
         {
-            World.History.Note($"node {Id} is to stop{(handsOver ? " after a handover" : "")}");
+            World.History.Note($"node {this} is to stop{(handsOver ? " after a handover" : "")}");
             (_whenDown, _isStopping, IsServing) = (whenDown, true, false);
             Do(BootsCount, () => _stopAsked.SetResult(handsOver));
         }
@@ -250,7 +252,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         {
             await joined;
             IsServing = !_isStopping;
-            World.History.Note($"node {Id} serves");
+            World.History.Note($"node {this} serves");
         }
         else
         {

@@ -20,9 +20,10 @@ internal sealed class NodeNetwork(BrokerCluster cluster, NodeMachine machine) : 
         string host, int port, OutgoingConnectionOptions options, CancellationToken cancellationToken)
     {
         var opened = new TaskCompletionSource<NodeSocket?>();
-        var calleeId = cluster.Nodes.First(node => NodeMachine.HostOf(node.Id) == host).Id;
+        var site = cluster.Nodes.Any(node => node.Host == host) ? cluster : cluster.Remote!;
+        var calleeId = site.Nodes.First(node => node.Host == host).Id;
         SimulatedConnection? connection = null;
-        connection = cluster.Connect(machine, calleeId, port, () => opened.SetResult(new(connection!, port)));
+        connection = site.Connect(machine, calleeId, port, () => opened.SetResult(new(connection!, port)));
         connection.Received = _ => opened.SetResult(null);
         try
         {

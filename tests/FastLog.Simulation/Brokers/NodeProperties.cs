@@ -16,19 +16,19 @@ internal static class NodeProperties
             plan.Tiering?.Properties() ?? "",
             plan.Properties,
         ];
-        return BrokerConfig.Parse(ServerProperties.Parse(string.Join('\n', parts)), NodeMachine.HostOf(nodeId)).Config;
+        return BrokerConfig.Parse(ServerProperties.Parse(string.Join('\n', parts)), plan.HostOf(nodeId)).Config;
     }
 
     private static string OfRoles(BrokerPlan plan, int nodeId)
     {
-        var forClients = $"PLAINTEXT://{NodeMachine.HostOf(nodeId)}:{NodeMachine.BrokerPort}";
-        var forNodes = $"CONTROLLER://{NodeMachine.HostOf(nodeId)}:{NodeMachine.ControllerPort}";
+        var forClients = $"PLAINTEXT://{plan.HostOf(nodeId)}:{NodeMachine.BrokerPort}";
+        var forNodes = $"CONTROLLER://{plan.HostOf(nodeId)}:{NodeMachine.ControllerPort}";
         var (roles, listeners) = nodeId > plan.BrokersCount ? ("controller", forNodes)
             : plan.ControllerIds().Contains(nodeId) ? ("broker,controller", $"{forClients},{forNodes}")
             : ("broker", forClients);
-        var voters = plan.ControllerIds().Select(id => $"{id}@{NodeMachine.HostOf(id)}:{NodeMachine.ControllerPort}");
+        var voters = plan.ControllerIds().Select(id => $"{id}@{plan.HostOf(id)}:{NodeMachine.ControllerPort}");
         return $"""
-            cluster.id={BrokerCluster.ClusterId}
+            cluster.id={plan.ClusterId}
             node.id={nodeId}
             process.roles={roles}
             listeners={listeners}

@@ -24,8 +24,7 @@ internal sealed class NodeSocket : TransportLayer, IAcceptedSocket
         connection.Received = OnReceived;
     }
 
-    public static IPEndPoint EndPointOf(SimulatedMachine machine, int port) =>
-        new(IPAddress.Parse(NodeMachine.HostOf(machine.Id)), port);
+    public static IPEndPoint EndPointOf(SimulatedMachine machine, int port) => new(IPAddress.Parse(machine.Host), port);
 
     public override async ValueTask<int> ReceiveAsync(Memory<byte> block, CancellationToken cancellationToken)
     {

@@ -23,7 +23,7 @@ internal sealed class WireTap(BrokerCluster cluster, SimulatedMachine caller, No
         }
 
         var isOlder = false;
-        if (isFetch && caller is NodeMachine follower)
+        if (isFetch && caller is NodeMachine follower && cluster.Nodes.Contains(follower))
         {
             cluster.Synced.OnFetchSent(follower);
             isOlder = (callee.Id + callee.BootsCount) % 3 == 0;

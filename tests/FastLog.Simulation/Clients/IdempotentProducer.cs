@@ -38,10 +38,12 @@ internal sealed class IdempotentProducer(
                 _timestampMs = World.Clock.NowMs - World.Random.Next(300);
             }
 
-            await WriteAsync($"{Id}:{++_written}", World.Random.Next(1, RecordsMax + 1));
+            await WriteAsync(NextText(), World.Random.Next(1, RecordsMax + 1));
             AcknowledgedCount++;
         }
     }
+
+    private string NextText() => $"{Cluster.Plan.NameOf(Id)}:{++_written}";
 
     private async Task WriteAsync(string text, int count)
     {
@@ -66,7 +68,7 @@ internal sealed class IdempotentProducer(
                     // What only the leader had is gone with it. Another producer goes on, with other records: that
                     // leader may come back with these, and no broker knows them again under a new producer id.
                     (_producerId, _sequence) = (NewProducerId(), 0);
-                    text = $"{Id}:{++_written}";
+                    text = NextText();
                     break;
                 case ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidProducerEpoch:
                     throw new SimulationFailure($"{topic}-{partition}: producer {Id} is told {answer.ErrorCode}, "

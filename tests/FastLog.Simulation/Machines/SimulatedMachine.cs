@@ -21,6 +21,8 @@ internal abstract class SimulatedMachine
 
     public int Id { get; }
 
+    public virtual string Host => $"10.0.{Id / 256}.{Id % 256}";
+
     /// <summary>Whether nobody can start it.</summary>
     public bool IsKeptDown { get; set; }
 
@@ -56,7 +58,7 @@ internal abstract class SimulatedMachine
         BootsCount++;
         (IsUp, HasPower) = (true, true);
         Clock = new MachineClock(World, this, World.Random.Next(1, 1_000_000));
-        World.History.Note($"machine {Id} starts");
+        World.History.Note($"machine {this} starts");
         Do(BootsCount, OnStart);
     }
 
@@ -122,7 +124,7 @@ internal abstract class SimulatedMachine
             return;
         }
 
-        World.History.Note($"machine {Id} stands still for {durationMs} ms");
+        World.History.Note($"machine {this} stands still for {durationMs} ms");
         IsPaused = true;
         var boot = BootsCount;
         World.After(durationMs, () => Resume(boot));
@@ -136,7 +138,7 @@ internal abstract class SimulatedMachine
             return;
         }
 
-        World.History.Note($"machine {Id} loses power");
+        World.History.Note($"machine {this} loses power");
         HasPower = false;
         End();
         OnPowerLost();
@@ -150,7 +152,7 @@ internal abstract class SimulatedMachine
             return;
         }
 
-        World.History.Note($"machine {Id} is killed");
+        World.History.Note($"machine {this} is killed");
         End();
         Disk.Kill();
     }
@@ -163,7 +165,7 @@ internal abstract class SimulatedMachine
             return;
         }
 
-        World.History.Note($"machine {Id} stops");
+        World.History.Note($"machine {this} stops");
         Resume(BootsCount);
         Do(BootsCount, OnStop);
         if (IsUp)
@@ -176,10 +178,12 @@ internal abstract class SimulatedMachine
     /// <summary>The machine gets another disk, an empty one.</summary>
     public void ReplaceDisk()
     {
-        World.History.Note($"machine {Id} gets an empty disk");
+        World.History.Note($"machine {this} gets an empty disk");
         HasLostDisk = true;
         Disk = new SimulatedFileSystem(World.Random.Next());
     }
+
+    public override string ToString() => $"{Id}";
 
     /// <summary>Runs code of the process.</summary>
     protected virtual void Run(Action action) => action();
@@ -215,7 +219,7 @@ internal abstract class SimulatedMachine
         }
         catch (Exception failure)
         {
-            World.Fail(failure is SimulationFailure ? failure.Message : $"machine {Id}: {failure}");
+            World.Fail(failure is SimulationFailure ? failure.Message : $"machine {this}: {failure}");
         }
     }
 

@@ -9,9 +9,13 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
 {
     private readonly HashSet<(int From, int To)> _cuts = [];
     private readonly HashSet<int> _closed = [];
-    private readonly Dictionary<(int Id, int Boot, int Port), Action<SimulatedConnection>> _listeners = [];
 
     public NetworkWeather Weather { get; set; } = NetworkWeather.Calm;
+
+    private Dictionary<(int Id, int Boot, int Port), Action<SimulatedConnection>> Listeners { get; init; } = [];
+
+    /// <summary>Another way to the same machines, with faults of its own.</summary>
+    public SimulatedNetwork NewRoute() => new(world) { Listeners = Listeners };
 
     /// <summary>Nothing gets from one machine to another any more.</summary>
     public void Cut(int from, int to) => _cuts.Add((from, to));
@@ -28,13 +32,13 @@ internal sealed class SimulatedNetwork(SimulatedWorld world)
 
     /// <summary>A process accepts connections on a port, until it ends.</summary>
     public void Listen(SimulatedMachine machine, int port, Action<SimulatedConnection> accept) =>
-        _listeners.Add((machine.Id, machine.BootsCount, port), accept);
+        Listeners.Add((machine.Id, machine.BootsCount, port), accept);
 
     public void StopListening(SimulatedMachine machine, int port) =>
-        _listeners.Remove((machine.Id, machine.BootsCount, port));
+        Listeners.Remove((machine.Id, machine.BootsCount, port));
 
     public Action<SimulatedConnection>? FindListener(SimulatedMachine machine, int port) =>
-        machine.IsUp ? _listeners.GetValueOrDefault((machine.Id, machine.BootsCount, port)) : null;
+        machine.IsUp ? Listeners.GetValueOrDefault((machine.Id, machine.BootsCount, port)) : null;
 
     /// <summary>Whether a packet arrives now.</summary>
     public bool Reaches(SimulatedMachine from, SimulatedMachine to, bool isRequest) =>

@@ -13,7 +13,7 @@ internal static class CommittedReads
 {
     public static IEnumerable<CommittedRead> ReadAllCommitted(this Partition partition)
     {
-        for (var offset = 0L; offset < partition.LastStableOffset;)
+        for (var offset = partition.LogStartOffset; offset < partition.LastStableOffset;)
         {
             var read = partition.Read(offset, int.MaxValue, ReadIsolation.ReadCommitted, atLeastOneBatch: true);
             if (read.Error != ErrorCode.None)

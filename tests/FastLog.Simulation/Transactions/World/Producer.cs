@@ -242,6 +242,8 @@ internal sealed class Producer(TransactionClient machine, TransactionBook book, 
                 case ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping
                     or ErrorCode.InvalidTxnState or ErrorCode.TransactionAbortable
                     or ErrorCode.OutOfOrderSequenceNumber:
+                case ErrorCode.PolicyViolation or ErrorCode.UnknownTopicOrPartition
+                    when book.Cluster.Remote is not null:
                     _hasFailed = true;
                     return false;
                 case var error:

@@ -1,0 +1,18 @@
+using FastLog.Simulation.Mirrors;
+using FastLog.Simulation.Mistakes;
+using Xunit.Abstractions;
+
+namespace FastLog.Simulation;
+
+/// <summary>Each mistake of a mirror is noticed in some history.</summary>
+[Trait("Speed", "Slow")]
+public sealed class MirrorMistakeTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void A_write_that_is_lost_after_the_switch_is_noticed() => output.WriteLine(
+        MistakeSearch.AssertNoticed<ProducersNotReset>(MirrorHistory.FindFailure, "was acknowledged as"));
+
+    [Fact]
+    public void A_copy_that_differs_from_its_source_is_noticed() => output.WriteLine(
+        MistakeSearch.AssertNoticed<WriteBeforeSwitch>(MirrorHistory.FindFailure, "the batches on"));
+}
