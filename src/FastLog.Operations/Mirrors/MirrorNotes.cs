@@ -12,7 +12,7 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>By the part of the sync: why it fails.</summary>
     public static MirrorNotes Problems { get; } = new("problem.");
 
-    /// <summary>The topics that were switched. They are not copied again, even if they are deleted here.</summary>
+    /// <summary>By topic: how it was switched. It is not copied again, even if it is deleted here.</summary>
     public static MirrorNotes Switched { get; } = new("switched.");
 
     /// <summary>As TOPIC/GROUP: the group has read more of the topic at the source than the copy has.</summary>

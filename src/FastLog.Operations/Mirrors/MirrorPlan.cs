@@ -134,6 +134,10 @@ public sealed class MirrorPlan
         var existing = (await here.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
             .Where(topic => wanted.ContainsKey(topic.Name)).ToList();
         var ours = await MirroredAsync(here).ConfigureAwait(false);
+        var switches = _change.Action == MirrorAction.Update
+            ? MirrorNotes.Switched.Of(
+                await here.DescribeMirrorAsync(_link.Name, cancellationToken).ConfigureAwait(false))
+            : [];
         var theirs = existing.Count > 0 ? await MirroredAsync(source).ConfigureAwait(false) : [];
         _ends = await AskEndsAsync(existing.SelectMany(PartitionsOf), IsolationLevel.ReadUncommitted, cancellationToken)
             .ConfigureAwait(false);
@@ -142,7 +146,7 @@ public sealed class MirrorPlan
             var name = topic.Name;
             var own = PartitionsOf(topic).Select(partition => _ends[partition]).ToArray();
             var (cuts, refusal) = TopicRules.TakeOver(
-                new(clusterId, topic, ours.GetValueOrDefault(name)),
+                new(clusterId, topic, ours.GetValueOrDefault(name), switches.GetValueOrDefault(name)),
                 new(SourceClusterId, wanted[name], theirs.GetValueOrDefault(name)),
                 own,
                 reverses);
@@ -153,13 +157,13 @@ public sealed class MirrorPlan
                 continue;
             }
 
-            PartitionsOf(topic).ToList().ForEach(partition => _commonEnds[partition] = cuts[partition.Partition]);
             if (!cuts.SequenceEqual(own) && TopicRules.IsCompacted(
                 await TopicSync.ConfigsAsync(here, name, cancellationToken).ConfigureAwait(false)))
             {
                 cuts = TopicRules.CutsIfCompacted(cuts, own, ours.GetValueOrDefault(name));
             }
 
+            PartitionsOf(topic).ToList().ForEach(partition => _commonEnds[partition] = cuts[partition.Partition]);
             _takenOver[name] = (topic.Partitions[0].Replicas.Count, own.Sum() - cuts.Sum(), cuts);
         }
 

@@ -8,12 +8,16 @@ namespace FastLog.Operations.Mirrors;
 public sealed record MirrorSettings
 {
     private const string Note = "settings";
+    private const string All = ".*";
+
+    // What the tools of the source keep for themselves is copied only by a pattern that asks for it.
+    private const string OfTools = "__.*|_confluent.*";
 
     /// <summary>A regular expression that the whole name of a topic must match.</summary>
-    public string Topics { get; init; } = ".*";
+    public string Topics { get; init; } = All;
 
     /// <summary>One that it must not match.</summary>
-    public string Exclude { get; init; } = "__.*|_confluent.*";
+    public string Exclude { get; init; } = "";
 
     /// <summary>Topic configs that count here in place of the source's.</summary>
     public IReadOnlyDictionary<string, string> Configs { get; init; } = new Dictionary<string, string>();
@@ -44,7 +48,8 @@ public sealed record MirrorSettings
     public void CheckPatterns() => _ = (Matches("", Topics), Matches("", Exclude));
 
     /// <summary>Whether the patterns choose a topic.</summary>
-    public bool Selects(string topic) => Matches(topic, Topics) && !Matches(topic, Exclude);
+    public bool Selects(string topic) =>
+        (Topics == All ? !Matches(topic, OfTools) : Matches(topic, Topics)) && !Matches(topic, Exclude);
 
     /// <summary>The same, but never a topic that belongs to the source's brokers.</summary>
     public bool Selects(TopicMetadata topic) => !topic.IsInternal && Selects(topic.Name);

@@ -36,6 +36,12 @@ public sealed class SwitchProgress
 /// <summary>Opens mirrored topics for writes. It needs no source, and the cluster finishes what it has begun.</summary>
 public static class MirrorSwitch
 {
+    /// <summary>The kind of a switch that has waited for nothing.</summary>
+    public const string Failover = "failover";
+
+    /// <summary>The kind of a planned switch.</summary>
+    public const string Planned = "promotion";
+
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The topics of a mirror that have some names; all for no names.</summary>
@@ -49,12 +55,14 @@ public static class MirrorSwitch
     /// <param name="here">The cluster with the copy.</param>
     /// <param name="name">The mirror.</param>
     /// <param name="topics">The topics, as they were just described.</param>
+    /// <param name="kind">What is noted of it.</param>
     /// <param name="progress">Is told what it waits for.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public static async Task<SwitchReport> RunAsync(
         AdminClient here,
         string name,
         IReadOnlyList<MirroredTopic> topics,
+        string kind,
         SwitchProgress progress,
         CancellationToken cancellationToken)
     {
@@ -62,7 +70,7 @@ public static class MirrorSwitch
         var change = new MirrorChange(MirrorAction.Switch)
         {
             Topics = names.Select(topic => new NewMirroredTopic(new(topic))),
-            Notes = names.Select(topic => MirrorNotes.Switched.Set(topic)),
+            Notes = topics.Where(topic => topic.IsCopying).Select(topic => MirrorNotes.Switched.Set(topic.Name, kind)),
         };
         (progress.HasBegun, progress.Obstacles) = (true, []);
         var refused = await here.AlterMirrorAsync(name, change, cancellationToken).ConfigureAwait(false);

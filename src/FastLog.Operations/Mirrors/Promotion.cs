@@ -35,7 +35,8 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         // A source that is down from the start is told at once; later outages are waited out.
         await link.LookAsync(cancellationToken).ConfigureAwait(false);
         var (topics, problems) = await WaitAsync(cancellationToken).ConfigureAwait(false);
-        var report = await MirrorSwitch.RunAsync(link.Here, link.Name, topics, progress, cancellationToken)
+        var report = await MirrorSwitch
+            .RunAsync(link.Here, link.Name, topics, MirrorSwitch.Planned, progress, cancellationToken)
             .ConfigureAwait(false);
         var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
         problems.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
@@ -125,6 +126,14 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             .ConfigureAwait(false);
         ofGroups.AddRange(
             _sourceGroups.Values.Select(one => PromotionRules.Obstacle(one, starts, sourceStarts)).OfType<string>());
+        _warnings.AddRange(starts.Where(start => start.Value > sourceStarts.GetValueOrDefault(start.Key))
+            .Select(start => $"only the source still has {start.Key} below offset {start.Value}"));
+        foreach (var broker in (await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
+        {
+            var damage = await link.Here.DescribeDamageAsync(broker.NodeId, cancellationToken).ConfigureAwait(false);
+            obstacles.AddRange(damage.Ranges.Select(range => range.Partition).Where(starts.ContainsKey).Select(one =>
+                $"{one} is damaged here: if no replica repairs it, delete the topic here, and it is copied again"));
+        }
 
         // The ends come last, so that they are fresh at the switch.
         var ends = await AskAsync(link.Source, StartPosition.Latest, topics, obstacles, cancellationToken)

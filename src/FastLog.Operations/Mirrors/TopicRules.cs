@@ -82,12 +82,18 @@ internal static class TopicRules
     public static (long[]? Cuts, string? Refusal) TakeOver(TopicSide here, TopicSide there, long[] ends, bool reverses)
     {
         var name = here.Topic.Name;
-        return CommonEnds(here, there) switch
+        var (ours, theirs) = (SwitchOffsets(here, there, ends.Length), SwitchOffsets(there, here, ends.Length));
+
+        // The later switch counts. One to this side is undone only if it was a failover, as in a drill.
+        var isOurs = ours?.Sum() > (theirs?.Sum() ?? -1);
+        return (isOurs ? ours : theirs) switch
         {
             _ when here.Mirrored is { State: not MirrorState.Switched } => (null, $"topic {name} is mirrored already"),
             _ when there.Mirrored is { State: not MirrorState.Switched } copy && copy.SourceClusterId == here.ClusterId
                 => (null, $"topic {name} is not copied, because the source copies it from here: promote it there"),
             _ when ends.Length > there.Topic.Partitions.Count => (null, Conflict(name)),
+            _ when isOurs && here.SwitchKind != MirrorSwitch.Failover =>
+                (null, $"topic {name} stays as it is: it was promoted here, or switched by another mirror"),
             { } common when reverses => ([.. common.Zip(ends, Math.Min)], null),
             { } => (null, $"topic {name} is not copied, because it was switched: see 'fastlog mirror reverse'"),
             _ => ends.Max() == 0 ? (ends, null) : (null, Conflict(name)),
@@ -139,22 +145,17 @@ internal static class TopicRules
 
     private static bool Compacts(string? policy) => policy?.Contains("compact", StringComparison.Ordinal) == true;
 
-    /// <summary>Up to where each partition of a topic is the same on both sides, because one was switched from the
-    /// other; null if neither was.</summary>
-    private static long[]? CommonEnds(TopicSide here, TopicSide there)
-    {
-        var switches = new[] { SwitchOf(here, there), SwitchOf(there, here) }.OfType<MirroredTopic>().ToList();
-        return switches.Count == 0 ? null : [.. here.Topic.Partitions.Select(partition =>
-            switches.Max(topic => topic.Partitions.ElementAtOrDefault(partition.Index)?.SwitchOffset ?? 0))];
-
-        static MirroredTopic? SwitchOf(TopicSide copy, TopicSide source) =>
-            copy.Mirrored is { State: MirrorState.Switched } topic
-            && (topic.SourceClusterId, topic.SourceTopicId) == (source.ClusterId, source.Topic.Id) ? topic : null;
-    }
+    /// <summary>Where the partitions of a topic were switched from the other side; null if they were not.</summary>
+    private static long[]? SwitchOffsets(TopicSide copy, TopicSide source, int count) =>
+        copy.Mirrored is { State: MirrorState.Switched } topic
+        && (topic.SourceClusterId, topic.SourceTopicId) == (source.ClusterId, source.Topic.Id)
+            ? [.. Enumerable.Range(0, count).Select(at => topic.Partitions.ElementAtOrDefault(at)?.SwitchOffset ?? 0)]
+            : null;
 
     private static long? NumberOf(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
 
 /// <summary>A topic on one of two clusters, and what that cluster knows of where it came from.</summary>
-internal sealed record TopicSide(string? ClusterId, TopicMetadata Topic, MirroredTopic? Mirrored);
+internal sealed record TopicSide(
+    string? ClusterId, TopicMetadata Topic, MirroredTopic? Mirrored, string? SwitchKind = null);

@@ -61,7 +61,8 @@ public sealed class MirrorSwitchTests : TwoSites
 
     [Theory]
     [InlineData("delete", 2, 2, 5, 3)]
-    [InlineData("compact", 5, 5, 1, 1)]
+    [InlineData("delete", 2, 2, 1, 1)]
+    [InlineData("compact", 5, 5, 1, 0)]
     public async Task A_reversal_cuts_what_the_old_source_got_since_and_moves_its_groups_back(
         string policy, long cut, long toCopy, long committed, long movedTo)
     {
@@ -79,6 +80,23 @@ public sealed class MirrorSwitchTests : TwoSites
         Assert.Equal(movedTo, await Source.CommittedAsync());
         await new Promotion(Source.LinkTo(Here), [], new()).RunAsync(Wait.Timeout());
         await AssertEqualAsync(Source.LinkTo(Here), 4);
+    }
+
+    [Fact]
+    public async Task The_end_of_a_drill_leaves_promoted_topics_alone()
+    {
+        await StartMirroringAsync();
+        await Source.WriteAsync(1, "live");
+        await Here.UntilCopiedAsync(1, "live");
+        await new Promotion(Here.LinkTo(Source), ["live"], new()).RunAsync(Wait.Timeout());
+        await Here.FailOverAsync();
+        await Here.WriteAsync(1);
+
+        var plan = await Here.MirrorAsync(Source, reverses: true);
+
+        Assert.Equal([new("t", 1, 1, 0, 2)], plan.Topics);
+        Assert.StartsWith("topic live stays as it is", Assert.Single(plan.Warnings));
+        await Here.UntilCopiedAsync(3);
     }
 
     [Fact]

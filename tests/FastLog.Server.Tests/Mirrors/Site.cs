@@ -54,7 +54,7 @@ internal sealed class Site : IAsyncDisposable
 
     public async Task<MirrorPlan> MirrorAsync(Site source, bool reverses = false)
     {
-        var change = new MirrorChange(MirrorAction.Create)
+        var change = new MirrorChange(Node.Server.Image.Mirrors.Count == 0 ? MirrorAction.Create : MirrorAction.Update)
         {
             BootstrapServers = source.Relay.Address,
             Notes = [Quick.ToNote()],
@@ -67,7 +67,12 @@ internal sealed class Site : IAsyncDisposable
     public Task<MirrorDescription> DescribeAsync() => Admin.DescribeMirrorAsync(MirrorName);
 
     public async Task<SwitchReport> FailOverAsync(params string[] topics) => await MirrorSwitch.RunAsync(
-        Admin, MirrorName, MirrorSwitch.Choose(await DescribeAsync(), topics), new(), Wait.Timeout());
+        Admin,
+        MirrorName,
+        MirrorSwitch.Choose(await DescribeAsync(), topics),
+        MirrorSwitch.Failover,
+        new(),
+        Wait.Timeout());
 
     public Task UntilCopiedAsync(long end, string topic = "t") => Wait.UntilAsync(async () =>
         (await DescribeAsync()).Topics.Any(one => one.Name == topic && one.Partitions[0].EndOffset == end));

@@ -21,10 +21,12 @@ internal sealed class MirrorOptions(bool needsSource)
     };
 
     private readonly Option<string?> _topics = Of<string?>(
-        "--topics", "PATTERN", "Copy the topics whose whole name matches this regular expression. Default: all.");
+        "--topics",
+        "PATTERN",
+        "Copy the topics whose whole name matches this regular expression. Default: all but __* and _confluent*.");
 
     private readonly Option<string?> _exclude =
-        Of<string?>("--exclude", "PATTERN", $"Add no topic that matches this one. Default: {Defaults.Exclude}");
+        Of<string?>("--exclude", "PATTERN", "Add no topic that matches this one.");
 
     private readonly Option<string[]> _configs = Of<string[]>(
         "--config", "key=value", "A topic config that counts in place of the source's; key= ends that. Repeatable.");

@@ -76,7 +76,8 @@ internal static class MirrorOutput
         Line("mirror", $"{mirror.Name}: {Sentence(mirror)}");
         Line("source", $"{mirror.Source}, cluster {mirror.SourceClusterId}");
         Line("security", string.Join(' ', mirror.SourceConfig.Select(one => $"{one.Key}={one.Value ?? "[hidden]"}")));
-        Line("topics", $"{settings.Topics}  without  {settings.Exclude}");
+        Line("topics", settings.Topics);
+        Line("exclude", settings.Exclude);
         Line("syncs", $"topics, configs{(settings.Groups ? ", groups" : "")}{(settings.Acls ? ", ACLs" : "")}, "
             + $"every {Age.Show(settings.SyncIntervalMs)}");
         Line("configs", string.Join(' ', settings.Configs.Select(config => $"{config.Key}={config.Value}")));

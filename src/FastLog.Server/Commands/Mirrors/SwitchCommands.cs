@@ -61,7 +61,8 @@ internal static class SwitchCommands
             var mirror =
                 await here.DescribeMirrorAsync(MirrorCommand.NameIn(parsed), cancellationToken).ConfigureAwait(false);
             var chosen = MirrorSwitch.Choose(mirror, parsed.GetValue(topics) ?? []);
-            return await MirrorSwitch.RunAsync(here, mirror.Name, chosen, progress, cancellationToken)
+            return await MirrorSwitch
+                .RunAsync(here, mirror.Name, chosen, MirrorSwitch.Failover, progress, cancellationToken)
                 .ConfigureAwait(false);
         });
         return command;
