@@ -108,10 +108,15 @@ public sealed partial class PartitionLog
             segment.Log.Dispose();
         }
 
-        var from = entry.Offset > startOffset && MatchesBatch(segment, entry) ? entry.Offset : startOffset;
         using PooledBufferWriter scratch = new();
-        using BatchCursor batches = ReadBatches(from, segment.NextOffset);
-        while (batches.MoveNext())
+        using var atEntry = ReadBatches(Math.Max(entry.Offset, startOffset), segment.NextOffset);
+
+        // The index has no checksum, and a search from a wrong entry would skip records.
+        var hasBatch = atEntry.MoveNext();
+        var isSound = entry.Offset <= startOffset || (hasBatch && atEntry.Header.MaxTimestamp == entry.TimestampMs);
+        using var fromStart = isSound ? null : ReadBatches(startOffset, segment.NextOffset);
+        var batches = fromStart ?? atEntry;
+        for (hasBatch = fromStart?.MoveNext() ?? hasBatch; hasBatch; hasBatch = batches.MoveNext())
         {
             if (batches.Header.MaxTimestamp < timestampMs)
                 continue;
@@ -122,13 +127,6 @@ public sealed partial class PartitionLog
         if (batches.Status == ReadStatus.StorageError)
             throw new LogUnavailableException(Partition);
         return TimestampedOffset.None;
-    }
-
-    // The index has no checksum, and a search from a wrong entry would skip records.
-    private bool MatchesBatch(LogSegment segment, (long TimestampMs, long Offset) entry)
-    {
-        using var batches = ReadBatches(entry.Offset, segment.NextOffset, readBytesMax: 0);
-        return batches.MoveNext() && batches.Header.MaxTimestamp == entry.TimestampMs;
     }
 
     private static TimestampedOffset FindInBatch(
