@@ -59,11 +59,11 @@ internal static class LogKeys
             "FastLog's own: how much of a segment's end stays in the page cache once it is synced; -1 leaves that " +
             "to the system. Writes cost less, and consumers that lag by more read from the disk.").Used(),
         IntKey("log.append.buffer.bytes", "268435456", Between(0, 1073741824), Low, ReadOnly,
-            "FastLog's own: the most memory in each log directory in which busy partitions gather appends for larger "
-            + "writes; 0 writes each append at once.").Used(),
+            "FastLog's own: the most memory in each log directory for the newest records of busy partitions, which "
+            + "are read from there and written in large pieces; 0 writes each append at once.").Used(),
         BooleanKey("log.direct.write.enable", "true", Low, ReadOnly,
-            "FastLog's own: whether a busy partition that nobody has read for a minute is written past the page "
-            + "cache. That costs less CPU, and a consumer that starts later reads from the disk.").Used(),
+            "FastLog's own: whether a busy partition is written past the page cache while none of its readers "
+            + "lags. That costs less CPU, and a consumer that starts later reads from the disk.").Used(),
         IntKey("log.index.cache.bytes", "33554432", AtLeast(0), Low, ReadOnly,
             "FastLog's own: the most memory in each log directory for the index pages that fetches search.").Used(),
         IntKey("num.sync.threads.per.data.dir", "16", Between(1, 256), Low, ReadOnly,

@@ -79,7 +79,7 @@ public readonly struct LogRead
         if (_found.Lease?.File.Handle is { } handle)
         {
             return new RecordsField(FileRegion.Rent(handle, _found.Position, SizeInBytes, _found.Lease).WithUnwritten(
-                _found.Lease.WrittenEnd,
+                _found.Lease.CachedFrom,
                 static (lease, offset, buffer) => ((SegmentFile)lease).File.Read(offset, buffer)));
         }
 

@@ -18,7 +18,7 @@ internal sealed class DirectoryResources
         (Options, Files, Time, Logger) = (options, files, time, logger);
         ProducerIdExpirationMs = options.ProducerIdExpirationMs;
         IndexCache = new IndexCache(options.IndexCacheBytes);
-        AppendBuffer = options.AppendBufferBytes >= AppendBuffer.ChunkBytes ? new AppendBuffer(options) : null;
+        TailCache = options.AppendBufferBytes >= TailCache.ChunkBytes ? new TailCache(options) : null;
         Space = new DirectorySpace(path, this, isOffline);
     }
 
@@ -35,7 +35,7 @@ internal sealed class DirectoryResources
     public IndexCache IndexCache { get; }
 
     /// <summary>Where appends may be gathered; null when they must be written at once.</summary>
-    public AppendBuffer? AppendBuffer { get; }
+    public TailCache? TailCache { get; }
 
     public required OpenSegmentFiles OpenFiles { get; init; }
 

@@ -42,6 +42,7 @@ public sealed partial class LogDirectory
     {
         foreach (KeyValuePair<TopicPartition, PartitionLog> entry in _logs)
             entry.Value.WriteBehind();
+        _resources.TailCache?.Tick();
         _journal?.Summarize();
     });
 

@@ -131,8 +131,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>Open files of segments; see <see cref="LogDirectoryOptions.OpenFilesMax"/>.</summary>
     public int OpenFilesCount => _resources.OpenFiles.Count;
 
-    /// <summary>Memory that gathered appends take; see <see cref="LogDirectoryOptions.AppendBufferBytes"/>.</summary>
-    public long AppendBufferUsedBytes => _resources.AppendBuffer?.UsedBytes ?? 0;
+    /// <summary>Memory that the tail cache takes; see <see cref="LogDirectoryOptions.AppendBufferBytes"/>.</summary>
+    public long AppendBufferUsedBytes => _resources.TailCache?.UsedBytes ?? 0;
 
     /// <summary>How full the disk is.</summary>
     public DirectorySpace Space => _resources.Space;

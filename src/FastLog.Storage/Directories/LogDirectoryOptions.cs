@@ -39,10 +39,10 @@ public sealed record LogDirectoryOptions
     /// <summary>log.index.cache.bytes: the most memory for the pages of index files that fetches search.</summary>
     public int IndexCacheBytes { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>log.append.buffer.bytes: the most memory in which busy logs gather appends; 0 writes each at once.</summary>
+    /// <summary>log.append.buffer.bytes: the most memory of the tail cache; 0 writes each append at once.</summary>
     public int AppendBufferBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>log.direct.write.enable: whether a busy log without readers is written past the page cache.</summary>
+    /// <summary>log.direct.write.enable: whether busy logs may be written past the page cache.</summary>
     public bool IsDirectWriteEnabled { get; init; } = true;
 
     /// <summary>After so many appends in quick succession a log is busy.</summary>

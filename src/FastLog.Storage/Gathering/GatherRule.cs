@@ -1,51 +1,41 @@
 namespace FastLog.Storage.Gathering;
 
-/// <summary>How an append reaches its segment.</summary>
-internal enum AppendWay
+/// <summary>Who has read a log lately, which says where its bytes stay once they are written out.</summary>
+internal enum Readers
 {
-    /// <summary>It is written at once, to the page cache.</summary>
-    Through,
+    /// <summary>Nobody: they are only on the disk.</summary>
+    None,
 
-    /// <summary>It waits in memory, and goes to the page cache together with its neighbours.</summary>
-    Gathered,
+    /// <summary>All keep up: they stay in the tail cache.</summary>
+    AtTail,
 
-    /// <summary>It waits in memory, and goes past the page cache together with its neighbours.</summary>
-    Direct,
+    /// <summary>Somebody came too late for the tail cache: the page cache gets them too.</summary>
+    Behind,
 }
 
-/// <summary>
-/// Chooses the way of each append to one log. Gathering takes memory and reserved space, so it is for busy logs.
-/// Readers are served best from the page cache, so only a log without readers is written past it.
-/// </summary>
+/// <summary>Says whether a log gathers its appends. That takes memory and space, so it is for busy logs.</summary>
 internal struct GatherRule()
 {
     // Under full load, each of a thousand partitions gets its turn only a few times a second.
     private const int BusyGapMsMax = 500;
     private const int IdleMsMin = 5_000;
 
-    // For a larger append, one more copy costs as much as the system call that it saves.
-    private const int SmallAppendBytesMax = 8 * 1024;
-
     private long _appendedMs = long.MinValue / 2;
-    private long _readMs = long.MinValue / 2;
     private int _closeAppendsCount;
-    private bool _wasRead;
+    private Sighting _read = new();
+    private Sighting _miss = new();
 
-    /// <summary>For any thread. It reads no clock: the next append notes the time.</summary>
-    public void NoteRead()
-    {
-        if (!_wasRead)
-        {
-            _wasRead = true;
-        }
-    }
+    /// <summary>For any thread.</summary>
+    public void NoteRead() => _read.Note();
 
-    public AppendWay Choose(long sizeInBytes, long nowMs, LogDirectoryOptions options)
+    /// <summary>For any thread: a read wants bytes that have left the tail cache.</summary>
+    public void NoteMiss() => _miss.Note();
+
+    /// <summary>Counts an append; true when the log is busy.</summary>
+    public bool Gathers(long nowMs, LogDirectoryOptions options, out Readers readers)
     {
-        if (_wasRead)
-        {
-            (_wasRead, _readMs) = (false, nowMs);
-        }
+        var isRead = _read.AgeMs(nowMs) <= options.UnreadMsMin;
+        readers = _miss.AgeMs(nowMs) <= options.UnreadMsMin ? Readers.Behind : isRead ? Readers.AtTail : Readers.None;
 
         // Once a log is busy, a pause does not end that: each change of the way costs a write.
         var isBusy = _closeAppendsCount >= options.BusyAppendsMin;
@@ -55,10 +45,7 @@ internal struct GatherRule()
         }
 
         _appendedMs = nowMs;
-        return !isBusy ? AppendWay.Through
-            : options.IsDirectWriteEnabled && nowMs - _readMs > options.UnreadMsMin ? AppendWay.Direct
-            : sizeInBytes <= SmallAppendBytesMax ? AppendWay.Gathered
-            : AppendWay.Through;
+        return isBusy;
     }
 
     /// <summary>True when the log has had no append for a while; it is not busy from then on.</summary>
@@ -71,5 +58,30 @@ internal struct GatherRule()
 
         _closeAppendsCount = 0;
         return true;
+    }
+
+    // Readers look at no clock: the next append notes the time.
+    private struct Sighting()
+    {
+        private long _seenMs = long.MinValue / 2;
+        private bool _isNew;
+
+        public void Note()
+        {
+            if (!_isNew)
+            {
+                _isNew = true;
+            }
+        }
+
+        public long AgeMs(long nowMs)
+        {
+            if (_isNew)
+            {
+                (_isNew, _seenMs) = (false, nowMs);
+            }
+
+            return nowMs - _seenMs;
+        }
     }
 }

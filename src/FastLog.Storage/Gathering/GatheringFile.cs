@@ -20,12 +20,14 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     private const int TrickleBytesMax = 16 * 1024;
 
     private readonly Lock _writing = new();
-    private volatile GatheredBytes? _gathered;
+    private volatile CachedTail? _gathered;
     private volatile bool _isDirect;
+    private volatile bool _isRead;
     private volatile bool _isTrickling;
     private volatile bool _wasWrittenOut;
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
+    private long _directEnd;
 
     public string Path => file.Path;
 
@@ -34,6 +36,15 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
     /// <summary>Where the bytes begin that are only in memory; the largest number when there are none.</summary>
     public long WrittenEnd => _gathered?.Unwritten is var (start, end) && start < end ? start : long.MaxValue;
+
+    /// <summary>Where the bytes begin that are in memory, written or not; the largest number for none.</summary>
+    public long CachedFrom => _gathered?.Start ?? long.MaxValue;
+
+    /// <summary>Where the bytes end that have left the tail cache.</summary>
+    public long EvictedEnd => _gathered?.EvictedEnd ?? 0;
+
+    /// <summary>Where the bytes end that the page cache did not get either.</summary>
+    public long UncachedEnd => Math.Min(EvictedEnd, Volatile.Read(ref _directEnd));
 
     /// <summary>Written to and not synced since.</summary>
     public bool IsDirty => WrittenEnd != long.MaxValue || file.IsDirty;
@@ -50,7 +61,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
     /// <summary>Appends in memory; false when there is no memory or no space for it.</summary>
     public bool TryGather(
-        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, AppendBuffer buffer, bool isDirect)
+        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers)
     {
         var sizeInBytes = head.Length + payload.Length;
         if (position + sizeInBytes > Volatile.Read(ref _reservedEnd))
@@ -69,14 +80,25 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         file.EnsureOpen();
 
         // The zeros behind a direct write must not take the file beyond the positions of an index.
-        _isDirect = isDirect && position + sizeInBytes < int.MaxValue - BlockBytes;
-        return (_gathered ??= new GatheredBytes(buffer)).TryAdd(position, head, payload);
+        _isDirect = cache.Options.IsDirectWriteEnabled
+            && readers != Readers.Behind
+            && position + sizeInBytes < int.MaxValue - BlockBytes;
+        _isRead = readers != Readers.None;
+        return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload);
     }
 
     /// <summary>Appends to the file itself, behind all that was gathered.</summary>
     public void Write(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
     {
-        Empty();
+        if (_gathered is { } gathered)
+        {
+            lock (_writing)
+            {
+                WriteOutExactly();
+                gathered.Clear();
+            }
+        }
+
         file.ReportIfShorterThan(position);
         file.Write(position, head, payload);
     }
@@ -122,9 +144,18 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     {
         lock (_writing)
         {
-            Empty();
-            file.ReportIfShorterThan(length);
+            WriteOutExactly();
+            if (!file.ReportIfShorterThan(length) && _gathered?.Unwritten.End == length)
+            {
+                _gathered.MarkWritten(length, _isRead, hasEnded: true);
+            }
+            else
+            {
+                _gathered?.Clear(length);
+            }
+
             file.Truncate(length);
+            Volatile.Write(ref _directEnd, Math.Min(_directEnd, length));
             Volatile.Write(ref _reservedEnd, 0);
             _wasRefusedSpace = false;
         }
@@ -136,6 +167,9 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
     public void Uncache(long position, long length) => file.Uncache(position, length);
 
+    /// <summary>Lets go of the written bytes in memory, so that reads see what the file has.</summary>
+    public void Evict() => _gathered?.Evict();
+
     /// <summary>Closes the file and drops what is gathered. Nobody else uses it meanwhile.</summary>
     public void Dispose()
     {
@@ -146,19 +180,10 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     private static long AheadBytes(long writeBytes) =>
         Math.Clamp(ReservedWritesCount * writeBytes, ReserveBytesMin, ReserveBytesMax);
 
-    private void Empty()
+    private void WriteOutExactly()
     {
-        if (_gathered is not { } gathered)
-        {
-            return;
-        }
-
-        lock (_writing)
-        {
-            _isDirect = false;
-            WriteOut();
-            gathered.Clear();
-        }
+        _isDirect = false;
+        WriteOut();
     }
 
     private void WriteOut(bool hasWaited = false)
@@ -191,11 +216,13 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
                 if (file.ReportIfShorterThan(start))
                 {
                     // Memory must not hide from the repair what the file lacks.
+                    gathered.Evict();
                     file.Write(gathered.Start, default, gathered.Slice(gathered.Start, end));
                 }
                 else if (_isDirect && !_isTrickling)
                 {
                     WriteBlocks(gathered, start - (start % BlockBytes), end);
+                    Volatile.Write(ref _directEnd, end);
                 }
                 else
                 {
@@ -210,14 +237,14 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
                 throw final;
             }
 
-            gathered.MarkWritten(end);
+            gathered.MarkWritten(end, _isRead);
             _wasWrittenOut = true;
         }
     }
 
     // The last block is written from a copy that ends in zeros: its chunk is being appended to, and held others' bytes.
     [SkipLocalsInit]
-    private unsafe void WriteBlocks(GatheredBytes gathered, long start, long end)
+    private unsafe void WriteBlocks(CachedTail gathered, long start, long end)
     {
         var space = stackalloc byte[2 * BlockBytes];
         var restBytes = (int)(end % BlockBytes);

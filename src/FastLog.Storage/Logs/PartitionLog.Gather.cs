@@ -27,10 +27,16 @@ public sealed partial class PartitionLog
 
         lock (_lock)
         {
-            if (IsUsable && _gatherRule.TryRest(NowMs))
+            if (!IsUsable)
+            {
+                return;
+            }
+
+            using var held = _segments[^1].Log.Acquire();
+            _segments[^1].Appender.StoreGatheredEntries();
+            if (_gatherRule.TryRest(NowMs))
             {
                 _isGathering = false;
-                using var held = _segments[^1].Log.Acquire();
                 _segments[^1].Appender.Settle();
             }
         }
@@ -45,18 +51,12 @@ public sealed partial class PartitionLog
             && config.MayGather
             // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
             && _store.Space.Reserve.IsWhole
-            && _store.Resources.AppendBuffer is { } buffer
-            && _gatherRule.Choose(head.Length + payload.Length, nowMs, buffer.Options) is var way
-            && way != AppendWay.Through)
+            && _store.Resources.TailCache is { } cache
+            && _gatherRule.Gathers(nowMs, cache.Options, out var readers))
         {
             _isGathering = true;
-            if (active.Appender.TryGather(head, payload, buffer, isDirect: way == AppendWay.Direct))
+            if (active.Appender.TryGather(head, payload, cache, readers))
             {
-                if (way == AppendWay.Direct)
-                {
-                    active.Verified.NoteUncached(active.SizeInBytes + head.Length + (int)payload.Length);
-                }
-
                 return active.SizeInBytes;
             }
         }

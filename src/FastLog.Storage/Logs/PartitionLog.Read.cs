@@ -82,6 +82,11 @@ public sealed partial class PartitionLog
                         return ReadStatus.Corrupt;
                     continue;
                 }
+                if (region.Position < segment.Log.EvictedEnd)
+                {
+                    _gatherRule.NoteMiss();
+                }
+
                 segment.Log.EnsureOpen();
                 result = new ReadResult
                 {

@@ -63,6 +63,7 @@ public sealed class LogScrub
 
                 // Good pages in the cache would hide from the repair what the disk has.
                 disk.Uncache();
+                held.Evict();
             }
 
             if (TryScrub(view, null, offset, endOffset, bytesMax, out var position) is { } step)

@@ -11,6 +11,7 @@ namespace FastLog.Storage;
 internal abstract class EntryFile
 {
     private const int BufferBytes = 4096;
+    private const int GatheredBytesMax = 512 * 1024;
     private const int EntrySizeBytesMax = 16;
 
     private readonly Lock _lock = new();
@@ -57,6 +58,9 @@ internal abstract class EntryFile
         }
     }
 
+    /// <summary>Until the next <see cref="StoreGathered"/>, a full buffer grows and is not written.</summary>
+    public bool IsGathering { get; set; }
+
     public bool IsFull(int sizeBytesMax) => (Count + 1L) * _entrySize > sizeBytesMax;
 
     protected void Append(ReadOnlySpan<byte> entry)
@@ -66,7 +70,17 @@ internal abstract class EntryFile
             _ = CountLocked();
             _buffer ??= new byte[BufferBytes / _entrySize * _entrySize];
             if ((_buffered + 1) * _entrySize > _buffer.Length)
-                StoreBuffer();
+            {
+                if (IsGathering && _buffer.Length < GatheredBytesMax)
+                {
+                    Array.Resize(ref _buffer, 2 * _buffer.Length);
+                }
+                else
+                {
+                    StoreBuffer();
+                }
+            }
+
             entry.CopyTo(_buffer.AsSpan(_buffered * _entrySize, _entrySize));
             _buffered++;
         }
@@ -139,6 +153,16 @@ internal abstract class EntryFile
             StoreBuffer();
             if (releaseBuffer)
                 _buffer = null;
+        }
+    }
+
+    /// <summary>Hands the buffered entries to the file if they are many. For the writer.</summary>
+    public void StoreGathered()
+    {
+        IsGathering = false;
+        if (_buffered * _entrySize >= BufferBytes / 2)
+        {
+            Store(releaseBuffer: false);
         }
     }
 

@@ -82,7 +82,15 @@ internal sealed class LogSegment
     public PositionHints Hints => Volatile.Read(ref _hints) ?? MakeHints();
 
     /// <summary>What may leave without a check; made at first use.</summary>
-    public VerifiedBytes Verified => Volatile.Read(ref _verified) ?? MakeVerified();
+    public VerifiedBytes Verified
+    {
+        get
+        {
+            var verified = Volatile.Read(ref _verified) ?? MakeVerified();
+            verified.NoteEvicted((int)Log.UncachedEnd);
+            return verified;
+        }
+    }
 
     /// <summary>Whether a damaged place was met.</summary>
     public bool IsDamaged => Volatile.Read(ref _damages) is not null;

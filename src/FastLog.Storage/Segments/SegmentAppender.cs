@@ -71,8 +71,25 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
     /// <summary>Like <see cref="Write"/>, but to memory; false when there is no room for that.</summary>
     public bool TryGather(
-        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, AppendBuffer buffer, bool isDirect) =>
-        file.TryGather(Tail.SizeInBytes, head, payload, buffer, isDirect);
+        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers)
+    {
+        segment.Index.IsGathering = segment.TimeIndex.IsGathering = true;
+        return file.TryGather(Tail.SizeInBytes, head, payload, cache, readers);
+    }
+
+    /// <summary>Writes the index entries that gathered appends have left in memory, if they are many.</summary>
+    public void StoreGatheredEntries()
+    {
+        try
+        {
+            segment.Index.StoreGathered();
+            segment.TimeIndex.StoreGathered();
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            // They stay in memory.
+        }
+    }
 
     /// <summary>Writes out what has been in memory since the last call. It may run beside the writer.</summary>
     public void WriteBehind() => file.WriteBehind();

@@ -45,6 +45,16 @@ public sealed class SegmentFile : IDisposable
     /// <summary>The file's descriptor has the bytes before this position; those behind it are still in memory.</summary>
     public long WrittenEnd => _records.WrittenEnd;
 
+    /// <summary>From this position on, <see cref="File"/> reads from memory what the descriptor may lack, or would
+    /// fetch from the disk.</summary>
+    public long CachedFrom => _records.CachedFrom;
+
+    /// <inheritdoc cref="GatheringFile.EvictedEnd"/>
+    internal long EvictedEnd => _records.EvictedEnd;
+
+    /// <inheritdoc cref="GatheringFile.UncachedEnd"/>
+    internal long UncachedEnd => _records.UncachedEnd;
+
     internal OffsetIndex Index { get; }
 
     internal TimeIndex TimeIndex { get; }
@@ -99,6 +109,9 @@ public sealed class SegmentFile : IDisposable
 
     /// <summary>After it the log file is open as long as the caller's reference lasts, whatever becomes of its name.</summary>
     internal void EnsureOpen() => _log.EnsureOpen();
+
+    /// <inheritdoc cref="GatheringFile.Evict"/>
+    internal void Evict() => _records.Evict();
 
     internal SegmentAppender NewAppender(LogSegment segment) => new(segment, _records);
 

@@ -24,6 +24,7 @@ internal sealed class VerifiedBytes(long createdMs, int soundFrom)
     private long _olderMark = Stamp(createdMs, (uint)soundFrom);
     private long _newerMark = Stamp(createdMs, (uint)soundFrom);
     private int _uncachedBelow;
+    private int _evictedEnd;
 
     /// <summary>The bytes below it are known not to be in the page cache.</summary>
     public int UncachedBelow => Volatile.Read(ref _uncachedBelow);
@@ -98,6 +99,16 @@ internal sealed class VerifiedBytes(long createdMs, int soundFrom)
         var count = Math.Min(end / BlockBytes / BlocksPerWord + 1, words.Length) - first;
         Array.Clear(words, first, Math.Max(count, 0));
         Volatile.Write(ref _uncachedBelow, Math.Max(_uncachedBelow, end));
+    }
+
+    /// <summary>The tail cache has let go of the bytes below a position. Only a new position ends any trust.</summary>
+    public void NoteEvicted(int end)
+    {
+        if (end > Volatile.Read(ref _evictedEnd))
+        {
+            NoteUncached(end);
+            Volatile.Write(ref _evictedEnd, end);
+        }
     }
 
     /// <summary>Something is wrong in the segment: all that it has now is checked again.</summary>

@@ -47,7 +47,7 @@ internal sealed class LogFuzz
             // Sometimes all indexes share one page.
             IndexCacheBytes = seed % 2 * 100_000,
             // No gathering, too little memory for all logs, or enough; for all appends or those of busy logs; with
-            // direct writes after any append that no read came before, or hardly ever.
+            // readers that are forgotten at the next append, or hardly ever.
             AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
             BusyAppendsMin = seed / 8 % 2 * 2,
             UnreadMsMin = seed / 16 % 3 * 300,

@@ -4,22 +4,25 @@ using System.Numerics;
 namespace FastLog.Storage.Gathering;
 
 /// <summary>
-/// The memory in which the busy logs of one directory gather their appends. It is lent in chunks, the lowest free
-/// ones first: so a large append gets neighbours, which the disk takes as one piece, and memory that is never needed
-/// never becomes resident. Safe for threads.
+/// The memory that holds the ends of one directory's busy logs. It is lent in chunks, the lowest free ones first: so a
+/// large append gets neighbours, which the disk takes as one piece, and memory that is never needed never becomes
+/// resident. What is written out stays for readers until it is old or appends need its place, the oldest first.
+/// <para>Safe for threads. Lock order: a tail's lock, then this one.</para>
 /// </summary>
-internal sealed class AppendBuffer(LogDirectoryOptions options)
+internal sealed class TailCache(LogDirectoryOptions options)
 {
     public const int ChunkBytes = 16 * 1024;
 
     private const int WordBits = 64;
     private const int SlabChunksMax = 1024;
+    private const int KeptTicksMax = 5;
 
     private readonly Lock _lock = new();
     private readonly int _chunksMax = options.AppendBufferBytes / ChunkBytes;
     private readonly List<Chunk> _chunks = [];
     private readonly ulong[] _lentBits = new ulong[(options.AppendBufferBytes / ChunkBytes / WordBits) + 1];
-    private Memory<byte> _unused;
+    private readonly Queue<(CachedTail Tail, long End, long Tick)> _kept = [];
+    private long _tick;
     private int _lentCount;
 
     public LogDirectoryOptions Options => options;
@@ -40,7 +43,7 @@ internal sealed class AppendBuffer(LogDirectoryOptions options)
             // First, since memory may run out.
             while (_chunks.Count < _lentCount + count)
             {
-                AddChunk();
+                AddSlab();
             }
 
             for (int i = 0, word = 0; i < count; i++)
@@ -69,18 +72,52 @@ internal sealed class AppendBuffer(LogDirectoryOptions options)
         }
     }
 
-    private void AddChunk()
+    /// <summary>A tail keeps the bytes before a position only for its readers.</summary>
+    public void NoteKept(CachedTail tail, long end)
     {
-        if (_unused.IsEmpty)
+        lock (_lock)
         {
-            _unused = AlignedMemory.Allocate(Math.Min(_chunksMax - _chunks.Count, SlabChunksMax) * ChunkBytes);
+            _kept.Enqueue((tail, end, _tick));
         }
-
-        _chunks.Add(new Chunk(_chunks.Count, _unused[..ChunkBytes]));
-        _unused = _unused[ChunkBytes..];
     }
 
-    /// <summary>A piece of the buffer. While it is lent, it stands for a piece of a file.</summary>
+    /// <summary>Takes back what has been kept for some ticks. To be called once a second.</summary>
+    public void Tick()
+    {
+        var tick = Interlocked.Increment(ref _tick);
+        while (TryEvict(tick - KeptTicksMax))
+        {
+        }
+    }
+
+    /// <summary>Takes the oldest kept bytes back; false when there are none. The caller holds no tail's lock.</summary>
+    public bool TryEvict(long tickMax = long.MaxValue)
+    {
+        (CachedTail Tail, long End, long Tick) oldest;
+        lock (_lock)
+        {
+            if (!_kept.TryPeek(out oldest) || oldest.Tick > tickMax)
+            {
+                return false;
+            }
+
+            _kept.Dequeue();
+        }
+
+        oldest.Tail.Evict(oldest.End);
+        return true;
+    }
+
+    private void AddSlab()
+    {
+        var slab = AlignedMemory.Allocate(Math.Min(_chunksMax - _chunks.Count, SlabChunksMax) * ChunkBytes);
+        for (; !slab.IsEmpty; slab = slab[ChunkBytes..])
+        {
+            _chunks.Add(new Chunk(_chunks.Count, slab[..ChunkBytes]));
+        }
+    }
+
+    /// <summary>A piece of the cache. While it is lent, it stands for a piece of a file.</summary>
     internal sealed class Chunk : ReadOnlySequenceSegment<byte>
     {
         public Chunk(int number, Memory<byte> bytes) => (Number, Bytes, Memory) = (number, bytes, bytes);

@@ -1,24 +1,26 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using FastLog.Records;
-using Chunk = FastLog.Storage.Gathering.AppendBuffer.Chunk;
+using Chunk = FastLog.Storage.Gathering.TailCache.Chunk;
 
 namespace FastLog.Storage.Gathering;
 
 /// <summary>
-/// The end of a file in memory: the bytes that are not written yet, and before them what is left of their first chunk.
+/// The end of a file in memory: the bytes that are not written yet, and before them those that readers may still want.
 /// Chunks lie at multiples of their size in the file, so whole blocks of the file are whole blocks of memory.
-/// <para>Concurrency: one thread adds, one writes the bytes out, and any number read, all side by side.</para>
+/// <para>Concurrency: one thread adds, one writes the bytes out, and any number read or evict, side by side.</para>
 /// </summary>
-internal sealed class GatheredBytes(AppendBuffer buffer)
+internal sealed class CachedTail(TailCache cache)
 {
-    private const int ChunkBytes = AppendBuffer.ChunkBytes;
+    private const int ChunkBytes = TailCache.ChunkBytes;
 
     private readonly Lock _lock = new();
     private readonly List<Chunk> _chunks = [];
     private long _start;
     private long _writtenEnd;
     private long _end;
+    private long _evictedEnd;
+    private bool _hasEnded;
 
     /// <summary>The range that is only here; empty when the file has all.</summary>
     public (long Start, long End) Unwritten
@@ -32,28 +34,32 @@ internal sealed class GatheredBytes(AppendBuffer buffer)
         }
     }
 
-    /// <summary>For the one who writes out: the position of the first byte that is here.</summary>
-    public long Start => Volatile.Read(ref _start);
+    /// <summary>The position of the first byte that is here; the largest number when there is none.</summary>
+    public long Start
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _start < _end ? _start : long.MaxValue;
+            }
+        }
+    }
 
-    /// <summary>Copies bytes to the file's end; false when the buffer has no room for them.</summary>
+    /// <summary>Where the bytes end that were here and are gone.</summary>
+    public long EvictedEnd => Volatile.Read(ref _evictedEnd);
+
+    /// <summary>Copies bytes to the file's end; false when the cache has no room for them.</summary>
     public bool TryAdd(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
     {
         var end = position + head.Length + payload.Length;
         Chunk? chunk;
-        lock (_lock)
+        while ((chunk = TryCover(position, end)) is null)
         {
-            if (_chunks.Count == 0)
-            {
-                _start = _writtenEnd = _end = position;
-            }
-
-            Invariant.Check(position == _end && end > position, "gathered bytes have no gap");
-            if (!TryCover(end))
+            if (!cache.TryEvict())
             {
                 return false;
             }
-
-            chunk = ChunkAt(position);
         }
 
         // Nobody else looks behind the end, or takes the chunks there away.
@@ -129,23 +135,52 @@ internal sealed class GatheredBytes(AppendBuffer buffer)
         }
     }
 
-    /// <summary>The file has all before a position. The chunks before it go back to the buffer.</summary>
-    public void MarkWritten(long end)
+    /// <summary>The file has all before a position.</summary>
+    /// <param name="end">The position.</param>
+    /// <param name="isKept">Whether the bytes stay for readers.</param>
+    /// <param name="hasEnded">No append is under way or expected, so the last chunk may go too.</param>
+    public void MarkWritten(long end, bool isKept, bool hasEnded = false)
     {
         lock (_lock)
         {
-            GiveBack((int)((end - _chunks[0].RunningIndex) / ChunkBytes));
-            (_start, _writtenEnd) = (Math.Max(_start, end - (end % ChunkBytes)), end);
+            var freesChunk = hasEnded || end / ChunkBytes > _writtenEnd / ChunkBytes;
+            (_writtenEnd, _hasEnded) = (end, hasEnded);
+            if (!isKept)
+            {
+                Evict(end);
+            }
+            else if (freesChunk)
+            {
+                cache.NoteKept(this, end);
+            }
+        }
+    }
+
+    /// <summary>Gives back the chunks before a position, as far as the file has them.</summary>
+    public void Evict(long end = long.MaxValue)
+    {
+        lock (_lock)
+        {
+            if (_hasEnded && end >= _end)
+            {
+                Clear();
+            }
+            else if (Math.Min(end, _writtenEnd) / ChunkBytes * ChunkBytes is var start && start > _start)
+            {
+                GiveBack((int)((start - _chunks[0].RunningIndex) / ChunkBytes));
+                _evictedEnd = _start = start;
+            }
         }
     }
 
     /// <summary>Gives all back, written or not. Nobody adds or writes out meanwhile.</summary>
-    public void Clear()
+    /// <param name="lengthMax">Where the file is cut, if it is.</param>
+    public void Clear(long lengthMax = long.MaxValue)
     {
         lock (_lock)
         {
             GiveBack(_chunks.Count);
-            _start = _writtenEnd = _end;
+            _evictedEnd = _start = _writtenEnd = _end = Math.Min(_end, lengthMax);
         }
     }
 
@@ -166,21 +201,32 @@ internal sealed class GatheredBytes(AppendBuffer buffer)
         }
     }
 
-    private bool TryCover(long end)
+    // Gives the chunk in which the range starts.
+    private Chunk? TryCover(long start, long end)
     {
-        var before = _chunks.Count;
-        var position = before > 0 ? _chunks[^1].RunningIndex + ChunkBytes : _end - (_end % ChunkBytes);
-        if (end > position && !buffer.TryLend((int)((end - position + ChunkBytes - 1) / ChunkBytes), _chunks))
+        lock (_lock)
         {
-            return false;
-        }
+            var before = _chunks.Count;
+            var position = before > 0 ? _chunks[^1].RunningIndex + ChunkBytes : start - (start % ChunkBytes);
+            Invariant.Check((before == 0 || start == _end) && end > start, "a tail has no gap");
+            if (end > position && !cache.TryLend((int)((end - position + ChunkBytes - 1) / ChunkBytes), _chunks))
+            {
+                return null;
+            }
 
-        for (var i = before; i < _chunks.Count; i++, position += ChunkBytes)
-        {
-            _chunks[i].PlaceAt(position, i > 0 ? _chunks[i - 1] : null);
-        }
+            if (before == 0)
+            {
+                _start = _writtenEnd = _end = start;
+            }
 
-        return true;
+            for (var i = before; i < _chunks.Count; i++, position += ChunkBytes)
+            {
+                _chunks[i].PlaceAt(position, i > 0 ? _chunks[i - 1] : null);
+            }
+
+            _hasEnded = false;
+            return ChunkAt(start);
+        }
     }
 
     private Chunk ChunkAt(long position) => _chunks[(int)((position - _chunks[0].RunningIndex) / ChunkBytes)];
@@ -195,7 +241,7 @@ internal sealed class GatheredBytes(AppendBuffer buffer)
     {
         if (count > 0)
         {
-            buffer.Return(CollectionsMarshal.AsSpan(_chunks)[..count]);
+            cache.Return(CollectionsMarshal.AsSpan(_chunks)[..count]);
             _chunks.RemoveRange(0, count);
         }
     }

@@ -1,0 +1,123 @@
+namespace FastLog.Storage.Tests.Logs;
+
+/// <summary>What stays in memory once it is written out. A bit flipped on the disk shows where a read went.</summary>
+public sealed class TailCacheTests
+{
+    private static readonly byte[] Batch = TestBatches.Make(1, new string('v', 150_000));
+
+    private readonly LogStand _stand = new(logs: 2, options: LogStand.Options with { BusyAppendsMin = 0 });
+
+    public TailCacheTests()
+    {
+        Read(0);
+        Commit(_stand.Log);
+    }
+
+    private string SegmentPath => _stand.LogPath(0, SegmentNames.Log);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Readers_get_written_bytes_from_memory_and_evicted_ones_only_after_a_check(bool rolls)
+    {
+        if (rolls)
+        {
+            _stand.Log.Roll();
+        }
+
+        _stand.Simulation!.FlipBit(SegmentPath, 1_000, 1);
+        Assert.Equal(TestBatches.Stored(Batch, 0, 0), LogStand.Take(Read(0)));
+
+        PassSeconds(5);
+
+        Assert.InRange(_stand.Directory.AppendBufferUsedBytes, 0, rolls ? 0 : 16 * 1024);
+        Assert.True(_stand.Log.MayReadFromDisk(0, 1));
+        Assert.Equal(ReadStatus.Corrupt, Read(0).Status);
+    }
+
+    [Fact]
+    public void What_replaces_evicted_bytes_after_a_cut_is_checked_once_it_is_evicted_too()
+    {
+        Commit(_stand.Log);
+        PassSeconds(5);
+        Assert.True(_stand.Log.MayReadFromDisk(0, 1));
+        _stand.Log.TruncateTo(0);
+        Commit(_stand.Log);
+        _stand.Simulation!.FlipBit(SegmentPath, 1_000, 1);
+        Assert.NotNull(LogStand.Take(Read(0)));
+
+        PassSeconds(5);
+
+        Assert.Equal(ReadStatus.Corrupt, Read(0).Status);
+    }
+
+    [Fact]
+    public void Appends_take_the_place_of_the_oldest_written_bytes_and_write_nothing()
+    {
+        Commit(_stand.Log);
+        _stand.Simulation!.OnWritten = (path, _) => Assert.Fail(path);
+
+        for (var i = 0; i < 5; i++)
+        {
+            _stand.Logs[1].Append(TestBatches.Sequence(Batch), AppendOrigin.Client, leaderEpoch: 0);
+        }
+
+        Assert.Equal((true, false), (_stand.Log.MayReadFromDisk(0, 1), _stand.Log.MayReadFromDisk(1, 1)));
+    }
+
+    [Fact]
+    public void A_log_without_readers_keeps_only_its_last_chunk()
+    {
+        var before = _stand.Directory.AppendBufferUsedBytes;
+
+        Commit(_stand.Logs[1]);
+
+        Assert.Equal(before + (16 * 1024), _stand.Directory.AppendBufferUsedBytes);
+    }
+
+    [Fact]
+    public void After_a_reader_came_too_late_the_page_cache_gets_the_records_too()
+    {
+        Assert.Equal(0, _stand.Files.FileLength(SegmentPath) % IFile.BlockBytes);
+        PassSeconds(5);
+        LogStand.Take(Read(0));
+
+        Commit(_stand.Log);
+        PassSeconds(5);
+
+        Assert.Equal(_stand.Log.SizeInBytes, _stand.Files.FileLength(SegmentPath));
+        Assert.False(_stand.Log.MayReadFromDisk(1, 1));
+    }
+
+    [Fact]
+    public void Index_entries_are_not_written_by_appends_either()
+    {
+        _stand.Log.Config = new LogConfig { IndexIntervalBytes = 0 };
+        _stand.Simulation!.OnWritten = (path, _) => Assert.Fail(path);
+        for (var i = 0; i < 2_000; i++)
+        {
+            _stand.Append();
+        }
+
+        _stand.Simulation.OnWritten = null;
+        PassSeconds(1);
+
+        Assert.Equal(2_000 * 8, _stand.Files.FileLength(_stand.LogPath(0, SegmentNames.Index)));
+    }
+
+    private ReadResult Read(long offset) => _stand.Log.Read(offset, 1, long.MaxValue, atLeastOneBatch: true);
+
+    private void Commit(PartitionLog log)
+    {
+        log.Append(TestBatches.Sequence(Batch), AppendOrigin.Client, leaderEpoch: 0);
+        _stand.Flush();
+    }
+
+    private void PassSeconds(int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            _stand.Directory.WriteBehind();
+        }
+    }
+}
