@@ -6,6 +6,7 @@ using FastLog.Broker.Topics;
 using FastLog.Broker.Transactions;
 using FastLog.Metadata.Images;
 using FastLog.Network;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -17,7 +18,8 @@ namespace FastLog.Broker.Producers;
 /// <summary>
 /// Produce: appends each partition's batch as it arrived and answers when it is durable. Appends happen here, on the
 /// connection's read loop, so that the requests of one connection keep their order; only the answer waits. The first
-/// batch of a transaction waits for its coordinator, and what is behind it on the connection for the batch.
+/// batch of a transaction waits for its coordinator, and what is behind it on the connection for the batch. So does a
+/// request that rolls a segment: it goes to the pool, since the other connections of this thread must not wait along.
 /// </summary>
 internal sealed partial class ProduceHandler(
     ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<bool> mayBeReplaced)
@@ -50,23 +52,43 @@ internal sealed partial class ProduceHandler(
         request.Decode(ref body, context.Version);
         var areAllKnown = context.Version < TopicIdVersionMin || NameTopics(request);
         var refusals = context.Access is null && areAllKnown ? null : ProduceRefusals.Find(request, context);
-        var admission = ProduceAdmission.Known;
-        if (request.TransactionalId is not null && gate is not null)
+        var admission = request.TransactionalId is not null && gate is not null
+            ? gate.Look(request, context.Version, refusals)
+            : ProduceAdmission.Known;
+        if (!admission.MustAsk && !MayRoll(request))
         {
-            admission = gate.Look(request, context.Version, refusals);
-            if (admission.MustAsk)
+            Append(request, context, admission, refusals);
+            return;
+        }
+
+        context.Response.HoldFollowing();
+        context.Response.MarkWaiting();
+        var copy = new byte[body.Consumed - start];
+        body.CopyTo(start, copy);
+        _ = HandleLaterAsync(context, copy, [.. request.TopicData.Select(topic => topic.Name)], admission, refusals);
+    }
+
+    private bool MayRoll(ProduceRequest request)
+    {
+        if (NodeEnvironment.Current.IsOnPool)
+        {
+            return false;
+        }
+
+        foreach (var topic in request.TopicData)
+        {
+            foreach (var data in topic.PartitionData)
             {
-                context.Response.HoldFollowing();
-                context.Response.MarkWaiting();
-                var copy = new byte[body.Consumed - start];
-                body.CopyTo(start, copy);
-                _ = HandleLaterAsync(
-                    context, copy, [.. request.TopicData.Select(topic => topic.Name)], admission, refusals);
-                return;
+                if (replicas.Find(topic.Name, data.Index) is { } partition
+                    && RecordBatchHeader.TryRead(data.Records.Bytes, out var header)
+                    && partition.MayRollFor(header))
+                {
+                    return true;
+                }
             }
         }
 
-        Append(request, context, admission, refusals);
+        return false;
     }
 
     /// <returns>Whether every id is that of a topic.</returns>
@@ -82,7 +104,7 @@ internal sealed partial class ProduceHandler(
         return areAllKnown;
     }
 
-    /// <summary>Goes on with a request when the coordinator has answered. Its frame is gone by then.</summary>
+    /// <summary>Goes on with a request that has to wait. Its frame is gone by then.</summary>
     private async Task HandleLaterAsync(
         RequestContext context,
         byte[] body,
@@ -93,10 +115,22 @@ internal sealed partial class ProduceHandler(
 #pragma warning disable CA1031 // Whatever goes wrong ends this one connection, with its reason in the log.
         try
         {
-            await gate!.AskAsync(admission, context.Version).ConfigureAwait(false);
+            if (admission.MustAsk)
+            {
+                await gate!.AskAsync(admission, context.Version).ConfigureAwait(false);
+            }
+
             var request = new ProduceRequest();
             Decode(request, body, topics, context.Version);
-            Append(request, context, admission, refusals);
+            if (MayRoll(request))
+            {
+                await NodeEnvironment.Current.Run(() => Append(request, context, admission, refusals))
+                    .ConfigureAwait(false);
+            }
+            else
+            {
+                Append(request, context, admission, refusals);
+            }
         }
         catch (Exception e)
         {

@@ -102,6 +102,9 @@ public sealed partial class Partition
     /// <summary>Whether a producer's batch would leave a gap, or be its first here with a sequence above 0.</summary>
     public bool LacksBatchBefore(in RecordBatchHeader batch) => Log.LacksBatchBefore(batch);
 
+    /// <inheritdoc cref="PartitionLog.MayRollFor"/>
+    public bool MayRollFor(in RecordBatchHeader batch) => Log.MayRollFor(batch);
+
     /// <summary>Whether this broker began to lead within some time, and another one may have led before.</summary>
     public bool HasTakenOver(int withinMs) =>
         Log.HasTakenOver(withinMs, hasOtherReplicas: ReplicasCount > 1 || Replica.Mirror is not null)

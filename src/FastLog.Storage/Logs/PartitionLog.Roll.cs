@@ -6,6 +6,17 @@ namespace FastLog.Storage;
 public sealed partial class PartitionLog
 {
     private bool _directoryIsDirty;
+    private volatile bool _isRolling;
+
+    /// <summary>
+    /// Whether a busy log would make the append of a batch wait for a roll, which syncs. It only tells which thread
+    /// should append, so it may be wrong. It takes no lock.
+    /// </summary>
+    public bool MayRollFor(in RecordBatchHeader batch) =>
+        _isRolling
+        || (_isGathering
+            && new RollRule(batch.TotalSizeInBytes, LogEndOffset, batch.MaxTimestamp, NowMs)
+                .IsFullOrOld(Segments[^1], Partition, Config));
 
     /// <summary>Starts a new segment unless the active one is empty.</summary>
     /// <exception cref="DiskException">The disk is full (nothing changed) or failed (the directory is offline).</exception>
@@ -28,8 +39,21 @@ public sealed partial class PartitionLog
         return _segments[^1];
     }
 
-    // All that can fail for lack of space comes before anything is changed: a full disk leaves the log as it was.
     private void RollAt(long baseOffset, LogConfig config)
+    {
+        _isRolling = true;
+        try
+        {
+            AddSegment(baseOffset, config);
+        }
+        finally
+        {
+            _isRolling = false;
+        }
+    }
+
+    // All that can fail for lack of space comes before anything is changed: a full disk leaves the log as it was.
+    private void AddSegment(long baseOffset, LogConfig config)
     {
         LogSegment active = _segments[^1];
         using SegmentFile held = active.Log.Acquire();

@@ -8,22 +8,22 @@ namespace FastLog.Storage;
 internal readonly record struct RollRule(long SizeInBytes, long LastOffset, long MaxTimestampMs, long NowMs)
 {
     /// <summary>Whether the batches do not belong into a segment that is ready and held.</summary>
-    public bool IsDue(LogSegment active, TopicPartition partition, LogConfig config)
-    {
-        if (LastOffset - active.BaseOffset > int.MaxValue)
-        {
-            return true;
-        }
+    public bool IsDue(LogSegment active, TopicPartition partition, LogConfig config) =>
+        LastOffset - active.BaseOffset > int.MaxValue
+        || IsFullOrOld(active, partition, config)
+        || (active.SizeInBytes > 0
+            && (active.Index.IsFull(config.SegmentIndexBytes) || active.TimeIndex.IsFull(config.SegmentIndexBytes)));
 
+    /// <summary>The usual reasons, which take neither a lock nor a file to tell.</summary>
+    public bool IsFullOrOld(LogSegment active, TopicPartition partition, LogConfig config)
+    {
         // Counted in record time, so that replaying old data makes segments of the same span.
         var ageMs = active.FirstTimestampMs >= 0 && MaxTimestampMs >= 0
             ? MaxTimestampMs - active.FirstTimestampMs
             : NowMs - active.CreatedMs;
         return active.SizeInBytes > 0
             && (active.SizeInBytes > config.SegmentBytes - SizeInBytes
-                || ageMs > config.RollMs - JitterMs(partition, active.BaseOffset, config)
-                || active.Index.IsFull(config.SegmentIndexBytes)
-                || active.TimeIndex.IsFull(config.SegmentIndexBytes));
+                || ageMs > config.RollMs - JitterMs(partition, active.BaseOffset, config));
     }
 
     // Spread by a hash instead of a random number: the same log rolls at the same places again.

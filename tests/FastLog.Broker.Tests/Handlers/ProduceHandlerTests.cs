@@ -28,6 +28,22 @@ public sealed class ProduceHandlerTests(BrokerFixture fixture) : HandlerTests(fi
     }
 
     [Fact]
+    public void Requests_keep_their_order_behind_one_that_rolls_a_segment()
+    {
+        var topic = NewTopic(1, ("segment.ms", "10"));
+        var (nowMs, values) = (TestBatch.NowMs, Enumerable.Range(0, 60).Select(i => $"v{i}").ToList());
+        foreach (var value in values)
+        {
+            Client.SendOnly(Client.Frame(RecordRequests.Produce(topic, 0, (0, TestBatch.At(nowMs++, value))), 9));
+        }
+
+        Assert.Equal(values.Count, Client.Produce(topic, TestBatch.Of("last")));
+        Assert.All(
+            values,
+            (value, i) => Assert.Equal(value, FetchedRecord.AllOf(Client.FetchOne(topic, i).Records).First().Value));
+    }
+
+    [Fact]
     public void Acks_0_has_no_answer_and_the_next_request_has()
     {
         var topic = NewTopic();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FastLog.Records;
 using FastLog.Storage.Inspection;
 using Xunit.Abstractions;
 
@@ -145,6 +146,20 @@ public sealed class GatheringTests(ITestOutputHelper output)
         Assert.Equal(0, stand.Directory.AppendBufferUsedBytes);
         stand.Simulation!.Crash(survival: 0);
         Assert.Equal(sizeInBytes, FileLength(stand));
+    }
+
+    [Fact]
+    public void A_busy_log_tells_which_append_will_roll()
+    {
+        var stand = new LogStand(config: new LogConfig { SegmentBytes = 1_000 }, options: AtOnce);
+        var batch = TestBatches.Make(1);
+        RecordBatchHeader.TryRead(batch, out var header);
+        while (stand.Log.SegmentCount < 4)
+        {
+            var expectedCount = stand.Log.SegmentCount + (stand.Log.MayRollFor(header) ? 1 : 0);
+            stand.MustAppend(batch);
+            Assert.Equal(expectedCount, stand.Log.SegmentCount);
+        }
     }
 
     [Fact]
