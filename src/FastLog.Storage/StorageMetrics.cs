@@ -40,13 +40,13 @@ public static class StorageMetrics
         meter.CreateObservableCounter(
             "fastlog.commit.rounds",
             () => directories.SelectMany(directory => ByWay(
-                directory, directory.Flusher.Round.JournalRoundsCount, directory.Flusher.Round.FileRoundsCount)),
+                directory, directory.Flusher.Journal.RoundsCount, directory.Flusher.Files.RoundsCount)),
             null,
             "Group commits, by whether the commit journal or the logs' own files were synced; one that did both counts twice.");
         meter.CreateObservableCounter(
             "fastlog.commit.flushes",
             () => directories.SelectMany(directory => ByWay(
-                directory, directory.Flusher.Round.JournaledLogsCount, directory.Flusher.Round.SyncedLogsCount)),
+                directory, directory.Flusher.Journal.LogsCount, directory.Flusher.Files.LogsCount)),
             null,
             "Logs made durable by group commits, by the way it was done.");
     }

@@ -79,11 +79,8 @@ internal sealed class LogStand
     public static LogDirectoryOptions OptionsOf(bool hasJournal) => hasJournal ? Options : Options with { CommitJournalBytes = 0 };
 
     /// <summary>Group commits of this start that went the one way or the other.</summary>
-    public long CommitsCount(bool inJournal)
-    {
-        CommitRound round = Directory.Flusher.Round;
-        return inJournal ? round.JournalRoundsCount : round.FileRoundsCount;
-    }
+    public long CommitsCount(bool inJournal) =>
+        inJournal ? Directory.Flusher.Journal.RoundsCount : Directory.Flusher.Files.RoundsCount;
 
     public int OpenFilesMax { get; set; }
 

@@ -40,6 +40,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly Lock _changeLock = new();
     private readonly Lock _rootLock = new();
     private Exception? _failure;
+    private DiskException? _rootFailure;
     private bool _rootIsDirty;
     private bool _isDisposed;
     private long _deletedSegmentsCount;
@@ -71,7 +72,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
         if (_journal is not null)
             (_journal.OnHalfFull, _catchUp.FilledShare) = (_catchUp.Enqueue, () => _journal.FilledShare);
-        _flusher = new GroupCommitFlusher(path, this, time, _journal, _syncThreadsMax, SyncRootIfDirty, Fail)
+        _flusher = new GroupCommitFlusher(path, this, time, _journal, _syncThreadsMax, Fail)
         {
             BackoffMs = options.FlushBackoffMs,
         };
@@ -306,10 +307,23 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         // Whoever comes second waits: it may only go on once the names are synced.
         lock (_rootLock)
         {
+            if (_rootFailure is { } failure)
+            {
+                throw new DiskException(failure.Operation, failure.Path, failure.ErrorNumber, failure);
+            }
+
             if (!_rootIsDirty)
                 return;
-            _rootIsDirty = false;
-            _files.SyncDirectory(DirectoryPath);
+            try
+            {
+                _files.SyncDirectory(DirectoryPath);
+                _rootIsDirty = false;
+            }
+            catch (DiskException failed) when (!failed.IsRefused && !failed.IsOutOfDescriptors)
+            {
+                _rootFailure = failed;
+                throw;
+            }
         }
     }
 }

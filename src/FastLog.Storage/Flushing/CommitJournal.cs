@@ -34,7 +34,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     // A new generation must begin first: the sequences of a refused write would be missed like damaged entries.
     private bool _isInterrupted;
 
-    /// <summary>The most bytes of one log that go through the journal: of more, a sync of its own costs no more.</summary>
+    /// <summary>The most bytes of records that the format allows an entry.</summary>
     public static int DataBytesMax => 128 * 1024;
 
     public int HalfBytes => halfBytes;

@@ -1,67 +1,60 @@
 using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 using FastLog.Records;
+using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
 
 /// <summary>
-/// One thread per log directory that syncs for everybody: it takes all logs that became dirty while it was busy with
-/// the ones before, commits them in one <see cref="CommitRound"/> and thereby completes all that was appended to them
-/// meanwhile. When nothing waits, a single append is committed at once; the more wait, the more one sync covers. Whether
-/// that is a sync of the commit journal or of the logs' own files is the round's choice, also for a log alone; it shares
-/// the files out among <see cref="SyncThreads"/>. After a failure it stops: fsync is never tried again.
-/// Nothing is allocated once the lists have grown.
+/// Syncs for everybody in one log directory. It has two lanes with a thread each, so that the journal does not wait for
+/// the syncs of segments. A lane takes all logs that came while it was busy, commits them in one
+/// <see cref="CommitRound"/> and thereby completes all that was appended to them meanwhile. When nothing waits, a
+/// single append is committed at once. After a failure both stop: fsync is never tried again.
+/// <para>A log is in one lane at a time, since a commit counts on the one before it.</para>
 /// </summary>
 internal sealed class GroupCommitFlusher
 {
     private readonly object _gate = new();
     private readonly ILogHome _home;
     private readonly TimeProvider _time;
-    private readonly Action _beforeRound;
     private readonly SyncThreads _syncThreads;
-    private readonly CommitRound _round;
     private readonly Action<Exception> _onFailure;
-    private readonly IWorker _worker;
-    private List<PartitionLog> _waiting = [];
-    private List<PartitionLog> _flushing = [];
+    private readonly Lane _journalLane;
+    private readonly Lane _fileLane;
+
+    // The logs in the lanes, and whether each has asked for another commit since.
+    private readonly Dictionary<PartitionLog, bool> _logs = [];
     private int _holdsCount;
     private bool _isStarted;
-    private bool _isBusy;
     private bool _isStopping;
     private CommitMetrics? _metrics;
-    private long _roundsCount;
-    private long _flushesCount;
-    private long _roundStartedAt;
-    private long? _backoffStartedAt;
 
     public GroupCommitFlusher(
         string name, ILogHome home, TimeProvider time, CommitJournal? journal, int threadsMax,
-        Action beforeRound, Action<Exception> onFailure)
+        Action<Exception> onFailure)
     {
-        (_home, _time) = (home, time);
-        _beforeRound = beforeRound;
+        (_home, _time, _onFailure) = (home, time, onFailure);
         _syncThreads = new SyncThreads("sync " + name, threadsMax);
-        _round = new CommitRound(home, journal, _syncThreads);
-        _onFailure = onFailure;
-        _worker = NodeEnvironment.Current.CreateWorker("flusher " + name, Turn);
+        (Journal, Files) = (new JournalRound(home, journal), new FileRound(home, _syncThreads));
+        _journalLane = new Lane("flusher " + name, Journal, Turn);
+        _fileLane = new Lane("flusher of files " + name, Files, Turn);
     }
 
-    /// <summary>The least time between the beginnings of two rounds.</summary>
+    /// <summary>The least time between the beginnings of two rounds of a lane.</summary>
     public int BackoffMs { get; init; }
 
+    public JournalRound Journal { get; }
+
+    public FileRound Files { get; }
+
     /// <summary>Group commits so far.</summary>
-    public long RoundsCount => Volatile.Read(ref _roundsCount);
+    public long RoundsCount => Journal.RoundsCount + Files.RoundsCount;
 
     /// <summary>Logs committed so far, over all rounds, in the journal or in their files.</summary>
-    public long FlushesCount => Volatile.Read(ref _flushesCount);
+    public long FlushesCount => Journal.LogsCount + Files.LogsCount;
 
-    /// <summary>For how long the running round has lasted; 0 while none runs.</summary>
-    public long RoundMs => Volatile.Read(ref _roundStartedAt) is not 0 and var startedAt
-        ? (long)_time.GetElapsedTime(startedAt).TotalMilliseconds
-        : _worker.HeldMs;
-
-    /// <summary>What the rounds did, by the way they took.</summary>
-    public CommitRound Round => _round;
+    /// <summary>For how long the oldest running round has lasted; 0 while none runs.</summary>
+    public long RoundMs => Math.Max(RoundMsOf(_journalLane), RoundMsOf(_fileLane));
 
     /// <summary>Where every round is noted; null while nobody asks.</summary>
     public CommitMetrics? Metrics
@@ -70,50 +63,65 @@ internal sealed class GroupCommitFlusher
         set => Volatile.Write(ref _metrics, value);
     }
 
-    // A busy worker looks for more by itself.
-    private bool NeedsWaking => _isStarted && !_isBusy && _holdsCount == 0 && _waiting.Count > 0;
-
     public void Start()
     {
         lock (_gate)
+        {
             _isStarted = true;
-        _worker.Wake();
+        }
+
+        // Later the process may have no thread to spare.
+        _journalLane.Worker.Wake();
+        _fileLane.Worker.Wake();
     }
 
     public void Enqueue(PartitionLog log)
     {
         if (OneCommit.TryKeep(this, log) || !log.TryQueue(_home))
+        {
             return;
-        bool wakes;
+        }
+
+        Sleepers sleepers;
         lock (_gate)
         {
-            _waiting.Add(log);
-            wakes = _waiting.Count == 1 && NeedsWaking;
+            if (_logs.TryAdd(log, false))
+            {
+                LaneFor(log).Waiting.Add(log);
+            }
+            else
+            {
+                _logs[log] = true;
+            }
+
+            sleepers = TakeSleepers();
         }
-        if (wakes)
-            _worker.Wake();
+
+        sleepers.Wake();
     }
 
-    /// <summary>Begins no round before <see cref="Release"/>: what is appended until then becomes durable in one.</summary>
+    /// <summary>Begins no round before <see cref="Release"/>, so that one covers what is appended until then.</summary>
     public void Hold()
     {
         lock (_gate)
+        {
             _holdsCount++;
+        }
     }
 
     public void Release()
     {
-        bool wakes;
+        Sleepers sleepers;
         lock (_gate)
         {
             _holdsCount--;
-            wakes = NeedsWaking;
+            sleepers = TakeSleepers();
         }
-        if (wakes)
-            _worker.Wake();
+
+        sleepers.Wake();
     }
 
-    /// <summary>Does what waits now on the caller's thread; for a flusher that was not started, where a test is the clock.</summary>
+    /// <summary>Does what waits on the caller's thread; for a flusher that a test has not started.</summary>
     public void RunWaiting()
     {
         Invariant.Check(
@@ -121,11 +129,13 @@ internal sealed class GroupCommitFlusher
             "a flusher with a thread flushes by itself");
         try
         {
-            while (TakeRound(heedsHolds: false))
-                FlushRound();
+            while (TryRunRound(_journalLane, heedsHolds: false) | TryRunRound(_fileLane, heedsHolds: false))
+            {
+            }
         }
         catch (DiskException failure)
         {
+            Halt();
             _onFailure(failure);
         }
     }
@@ -138,80 +148,155 @@ internal sealed class GroupCommitFlusher
             RunWaiting();
             return;
         }
+
         lock (_gate)
         {
-            while ((_isBusy || _waiting.Count > 0) && !_isStopping)
+            while (_logs.Count > 0 && !_isStopping)
+            {
                 Monitor.Wait(_gate);
+            }
         }
     }
 
-    /// <summary>Ends the thread after the round it is in. What still waits is left to the logs' closing.</summary>
+    /// <summary>Ends the threads after the rounds they are in. What still waits is left to the logs' closing.</summary>
     public void Stop()
+    {
+        Halt();
+        _journalLane.Worker.Close();
+        _fileLane.Worker.Close();
+        _syncThreads.Stop();
+    }
+
+    private void Halt()
     {
         lock (_gate)
         {
             _isStopping = true;
             Monitor.PulseAll(_gate);
         }
-        _worker.Close();
-        _syncThreads.Stop();
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever fails on this thread, the directory must stop acknowledging.")]
-    private int Turn()
+    private Lane LaneFor(PartitionLog log) => Journal.MayTake(log) ? _journalLane : _fileLane;
+
+    private Sleepers TakeSleepers() =>
+        _isStarted && _holdsCount == 0 ? new(_journalLane.TakeSleeper(), _fileLane.TakeSleeper()) : default;
+
+    private long RoundMsOf(Lane lane) => lane.StartedAt is not 0 and var startedAt
+        ? (long)_time.GetElapsedTime(startedAt).TotalMilliseconds
+        : lane.Worker.HeldMs;
+
+    [SuppressMessage("Design", "CA1031", Justification = "Whatever fails here, the directory must stop acknowledging.")]
+    private int Turn(Lane lane)
     {
         // After a round and not before it, so that an append on a quiet disk is still committed at once.
-        if (_backoffStartedAt is { } since && _time.GetElapsedTime(since).TotalMilliseconds < BackoffMs)
+        if (lane.BackoffStartedAt is { } since && _time.GetElapsedTime(since).TotalMilliseconds < BackoffMs)
+        {
             return 1;
-        if (!TakeRound(heedsHolds: true))
-            return Timeout.Infinite;
+        }
+
         try
         {
-            long startedAt = _time.GetTimestamp();
-            Volatile.Write(ref _roundStartedAt, startedAt);
-            FlushRound();
-            Volatile.Write(ref _roundStartedAt, 0);
-            _backoffStartedAt = BackoffMs > 0 && _round.LastRoundLogsCount > 0 ? startedAt : null;
+            return TryRunRound(lane, heedsHolds: true) ? 0 : Timeout.Infinite;
         }
         catch (Exception failure)
         {
-            lock (_gate)
-            {
-                _isStopping = true;
-                _isBusy = false;
-                Monitor.PulseAll(_gate);
-            }
+            Halt();
             _onFailure(failure);
+            return Timeout.Infinite;
         }
-        return 0;
     }
 
-    private void FlushRound()
-    {
-        CommitMetrics? metrics = Metrics;
-        long started = metrics?.Begin() ?? 0;
-        _beforeRound();
-        _round.Commit(_flushing);
-        if (_round.LastRoundLogsCount == 0)
-            return;
-        metrics?.Record(started, _round.LastRoundLogsCount, _round.LastRoundBytes);
-        Volatile.Write(ref _flushesCount, _flushesCount + _round.LastRoundLogsCount);
-        Volatile.Write(ref _roundsCount, _roundsCount + 1);
-    }
-
-    private bool TakeRound(bool heedsHolds)
+    private bool TryRunRound(Lane lane, bool heedsHolds)
     {
         lock (_gate)
         {
-            _isBusy = false;
-            if (_waiting.Count == 0)
-                Monitor.PulseAll(_gate);
-            if (_isStopping || _waiting.Count == 0 || (heedsHolds && _holdsCount > 0))
+            lane.IsAwake = !_isStopping && lane.Waiting.Count > 0 && !(heedsHolds && _holdsCount > 0);
+            if (!lane.IsAwake)
+            {
                 return false;
-            _isBusy = true;
-            _flushing.Clear();
-            (_waiting, _flushing) = (_flushing, _waiting);
-            return true;
+            }
+
+            (lane.Waiting, lane.Flushing) = (lane.Flushing, lane.Waiting);
+        }
+
+        lane.StartedAt = _time.GetTimestamp();
+        var metrics = Metrics;
+        var started = metrics?.Begin() ?? 0;
+        _home.SyncNames();
+        if (lane.Round.Commit(lane.Flushing) is > 0 and var logsCount)
+        {
+            metrics?.Record(started, logsCount, lane.Round.LastRoundBytes);
+            lane.BackoffStartedAt = BackoffMs > 0 ? lane.StartedAt : null;
+        }
+
+        lane.StartedAt = 0;
+        EndRound(lane).Wake();
+        return true;
+    }
+
+    private Sleepers EndRound(Lane lane)
+    {
+        lock (_gate)
+        {
+            foreach (var log in lane.Flushing)
+            {
+                var isDeclined = lane.Round.Declined.Remove(log);
+                if (_logs.Remove(log, out var hasAsked) && (hasAsked || isDeclined))
+                {
+                    _logs.Add(log, false);
+                    (isDeclined ? _fileLane : LaneFor(log)).Waiting.Add(log);
+                }
+            }
+
+            lane.Flushing.Clear();
+            if (_logs.Count == 0)
+            {
+                Monitor.PulseAll(_gate);
+            }
+
+            return TakeSleepers();
+        }
+    }
+
+    // They are woken outside the gate, which they need at once.
+    private readonly record struct Sleepers(IWorker? One, IWorker? Other)
+    {
+        public void Wake()
+        {
+            One?.Wake();
+            Other?.Wake();
+        }
+    }
+
+    private sealed class Lane
+    {
+        public Lane(string name, CommitRound round, Func<Lane, int> turn) =>
+            (Round, Worker) = (round, NodeEnvironment.Current.CreateWorker(name, () => turn(this)));
+
+        public CommitRound Round { get; }
+
+        public IWorker Worker { get; }
+
+        public List<PartitionLog> Waiting { get; set; } = [];
+
+        public List<PartitionLog> Flushing { get; set; } = [];
+
+        /// <summary>The worker will look for more by itself.</summary>
+        public bool IsAwake { get; set; }
+
+        public long? BackoffStartedAt { get; set; }
+
+        public long StartedAt
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
+
+        public IWorker? TakeSleeper()
+        {
+            var isNeeded = !IsAwake && Waiting.Count > 0;
+            IsAwake |= isNeeded;
+            return isNeeded ? Worker : null;
         }
     }
 }

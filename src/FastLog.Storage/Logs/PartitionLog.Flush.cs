@@ -25,8 +25,15 @@ public sealed partial class PartitionLog
     /// <summary>The sequence of the log's newest entry in the commit journal; the journal's own, under its lock.</summary>
     internal long JournaledSequence { get; set; }
 
-    /// <summary>The round that took the log last; that class's own.</summary>
-    internal (CommitRound?, long) FlushRound { get; set; }
+    /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock, which a roll holds to sync.</summary>
+    internal bool MayFitJournal(int bytesMax)
+    {
+        var active = Segments[^1];
+        return !_isRolling
+            && !_directoryIsDirty
+            && !Partition.IsMetadata
+            && active.SizeInBytes - active.Appender.CommittedBytes <= bytesMax;
+    }
 
     /// <summary>True when the log was not waiting for a directory's flusher and is now.</summary>
     internal bool TryQueue(ILogHome home) => Interlocked.Exchange(ref _queuedAt, home) != home;
@@ -41,7 +48,7 @@ public sealed partial class PartitionLog
     /// Takes stock of what is to be made durable; false when there is nothing, or the log is gone. Called by the
     /// directory's commit round only, as are <see cref="ExtendFlush"/>, <see cref="TrySync"/> and <see cref="CompleteFlush"/>.
     /// </summary>
-    internal bool TryBeginFlush(ILogHome home, out PendingFlush flush)
+    internal bool TryBeginFlush(ILogHome home, out PendingFlush flush, bool syncsNames = true)
     {
         // Before looking, so that whoever appends from here on queues the log again.
         Interlocked.CompareExchange(ref _queuedAt, null, home);
@@ -72,7 +79,7 @@ public sealed partial class PartitionLog
                 CutsCount = _cutsCount,
                 DirectoryIsDirty = _directoryIsDirty,
             };
-            _directoryIsDirty = false;
+            _directoryIsDirty &= !syncsNames;
             return true;
         }
     }

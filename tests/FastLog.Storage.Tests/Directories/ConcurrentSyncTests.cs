@@ -88,15 +88,38 @@ public sealed class ConcurrentSyncTests
     }
 
     [Fact]
-    public void A_log_that_is_listed_twice_is_flushed_once()
+    public async Task The_journal_goes_on_beside_the_sync_of_a_segment_but_not_for_its_log()
+    {
+        var disk = new SimulatedFileSystem(1);
+        var (directory, logs) = Open(disk, journalBytes: 1 << 20);
+        using var sync = new Barrier(2);
+        disk.OnSyncing = path => Assert.True(!path.EndsWith(SegmentNames.Log, StringComparison.Ordinal)
+            || (sync.SignalAndWait(60_000) && sync.SignalAndWait(60_000)));
+        Append(logs[0], Large);
+        Assert.True(sync.SignalAndWait(60_000));
+
+        Append(logs[0], Small);
+        Append(logs[1], Small);
+
+        await Wait.UntilAsync(() => logs[1].DurableEndOffset == 1);
+        Assert.Equal(0, logs[0].DurableEndOffset);
+        disk.OnSyncing = null;
+        Assert.True(sync.SignalAndWait(60_000));
+        directory.Flusher.WaitUntilIdle();
+        Assert.Equal((1, 2), (logs[0].RecoveryPoint, logs[0].DurableEndOffset));
+        directory.StopFlusher();
+        await AssertDurableSurvives(disk, logs, survival: 0);
+    }
+
+    [Fact]
+    public void A_failed_sync_of_the_logs_names_is_final_for_the_other_lane_too()
     {
         var stand = new LogStand();
-        var round = new CommitRound(stand.Directory, journal: null, new SyncThreads("test", 1));
-        Append(stand.Log, Small);
+        stand.Simulation!.Fault = (call, _) => call == "fsync" ? DiskException.InputOutputError : 0;
+        Assert.Throws<DiskException>(stand.Log.Home.SyncNames);
+        stand.Simulation.Fault = null;
 
-        round.Commit([stand.Log, stand.Log]);
-
-        Assert.Equal((1, 1), (round.SyncedLogsCount, stand.Log.DurableEndOffset));
+        Assert.Throws<DiskException>(stand.Log.Home.SyncNames);
     }
 
     [Fact]
@@ -122,14 +145,14 @@ public sealed class ConcurrentSyncTests
     }
 
     [Theory]
-    [InlineData(10, true)]
-    [InlineData(20, false)]
-    public void Heavy_rounds_write_twice_only_what_is_small(int mediumLogsCount, bool areMediumJournaled)
+    [InlineData(40_000, true)]
+    [InlineData(100_000, false)]
+    public void Only_what_is_small_is_written_twice(int mediumBytes, bool areMediumJournaled)
     {
         const int RoundsCount = 12;
-        var medium = TestBatches.Make(1, new string('v', 100_000));
+        var medium = TestBatches.Make(1, new string('v', mediumBytes));
         var options = LogStand.Options with { CommitJournalBytes = 64 << 20 };
-        var stand = new LogStand(logs: 2 + mediumLogsCount, options: options);
+        var stand = new LogStand(logs: 12, options: options);
         for (var round = 0; round < RoundsCount; round++)
         {
             Array.ForEach(stand.Logs, log => Append(log, log.Partition.Partition < 2 ? Small : medium));
@@ -143,12 +166,12 @@ public sealed class ConcurrentSyncTests
 
     // The first round of many logs is larger than what an empty half usually takes.
     [Theory]
-    [InlineData(2, 70)]
-    [InlineData(50, 1)]
-    [InlineData(50, 5)]
+    [InlineData(2, 140)]
+    [InlineData(100, 1)]
+    [InlineData(100, 5)]
     public void A_power_cut_takes_nothing_from_halves_that_were_left_early(int logsCount, int roundsCount)
     {
-        var medium = TestBatches.Make(1, new string('v', 100_000));
+        var medium = TestBatches.Make(1, new string('v', 50_000));
         var stand = new LogStand(logs: logsCount, options: LogStand.Options with { CommitJournalBytes = 64 << 20 });
         for (var round = 0; round < roundsCount; round++)
         {

@@ -1,3 +1,4 @@
+using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Storage.Tests;
@@ -130,8 +131,9 @@ public sealed class GroupCommitTests
     [Fact]
     public void A_log_alone_with_little_syncs_the_journal_and_not_its_segment()
     {
-        LogStand stand = new(options: LogStand.Options with { CommitJournalBytes = 1 << 20 });
-        Assert.Equal([Path.Combine(stand.RootPath, CommitJournal.FileName)], SyncedByCommitOf(stand, CommitRound.SingleLogBytesMax));
+        LogStand stand = new(options: LogStand.Options with { CommitJournalBytes = 4 << 20 });
+        Assert.Equal(
+            [Path.Combine(stand.RootPath, CommitJournal.FileName)], SyncedByCommitOf(stand, JournalRound.LogBytesMax));
         Assert.Equal(1, stand.Log.RecoveryPoint);
     }
 
@@ -139,7 +141,8 @@ public sealed class GroupCommitTests
     public void A_log_alone_with_more_syncs_its_segment_and_not_the_journal()
     {
         LogStand stand = new();
-        Assert.Equal([stand.LogPath(0, SegmentNames.Log)], SyncedByCommitOf(stand, CommitRound.SingleLogBytesMax + 1));
+        Assert.Equal(
+            [stand.LogPath(0, SegmentNames.Log)], SyncedByCommitOf(stand, JournalRound.LogBytesMax + 1));
         Assert.Equal(2, stand.Log.RecoveryPoint);
     }
 

@@ -1,3 +1,5 @@
+using FastLog.Storage.Flushing;
+
 namespace FastLog.Storage.Tests;
 
 /// <summary>Moments at which the commit journal, the segments' files and the checkpoints must not contradict each other.</summary>
@@ -242,8 +244,8 @@ public sealed class JournalOrderTests
     [Fact]
     public void A_file_found_empty_after_a_kill_is_empty_for_good()
     {
-        LogStand stand = new(logs: 2);
-        int length = CommitRound.SingleLogBytesMax / 2;
+        LogStand stand = new(logs: 2, options: LogStand.Options with { CommitJournalBytes = 1 << 20 });
+        int length = JournalRound.LogBytesMax / 2;
         stand.MustAppend(TestBatches.Make(1, new string('a', length)));
         stand.MustAppend(TestBatches.Make(1, new string('b', length)));
         stand.Flush();

@@ -66,6 +66,7 @@ public sealed class LateAppendTests
     {
         var stand = Open(gathers: true);
         CommitAfterAnotherLog(stand, meanwhile: () => stand.MustAppend(Large));
+        stand.Flush();
 
         stand.Append();
         stand.Flush();
@@ -114,7 +115,7 @@ public sealed class LateAppendTests
 
     private static CommitRound CommitAfterAnotherLog(LogStand stand, Action meanwhile)
     {
-        var round = stand.Directory.Flusher.Round;
+        var round = stand.Directory.Flusher.Files;
         AppendToBoth(stand);
         OnNextSync(stand, meanwhile);
         round.Commit([stand.Logs[1], stand.Log]);
