@@ -136,6 +136,9 @@ public sealed partial record BrokerConfig
     /// none.</summary>
     public required int CommitJournalBytes { get; init; }
 
+    /// <summary><c>log.flush.journal.dir</c>.</summary>
+    public string? JournalDirectory { get; init; }
+
     /// <summary>log.flush.backoff.ms: the least time between the beginnings of two group commits.</summary>
     public required int FlushBackoffMs { get; init; }
 

@@ -117,6 +117,7 @@ internal sealed partial class BrokerConfigReader
                 IoBytesPerSecondMax: Number("log.cleaner.io.max.bytes.per.second")),
             RecoveryThreadsPerDataDir = Int("num.recovery.threads.per.data.dir"),
             CommitJournalBytes = Int("log.flush.journal.bytes"),
+            JournalDirectory = _values.Get("log.flush.journal.dir").Value?.Trim(),
             FlushBackoffMs = Int("log.flush.backoff.ms"),
             CachedTailBytes = Int("log.cache.tail.bytes") is >= 0 and var tailBytes ? tailBytes : int.MaxValue,
             AppendBufferBytes = Int("log.append.buffer.bytes"),

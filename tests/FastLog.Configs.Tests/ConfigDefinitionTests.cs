@@ -49,6 +49,7 @@ public sealed class ConfigDefinitionTests
             "log.direct.write.enable",
             "log.flush.backoff.ms",
             "log.flush.journal.bytes",
+            "log.flush.journal.dir",
             "log.index.cache.bytes",
             "log.scrub.io.max.bytes.per.second",
             "log.scrub.period.ms",

@@ -172,6 +172,7 @@ internal sealed class LogDirectories
             FileDeleteDelayMs = config.TopicDefaults.FileDeleteDelayMs,
             ProducerIdExpirationMs = config.ProducerIdExpirationMs,
             CommitJournalBytes = config.CommitJournalBytes,
+            JournalDirectory = config.JournalDirectory is { Length: > 0 } folder ? FullPath(folder) : null,
             FlushBackoffMs = config.FlushBackoffMs,
             CachedTailBytes = config.CachedTailBytes,
             AppendBufferBytes = config.AppendBufferBytes,

@@ -52,6 +52,9 @@ internal static class LogKeys
         IntKey("log.flush.journal.bytes", "536870912", Between(0, 1073741824), Medium, ReadOnly,
             "FastLog's own: the most bytes of each log directory's commit journal, which makes small writes to many "
             + "partitions durable with one fdatasync; 0 syncs each partition separately.").Used(),
+        TextKey("log.flush.journal.dir", null, Any, Low, ReadOnly,
+            "FastLog's own: an existing directory on another device for the commit journals. After a crash it holds "
+            + "acknowledged records, so it must last like log.dirs. Unset, each lies in its log directory.").Used(),
         IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,
             "FastLog's own: minimum time between the starts of two group commits. Small writes then share more syncs "
             + "and cost less, and each may wait up to that much longer for its acknowledgement.").Used(),

@@ -5,14 +5,18 @@ namespace FastLog.Storage;
 /// <summary>
 /// fastlog-format: the version of what FastLog keeps in a log directory beyond Kafka's files. It is a file of its own
 /// because Kafka ignores plain files there, but rewrites meta.properties without the keys it does not know.
+/// <para>While the commit journal lies elsewhere, the file names it and has version 2: a release that would start
+/// without its records must refuse.</para>
 /// </summary>
 public static class FormatFile
 {
-    /// <summary>The version that this release writes, and the newest that it reads.</summary>
+    /// <summary>The version that this release leaves at a clean stop.</summary>
     public const int CurrentVersion = 1;
 
     private const string Name = "fastlog-format";
     private const string Key = "version=";
+    private const string JournalKey = "journal=";
+    private const int JournalVersion = 2;
 
     /// <summary>Checks that this release can read a directory. One without the file has version 1.</summary>
     /// <exception cref="LogDirectoryException">A newer release wrote it.</exception>
@@ -25,16 +29,13 @@ public static class FormatFile
             return;
         }
 
-        // Later versions may add lines.
-        var line = text.Split('\n', StringSplitOptions.TrimEntries)
-            .FirstOrDefault(line => line.StartsWith(Key, StringComparison.Ordinal));
-        if (!int.TryParse(line?[Key.Length..], CultureInfo.InvariantCulture, out var version) || version < 1)
+        if (!int.TryParse(ValueOf(Key, text), CultureInfo.InvariantCulture, out var version) || version < 1)
         {
             throw new CheckpointFormatException(
                 path, "the file is empty or damaged. Delete it if no newer release of FastLog has used the directory");
         }
 
-        if (version > CurrentVersion)
+        if (version > (ValueOf(JournalKey, text) is null ? CurrentVersion : JournalVersion))
         {
             throw new LogDirectoryException(
                 directory,
@@ -54,4 +55,26 @@ public static class FormatFile
             file.Write($"{Key}{CurrentVersion}\n");
         }
     }
+
+    /// <summary>The path of a commit journal outside the directory; null when there is none.</summary>
+    internal static string? ReadJournal(IFileSystem files, string directory)
+    {
+        try
+        {
+            return ValueOf(JournalKey, new CheckedText(files, Path.Combine(directory, Name)).Read() ?? "");
+        }
+        catch (Exception failure) when (SideFile.IsDamage(failure))
+        {
+            // The guard still tells that a journal is missing.
+            return null;
+        }
+    }
+
+    internal static void WriteJournal(IFileSystem files, string directory, string? journal) =>
+        new CheckedText(files, Path.Combine(directory, Name))
+            .Write(journal is null ? $"{Key}{CurrentVersion}\n" : $"{Key}{JournalVersion}\n{JournalKey}{journal}\n");
+
+    // Later versions may add lines.
+    private static string? ValueOf(string key, string text) => text.Split('\n', StringSplitOptions.TrimEntries)
+        .FirstOrDefault(line => line.StartsWith(key, StringComparison.Ordinal))?[key.Length..];
 }

@@ -259,13 +259,21 @@ public sealed partial class LogDirectory
         {
             // Logs that were never opened still need their recovery, but nothing from the journal.
             Guarded(WriteRecoveryPoints);
-            Guarded(_journal.Clear);
+            Guarded(EndJournal);
         }
 
         // What the next start may need on a disk that is still full.
         Space.KeepReserve();
         _journal?.Dispose();
         _directoryLock.Dispose();
+    }
+
+    // After a stop the directory is whole without the journal's device.
+    private void EndJournal()
+    {
+        _journal?.Clear();
+        _journal?.Dispose();
+        Space.UseReserve(() => _journal?.Place.MoveTo(folder: null));
     }
 
     private bool TryClose(TopicPartition partition, PartitionLog log, bool isOneOfMany)
@@ -296,7 +304,7 @@ public sealed partial class LogDirectory
             _files.SyncDirectory(DirectoryPath);
             WriteRecoveryPoints();
             // Whoever opens the directory next, and stops uncleanly, must not find old entries.
-            _journal?.Clear();
+            EndJournal();
             Space.UseReserve(() => Checkpoints.CleanShutdown.Write(BrokerEpoch));
         }
         catch (DiskException failure)

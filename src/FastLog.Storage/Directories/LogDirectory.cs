@@ -248,13 +248,17 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             // Also when this directory keeps no journal any more: the one before it may have.
             Space.UseReserve(() => new JournalReplay(_files, DirectoryPath, Checkpoints, _logger).Run(_unopened.Keys));
         }
+
+        var place = _journal?.Place ?? new JournalPlace(_files, DirectoryPath);
         if (_journal is null || (!Space.Reserve.IsWhole && Space.Reserve.IsEmpty))
         {
             // The journal is switched off, or the disk is full from before there was a reserve. Nothing in it counts any
             // more, and it is made anew when it is wanted and there is room.
-            CommitJournal.Delete(_files, DirectoryPath);
+            place.Delete();
             Space.Reserve.Fill();
         }
+
+        Space.UseReserve(() => place.MoveTo(_journal is null ? null : _options.JournalDirectory));
         _journal?.Open();
     }
 

@@ -30,6 +30,9 @@ public sealed record LogDirectoryOptions
     /// </summary>
     public int CommitJournalBytes { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>log.flush.journal.dir: an existing folder for the commit journal; null for the log directory.</summary>
+    public string? JournalDirectory { get; init; }
+
     /// <summary>log.flush.backoff.ms: the least time between the beginnings of two group commits.</summary>
     public int FlushBackoffMs { get; init; }
 

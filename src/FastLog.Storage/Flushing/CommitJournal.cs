@@ -39,23 +39,15 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     public int HalfBytes => halfBytes;
 
-    public string FilePath { get; } = Path.Combine(directory, FileName);
+    public JournalPlace Place { get; } = new(files, directory);
+
+    public string FilePath => Place.FilePath;
 
     /// <summary>How much the half in use holds, as a share of what the other one held. Asks for no lock.</summary>
     public double FilledShare => (double)Volatile.Read(ref _usedBytes) / Volatile.Read(ref _otherBytes);
 
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>
     public Action<long, PartitionLog[]>? OnHalfFull { get; set; }
-
-    /// <summary>Deletes a replayed journal for good: a second replay would bring back what has been cut since.</summary>
-    public static void Delete(IFileSystem files, string directory)
-    {
-        string path = Path.Combine(directory, FileName);
-        if (!files.FileExists(path))
-            return;
-        files.DeleteFile(path);
-        files.SyncDirectory(directory);
-    }
 
     /// <summary>Takes an existing file over; whatever is in it counts no more. Without one, the first use makes it.</summary>
     public void Open()
@@ -71,7 +63,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             catch (DiskException refusal) when (refusal.IsRefused)
             {
                 // Another user's. What it said was replayed, and the first use makes one of ours.
-                Delete(files, directory);
+                Place.Delete();
                 return;
             }
 
@@ -86,7 +78,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             }
 
             Dispose();
-            Delete(files, directory);
+            Place.Delete();
         }
     }
 
@@ -291,7 +283,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             file.Truncate(_header.FirstLength);
             _file = file;
             StartGeneration();
-            files.SyncDirectory(directory);
+            Place.SyncName();
         }
         catch (DiskException)
         {

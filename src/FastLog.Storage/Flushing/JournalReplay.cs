@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -28,16 +29,22 @@ internal sealed class JournalReplay(
     /// <summary>Whether a guard exists that no journal explains, nor the clean stop of an earlier release.</summary>
     public static bool IsJournalMissing(IFileSystem files, string directory) =>
         new JournalGuard(files, directory).Exists
-        && !files.ListFiles(directory)
-            .Any(name => name is CommitJournal.FileName or CleanShutdownFile.Name || IsKept(name));
+        && !new JournalPlace(files, directory).Exists
+        && !files.ListFiles(directory).Any(name => name is CleanShutdownFile.Name || IsKept(name));
 
     /// <exception cref="DiskException">The disk failed or is full: the directory cannot be opened.</exception>
     public void Run(ICollection<TopicPartition> partitions)
     {
         _isGuarded = _guard.Exists;
+        var place = new JournalPlace(files, directory);
+        if (_isGuarded)
+        {
+            place.ThrowIfUnreachable();
+        }
+
         var spent = files.ListFiles(directory).Where(IsKept).Select(name => Path.Combine(directory, name)).ToList();
         spent.ForEach(kept => ReplayKept(kept, partitions));
-        var path = Path.Combine(directory, CommitJournal.FileName);
+        var path = place.FilePath;
         if (IsJournalMissing(files, directory))
         {
             ReportLoss(path, "is missing");

@@ -1,11 +1,11 @@
+using FastLog.Storage.Flushing;
+
 namespace FastLog.Storage.Inspection;
 
 /// <summary>The checkpoints of a log directory, read before its logs, and held against where the logs end.</summary>
 internal sealed class HomeCheckpoints
 {
     public const string CleanerOffset = "cleaner-offset-checkpoint";
-
-    private const string JournalName = "commit-journal";
 
     private static readonly string[] Names =
         [OffsetCheckpointFile.RecoveryPoint, OffsetCheckpointFile.HighWatermark, OffsetCheckpointFile.LogStart, CleanerOffset];
@@ -25,7 +25,7 @@ internal sealed class HomeCheckpoints
         _sink = sink;
         _isClean = new CleanShutdownFile(files, directory).Exists && !new JournalGuard(files, directory).Exists;
         _journaledEnds = _isClean ? [] : Read(OffsetCheckpointFile.JournaledEnd);
-        _hasJournal = files.FileExists(Path.Combine(directory, JournalName));
+        _hasJournal = new JournalPlace(files, directory).Exists;
         foreach (string name in Names)
             _offsets[name] = Read(name);
     }

@@ -1,3 +1,5 @@
+using FastLog.Storage.Flushing;
+
 namespace FastLog.Storage.Inspection;
 
 /// <summary>Verifies the commit journal of a log directory, and its kept journals.</summary>
@@ -19,22 +21,23 @@ internal static class JournalCheck
         var sink = new FindingSink(findings.Add);
         var isGuarded = new JournalGuard(files, directory).Exists;
         var isReplayed = isGuarded || !new CleanShutdownFile(files, directory).Exists;
+        var place = new JournalPlace(files, directory);
         if (JournalReplay.IsJournalMissing(files, directory))
         {
-            sink.Error(Path.Combine(directory, CommitJournal.FileName), -1, "is missing: any log may lack records");
+            sink.Error(place.FilePath, -1, "is missing: any log may lack records");
         }
 
-        var names = files.ListFiles(directory)
+        var kept = files.ListFiles(directory)
             .Where(name => !name.EndsWith(SideFile.TemporarySuffix, StringComparison.Ordinal))
-            .Where(name => JournalReplay.IsKept(name) || (name == CommitJournal.FileName && isReplayed));
-        foreach (var name in names)
+            .Where(JournalReplay.IsKept)
+            .Select(name => Path.Combine(directory, name));
+        foreach (var path in isReplayed && place.Exists ? kept.Prepend(place.FilePath) : kept)
         {
-            var path = Path.Combine(directory, name);
             try
             {
                 using var file = files.Open(path, FileOpenMode.Read);
                 var journal = new JournalReader(file).Scan();
-                if (name == CommitJournal.FileName)
+                if (path == place.FilePath)
                 {
                     Report(new JournalSurvey(journal, isGuarded), path, files.ListDirectories(directory), sink);
                 }

@@ -1,0 +1,65 @@
+using FastLog.Platform;
+
+namespace FastLog.Storage.Flushing;
+
+/// <summary>
+/// Where a log directory's commit journal lies: inside it, or on another device. There it has a new name in every run,
+/// so that an old copy of the directory cannot take a later journal for its own. The directory notes the name
+/// (<see cref="FormatFile"/>), so a start finds the journal whatever is configured by then.
+/// </summary>
+internal sealed class JournalPlace(IFileSystem files, string directory)
+{
+    private readonly string _inside = Path.Combine(directory, CommitJournal.FileName);
+    private string? _outside = FormatFile.ReadJournal(files, directory);
+
+    public string FilePath => _outside ?? _inside;
+
+    public bool Exists => files.FileExists(FilePath);
+
+    /// <summary>A device that is not mounted is no reason to give its records up.</summary>
+    /// <exception cref="LogDirectoryException">The journal lies outside and is not there.</exception>
+    public void ThrowIfUnreachable()
+    {
+        if (_outside is not null && !Exists)
+        {
+            throw new LogDirectoryException(
+                directory,
+                $"its commit journal {_outside} is missing. Mount its device; if that is lost, delete the file "
+                + "fastlog-format, and each log that may lack records is reported");
+        }
+    }
+
+    /// <summary>Changes the place of a journal that is not needed any more.</summary>
+    /// <param name="folder">Where the next one is made; null for inside.</param>
+    public void MoveTo(string? folder)
+    {
+        if (folder is null && _outside is null)
+        {
+            return;
+        }
+
+        if (folder is not null && !files.DirectoryExists(folder))
+        {
+            throw new LogDirectoryException(directory, $"log.flush.journal.dir is {folder}, which is no directory");
+        }
+
+        Delete();
+        var next = folder is null
+            ? null
+            : Path.Combine(folder, $"{CommitJournal.FileName}.{NodeEnvironment.Current.NewId():N}");
+        FormatFile.WriteJournal(files, directory, next);
+        _outside = next;
+    }
+
+    /// <summary>Deletes a replayed journal for good: a second replay would bring back what was cut since.</summary>
+    public void Delete()
+    {
+        if (Exists)
+        {
+            files.DeleteFile(FilePath);
+            SyncName();
+        }
+    }
+
+    public void SyncName() => files.SyncDirectory(_outside is null ? directory : Path.GetDirectoryName(_outside)!);
+}

@@ -1,0 +1,87 @@
+using FastLog.Storage.Inspection;
+
+namespace FastLog.Storage.Tests.Flushing;
+
+/// <summary>A journal outside its log directory.</summary>
+public sealed class JournalPlaceTests
+{
+    private const string Fast = "/fast";
+    private const string FormatPath = "/data/fastlog-format";
+
+    private SimulatedFileSystem _disk = NewDisk(1);
+
+    [Theory]
+    [InlineData(null, Fast)]
+    [InlineData(Fast, Fast)]
+    [InlineData(Fast, null)]
+    public void A_start_finds_the_journal_of_the_run_before_although_it_crashes_itself(string? before, string? after)
+    {
+        for (var (steps, isOver) = (0, false); !isOver; steps++)
+        {
+            _disk = NewDisk(steps);
+            Commit(before);
+            _disk.Crash(survival: 0);
+            _disk.StepsToCrash = steps;
+            var crash = Record.Exception(() => Open(after));
+            Assert.True(crash is null or SimulatedCrashException, crash?.ToString());
+            (isOver, _disk.StepsToCrash) = (crash is null, -1);
+            _disk.Crash();
+
+            var stand = Commit(after);
+
+            Assert.Equal(after is null, _disk.FileExists(stand.JournalPath));
+            Assert.Equal(after is null ? 0 : 1, _disk.ListFiles(Fast).Count);
+            stand.CutPower(survival: 0);
+            Assert.Equal(2, stand.ReadAll().Count);
+        }
+    }
+
+    [Fact]
+    public async Task Earlier_releases_are_kept_out_until_a_clean_stop()
+    {
+        var stand = Commit(Fast);
+        Assert.StartsWith("version=2", new SideFile(_disk, FormatPath).ReadText());
+        FormatFile.Check(_disk, stand.RootPath);
+        LogVerifier.Verify(_disk, stand.RootPath, finding => Assert.Fail(finding.Problem));
+
+        await stand.Directory.DisposeAsync();
+
+        Assert.StartsWith("version=1", new SideFile(_disk, FormatPath).ReadText());
+        Assert.Empty(_disk.ListFiles(Fast));
+        Assert.True(Open(null).Directory.WasCleanShutdown);
+    }
+
+    [Fact]
+    public void Without_its_device_nothing_starts_until_the_loss_is_accepted()
+    {
+        Commit(Fast);
+        _disk.Crash(survival: 0);
+        _disk.Lose(Path.Combine(Fast, _disk.ListFiles(Fast).Single()));
+
+        Assert.Contains("Mount its device", Assert.Throws<LogDirectoryException>(() => Open(Fast)).Message);
+        _disk.Lose(FormatPath);
+        Assert.Throws<LogCorruptException>(() => Open(Fast));
+    }
+
+    [Fact]
+    public void A_folder_that_does_not_exist_is_refused() => Assert.Throws<LogDirectoryException>(() => Open("/typo"));
+
+    private static SimulatedFileSystem NewDisk(int seed)
+    {
+        var disk = new SimulatedFileSystem(seed);
+        disk.CreateDirectory(Fast);
+        disk.SyncDirectory("/");
+        return disk;
+    }
+
+    private LogStand Open(string? folder) => new(_disk, options: LogStand.Options with { JournalDirectory = folder });
+
+    private LogStand Commit(string? folder)
+    {
+        var stand = Open(folder);
+        stand.Append();
+        stand.Flush();
+        Assert.True(stand.Log.NeedsCatchUp);
+        return stand;
+    }
+}
