@@ -377,6 +377,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     private void EndWrite(JournalWriter writer)
     {
+        _ledger.WritePadding(writer, StartOf(_half + 1));
         writer.End(_ledger.Trailer());
         _isInterrupted = false;
         _usedBytes = (int)(writer.Position - StartOf(_half));

@@ -19,6 +19,9 @@ internal enum JournalEntryKind : byte
 
     /// <summary>A <see cref="JournalReceipt"/>. It names no log, so earlier releases skip it.</summary>
     Receipt = 4,
+
+    /// <summary>Fills the last block of a round. Earlier releases skip it too, and would stop at bare zeros.</summary>
+    Padding = 5,
 }
 
 /// <summary>

@@ -81,6 +81,25 @@ internal sealed class JournalLedger
         }
     }
 
+    /// <summary>
+    /// Ends a round at the border of a block, so that the next one writes no acknowledged record again. Only a half of
+    /// a few blocks may lack the room for that and for the trailer.
+    /// </summary>
+    public void WritePadding(JournalWriter writer, long halfEnd)
+    {
+        var zerosCount = (int)(-(writer.Position + JournalEntry.SizeOf(0, 0)) & (IFile.BlockBytes - 1));
+        var sizeInBytes = JournalEntry.SizeOf(0, zerosCount);
+        var trailerBytes = JournalReceipt.SizeOf(Math.Min(_lines.Count + 1, JournalReceipt.LinesMax));
+        if (writer.Position + sizeInBytes + trailerBytes <= halfEnd)
+        {
+            var entry = writer.SpaceFor(sizeInBytes);
+            HeadOf(JournalEntryKind.Padding, Guid.Empty).Begin(entry, "", zerosCount).Clear();
+            JournalEntry.Complete(entry);
+            writer.Advance(sizeInBytes);
+            Add(default, writer.Position);
+        }
+    }
+
     // The bytes are valid until the next call.
     private ReadOnlySpan<byte> Compose(JournalEntryKind kind, long sequence, int linesCount)
     {

@@ -77,6 +77,8 @@ internal sealed class JournalReader(IFile file)
         return UnreadableBlocks.Any(block => block > position - IFile.BlockBytes && block <= position + reach);
     }
 
+    public bool HasMagicAt(long position) => WindowAt(position).StartsWith(JournalEntry.MagicBytes);
+
     /// <summary>Whether an entry was written whole between two positions that held zeros before.</summary>
     public bool HasWholeWriteAt(long position, long zerosEnd)
     {

@@ -89,16 +89,24 @@ internal sealed class JournalSurvey
         }
     }
 
-    // The round before has filled the rest of its last block with zeros. Later blocks may have held anything.
+    // The round before has left its trailer in the next block, and then zeros. Later blocks may have held anything.
+    // This round begins with a receipt of the trailer's size, so its other entries in that block replace zeros.
     private bool IsLastRoundDamaged(HashSet<long> found)
     {
-        if (Entries.Find(entry => entry.Sequence == UnsyncedSequence - 1) is not { Name.Length: > 0 } synced)
+        var synced = Entries.Find(entry => entry.Sequence == UnsyncedSequence - 1);
+        if (synced?.Head.Kind != JournalEntryKind.Padding)
         {
             return false;
         }
 
-        var zerosEnd = (synced.End + IFile.BlockBytes - 1) / IFile.BlockBytes * IFile.BlockBytes;
-        return Entries.Exists(entry => entry.Sequence >= synced.Sequence
+        // A crash leaves the start of the trailer or that of the receipt.
+        if (!found.Contains(UnsyncedSequence))
+        {
+            return !_journal.HasMagicAt(synced.End);
+        }
+
+        var zerosEnd = synced.End + IFile.BlockBytes;
+        return Entries.Exists(entry => entry.Sequence > synced.Sequence
             && entry.End >= synced.End
             && !found.Contains(entry.Sequence + 1)
             && _journal.Lines.ContainsKey(entry.Sequence + 1)

@@ -3,8 +3,8 @@ using System.Buffers;
 namespace FastLog.Storage;
 
 /// <summary>
-/// Gathers entries for one half of the commit journal and writes them as whole blocks, past the page cache: the last
-/// block again with what it held, then the new entries, then zeros. Nothing outside the half is touched.
+/// Gathers entries for one half of the commit journal and writes them as whole blocks, past the page cache. A block
+/// that was begun, as the first of a half is, is written with what it held. Nothing outside the half is touched.
 /// </summary>
 internal sealed class JournalWriter(IFile file, int halfBytes)
 {

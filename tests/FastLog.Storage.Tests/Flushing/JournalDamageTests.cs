@@ -9,7 +9,9 @@ public sealed class JournalDamageTests
     private const int Count = 60;
     private const int Block = IFile.BlockBytes;
 
-    private readonly LogStand _stand = new(logs: 3, options: LogStand.WritingThrough);
+    private readonly LogStand _stand =
+        new(logs: 3, options: LogStand.WritingThrough with { CommitJournalBytes = 640 * 1024 });
+
     private LogDirectory _directory = null!;
 
     public JournalDamageTests()
@@ -366,7 +368,7 @@ public sealed class JournalDamageTests
     private void Restart(double survival = 0)
     {
         Disk.Crash(survival);
-        _directory = new LogStand(Disk, logs: 0).Directory;
+        _directory = new LogStand(Disk, logs: 0, options: _stand.DirectoryOptions).Directory;
     }
 
     private PartitionLog Open(int number) =>

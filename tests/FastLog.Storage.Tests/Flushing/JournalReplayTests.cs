@@ -16,18 +16,32 @@ public sealed class JournalReplayTests
     }
 
     [Fact]
+    public void No_block_with_acknowledged_records_is_written_again()
+    {
+        var stand = new LogStand(options: LogStand.Options with { CommitJournalBytes = 2 << 20 });
+        for (var valueBytes = 3_600; valueBytes < 4_100; valueBytes += 7)
+        {
+            stand.Append(text: new string('v', valueBytes));
+            stand.Flush();
+
+            Assert.True(stand.Log.NeedsCatchUp);
+            Assert.Equal(0, stand.Directory.JournalPosition % IFile.BlockBytes);
+        }
+    }
+
+    [Fact]
     public void An_entry_that_turns_bad_during_the_replay_stops_the_start()
     {
         var stand = FillJournal();
         var path = Path.Combine(stand.RootPath, CommitJournal.FileName);
-        var lastEntryEnd = stand.Directory.JournalPosition;
+        var inLastEntry = stand.Directory.JournalPosition - IFile.BlockBytes;
         stand.Simulation!.OnWritten = (written, _) =>
         {
             if (written.EndsWith(SegmentNames.Log, StringComparison.Ordinal))
             {
                 stand.Simulation.OnWritten = null;
                 using var journal = stand.Files.Open(path, FileOpenMode.ReadWrite);
-                journal.Write(lastEntryEnd - 100, "?"u8);
+                journal.Write(inLastEntry - 100, "?"u8);
             }
         };
 

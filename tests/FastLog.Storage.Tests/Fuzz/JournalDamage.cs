@@ -17,7 +17,7 @@ internal sealed class JournalDamage(Random random, LogStand stand, FuzzedLog[] l
         disk.WriteAll(stand.JournalPath, journal);
         var position = random.Next(2) == 0
             ? random.Next(journal.Length)
-            : (int)stand.Directory.JournalPosition - 1 - random.Next(1000);
+            : (int)stand.Directory.JournalPosition - 1 - random.Next(IFile.BlockBytes);
         var kind = random.Next(6);
         Action damage = kind switch
         {

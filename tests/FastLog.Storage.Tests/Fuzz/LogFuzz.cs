@@ -41,8 +41,8 @@ internal sealed class LogFuzz
         int journalBytes = _random.Next(5) == 0 ? 0 : 1000 + _random.Next(1 << (10 + _random.Next(5)));
         LogDirectoryOptions options = LogStand.Options with
         {
-            // Only halves of several blocks have room for trailers.
-            CommitJournalBytes = journalBytes * (seed % 3 == 1 ? 16 : 1),
+            // Only halves of several blocks have room for padding and trailers.
+            CommitJournalBytes = journalBytes * (seed % 3 == 0 ? 1 : 16),
             SpaceReserveBytes = _random.Next(2) * 16_000,
             // Sometimes all indexes share one page.
             IndexCacheBytes = seed % 2 * 100_000,

@@ -51,7 +51,7 @@ public sealed class AllocationTests : IDisposable
     public async Task Group_commits_allocate_nothing_on_the_flushers_thread()
     {
         // The journal stays in one half: a change of halves lists the logs that are to catch up.
-        LogDirectoryOptions options = LogStand.Options with { CommitJournalBytes = 4 << 20 };
+        LogDirectoryOptions options = LogStand.Options with { CommitJournalBytes = 64 << 20 };
         LogDirectory directory = LogDirectory.Open(
             Path.Combine(_root, "data"), options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
         ThreadMeter meter = new();
