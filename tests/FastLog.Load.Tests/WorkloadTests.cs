@@ -71,6 +71,24 @@ public sealed class WorkloadTests : IDisposable
     }
 
     [Fact]
+    public async Task A_topic_that_the_driver_did_not_shape_is_refused()
+    {
+        await using var broker = await LoadedBroker.StartAsync();
+        await LoadTopic.EnsureAsync(broker.Target(3), default);
+        var workload = Workload.Of(Read(Orders.Replace("topics: 2", "topics: 1")), Read(Driver), broker.Target(0));
+
+        await Assert.ThrowsAsync<LoadFailedException>(() => LoadTopic.EnsureAsync(workload.Target, default));
+    }
+
+    [Fact]
+    public void A_test_of_zero_minutes_has_no_end() =>
+        Assert.Null(Workload.Of(Read(Orders.Replace("tes: 5", "tes: 0")), Read(Driver), Nowhere).Extent.Duration);
+
+    [Fact]
+    public void A_backlog_that_nobody_reads_is_refused() => Assert.Throws<FormatException>(() => Workload.Of(
+        Read(Orders.Replace("GB: 0", "GB: 1").Replace("Subscription: 4", "Subscription: 0")), Read(Driver), Nowhere));
+
+    [Fact]
     public void The_driver_sets_the_clients_and_keys_without_effect_are_named()
     {
         var (file, driver) = (Read(Orders), Read(Driver));

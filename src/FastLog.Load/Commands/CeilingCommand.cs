@@ -9,16 +9,14 @@ public static class CeilingCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        ProduceOptions produce = new();
         Command command = new(
             "ceiling",
             "Measure the load generator's own limit: produce to a local process that only acknowledges. Takes the same "
             + "options as produce. The result shows that process in place of a broker.");
-        load.AddTo(command);
-        produce.AddTo(command);
+        LoadOptions load = new(command, partitionsDefault: 1, hasFlushMessages: true);
+        ProduceOptions produce = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new CeilingLoad(
-            produce.Complete(load.TargetOf(parsed), parsed),
+            load.TargetOf(parsed),
             produce.SettingsOf(parsed),
             load.ExtentOf(parsed, produce.RateOf(parsed)))
             .RunAsync([.. LoadRunner.PathOf(parsed).SkipLast(1), SinkCommand.Name], cancellationToken));

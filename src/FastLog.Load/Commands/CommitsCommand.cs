@@ -12,36 +12,30 @@ public static class CommitsCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        GroupOptions groups = new(partitionsDefault: 1);
-        Option<double?> rate = Options.PositiveIfAny<double>(
+        Command command = new(
+            "commits",
+            "Commit offsets for many groups, then verify that the broker has each group's last acknowledged commit. "
+            + "Each commit covers --partitions offsets and counts as one record.");
+        Option<double?> rate = command.PositiveIfAny<double>(
             "--rate",
             "Open loop: send this many commits per second across all connections, on schedule, without waiting for "
             + "earlier ones; latency counts from the scheduled time. Default: closed loop.",
             "COMMITS_PER_SECOND");
-        Option<int?> inFlight = Options.PositiveIfAny<int>(
+        Option<int?> inFlight = command.PositiveIfAny<int>(
             "--in-flight-max",
             $"Maximum commits in flight per connection. Default: {ClosedInFlightMax}, or {OpenInFlightMax} with "
             + "--rate.",
             "N");
-        Command command = new(
-            "commits",
-            "Commit offsets for many groups, then verify that the broker has each group's last acknowledged commit. "
-            + "Each commit covers --partitions offsets and counts as one record.")
-        {
-            rate,
-            inFlight,
-        };
-        load.AddTo(command);
-        groups.AddTo(command);
+        LoadOptions load = new(command, partitionsDefault: 1);
+        GroupOptions groups = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new CommitLoad(
-            load.TargetOf(parsed) with { PartitionsCount = groups.PartitionsOf(parsed) },
+            load.TargetOf(parsed),
             new CommitSettings
             {
                 ConnectionsCount = groups.ConnectionsOf(parsed),
                 GroupsCount = groups.GroupsOf(parsed),
                 GroupPrefix = groups.PrefixOf(parsed),
-                PartitionsCount = groups.PartitionsOf(parsed),
+                PartitionsCount = load.TargetOf(parsed).PartitionsCount,
                 RateCommitsPerSecond = parsed.GetValue(rate),
                 InFlightMax = parsed.GetValue(inFlight) ?? (parsed.GetValue(rate) is null ? ClosedInFlightMax : OpenInFlightMax),
             },

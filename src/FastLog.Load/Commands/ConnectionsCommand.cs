@@ -11,16 +11,12 @@ public static class ConnectionsCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        var clients = Options.Positive("--clients", "Number of clients that connect concurrently.", ClientsDefault);
         Command command = new(
             "connections",
             "Open and close connections, with the TLS handshake and authentication that --command-config asks for. "
-            + "Each connection counts as one record.")
-        {
-            clients,
-        };
-        load.AddTo(command);
+            + "Each connection counts as one record.");
+        var clients = command.Positive("--clients", "Number of clients that connect concurrently.", ClientsDefault);
+        LoadOptions load = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new ConnectionLoad(
             load.TargetOf(parsed), parsed.GetValue(clients), load.ExtentOf(parsed, null)).RunAsync(cancellationToken));
         return command;

@@ -9,12 +9,11 @@ public static class ConsumeCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        ConsumeOptions consume = new();
-        Option<bool> tail = new("--tail") { Description = "Start at the end of the topic and read new records only." };
-        Command command = new("consume", "Read a topic from its start, as fast as possible.") { tail };
-        load.AddTo(command);
-        consume.AddTo(command);
+        Command command = new("consume", "Read a topic from its start, as fast as possible.");
+        Option<bool> tail = command.Optional<bool>(
+            "--tail", "Start at the end of the topic and read new records only.");
+        LoadOptions load = new(command);
+        ConsumeOptions consume = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new ConsumeLoad(
             load.TargetOf(parsed),
             consume.SettingsOf(parsed) with { ReadsTail = parsed.GetValue(tail) },

@@ -4,37 +4,30 @@ using FastLog.Load.Loads;
 namespace FastLog.Load.Commands;
 
 /// <summary>The options of every load that consumes.</summary>
-internal sealed class ConsumeOptions
+internal sealed class ConsumeOptions(Command command)
 {
-    private readonly Option<int> _consumers = Options.Positive(
+    private readonly Option<int> _consumers = command.Positive(
         "--consumers", "Number of consumers, each with its own connection and share of the partitions.", 1);
 
-    private readonly Option<int> _groups = Options.Positive(
+    private readonly Option<int> _groups = command.Positive(
         "--groups", "Number of such sets of consumers. Each set reads every record.", 1);
 
-    private readonly Option<int> _fetchMinBytes = Options.Positive(
+    private readonly Option<int> _fetchMinBytes = command.Positive(
         "--fetch-min-bytes", "Minimum bytes that a fetch waits for (fetch.min.bytes).", 1);
 
-    private readonly Option<int> _fetchMaxWaitMs = Options.NotNegative(
+    private readonly Option<int> _fetchMaxWaitMs = command.NotNegative(
         "--fetch-max-wait-ms", "Maximum time that a fetch waits for data (fetch.max.wait.ms).", 500);
 
-    private readonly Option<int> _fetchMaxBytes = Options.Positive(
+    private readonly Option<int> _fetchMaxBytes = command.Positive(
         "--fetch-max-bytes", "Maximum bytes per fetch (fetch.max.bytes).", 50 * 1024 * 1024);
 
-    private readonly Option<int> _partitionFetchMaxBytes = Options.Positive(
+    private readonly Option<int> _partitionFetchMaxBytes = command.Positive(
         "--max-partition-fetch-bytes",
         "Maximum bytes per partition in one fetch (max.partition.fetch.bytes).",
         1024 * 1024);
 
-    private readonly Option<int> _idleMsMax = Options.Positive(
+    private readonly Option<int> _idleMsMax = command.Positive(
         "--idle-ms-max", "Fail if no record arrives for this long.", 10_000);
-
-    public void AddTo(Command command)
-    {
-        Option[] all =
-            [_consumers, _groups, _fetchMinBytes, _fetchMaxWaitMs, _fetchMaxBytes, _partitionFetchMaxBytes, _idleMsMax];
-        Array.ForEach(all, command.Options.Add);
-    }
 
     /// <summary>How to consume.</summary>
     public ConsumeSettings SettingsOf(ParseResult parsed) => new()

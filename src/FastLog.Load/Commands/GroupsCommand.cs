@@ -14,34 +14,28 @@ public static class GroupsCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        GroupOptions groups = new(PartitionsDefault);
-        Option<int> members = Options.Positive("--members", "Members of each group.", 5);
-        Option<string> protocol = new("--group-protocol")
-        {
-            Description = "Whether the leading member assigns partitions (classic) or the broker (consumer, KIP-848).",
-            DefaultValueFactory = _ => Classic,
-        };
-        protocol.AcceptOnlyFromAmong(Classic, Consumer);
-        Option<int> heartbeatInterval = Options.Positive(
-            "--heartbeat-interval-ms",
-            "Heartbeat interval of classic members; with the consumer protocol the broker sets it.",
-            3_000);
-        Option<int> sessionTimeout = Options.Positive(
-            "--session-timeout-ms", "Session timeout of classic members.", 45_000);
-        Option<int> stableTimeout = Options.Positive(
-            "--stable-timeout-ms", "Fail unless all groups are stable within this time.", 120_000);
         Command command = new(
             "groups",
             "Start many groups and measure what their heartbeats cost while they are idle. Once all groups are stable, "
-            + "runs for --duration-seconds (default 30). Ignores --records and --warmup-records.")
-        {
-            members, protocol, heartbeatInterval, sessionTimeout, stableTimeout,
-        };
-        load.AddTo(command);
-        groups.AddTo(command);
+            + "runs for --duration-seconds (default 30). Ignores --records and --warmup-records.");
+        Option<int> members = command.Positive("--members", "Members of each group.", 5);
+        Option<string> protocol = command.Value(
+            "--group-protocol",
+            "Whether the leading member assigns partitions (classic) or the broker (consumer, KIP-848).",
+            Classic);
+        protocol.AcceptOnlyFromAmong(Classic, Consumer);
+        Option<int> heartbeatInterval = command.Positive(
+            "--heartbeat-interval-ms",
+            "Heartbeat interval of classic members; with the consumer protocol the broker sets it.",
+            3_000);
+        Option<int> sessionTimeout = command.Positive(
+            "--session-timeout-ms", "Session timeout of classic members.", 45_000);
+        Option<int> stableTimeout = command.Positive(
+            "--stable-timeout-ms", "Fail unless all groups are stable within this time.", 120_000);
+        LoadOptions load = new(command, PartitionsDefault);
+        GroupOptions groups = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new GroupLoad(
-            load.TargetOf(parsed) with { PartitionsCount = groups.PartitionsOf(parsed) },
+            load.TargetOf(parsed),
             new GroupSettings
             {
                 GroupsCount = groups.GroupsOf(parsed),

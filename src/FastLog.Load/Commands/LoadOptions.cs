@@ -7,71 +7,61 @@ using FastLog.Security.Properties;
 namespace FastLog.Load.Commands;
 
 /// <summary>The options that every load takes.</summary>
-internal sealed class LoadOptions
+/// <param name="command">Gets them.</param>
+/// <param name="partitionsDefault">The partitions of a topic that is created; null where no option says that.</param>
+/// <param name="hasFlushMessages">Whether an option says when that topic syncs.</param>
+internal sealed class LoadOptions(Command command, int? partitionsDefault = null, bool hasFlushMessages = false)
 {
     private const long RecordsDefault = 10_000_000;
     private const double PacedSecondsDefault = 10;
 
-    private readonly Option<string> _bootstrapServer = new("--bootstrap-server", "-b")
-    {
-        Description = "The brokers to connect to first. Default: the environment variable "
-            + $"{ClientOptions.BootstrapServersVariable}.",
-        HelpName = "HOST:PORT",
-        DefaultValueFactory = _ => ClientOptions.BootstrapServersOfEnvironment,
-    };
+    private readonly Option<string> _bootstrapServer = BootstrapServer(command);
 
-    private readonly Option<string?> _commandConfig = new("--command-config")
-    {
-        Description = "A Kafka client properties file, of which the security keys are used. Default: the environment "
-            + $"variable {ClientProperties.FileVariable}.",
-        HelpName = "FILE",
-    };
+    private readonly Option<string?> _commandConfig = command.Optional<string?>(
+        "--command-config",
+        "A Kafka client properties file, of which the security keys are used. Default: the environment "
+        + $"variable {ClientProperties.FileVariable}.",
+        "FILE");
 
-    private readonly Option<string> _topic = new("--topic") { Description = "The topic.", DefaultValueFactory = _ => "load" };
+    private readonly Option<string> _topic = command.Value("--topic", "The topic.", "load");
 
-    private readonly Option<long?> _records = Options.PositiveIfAny<long>(
+    private readonly Option<int>? _partitions = partitionsDefault is { } count
+        ? command.Positive("--partitions", "Number of partitions, if the topic has to be created.", count)
+        : null;
+
+    private readonly Option<long?>? _flushMessages = !hasFlushMessages ? null : command.PositiveIfAny<long>(
+        "--flush-messages",
+        "flush.messages of the topic, if it has to be created; 1 syncs to disk before every acknowledgement. The "
+        + "broker may reject it.",
+        "N");
+
+    private readonly Option<long?> _records = command.PositiveIfAny<long>(
         "--records",
         "Number of records to measure. Default: 10,000,000; with --rate, 10 seconds' worth; with --duration-seconds, "
         + "no limit.",
         "N");
 
-    private readonly Option<double?> _duration = Options.PositiveIfAny<double>(
+    private readonly Option<double?> _duration = command.PositiveIfAny<double>(
         "--duration-seconds", "Stop after this many seconds at the latest.", "SECONDS");
 
-    private readonly Option<long> _warmupRecords = Options.NotNegative(
+    private readonly Option<long> _warmupRecords = command.NotNegative(
         "--warmup-records", "Number of warm-up records before the measurement starts.", 0L);
 
-    private readonly Option<int[]> _brokerPids = Options.PositiveIfMany<int>(
+    private readonly Option<int[]> _brokerPids = command.Optional<int[]>(
         "--broker-pid",
         "Process id of a broker on this machine, whose CPU time, memory, context switches, bytes written and system "
         + "calls are read from /proc. Repeat it for a cluster; the figures are summed.",
-        "PID");
+        "PID").Require(pids => pids is null || pids.All(pid => pid > 0), "must be more than 0");
 
-    private readonly Option<int> _timeline = Options.Positive(
+    private readonly Option<int> _timeline = command.Positive(
         "--timeline-ms", "Length of one sample in the result's timeline.", 250);
 
-    private readonly Option<string> _scenario = new("--scenario")
-    {
-        Description = "A name for the result.",
-        DefaultValueFactory = _ => "",
-    };
+    private readonly Option<string> _scenario = command.Value("--scenario", "A name for the result.", "");
 
-    private readonly Option<bool> _json = new("--json") { Description = "Print the result as JSON." };
+    private readonly Option<bool> _json = command.Optional<bool>("--json", "Print the result as JSON.");
 
-    private readonly Option<bool> _progress = new("--progress")
-    {
-        Description = "Show progress on standard error, even if it is not a terminal.",
-    };
-
-    public void AddTo(Command command)
-    {
-        Option[] all =
-        [
-            _bootstrapServer, _commandConfig, _topic, _records, _duration, _warmupRecords, _brokerPids, _timeline, _scenario,
-            _json, _progress,
-        ];
-        Array.ForEach(all, command.Options.Add);
-    }
+    private readonly Option<bool> _progress = command.Optional<bool>(
+        "--progress", "Show progress on standard error, even if it is not a terminal.");
 
     public string ScenarioOf(ParseResult parsed) => parsed.GetValue(_scenario)!;
 
@@ -83,6 +73,8 @@ internal sealed class LoadOptions
         BootstrapServers = parsed.GetValue(_bootstrapServer)!,
         Security = ClientSecurity.OfCommand(parsed.GetValue(_commandConfig)),
         Topic = parsed.GetValue(_topic)!,
+        PartitionsCount = _partitions is null ? 0 : parsed.GetValue(_partitions),
+        FlushMessages = _flushMessages is null ? null : parsed.GetValue(_flushMessages),
         BrokerPids = parsed.GetValue(_brokerPids) ?? [],
         TimelineIntervalMs = parsed.GetValue(_timeline),
         ShowsProgress = parsed.GetValue(_progress) || !Console.IsErrorRedirected,
@@ -117,4 +109,16 @@ internal sealed class LoadOptions
     /// <summary>The extent of a load that another condition ends: without --records there is no bound.</summary>
     public LoadExtent ExtentOrAllOf(ParseResult parsed) =>
         ExtentOf(parsed, null) with { RecordsCount = parsed.GetValue(_records) ?? long.MaxValue };
+
+    private static Option<string> BootstrapServer(Command command)
+    {
+        var option = command.Value(
+            "--bootstrap-server",
+            "The brokers to connect to first. Default: the environment variable "
+            + $"{ClientOptions.BootstrapServersVariable}.",
+            ClientOptions.BootstrapServersOfEnvironment,
+            "HOST:PORT");
+        option.Aliases.Add("-b");
+        return option;
+    }
 }

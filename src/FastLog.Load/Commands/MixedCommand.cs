@@ -11,27 +11,26 @@ public static class MixedCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        ProduceOptions produce = new(RateDefault);
-        ConsumeOptions consume = new();
-        Option<long> backlog = Options.Positive(
-            "--backlog-records", "Number of records to store first; the time to read them is measured.", 10_000_000L);
         Command command = new(
             "mixed",
             "Read a backlog while producers write at a fixed rate; ends when the backlog is read. --records limits "
-            + "what is produced meanwhile.")
-        {
-            backlog,
-        };
-        load.AddTo(command);
-        produce.AddTo(command);
-        consume.AddTo(command);
+            + "what is produced meanwhile.");
+        Option<long> backlog = command.Positive(
+            "--backlog-records", "Number of records to store first; the time to read them is measured.", 10_000_000L);
+        var tail = command.Optional<bool>(
+            "--tail-group", "Add consumers that read only the new records, and measure their end-to-end latency.");
+        LoadOptions load = new(command, partitionsDefault: 1, hasFlushMessages: true);
+        ProduceOptions produce = new(command, RateDefault);
+        ConsumeOptions consume = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new MixedLoad(
-            produce.Complete(load.TargetOf(parsed), parsed),
-            produce.SettingsOf(parsed),
+            load.TargetOf(parsed),
+            produce.SettingsOf(parsed, carriesTime: parsed.GetValue(tail)),
             consume.SettingsOf(parsed),
             parsed.GetValue(backlog),
-            load.ExtentOrAllOf(parsed)).RunAsync(cancellationToken));
+            load.ExtentOrAllOf(parsed))
+        {
+            HasTailGroup = parsed.GetValue(tail),
+        }.RunAsync(cancellationToken));
         return command;
     }
 }

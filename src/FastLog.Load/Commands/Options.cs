@@ -1,85 +1,78 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
+using FastLog.Load.Payloads;
+using FastLog.Records;
 
 namespace FastLog.Load.Commands;
 
-/// <summary>Makes options that say what is wrong with their value.</summary>
+/// <summary>Gives a command options that say what is wrong with their value.</summary>
 internal static class Options
 {
-    /// <summary>An option whose value is 1 or more.</summary>
-    public static Option<T> Positive<T>(string name, string description, T defaultValue)
-        where T : struct, IComparable<T>
+    /// <summary>An option without a default.</summary>
+    public static Option<T> Optional<T>(this Command command, string name, string description, string? helpName = null)
     {
-        Option<T> option = new(name)
-        {
-            Description = description,
-            HelpName = UnitOf(name),
-            DefaultValueFactory = _ => defaultValue,
-        };
-        Require(option, value => value.CompareTo(default) > 0, "must be 1 or more");
+        var option = new Option<T>(name) { Description = description, HelpName = helpName };
+        command.Add(option);
         return option;
     }
+
+    /// <summary>An option with a default.</summary>
+    public static Option<T> Value<T>(
+        this Command command, string name, string description, T defaultValue, string? helpName = null)
+    {
+        var option = command.Optional<T>(name, description, helpName);
+        option.DefaultValueFactory = _ => defaultValue;
+        return option;
+    }
+
+    /// <summary>An option whose value is 1 or more.</summary>
+    public static Option<T> Positive<T>(this Command command, string name, string description, T defaultValue)
+        where T : struct, IComparable<T> =>
+        command.Value(name, description, defaultValue, UnitOf(name))
+            .Require(value => value.CompareTo(default) > 0, "must be 1 or more");
 
     /// <summary>The same without a default.</summary>
-    public static Option<T?> PositiveIfAny<T>(string name, string description, string helpName)
-        where T : struct, IComparable<T>
-    {
-        Option<T?> option = new(name) { Description = description, HelpName = helpName };
-        Require(option, value => value is not { } given || given.CompareTo(default) > 0, "must be more than 0");
-        return option;
-    }
-
-    /// <summary>The same, as often as it is given.</summary>
-    public static Option<T[]> PositiveIfMany<T>(string name, string description, string helpName)
-        where T : struct, IComparable<T>
-    {
-        Option<T[]> option = new(name) { Description = description, HelpName = helpName };
-        Require(
-            option, values => values is null || values.All(value => value.CompareTo(default) > 0), "must be more than 0");
-        return option;
-    }
+    public static Option<T?> PositiveIfAny<T>(this Command command, string name, string description, string helpName)
+        where T : struct, IComparable<T> =>
+        command.Optional<T?>(name, description, helpName)
+            .Require(value => value is not { } given || given.CompareTo(default) > 0, "must be more than 0");
 
     /// <summary>An option whose value is 0 or more.</summary>
-    public static Option<T> NotNegative<T>(string name, string description, T defaultValue)
-        where T : struct, IComparable<T>
+    public static Option<T> NotNegative<T>(this Command command, string name, string description, T defaultValue)
+        where T : struct, IComparable<T> =>
+        command.Value(name, description, defaultValue, UnitOf(name))
+            .Require(value => value.CompareTo(default) >= 0, "must not be negative");
+
+    /// <summary>An option of which a value's own parser makes a value.</summary>
+    public static Option<T> Parsed<T>(
+        this Command command, string name, string description, string helpName, T defaultValue, Func<string, T> parse)
     {
-        Option<T> option = new(name)
+        var option = command.Value(name, description, defaultValue, helpName);
+        option.CustomParser = result =>
         {
-            Description = description,
-            HelpName = UnitOf(name),
-            DefaultValueFactory = _ => defaultValue,
+            try
+            {
+                return parse(result.Tokens[0].Value);
+            }
+            catch (FormatException e)
+            {
+                result.AddError($"{name}: {e.Message}.");
+                return default!;
+            }
         };
-        Require(option, value => value.CompareTo(default) >= 0, "must not be negative");
         return option;
     }
 
-    /// <summary>An option of which a value's own parser makes a value.</summary>
-    public static Option<T> Parsed<T>(string name, string description, string helpName, T defaultValue, Func<string, T> parse) =>
-        new(name)
-        {
-            Description = description,
-            HelpName = helpName,
-            DefaultValueFactory = _ => defaultValue,
-            CustomParser = result =>
-            {
-                try
-                {
-                    return parse(result.Tokens[0].Value);
-                }
-                catch (FormatException e)
-                {
-                    result.AddError($"{name}: {e.Message}.");
-                    return default!;
-                }
-            },
-        };
+    public static Option<PayloadKind> Payload(this Command command) => command.Value(
+        "--payload",
+        "The content of values: random characters, log lines or JSON objects, cut to size.",
+        PayloadKind.Random,
+        "random|text|json");
 
-    private static string UnitOf(string name) =>
-        name.Contains("-ms", StringComparison.Ordinal) ? "MS"
-        : name.Contains("-bytes", StringComparison.Ordinal) ? "BYTES"
-        : "N";
+    public static Option<CompressionType> Compression(this Command command) => command.Value(
+        "--compression", "Compression codec of batches.", CompressionType.None, "none|gzip|snappy|lz4|zstd");
 
-    private static void Require<T>(Option<T> option, Func<T?, bool> isRight, string otherwise) =>
+    public static Option<T> Require<T>(this Option<T> option, Func<T?, bool> isRight, string otherwise)
+    {
         option.Validators.Add(result =>
         {
             if (!result.Errors.Any() && !isRight(result.GetValueOrDefault<T>()))
@@ -87,4 +80,11 @@ internal static class Options
                 result.AddError($"{option.Name} {otherwise}.");
             }
         });
+        return option;
+    }
+
+    private static string UnitOf(string name) =>
+        name.Contains("-ms", StringComparison.Ordinal) ? "MS"
+        : name.Contains("-bytes", StringComparison.Ordinal) ? "BYTES"
+        : "N";
 }

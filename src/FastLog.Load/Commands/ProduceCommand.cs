@@ -9,13 +9,11 @@ public static class ProduceCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        LoadOptions load = new();
-        ProduceOptions produce = new();
         Command command = new("produce", "Fill a topic and wait for every acknowledgement.");
-        load.AddTo(command);
-        produce.AddTo(command);
+        LoadOptions load = new(command, partitionsDefault: 1, hasFlushMessages: true);
+        ProduceOptions produce = new(command);
         command.SetLoad(load, (parsed, cancellationToken) => new ProduceLoad(
-            produce.Complete(load.TargetOf(parsed), parsed),
+            load.TargetOf(parsed),
             produce.SettingsOf(parsed),
             load.ExtentOf(parsed, produce.RateOf(parsed))).RunAsync(cancellationToken));
         return command;

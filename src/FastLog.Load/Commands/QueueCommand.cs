@@ -21,19 +21,12 @@ public static class QueueCommand
         Command command, params (string Name, Func<LoadTarget, QueueSettings, IQueueBroker> Create)[] kinds)
     {
         ArgumentNullException.ThrowIfNull(command);
-        LoadOptions load = new();
-        var kind = new Option<string>("--kind")
-        {
-            Description = "The kind of queue or group.",
-            DefaultValueFactory = _ => kinds[0].Name,
-        };
+        var kind = command.Value("--kind", "The kind of queue or group.", kinds[0].Name);
         kind.AcceptOnlyFromAmong([.. kinds.Select(known => known.Name)]);
-        var workers = Options.Positive("--workers", "Number of workers, each with its own connection.", 8);
-        var batch = Options.Positive("--batch-records-max", "How many records a worker acknowledges at once.", 100);
-        var size = Options.Positive("--record-size-bytes", "The size of a value, 8 or more.", 100);
-        var partitions = Options.Positive("--partitions", "The topic's partitions.", 1);
-        Array.ForEach<Option>([kind, workers, batch, size, partitions], command.Add);
-        load.AddTo(command);
+        var workers = command.Positive("--workers", "Number of workers, each with its own connection.", 8);
+        var batch = command.Positive("--batch-records-max", "How many records a worker acknowledges at once.", 100);
+        var size = command.Positive("--record-size-bytes", "The size of a value, 8 or more.", 100);
+        LoadOptions load = new(command, partitionsDefault: 1);
         command.Options.Single(option => option.Name == "--records").Description =
             "Number of records to fill the queue with. Default: 1,000,000.";
         command.SetLoad(load, async (parsed, cancellationToken) =>
@@ -51,7 +44,7 @@ public static class QueueCommand
                 throw new UsageException($"a queue is filled with at most {RecordsMax:N0} records");
             }
 
-            var target = load.TargetOf(parsed) with { PartitionsCount = parsed.GetValue(partitions) };
+            var target = load.TargetOf(parsed);
             await using var broker =
                 kinds.Single(known => known.Name == parsed.GetValue(kind)).Create(target, settings);
             return await new QueueLoad(target, broker, settings, extent).RunAsync(cancellationToken)

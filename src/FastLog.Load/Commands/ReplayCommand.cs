@@ -1,7 +1,6 @@
 using System.CommandLine;
 using FastLog.Load.Payloads;
 using FastLog.Load.Replay;
-using FastLog.Records;
 
 namespace FastLog.Load.Commands;
 
@@ -17,49 +16,28 @@ public static class ReplayCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        var defaults = new ReplaySettings();
-        var load = new LoadOptions();
-        var connections = Options.Positive(
-            "--connections", "Number of connections. Each leader gets at least one.", defaults.ConnectionsCount);
-        var inFlight = Options.Positive(
-            "--in-flight-max", "Maximum requests in flight per connection.", defaults.InFlightMax);
-        var fetchBytes = Options.PositiveIfAny<int>(
-            "--fetch-bytes",
-            "Send fetches instead of produces. Each asks one partition for this many bytes from a random offset.",
-            "BYTES");
-        var partitions = Options.Positive(
-            "--partitions", "Number of partitions, if the topic has to be created.", 1);
-        var flushMessages = Options.PositiveIfAny<long>(
-            "--flush-messages",
-            "flush.messages of the topic, if it has to be created; 1 syncs to disk before every acknowledgement.",
-            "N");
-        var requestPartitions = Options.Positive(
-            "--request-partitions",
-            "Maximum partitions per produce request. Each gets one batch.",
-            defaults.RequestPartitionsMax);
-        var batchRecords = Options.Positive("--batch-records", "Records per batch.", defaults.BatchRecords);
-        var recordSize = Options.Positive("--record-size-bytes", "The size of each value.", defaults.RecordSizeBytes);
-        var payload = new Option<PayloadKind>("--payload")
-        {
-            Description = "The content of values: random characters, log lines or JSON objects, cut to size.",
-            HelpName = "random|text|json",
-            DefaultValueFactory = _ => defaults.Payload,
-        };
-        var compression = new Option<CompressionType>("--compression")
-        {
-            Description = "Compression codec of batches.",
-            HelpName = "none|gzip|snappy|lz4|zstd",
-            DefaultValueFactory = _ => defaults.Compression,
-        };
         var command = new Command(
             "replay",
             "Send the same produce or fetch requests again and again. This takes so little CPU that the broker is the "
-            + "limit. Bytes are those of whole batches.")
-        {
-            connections, inFlight, fetchBytes, partitions, flushMessages, requestPartitions, batchRecords, recordSize,
-            payload, compression,
-        };
-        load.AddTo(command);
+            + "limit. Bytes are those of whole batches.");
+        var defaults = new ReplaySettings();
+        var connections = command.Positive(
+            "--connections", "Number of connections. Each leader gets at least one.", defaults.ConnectionsCount);
+        var inFlight = command.Positive(
+            "--in-flight-max", "Maximum requests in flight per connection.", defaults.InFlightMax);
+        var fetchBytes = command.PositiveIfAny<int>(
+            "--fetch-bytes",
+            "Send fetches instead of produces. Each asks one partition for this many bytes from a random offset.",
+            "BYTES");
+        var requestPartitions = command.Positive(
+            "--request-partitions",
+            "Maximum partitions per produce request. Each gets one batch.",
+            defaults.RequestPartitionsMax);
+        var batchRecords = command.Positive("--batch-records", "Records per batch.", defaults.BatchRecords);
+        var recordSize = command.Positive("--record-size-bytes", "The size of each value.", defaults.RecordSizeBytes);
+        var payload = command.Payload();
+        var compression = command.Compression();
+        LoadOptions load = new(command, partitionsDefault: 1, hasFlushMessages: true);
         command.SetLoad(load, (parsed, cancellationToken) =>
         {
             var settings = new ReplaySettings
@@ -73,11 +51,8 @@ public static class ReplayCommand
                 Payload = parsed.GetValue(payload),
                 Compression = parsed.GetValue(compression),
             };
-            var target = load.TargetOf(parsed) with
-            {
-                PartitionsCount = settings.FetchBytesMax is null ? parsed.GetValue(partitions) : 0,
-                FlushMessages = parsed.GetValue(flushMessages),
-            };
+            var target = load.TargetOf(parsed);
+            target = settings.FetchBytesMax is null ? target : target with { PartitionsCount = 0 };
             return FaultOf(settings, target.PartitionsCount) is { } fault
                 ? throw new UsageException(fault)
                 : new ReplayLoad(target, settings, load.ExtentOf(parsed, null)).RunAsync(cancellationToken);

@@ -16,13 +16,9 @@ public static class SinkCommand
     /// <summary>Makes the command.</summary>
     public static Command Create()
     {
-        Option<int> port = Options.NotNegative("--port", "Where to listen; 0 lets the system choose.", 0);
-        Option<int> partitions = Options.Positive("--partitions", "How many partitions every topic has.", 1);
-        Command command = new(Name, "Acknowledge every produce request and keep nothing, until standard input ends.")
-        {
-            port,
-            partitions,
-        };
+        Command command = new(Name, "Acknowledge every produce request and keep nothing, until standard input ends.");
+        Option<int> port = command.NotNegative("--port", "Where to listen; 0 lets the system choose.", 0);
+        Option<int> partitions = command.Positive("--partitions", "How many partitions every topic has.", 1);
         command.Hidden = true;
         command.SetAction((parsed, cancellationToken) =>
             RunAsync(parsed.GetValue(port), parsed.GetValue(partitions)));

@@ -1,19 +1,4 @@
 namespace FastLog.Load.Commands;
 
 /// <summary>Options that are right each by itself do not go together; says which and why in one line.</summary>
-internal sealed class UsageException : Exception
-{
-    public UsageException()
-    {
-    }
-
-    public UsageException(string message)
-        : base(message)
-    {
-    }
-
-    public UsageException(string message, Exception innerException)
-        : base(message, innerException)
-    {
-    }
-}
+internal sealed class UsageException(string message) : Exception(message);

@@ -8,21 +8,15 @@ internal static class WorkloadCommand
 {
     public static Command Create()
     {
-        var load = new LoadOptions();
-        var file = new Argument<string>("FILE") { Description = "The workload, in YAML." };
-        var driver = new Option<string?>("--driver")
-        {
-            Description = "The file of its Kafka driver, for replicas and the settings of topics and clients.",
-            HelpName = "FILE",
-        };
         var command = new Command(
             "workload",
             "Run a workload file of the OpenMessaging benchmark. --records, --duration-seconds and --warmup-records "
-            + "replace its durations.")
-        {
-            file, driver,
-        };
-        load.AddTo(command);
+            + "replace its durations.");
+        var file = new Argument<string>("FILE") { Description = "The workload, in YAML." };
+        var driver = command.Optional<string?>(
+            "--driver", "The file of its Kafka driver, for replicas and the settings of topics and clients.", "FILE");
+        command.Add(file);
+        LoadOptions load = new(command);
         command.SetLoad(load, (parsed, cancellationToken) =>
         {
             var workloadFile = WorkloadFile.Read(parsed.GetRequiredValue(file));

@@ -1,78 +1,37 @@
-using FastLog.Client;
 using FastLog.Load.Connecting;
 using FastLog.Load.Loads;
-using FastLog.Load.Measuring;
 using FastLog.Load.Pacing;
 using FastLog.Load.Results;
 
 namespace FastLog.Load.Committing;
 
 /// <summary>All connections of a load that commits, and all groups.</summary>
-internal sealed class CommitFleet : IMeasuredFlow, IAsyncDisposable
+internal sealed class CommitFleet(LoadTarget target, CommitSettings settings, LoadStop stop)
+    : MeasuredFlow(Math.Min(settings.ConnectionsCount, settings.GroupsCount)), IAsyncDisposable
 {
     /// <summary>How long commits on their way may take to be answered after the user ended the load.</summary>
     private static readonly TimeSpan InterruptedDrain = TimeSpan.FromSeconds(1);
 
-    private readonly LoadTarget _target;
-    private readonly CommitSettings _settings;
-    private readonly LoadStop _stop;
-    private readonly CoordinatorConnections _connections;
-    private readonly IReadOnlyList<CommitGroup> _groups;
-    private readonly List<CommitLane> _lanes;
-    private readonly AnswerRecorder _recorder = new();
-    private readonly OpenLoop? _openLoop;
+    private readonly CoordinatorConnections _connections = new();
+    private readonly List<CommitLane> _lanes = [];
+    private CommitGroup[] _groups = [];
+    private OpenLoop? _openLoop;
     private long _refusalsBefore;
 
-    private CommitFleet(
-        LoadTarget target, CommitSettings settings, LoadStop stop, IReadOnlyList<CommitGroup> groups, CoordinatorConnections connections)
-    {
-        _target = target;
-        _settings = settings;
-        _stop = stop;
-        _groups = groups;
-        _connections = connections;
-        _lanes = [.. connections.All.Select((connection, index) => new CommitLane(
-            connection,
-            [.. groups.Where((_, group) => group % connections.All.Count == index)],
-            target.Topic,
-            settings,
-            _recorder,
-            stop))];
-        _openLoop = settings.RateCommitsPerSecond is { } rate ? new OpenLoop(_lanes, rate) : null;
-    }
-
-    /// <summary>Commits acknowledged.</summary>
-    public long Count => _recorder.Count;
-
-    /// <inheritdoc/>
-    public LatencyRecorder Latency => _recorder.Latency;
-
-    /// <summary>What commits that were not acknowledged were answered with.</summary>
-    public IReadOnlyDictionary<string, long> ErrorsByName => _recorder.Errors.ByName();
-
     /// <summary>Connects, and waits until the coordinator of every group is ready.</summary>
-    public static async Task<CommitFleet> OpenAsync(LoadTarget target, CommitSettings settings, LoadStop stop)
+    public async Task OpenAsync()
     {
         long start = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() & uint.MaxValue;
-        CommitGroup[] groups = [.. Enumerable.Range(0, settings.GroupsCount)
+        _groups = [.. Enumerable.Range(0, settings.GroupsCount)
             .Select(index => new CommitGroup($"{settings.GroupPrefix}-{index}", index, settings.PartitionsCount, start))];
-        CoordinatorConnections connections = await CoordinatorConnections.OpenAsync(
-            target,
-            [.. groups.Select(group => group.Id)],
-            Math.Min(settings.ConnectionsCount, groups.Length),
-            continuesOnReadLoop: true,
-            stop.Token).ConfigureAwait(false);
-        CommitFleet fleet = new(target, settings, stop, groups, connections);
-        try
-        {
-            await fleet.JudgeAsync().ConfigureAwait(false);
-            return fleet;
-        }
-        catch
-        {
-            await fleet.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        var count = Math.Min(settings.ConnectionsCount, _groups.Length);
+        await _connections
+            .OpenAsync(target, [.. _groups.Select(group => group.Id)], count, continuesOnReadLoop: true, stop.Token)
+            .ConfigureAwait(false);
+        _lanes.AddRange(_connections.All.Select((connection, index) => new CommitLane(
+            connection, [.. _groups.Where((_, group) => group % count == index)], target.Topic, settings, this, stop)));
+        _openLoop = settings.RateCommitsPerSecond is { } rate ? new OpenLoop(_lanes, rate) : null;
+        await JudgeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Sends all of a quota and waits until all of it is answered, or the load is to end.</summary>
@@ -80,7 +39,7 @@ internal sealed class CommitFleet : IMeasuredFlow, IAsyncDisposable
     {
         if (_openLoop is not null)
         {
-            await _openLoop.RunAsync(quota, _stop.Token).ConfigureAwait(false);
+            await _openLoop.RunAsync(quota, stop.Token).ConfigureAwait(false);
         }
         else
         {
@@ -91,13 +50,11 @@ internal sealed class CommitFleet : IMeasuredFlow, IAsyncDisposable
         }
 
         Task drained = Task.WhenAll(_lanes.Select(lane => lane.DrainAsync()));
-        Task ending = Task.Delay(Timeout.InfiniteTimeSpan, _stop.Token);
+        Task ending = Task.Delay(Timeout.InfiniteTimeSpan, stop.Token);
         if (await Task.WhenAny(drained, ending).ConfigureAwait(false) == ending)
         {
             await Task.WhenAny(drained, Task.Delay(InterruptedDrain)).ConfigureAwait(false);
         }
-
-        _stop.ThrowIfFailed();
     }
 
     /// <summary>Holds what the broker keeps against what it acknowledged.</summary>
@@ -105,19 +62,16 @@ internal sealed class CommitFleet : IMeasuredFlow, IAsyncDisposable
     /// <exception cref="LoadFailedException">One is another than it must be.</exception>
     public async Task<long> JudgeAsync()
     {
-        KeptOffsets kept = new(_connections.All[0], _target.Topic, _settings.PartitionsCount);
-        return await kept.JudgeAsync(_groups, _stop.Token).ConfigureAwait(false);
+        KeptOffsets kept = new(_connections.All[0], target.Topic, settings.PartitionsCount);
+        return await kept.JudgeAsync(_groups, stop.Token).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public void BeginAnew()
+    public override void BeginAnew()
     {
-        _recorder.Clear();
+        base.BeginAnew();
         _refusalsBefore = _lanes.Sum(lane => lane.RefusalsCount);
     }
-
-    /// <inheritdoc/>
-    public FlowResult Flow(long startNs) => _recorder.Flow(_lanes.Count, startNs);
 
     /// <summary>How well the times of an open loop were kept; null for a closed one.</summary>
     public PacingSummary? Pacing() => _openLoop?.Summary(_lanes.Sum(lane => lane.RefusalsCount) - _refusalsBefore);

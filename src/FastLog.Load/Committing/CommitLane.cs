@@ -1,5 +1,4 @@
 using FastLog.Client;
-using FastLog.Load.Connecting;
 using FastLog.Load.Loads;
 using FastLog.Load.Measuring;
 using FastLog.Load.Pacing;
@@ -19,7 +18,7 @@ internal sealed class CommitLane : IPacedLane
     private readonly Lock _gate = new();
     private readonly BrokerConnection _connection;
     private readonly IReadOnlyList<CommitGroup> _groups;
-    private readonly AnswerRecorder _recorder;
+    private readonly MeasuredFlow _recorder;
     private readonly LoadStop _stop;
     private readonly short _version;
     private readonly Stack<PendingCommit> _free = [];
@@ -43,7 +42,7 @@ internal sealed class CommitLane : IPacedLane
         IReadOnlyList<CommitGroup> groups,
         string topic,
         CommitSettings settings,
-        AnswerRecorder recorder,
+        MeasuredFlow recorder,
         LoadStop stop)
     {
         _connection = connection;
@@ -131,7 +130,7 @@ internal sealed class CommitLane : IPacedLane
         long nowNs = MonotonicClock.NowNs;
         if (isKept)
         {
-            _recorder.OnAnswered(pending.IntendedNs, nowNs);
+            _recorder.OnAnswered(pending.IntendedNs);
         }
 
         lock (_gate)
@@ -171,7 +170,7 @@ internal sealed class CommitLane : IPacedLane
                 if (partition.ErrorCode != ErrorCode.None)
                 {
                     isKept = false;
-                    _recorder.Errors.Count(partition.ErrorCode);
+                    _recorder.OnError(partition.ErrorCode);
                 }
             }
         }

@@ -1,7 +1,6 @@
 using FastLog.Client;
 using FastLog.Load.Connecting;
 using FastLog.Load.Loads;
-using FastLog.Load.Measuring;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
@@ -58,7 +57,7 @@ internal sealed class KeptOffsets(BrokerConnection connection, string topic, int
         return partitions.Count;
     }
 
-    private async Task<OffsetFetchResponse> FetchAsync(CommitGroup[] groups, CancellationToken cancellationToken)
+    private Task<OffsetFetchResponse> FetchAsync(CommitGroup[] groups, CancellationToken cancellationToken)
     {
         OffsetFetchRequest request = new();
         foreach (CommitGroup group in groups)
@@ -74,21 +73,10 @@ internal sealed class KeptOffsets(BrokerConnection connection, string topic, int
             }
         }
 
-        long sinceNs = MonotonicClock.NowNs;
-        while (true)
-        {
-            OffsetFetchResponse response =
-                await connection.RequestAsync(request, cancellationToken, VersionMax).ConfigureAwait(false);
-            ErrorCode error = response.Groups
-                .SelectMany(group => group.Topics.SelectMany(entry => entry.Partitions)
-                    .Select(partition => partition.ErrorCode).Prepend(group.ErrorCode))
-                .FirstOrDefault(code => code != ErrorCode.None);
-            if (error == ErrorCode.None)
-            {
-                return response;
-            }
-
-            await CoordinatorConnections.PauseAsync(sinceNs, error, cancellationToken).ConfigureAwait(false);
-        }
+        return CoordinatorConnections.WhenReadyAsync(
+            () => connection.RequestAsync(request, cancellationToken, VersionMax),
+            response => response.Groups.SelectMany(group => group.Topics.SelectMany(entry => entry.Partitions)
+                .Select(partition => partition.ErrorCode).Prepend(group.ErrorCode)),
+            cancellationToken);
     }
 }

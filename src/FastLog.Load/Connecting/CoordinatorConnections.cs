@@ -20,10 +20,6 @@ internal sealed class CoordinatorConnections : IAsyncDisposable
     private readonly PinnedBlockPool _pool = new();
     private readonly List<BrokerConnection> _connections = [];
 
-    private CoordinatorConnections()
-    {
-    }
-
     /// <summary>All of them.</summary>
     public IReadOnlyList<BrokerConnection> All => _connections;
 
@@ -35,44 +31,22 @@ internal sealed class CoordinatorConnections : IAsyncDisposable
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="LoadFailedException">There is no coordinator, or more than one.</exception>
     /// <exception cref="KafkaException">The broker cannot be reached.</exception>
-    public static async Task<CoordinatorConnections> OpenAsync(
+    public async Task OpenAsync(
         LoadTarget target,
         IReadOnlyList<string> groupIds,
         int count,
         bool continuesOnReadLoop,
         CancellationToken cancellationToken)
     {
-        ClientOptions options = new()
-        {
-            BootstrapServers = target.BootstrapServers,
-            Security = target.Security,
-            ClientId = "fastlog-load",
-            // A JoinGroup is answered when the whole group has joined.
-            RequestTimeoutMs = RequestTimeoutMs,
-        };
-        CoordinatorConnections opened = new();
-        try
-        {
-            BrokerEndpoint asked = BrokerEndpoint.ParseList(target.BootstrapServers)[0];
-            BrokerEndpoint coordinator;
-            await using (BrokerConnection asking = await BrokerConnection
-                .OpenAsync(asked, options, opened._pool, continuesOnReadLoop: false, cancellationToken).ConfigureAwait(false))
-            {
-                coordinator = await FindAsync(asking, groupIds, cancellationToken).ConfigureAwait(false);
-            }
+        await using var asking = await target.ConnectAsync(_pool, cancellationToken).ConfigureAwait(false);
+        var coordinator = await FindAsync(asking, groupIds, cancellationToken).ConfigureAwait(false);
 
-            for (int i = 0; i < count; i++)
-            {
-                opened._connections.Add(await BrokerConnection
-                    .OpenAsync(coordinator, options, opened._pool, continuesOnReadLoop, cancellationToken).ConfigureAwait(false));
-            }
-
-            return opened;
-        }
-        catch
+        // A JoinGroup is answered when the whole group has joined.
+        var options = target.Client with { RequestTimeoutMs = RequestTimeoutMs };
+        while (_connections.Count < count)
         {
-            await opened.DisposeAsync().ConfigureAwait(false);
-            throw;
+            _connections.Add(await BrokerConnection
+                .OpenAsync(coordinator, options, _pool, continuesOnReadLoop, cancellationToken).ConfigureAwait(false));
         }
     }
 
@@ -86,19 +60,29 @@ internal sealed class CoordinatorConnections : IAsyncDisposable
         _pool.Dispose();
     }
 
-    /// <summary>Whether a request may be repeated until a coordinator is ready.</summary>
-    public static bool IsPassing(ErrorCode error) =>
-        error is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator;
-
-    /// <summary>Waits before a request is repeated.</summary>
-    /// <param name="sinceNs">When it was sent first.</param>
-    /// <param name="error">What it was answered with.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Repeats a request until a coordinator is ready, and returns the answer without errors.</summary>
     /// <exception cref="LoadFailedException">It has been long enough, or the error stays.</exception>
-    public static Task PauseAsync(long sinceNs, ErrorCode error, CancellationToken cancellationToken) =>
-        IsPassing(error) && MonotonicClock.NowNs - sinceNs < PatienceMax.TotalSeconds * 1e9
-            ? Task.Delay(RetryPause, cancellationToken)
-            : throw new LoadFailedException($"the group coordinator returned {error}: {error.Message()}");
+    public static async Task<TResponse> WhenReadyAsync<TResponse>(
+        Func<Task<TResponse>> ask, Func<TResponse, IEnumerable<ErrorCode>> errorsOf, CancellationToken cancellation)
+    {
+        for (var sinceNs = MonotonicClock.NowNs; ; await Task.Delay(RetryPause, cancellation).ConfigureAwait(false))
+        {
+            var response = await ask().ConfigureAwait(false);
+            var error = errorsOf(response).FirstOrDefault(code => code != ErrorCode.None);
+            if (error == ErrorCode.None)
+            {
+                return response;
+            }
+
+            if (!IsPassing(error) || MonotonicClock.NowNs - sinceNs > PatienceMax.TotalNanoseconds)
+            {
+                throw new LoadFailedException($"the group coordinator returned {error}: {error.Message()}");
+            }
+        }
+    }
+
+    private static bool IsPassing(ErrorCode error) =>
+        error is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator;
 
     private static async Task<BrokerEndpoint> FindAsync(
         BrokerConnection connection, IReadOnlyList<string> groupIds, CancellationToken cancellationToken)
@@ -113,19 +97,11 @@ internal sealed class CoordinatorConnections : IAsyncDisposable
         {
             FindCoordinatorRequest request = new();
             Array.ForEach(keys, request.CoordinatorKeys.Add);
-            long sinceNs = MonotonicClock.NowNs;
-            while (true)
-            {
-                FindCoordinatorResponse response =
-                    await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
-                if (response.Coordinators.FirstOrDefault(one => one.ErrorCode != ErrorCode.None) is not { } failed)
-                {
-                    found.UnionWith(response.Coordinators.Select(one => new BrokerEndpoint(one.Host, one.Port)));
-                    break;
-                }
-
-                await PauseAsync(sinceNs, failed.ErrorCode, cancellationToken).ConfigureAwait(false);
-            }
+            var response = await WhenReadyAsync(
+                () => connection.RequestAsync(request, cancellationToken),
+                answer => answer.Coordinators.Select(one => one.ErrorCode),
+                cancellationToken).ConfigureAwait(false);
+            found.UnionWith(response.Coordinators.Select(one => new BrokerEndpoint(one.Host, one.Port)));
         }
 
         return found.Count == 1

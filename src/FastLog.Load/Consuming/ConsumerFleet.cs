@@ -1,52 +1,32 @@
 using FastLog.Client;
 using FastLog.Load.Loads;
 using FastLog.Load.Measuring;
-using FastLog.Load.Results;
+using FastLog.Load.Producing;
 
 namespace FastLog.Load.Consuming;
 
-/// <summary>All consumers of a load. They read from <see cref="StartAsync"/> on.</summary>
-internal sealed class ConsumerFleet : IMeasuredFlow, IAsyncDisposable
+/// <summary>All consumers of a load, each with connections of its own. They touch every record: its offset and its
+/// value.</summary>
+internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings, LoadStop stop)
+    : MeasuredFlow(settings.ConsumersCount * settings.GroupsCount * target.TopicsCount), IAsyncDisposable
 {
     private static readonly TimeSpan IdleCheckPeriod = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConsumeSettings _settings;
-    private readonly List<ConsumerLane> _lanes = [];
+    private readonly List<Task> _reading = [];
     private readonly CancellationTokenSource _closing = new();
-    private readonly LoadStop _stop;
-    private Task _reading = Task.CompletedTask;
-    private (long Records, long Bytes, long Parts) _before;
+    private Awaited? _awaited;
 
-    private ConsumerFleet(ConsumeSettings settings, bool readsTimes, LoadStop stop)
-    {
-        _settings = settings;
-        _stop = stop;
-        EndToEnd = readsTimes ? new LatencyRecorder() : null;
-    }
-
-    public ConsumedCounts Counts { get; } = new();
-
-    /// <summary>How long records were under way, in ns; null where that is not measured.</summary>
-    public LatencyRecorder? EndToEnd { get; }
+    /// <summary>Whether values begin with the time they were meant to be sent at, which latency counts from.</summary>
+    public bool ReadsTimes { get; init; }
 
     public int PartitionsCount { get; private set; }
 
-    /// <inheritdoc/>
-    public LatencyRecorder? Latency => EndToEnd;
-
     /// <summary>Finds where to begin, connects, and begins to read.</summary>
-    /// <param name="target">What to read.</param>
-    /// <param name="settings">How.</param>
-    /// <param name="readsTimes">Whether values begin with the time they were meant to be sent at.</param>
-    /// <param name="stop">Ends the load.</param>
-    public static async Task<ConsumerFleet> StartAsync(
-        LoadTarget target, ConsumeSettings settings, bool readsTimes, LoadStop stop)
+    public async Task StartAsync(bool atEnd)
     {
-        ConsumerFleet fleet = new(settings, readsTimes, stop);
-        var options = OptionsFor(target, settings);
         foreach (var one in target.EachTopic)
         {
-            var starts = await PartitionStarts.FindAsync(one, settings.ReadsTail, stop.Token).ConfigureAwait(false);
+            var starts = await PartitionStarts.FindAsync(one, atEnd, stop.Token).ConfigureAwait(false);
             var count = settings.ConsumersCount;
             if (count > starts.Count)
             {
@@ -54,28 +34,30 @@ internal sealed class ConsumerFleet : IMeasuredFlow, IAsyncDisposable
                     $"{count} consumers cannot share the {starts.Count} partitions of topic {one.Topic}");
             }
 
-            fleet.PartitionsCount += starts.Count;
+            PartitionsCount += starts.Count;
             for (var i = 0; i < count * settings.GroupsCount; i++)
             {
-                var own = starts.Where((_, index) => index % count == i % count);
-                fleet._lanes.Add(new ConsumerLane(options, own, fleet.Counts, fleet.EndToEnd));
+                var own = starts.Where((_, index) => index % count == i % count).ToDictionary();
+                _reading.Add(Task.Run(() => ReadAsync(own)));
             }
         }
-
-        fleet._reading = Task.WhenAll(fleet._lanes.Select(fleet.ReadAsync));
-        return fleet;
     }
 
-    /// <summary>Waits until so many records were read in all, or the load is to end.</summary>
-    /// <param name="phase">What for, as an error says it.</param>
-    /// <param name="recordsCount">How many.</param>
+    /// <summary>Waits until the groups have read so many records each, in the mean, or the load is to end.</summary>
+    /// <param name="groupRecordsCount">How many.</param>
     /// <param name="untilNs">Does not wait longer.</param>
     /// <exception cref="LoadFailedException">Nothing came for too long.</exception>
-    public async Task ReachAsync(string phase, long recordsCount, long untilNs)
+    public async Task ReachAsync(long groupRecordsCount, long untilNs = long.MaxValue)
     {
-        Task reached = Counts.ReachAsync(recordsCount);
+        var recordsCount = long.CreateSaturating((Int128)groupRecordsCount * settings.GroupsCount);
+        var awaited = new Awaited(recordsCount);
+
+        // Whoever counts meanwhile sees who waits, or is seen here.
+        Interlocked.Exchange(ref _awaited, awaited);
+        awaited.Judge(RecordsCount);
+        var reached = awaited.Task;
         long startNs = MonotonicClock.NowNs;
-        while (!_stop.Token.IsCancellationRequested && MonotonicClock.NowNs < untilNs)
+        while (!stop.Token.IsCancellationRequested && MonotonicClock.NowNs < untilNs)
         {
             long leftMs = (untilNs - MonotonicClock.NowNs) / 1_000_000;
             TimeSpan wait = TimeSpan.FromMilliseconds(Math.Clamp(leftMs, 1, IdleCheckPeriod.TotalMilliseconds));
@@ -84,64 +66,80 @@ internal sealed class ConsumerFleet : IMeasuredFlow, IAsyncDisposable
                 break;
             }
 
-            if (MonotonicClock.NowNs - Math.Max(startNs, Counts.LastAtNs) > _settings.IdleMsMax * 1_000_000L)
+            if (MonotonicClock.NowNs - Math.Max(startNs, LastAtNs) > settings.IdleMsMax * 1_000_000L)
             {
                 throw new LoadFailedException(
-                    $"{phase}: {Counts.RecordsCount} of {recordsCount} records arrived, then nothing for "
-                    + $"{_settings.IdleMsMax} ms");
+                    $"{RecordsCount} of {recordsCount} records arrived, then nothing for {settings.IdleMsMax} ms");
             }
         }
 
-        _stop.ThrowIfFailed();
-    }
-
-    /// <summary>Counts from here on; <see cref="ReachAsync"/> still counts all.</summary>
-    public void BeginAnew()
-    {
-        EndToEnd?.Clear();
-        _before = (Counts.RecordsCount, Counts.BytesCount, Counts.PartsCount);
-    }
-
-    /// <summary>What was read since <see cref="BeginAnew"/>.</summary>
-    /// <param name="startNs">When the clock started.</param>
-    public FlowResult Flow(long startNs)
-    {
-        long records = Counts.RecordsCount - _before.Records;
-        return new FlowResult
-        {
-            ClientsCount = _lanes.Count,
-            RecordsCount = records,
-            BytesCount = Counts.BytesCount - _before.Bytes,
-            BatchesCount = Counts.PartsCount - _before.Parts,
-            Seconds = records == 0 ? 0 : (Counts.LastAtNs - startNs) / 1e9,
-        };
+        stop.ThrowIfFailed();
     }
 
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync().ConfigureAwait(false);
-        await _reading.ConfigureAwait(false);
-        foreach (ConsumerLane lane in _lanes)
-        {
-            await lane.DisposeAsync().ConfigureAwait(false);
-        }
-
+        await Task.WhenAll(_reading).ConfigureAwait(false);
         _closing.Dispose();
     }
 
-    private async Task ReadAsync(ConsumerLane lane)
+    private async Task ReadAsync(Dictionary<TopicAndPartition, long> nextOffsets)
     {
         try
         {
-            await Task.Run(() => lane.RunAsync(_closing.Token), CancellationToken.None).ConfigureAwait(false);
+            await using var consumer = new Consumer(OptionsFor(target, settings));
+            foreach (var (partition, offset) in nextOffsets)
+            {
+                consumer.Assign(partition, StartPosition.AtOffset(offset));
+            }
+
+            while (!_closing.IsCancellationRequested)
+            {
+                using var fetched = await consumer.ReadAsync(_closing.Token).ConfigureAwait(false);
+                var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
+                nextOffsets[partition] = Count(fetched, nextOffsets[partition]);
+            }
+        }
+        catch (OperationCanceledException) when (_closing.IsCancellationRequested)
+        {
+            // The load is over.
         }
 #pragma warning disable CA1031 // Whatever ends a consumer ends the load, which shows it.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            _stop.Fail(e);
+            stop.Fail(e);
         }
     }
+
+    /// <summary>Returns the offset that has to come next.</summary>
+    private long Count(FetchedRecords fetched, long firstOffset)
+    {
+        var (nowNs, nextOffset, valueBytes) = (MonotonicClock.NowNs, firstOffset, 0L);
+        var endToEnd = ReadsTimes ? Latency : null;
+        foreach (var record in fetched)
+        {
+            if (record.Offset != nextOffset)
+            {
+                throw new LoadFailedException(
+                    $"{fetched.Topic}-{fetched.Partition}: got offset {record.Offset}, expected {nextOffset}");
+            }
+
+            nextOffset++;
+            valueBytes += record.Value.Length;
+            endToEnd?.Record(nowNs - IntendedNs(fetched, record.Value));
+        }
+
+        var recordsCount = Add(nextOffset - firstOffset, valueBytes);
+        Volatile.Read(ref _awaited)?.Judge(recordsCount);
+        return nextOffset;
+    }
+
+    private static long IntendedNs(FetchedRecords fetched, ReadOnlySpan<byte> value) =>
+        value.Length >= RecordSource.TimeBytes
+            ? RecordSource.IntendedNs(value)
+            : throw new LoadFailedException(
+                $"{fetched.Topic}-{fetched.Partition} has records from other producers, which carry no send time");
 
     private static ConsumerOptions OptionsFor(LoadTarget target, ConsumeSettings settings) => new()
     {
@@ -153,4 +151,16 @@ internal sealed class ConsumerFleet : IMeasuredFlow, IAsyncDisposable
         FetchMaxBytes = settings.FetchMaxBytes,
         MaxPartitionFetchBytes = settings.PartitionFetchMaxBytes,
     };
+
+    private sealed class Awaited(long recordsCount)
+        : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public void Judge(long count)
+        {
+            if (count >= recordsCount)
+            {
+                TrySetResult();
+            }
+        }
+    }
 }

@@ -18,35 +18,22 @@ public sealed class CommitLoad(LoadTarget target, CommitSettings settings, LoadE
     {
         await LoadTopic.EnsureAsync(target, cancellationToken).ConfigureAwait(false);
         using LoadStop stop = new(cancellationToken);
-        await using CommitFleet fleet = await CommitFleet.OpenAsync(target, settings, stop).ConfigureAwait(false);
-        await RunAsync(fleet, "warm-up", LoadQuota.Of(extent.WarmupRecordsCount)).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-
-        using LoadMeter meter = LoadMeter.Start(target, fleet, null, stop);
-        await RunAsync(fleet, "commit", LoadQuota.Of(extent.RecordsCount, extent.Duration)).ConfigureAwait(false);
-        FlowResult flow = fleet.Flow(meter.StartNs);
-        return meter.Stop(LoadKind.Commits, flow, settings.PartitionsCount, extent.WarmupRecordsCount) with
+        await using CommitFleet fleet = new(target, settings, stop);
+        await fleet.OpenAsync().ConfigureAwait(false);
+        var result = await new LoadMeter(LoadKind.Commits, target, fleet, null, stop)
+            .RunAsync(extent, fleet.RunAsync).ConfigureAwait(false);
+        return result with
         {
-            Produced = flow,
-            AcknowledgementLatency = LatencySummary.Of(fleet.Latency.Total()),
+            PartitionsCount = settings.PartitionsCount,
             Pacing = fleet.Pacing(),
             Commits = new CommitsSummary
             {
                 GroupsCount = settings.GroupsCount,
-                ConnectionsCount = flow.ClientsCount,
+                ConnectionsCount = result.Produced!.ClientsCount,
                 OffsetsPerCommit = settings.PartitionsCount,
                 ErrorsByName = fleet.ErrorsByName,
                 OffsetsVerifiedCount = stop.IsInterrupted ? 0 : await fleet.JudgeAsync().ConfigureAwait(false),
             },
         };
-    }
-
-    private async Task RunAsync(CommitFleet fleet, string phase, LoadQuota quota)
-    {
-        if (quota.RecordsCount > 0)
-        {
-            using IDisposable progress = LiveProgress.Start(target, phase, quota.RecordsCount, () => fleet.Count);
-            await fleet.RunAsync(quota).ConfigureAwait(false);
-        }
     }
 }

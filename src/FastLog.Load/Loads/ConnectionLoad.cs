@@ -20,75 +20,18 @@ public sealed class ConnectionLoad(LoadTarget target, int clientsCount, LoadExte
     {
         using LoadStop stop = new(cancellationToken);
         using PinnedBlockPool pool = new();
-        Connector connector = new(target, pool, stop);
-        await connector.RunAsync(LoadQuota.Of(extent.WarmupRecordsCount), clientsCount).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
+        var made = new MeasuredFlow(clientsCount);
+        var result = await new LoadMeter(LoadKind.Connections, target, made, null, stop)
+            .RunAsync(extent, ConnectAsync).ConfigureAwait(false);
+        return result with { PartitionsCount = 0, Produced = null };
 
-        using var meter = LoadMeter.Start(target, connector, null, stop);
-        await connector.RunAsync(LoadQuota.Of(extent.RecordsCount, extent.Duration), clientsCount)
-            .ConfigureAwait(false);
-        var flow = connector.Flow(meter.StartNs);
-        return meter.Stop(LoadKind.Connections, flow, partitionsCount: 0, extent.WarmupRecordsCount) with
+        Task ConnectAsync(LoadQuota quota) => stop.ShareAsync(quota, clientsCount, async (_, count) =>
         {
-            AcknowledgementLatency = LatencySummary.Of(connector.Latency.Total()),
-        };
-    }
-
-    private sealed class Connector(LoadTarget target, PinnedBlockPool pool, LoadStop stop) : IMeasuredFlow
-    {
-        private readonly BrokerEndpoint _broker = BrokerEndpoint.ParseList(target.BootstrapServers)[0];
-        private readonly ClientOptions _options = target.Client;
-        private long _count;
-
-        public LatencyRecorder Latency { get; private set; } = new();
-
-        LatencyRecorder? IMeasuredFlow.Latency => Latency;
-
-        public void BeginAnew()
-        {
-            Latency = new LatencyRecorder();
-            Volatile.Write(ref _count, 0);
-        }
-
-        public FlowResult Flow(long startNs) => new()
-        {
-            ClientsCount = 1,
-            RecordsCount = Volatile.Read(ref _count),
-            BytesCount = 0,
-            BatchesCount = 0,
-            Seconds = (MonotonicClock.NowNs - startNs) / 1e9,
-        };
-
-        public async Task RunAsync(LoadQuota quota, int clientsCount)
-        {
-            await Task.WhenAll(Enumerable.Range(0, clientsCount)
-                .Select(index => Task.Run(() => ConnectAsync(quota.ShareOf(index, clientsCount), quota.UntilNs))))
-                .ConfigureAwait(false);
-            stop.ThrowIfFailed();
-        }
-
-        private async Task ConnectAsync(long count, long untilNs)
-        {
-            try
+            while (count-- > 0 && MonotonicClock.NowNs is var startNs && startNs < quota.UntilNs)
             {
-                for (long made = 0; made < count && MonotonicClock.NowNs < untilNs; made++)
-                {
-                    var startNs = MonotonicClock.NowNs;
-                    await using var connection = await BrokerConnection
-                        .OpenAsync(_broker, _options, pool, continuesOnReadLoop: false, stop.Token)
-                        .ConfigureAwait(false);
-                    Latency.Record(MonotonicClock.NowNs - startNs);
-                    Interlocked.Increment(ref _count);
-                }
+                await using var connection = await target.ConnectAsync(pool, stop.Token).ConfigureAwait(false);
+                made.OnAnswered(startNs);
             }
-            catch (KafkaException e)
-            {
-                stop.Fail(e);
-            }
-            catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
-            {
-                // The load ends.
-            }
-        }
+        });
     }
 }

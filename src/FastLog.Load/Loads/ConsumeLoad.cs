@@ -16,33 +16,25 @@ public sealed class ConsumeLoad(LoadTarget target, ConsumeSettings settings, Loa
     public async Task<LoadResult> RunAsync(CancellationToken cancellationToken)
     {
         using LoadStop stop = new(cancellationToken);
-        if (extent.WarmupRecordsCount > 0)
+        await using ConsumerFleet consumers = new(target, settings, stop);
+        var result = await new LoadMeter(LoadKind.Consume, target, null, consumers, stop)
+            .RunAsync(extent, quota => ReadAsync(consumers, quota), WarmUpAsync).ConfigureAwait(false);
+        return result with
         {
-            await using ConsumerFleet warming =
-                await ConsumerFleet.StartAsync(target, settings, readsTimes: false, stop).ConfigureAwait(false);
-            await ReachAsync(warming, "warm-up", extent.WarmupRecordsCount, long.MaxValue).ConfigureAwait(false);
-        }
-
-        cancellationToken.ThrowIfCancellationRequested();
-        using LoadMeter meter = LoadMeter.Start(target, null, null, stop);
-        await using ConsumerFleet consumers =
-            await ConsumerFleet.StartAsync(target, settings, readsTimes: false, stop).ConfigureAwait(false);
-        meter.Follow(consumers);
-        long untilNs = extent.Duration is { } duration
-            ? MonotonicClock.NowNs + (long)(duration.TotalSeconds * 1e9)
-            : long.MaxValue;
-        await ReachAsync(consumers, "consume", extent.RecordsCount, untilNs).ConfigureAwait(false);
-        FlowResult consumed = consumers.Flow(meter.StartNs);
-        return meter.Stop(LoadKind.Consume, consumed, consumers.PartitionsCount, extent.WarmupRecordsCount) with
-        {
-            RecordSizeBytes = (int)(consumed.BytesCount / Math.Max(1, consumed.RecordsCount)),
-            Consumed = consumed,
+            PartitionsCount = consumers.PartitionsCount,
+            WarmupRecordsCount = extent.WarmupRecordsCount,
         };
+
+        async Task WarmUpAsync(LoadQuota quota)
+        {
+            await using ConsumerFleet warming = new(target, settings, stop);
+            await ReadAsync(warming, quota).ConfigureAwait(false);
+        }
     }
 
-    private async Task ReachAsync(ConsumerFleet consumers, string phase, long recordsCount, long untilNs)
+    private async Task ReadAsync(ConsumerFleet consumers, LoadQuota quota)
     {
-        using IDisposable progress = LiveProgress.Start(target, phase, recordsCount, () => consumers.Counts.RecordsCount);
-        await consumers.ReachAsync(phase, recordsCount, untilNs).ConfigureAwait(false);
+        await consumers.StartAsync(settings.ReadsTail).ConfigureAwait(false);
+        await consumers.ReachAsync(quota.RecordsCount, quota.UntilNs).ConfigureAwait(false);
     }
 }

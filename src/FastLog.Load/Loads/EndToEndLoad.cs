@@ -25,43 +25,21 @@ public sealed class EndToEndLoad(
     {
         string? flushMessages = await LoadTopic.EnsureAsync(target, cancellationToken).ConfigureAwait(false);
         using LoadStop stop = new(cancellationToken);
-        await using ProducerFleet producers =
-            await ProducerFleet.OpenAsync(target, produce, carriesTime: true, stop).ConfigureAwait(false);
-        await using ConsumerFleet consumers = await ConsumerFleet
-            .StartAsync(target, consume with { ReadsTail = true }, readsTimes: true, stop).ConfigureAwait(false);
-        var warmup = LoadQuota.Of(extent.WarmupRecordsCount, extent.WarmupDuration);
-        await RunAsync(producers, consumers, "warm-up", warmup, stop).ConfigureAwait(false);
-        var warmupRecordsCount = producers.Acknowledged.RecordsCount;
-        cancellationToken.ThrowIfCancellationRequested();
-
-        using LoadMeter meter = LoadMeter.Start(target, producers, consumers, stop);
-        LoadQuota quota = LoadQuota.Of(extent.RecordsCount, extent.Duration);
-        await RunAsync(producers, consumers, "end-to-end", quota, stop).ConfigureAwait(false);
-        FlowResult consumed = consumers.Flow(meter.StartNs);
-        return meter.Stop(LoadKind.EndToEnd, producers, extent, flushMessages) with
+        await using ProducerFleet producers = new(target, produce, stop);
+        await using ConsumerFleet consumers = new(target, consume, stop) { ReadsTimes = true };
+        await producers.OpenAsync(carriesTime: true).ConfigureAwait(false);
+        await consumers.StartAsync(atEnd: true).ConfigureAwait(false);
+        var result = await new LoadMeter(LoadKind.EndToEnd, target, producers, consumers, stop)
+            .RunAsync(extent, SendAndReadAsync).ConfigureAwait(false);
+        return producers.Complete(result, flushMessages) with
         {
-            WarmupRecordsCount = warmupRecordsCount,
-            Consumed = consumed,
-            EndToEndLatency = consume.GroupsCount == 0 ? null : LatencySummary.Of(consumers.EndToEnd!.Total()),
+            EndToEndLatency = LatencySummary.OfAny(consumers.Latency.Total()),
         };
-    }
 
-    /// <summary>Sends, and waits until all that was acknowledged was read.</summary>
-    private async Task RunAsync(
-        ProducerFleet producers, ConsumerFleet consumers, string phase, LoadQuota quota, LoadStop stop)
-    {
-        if (quota.RecordsCount == 0)
+        async Task SendAndReadAsync(LoadQuota quota)
         {
-            return;
+            await producers.RunAsync(quota).ConfigureAwait(false);
+            await consumers.ReachAsync(producers.RecordsCount).ConfigureAwait(false);
         }
-
-        long readBefore = consumers.Counts.RecordsCount;
-        long storedBefore = producers.Acknowledged.RecordsCount;
-        using IDisposable progress = LiveProgress.Start(
-            target, phase, quota.RecordsCount, () => producers.Acknowledged.RecordsCount - storedBefore);
-        await producers.RunAsync(quota, stop.Token).ConfigureAwait(false);
-        long stored = producers.Acknowledged.RecordsCount - storedBefore;
-        await consumers.ReachAsync(phase, readBefore + (stored * consume.GroupsCount), long.MaxValue)
-            .ConfigureAwait(false);
     }
 }

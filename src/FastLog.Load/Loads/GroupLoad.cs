@@ -18,7 +18,8 @@ public sealed class GroupLoad(LoadTarget target, GroupSettings settings, TimeSpa
     {
         await LoadTopic.EnsureAsync(target, cancellationToken).ConfigureAwait(false);
         using LoadStop stop = new(cancellationToken);
-        await using MemberFleet fleet = await MemberFleet.OpenAsync(target, settings, stop).ConfigureAwait(false);
+        await using MemberFleet fleet = new(target, settings, stop);
+        await fleet.OpenAsync().ConfigureAwait(false);
         long? residentBefore = target.ResidentBytes();
         Measurement forming = Measurement.Start(target.BrokerPids);
         using (LiveProgress.Start(target, "groups", settings.GroupsCount, () => fleet.Counts.StableCount))
@@ -28,19 +29,16 @@ public sealed class GroupLoad(LoadTarget target, GroupSettings settings, TimeSpa
 
         Measured formed = forming.Stop();
         long formingRebalances = fleet.Counts.RebalancesCount;
-        using LoadMeter meter = LoadMeter.Start(target, fleet, null, stop);
-        using (LiveProgress.Start(target, "heartbeats", long.MaxValue, () => fleet.Counts.Count))
-        {
-            await fleet.RestAsync(rest).ConfigureAwait(false);
-        }
+        var result = await new LoadMeter(LoadKind.Groups, target, fleet.Counts, null, stop)
+            .RunAsync(new() { RecordsCount = long.MaxValue }, _ => fleet.RestAsync(rest)).ConfigureAwait(false);
 
         // Heartbeats go on: their count is taken once, with their latencies.
-        LatencySummary latency = LatencySummary.Of(fleet.Latency.Total());
-        FlowResult flow = fleet.Flow(meter.StartNs) with { RecordsCount = latency.Count, BatchesCount = latency.Count };
-        LoadResult result = meter.Stop(LoadKind.Groups, flow, target.PartitionsCount, warmupRecordsCount: 0) with
+        var count = result.AcknowledgementLatency!.Count;
+        result = result with
         {
-            Produced = flow,
-            AcknowledgementLatency = latency,
+            RecordsCount = count,
+            WarmupRecordsCount = 0,
+            Produced = result.Produced! with { RecordsCount = count, BatchesCount = count },
             Groups = new GroupsSummary
             {
                 Protocol = settings.IsConsumerProtocol ? "consumer" : "classic",
@@ -52,7 +50,7 @@ public sealed class GroupLoad(LoadTarget target, GroupSettings settings, TimeSpa
                 FormingRebalancesCount = formingRebalances,
                 RestRebalancesCount = fleet.Counts.RebalancesCount,
                 ResidentBytesBefore = residentBefore,
-                ErrorsByName = fleet.Counts.Errors.ByName(),
+                ErrorsByName = fleet.Counts.ErrorsByName,
             },
         };
         await fleet.LeaveAsync().ConfigureAwait(false);

@@ -12,6 +12,6 @@ public sealed record LoadExtent
     /// <summary>Moved before the clock starts, so that both sides run compiled code.</summary>
     public long WarmupRecordsCount { get; init; }
 
-    /// <summary>Ends the warm-up of a load with producers and consumers early; null for no such bound.</summary>
+    /// <summary>Ends the warm-up early; null for no such bound.</summary>
     internal TimeSpan? WarmupDuration { get; init; }
 }

@@ -1,105 +1,85 @@
-using FastLog.Load.Consuming;
+using System.Text.Json;
 using FastLog.Load.Measuring;
-using FastLog.Load.Producing;
 using FastLog.Load.Results;
 
 namespace FastLog.Load.Loads;
 
-/// <summary>Measures the stretch of a load that counts: starts the clock, takes a sample every interval, stops the clock.
+/// <summary>The course of every load: warms up, starts the clock, takes a sample every interval, stops the clock.
 /// </summary>
-internal sealed class LoadMeter : IDisposable
+internal sealed class LoadMeter(
+    LoadKind kind, LoadTarget target, MeasuredFlow? producers, MeasuredFlow? consumers, LoadStop stop)
 {
     private readonly Lock _gate = new();
-    private readonly Measurement _measurement;
-    private readonly IMeasuredFlow? _producers;
-    private IMeasuredFlow? _consumers;
-    private readonly LoadStop _stop;
     private readonly List<TimelineSample> _timeline = [];
-    private readonly ITimer _timer;
     private FlowResult? _lastProduced;
     private FlowResult? _lastConsumed;
     private double _lastAtSeconds;
     private bool _isStopped;
 
-    private LoadMeter(LoadTarget target, IMeasuredFlow? producers, IMeasuredFlow? consumers, LoadStop stop)
+    /// <summary>When the clock started, on <see cref="MonotonicClock"/>.</summary>
+    public long StartNs { get; private set; }
+
+    private MeasuredFlow Counted => producers ?? consumers!;
+
+    /// <summary>Moves the warm-up and then the rest of an extent, once.</summary>
+    /// <param name="extent">How much.</param>
+    /// <param name="move">Moves all of a quota, unless the load is to end.</param>
+    /// <param name="warmUp">The same before the clock starts, where that is done in another way.</param>
+    /// <returns>What the result of every load has. The load adds what only it knows.</returns>
+    /// <exception cref="ProcessGoneException">The broker's process is not there, or has ended.</exception>
+    public async Task<LoadResult> RunAsync(
+        LoadExtent extent, Func<LoadQuota, Task> move, Func<LoadQuota, Task>? warmUp = null)
     {
-        _producers = producers;
-        _consumers = consumers;
-        _stop = stop;
+        if (extent.WarmupRecordsCount > 0)
+        {
+            await MoveAsync("warm-up", LoadQuota.Of(extent.WarmupRecordsCount, extent.WarmupDuration), warmUp ?? move)
+                .ConfigureAwait(false);
+        }
+
+        stop.Token.ThrowIfCancellationRequested();
+        var warmupRecordsCount = Counted.RecordsCount;
         producers?.BeginAnew();
         consumers?.BeginAnew();
-        StartedAt = DateTimeOffset.UtcNow;
-        _measurement = Measurement.Start(target.BrokerPids);
+
+        var phase = JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
+        var (startedAt, measurement) = (DateTimeOffset.UtcNow, Measurement.Start(target.BrokerPids));
         StartNs = MonotonicClock.NowNs;
-        TimeSpan interval = TimeSpan.FromMilliseconds(target.TimelineIntervalMs);
-        _timer = TimeProvider.System.CreateTimer(_ => OnInterval(), null, interval, interval);
-    }
-
-    /// <summary>When the clock started.</summary>
-    public DateTimeOffset StartedAt { get; }
-
-    /// <summary>The same on <see cref="MonotonicClock"/>.</summary>
-    public long StartNs { get; }
-
-    /// <summary>Starts the clock.</summary>
-    /// <exception cref="ProcessGoneException">There is no such broker process.</exception>
-    public static LoadMeter Start(
-        LoadTarget target, IMeasuredFlow? producers, IMeasuredFlow? consumers, LoadStop stop) =>
-        new(target, producers, consumers, stop);
-
-    /// <summary>Counts what consumers read that connected after the clock was started.</summary>
-    public void Follow(ConsumerFleet consumers)
-    {
+        var interval = TimeSpan.FromMilliseconds(target.TimelineIntervalMs);
+        using var timer = TimeProvider.System.CreateTimer(_ => OnInterval(measurement), null, interval, interval);
+        await MoveAsync(phase, LoadQuota.Of(extent.RecordsCount, extent.Duration), move).ConfigureAwait(false);
         lock (_gate)
         {
-            _consumers = consumers;
+            AddSample(measurement);
+            _isStopped = true;
         }
-    }
 
-    /// <summary>Stops the clock: what the producers did, and what it cost.</summary>
-    /// <exception cref="ProcessGoneException">The broker has ended.</exception>
-    public LoadResult Stop(LoadKind kind, ProducerFleet producers, LoadExtent extent, string? flushMessages)
-    {
-        FlowResult produced = producers.Flow(StartNs);
-        return Stop(kind, produced, producers.PartitionsCount, extent.WarmupRecordsCount) with
+        var moved = _lastProduced ?? _lastConsumed!;
+        return new LoadResult
         {
-            RecordSizeBytes = (int)Math.Round(producers.MeanValueBytes),
-            TopicFlushMessages = flushMessages,
-            Produced = produced,
-            AcknowledgementLatency = LatencySummary.Of(producers.Acknowledged.Latency.Total()),
-            Pacing = producers.Pacing(),
+            Measured = measurement.Stop(),
+            Kind = kind,
+            StartedAt = startedAt,
+            IsInterrupted = stop.IsInterrupted,
+            PartitionsCount = target.PartitionsCount,
+            RecordSizeBytes = (int)(moved.BytesCount / Math.Max(1, moved.RecordsCount)),
+            RecordsCount = moved.RecordsCount,
+            BytesCount = moved.BytesCount,
+            WarmupRecordsCount = warmupRecordsCount,
+            Produced = _lastProduced,
+            Consumed = _lastConsumed,
+            AcknowledgementLatency = producers is null ? null : LatencySummary.Of(producers.Latency.Total()),
+            Timeline = _timeline,
         };
     }
 
-    /// <summary>Stops the clock: what the result of every load has. The load adds what only it knows.</summary>
-    /// <exception cref="ProcessGoneException">The broker has ended.</exception>
-    public LoadResult Stop(LoadKind kind, FlowResult moved, int partitionsCount, long warmupRecordsCount) => new()
+    private async Task MoveAsync(string phase, LoadQuota quota, Func<LoadQuota, Task> move)
     {
-        Measured = StopClock(),
-        Kind = kind,
-        StartedAt = StartedAt,
-        IsInterrupted = _stop.IsInterrupted,
-        PartitionsCount = partitionsCount,
-        RecordSizeBytes = 0,
-        RecordsCount = moved.RecordsCount,
-        BytesCount = moved.BytesCount,
-        WarmupRecordsCount = warmupRecordsCount,
-        Timeline = _timeline,
-    };
-
-    public void Dispose() => _timer.Dispose();
-
-    private Measured StopClock()
-    {
-        lock (_gate)
-        {
-            AddSample();
-            _isStopped = true;
-            return _measurement.Stop();
-        }
+        using var progress = LiveProgress.Start(target, phase, quota.RecordsCount, () => Counted.RecordsCount);
+        await move(quota).ConfigureAwait(false);
+        stop.ThrowIfFailed();
     }
 
-    private void OnInterval()
+    private void OnInterval(Measurement measurement)
     {
         // A sample that takes longer than the interval is not to be taken twice at once.
         if (!_gate.TryEnter())
@@ -111,13 +91,13 @@ internal sealed class LoadMeter : IDisposable
         {
             if (!_isStopped)
             {
-                AddSample();
+                AddSample(measurement);
             }
         }
         catch (ProcessGoneException e)
         {
             _isStopped = true;
-            _stop.Fail(e);
+            stop.Fail(e);
         }
         finally
         {
@@ -125,12 +105,12 @@ internal sealed class LoadMeter : IDisposable
         }
     }
 
-    private void AddSample()
+    private void AddSample(Measurement measurement)
     {
-        (ProcessUse? broker, ProcessUse generator) = _measurement.Look();
+        (ProcessUse? broker, ProcessUse generator) = measurement.Look();
         double atSeconds = (MonotonicClock.NowNs - StartNs) / 1e9;
-        FlowResult? produced = _producers?.Flow(StartNs);
-        FlowResult? consumed = _consumers?.Flow(StartNs);
+        FlowResult? produced = producers?.Flow(StartNs);
+        FlowResult? consumed = consumers?.Flow(StartNs);
         _timeline.Add(new TimelineSample
         {
             AtSeconds = atSeconds,
@@ -139,8 +119,8 @@ internal sealed class LoadMeter : IDisposable
             ProducedBytesCount = Since(produced?.BytesCount, _lastProduced?.BytesCount),
             ConsumedRecordsCount = Since(consumed?.RecordsCount, _lastConsumed?.RecordsCount),
             ConsumedBytesCount = Since(consumed?.BytesCount, _lastConsumed?.BytesCount),
-            AcknowledgementLatency = EndInterval(_producers?.Latency),
-            EndToEndLatency = EndInterval(_consumers?.Latency),
+            AcknowledgementLatency = EndInterval(producers?.Latency),
+            EndToEndLatency = EndInterval(consumers?.Latency),
             BrokerCpuUserSeconds = broker?.CpuUserSeconds,
             BrokerCpuSystemSeconds = broker?.CpuSystemSeconds,
             BrokerResidentBytes = broker?.ResidentBytes,

@@ -7,11 +7,8 @@ namespace FastLog.Load.Loads;
 /// <param name="UntilNs">Nothing is sent after this time of <see cref="MonotonicClock"/>.</param>
 internal readonly record struct LoadQuota(long RecordsCount, long UntilNs)
 {
-    /// <summary>A number of records, however long it takes.</summary>
-    public static LoadQuota Of(long recordsCount) => new(recordsCount, long.MaxValue);
-
     /// <summary>A number of records, or as many as there are in a time from now on.</summary>
-    public static LoadQuota Of(long recordsCount, TimeSpan? duration) => new(
+    public static LoadQuota Of(long recordsCount, TimeSpan? duration = null) => new(
         recordsCount,
         duration is { } given ? MonotonicClock.NowNs + (long)(given.TotalSeconds * 1e9) : long.MaxValue);
 

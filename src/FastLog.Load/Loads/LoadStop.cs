@@ -1,3 +1,5 @@
+using FastLog.Client;
+
 namespace FastLog.Load.Loads;
 
 /// <summary>What ends a load before its time: the user, or the first thing that goes wrong.</summary>
@@ -30,6 +32,25 @@ internal sealed class LoadStop : IDisposable
             ThreadPool.UnsafeQueueUserWorkItem(static stop => stop.Stop(), this, preferLocal: false);
         }
     }
+
+    /// <summary>Lets clients work side by side, each with its number and its share of a quota. One that the broker
+    /// refuses ends the load.</summary>
+    public Task ShareAsync(LoadQuota quota, int clientsCount, Func<int, long, Task> work) =>
+        Task.WhenAll(Enumerable.Range(0, clientsCount).Select(async index =>
+        {
+            try
+            {
+                await Task.Run(() => work(index, quota.ShareOf(index, clientsCount))).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+            {
+                // What is done by now is what was measured.
+            }
+            catch (KafkaException e)
+            {
+                Fail(e);
+            }
+        }));
 
     /// <summary>Throws what went wrong, if anything did.</summary>
     public void ThrowIfFailed()

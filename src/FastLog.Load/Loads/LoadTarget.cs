@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Load.Measuring;
+using FastLog.Network;
 using FastLog.Security;
 
 namespace FastLog.Load.Loads;
@@ -36,6 +37,9 @@ public sealed record LoadTarget
     /// <summary>How many topics there are, each with producers and consumers of its own.</summary>
     internal int TopicsCount { get; init; } = 1;
 
+    /// <summary>Whether a topic that exists is refused, since it may have other replicas and settings.</summary>
+    internal bool NeedsNewTopics { get; init; }
+
     /// <summary>The replicas of a topic that is created; -1 leaves that to the broker.</summary>
     internal short ReplicasCount { get; init; } = 1;
 
@@ -48,7 +52,13 @@ public sealed record LoadTarget
         : Enumerable.Range(0, TopicsCount).Select(number => this with { Topic = $"{Topic}-{number}", TopicsCount = 1 });
 
     /// <summary>What a client of that broker needs.</summary>
-    internal ClientOptions Client => new() { BootstrapServers = BootstrapServers, Security = Security };
+    internal ClientOptions Client =>
+        new() { BootstrapServers = BootstrapServers, Security = Security, ClientId = "fastlog-load" };
+
+    /// <summary>Opens a bare connection to the first broker.</summary>
+    internal Task<BrokerConnection> ConnectAsync(PinnedBlockPool pool, CancellationToken cancellationToken) =>
+        BrokerConnection.OpenAsync(
+            BrokerEndpoint.ParseList(BootstrapServers)[0], Client, pool, continuesOnReadLoop: false, cancellationToken);
 
     /// <summary>Memory that the broker's processes have now; null when they are not looked at.</summary>
     /// <exception cref="ProcessGoneException">One of them is not there.</exception>

@@ -58,6 +58,10 @@ public static class LoadTopic
             var asked = string.Join(", ", configs.Select(config => $"{config.Key}={config.Value}"));
             throw new LoadFailedException($"the broker refuses {asked}: {e.Message}", e);
         }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists && target.NeedsNewTopics)
+        {
+            throw new LoadFailedException($"topic {target.Topic} exists: delete it, or name another with --topic", e);
+        }
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
         {
             TopicMetadata known = await DescribeNewAsync(admin, target.Topic, cancellationToken).ConfigureAwait(false);

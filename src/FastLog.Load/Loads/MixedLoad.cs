@@ -17,6 +17,9 @@ namespace FastLog.Load.Loads;
 public sealed class MixedLoad(
     LoadTarget target, ProduceSettings produce, ConsumeSettings consume, long backlogRecordsCount, LoadExtent extent)
 {
+    /// <summary>Whether one more group reads the new records, for their end-to-end latency.</summary>
+    internal bool HasTailGroup { get; init; }
+
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="LoadFailedException">A record was not acknowledged, or did not come.</exception>
     /// <exception cref="KafkaException">The broker cannot be reached, or refuses the topic.</exception>
@@ -27,49 +30,49 @@ public sealed class MixedLoad(
         string? flushMessages = await LoadTopic.EnsureAsync(target, cancellationToken).ConfigureAwait(false);
         using LoadStop stop = new(cancellationToken);
         await StoreBacklogAsync(stop).ConfigureAwait(false);
-        await using ProducerFleet producers =
-            await ProducerFleet.OpenAsync(target, produce, carriesTime: false, stop).ConfigureAwait(false);
-        if (extent.WarmupRecordsCount > 0)
-        {
-            var warmup = LoadQuota.Of(extent.WarmupRecordsCount, extent.WarmupDuration);
-            await producers.RunAsync(warmup, stop.Token).ConfigureAwait(false);
-        }
+        await using ProducerFleet producers = new(target, produce, stop);
+        await using ConsumerFleet consumers = new(target, consume, stop);
+        await using ConsumerFleet tail =
+            new(target, consume with { GroupsCount = HasTailGroup ? 1 : 0 }, stop) { ReadsTimes = true };
+        await producers.OpenAsync(carriesTime: HasTailGroup).ConfigureAwait(false);
+        await tail.StartAsync(atEnd: true).ConfigureAwait(false);
 
-        var (warmupRecordsCount, dueCount) =
-            (producers.Acknowledged.RecordsCount, backlogRecordsCount * consume.GroupsCount);
-        cancellationToken.ThrowIfCancellationRequested();
-        using LoadMeter meter = LoadMeter.Start(target, producers, null, stop);
-        LoadQuota quota = LoadQuota.Of(extent.RecordsCount, extent.Duration);
-        using CancellationTokenSource caughtUp = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        Task producing = producers.RunAsync(quota, caughtUp.Token);
-        await using ConsumerFleet consumers = await ConsumerFleet
-            .StartAsync(target, consume with { ReadsTail = false }, readsTimes: false, stop).ConfigureAwait(false);
-        meter.Follow(consumers);
-        using (LiveProgress.Start(target, "mixed", dueCount, () => consumers.Counts.RecordsCount))
-        {
-            await consumers.ReachAsync("mixed", dueCount, quota.UntilNs).ConfigureAwait(false);
-        }
-
-        FlowResult consumed = consumers.Flow(meter.StartNs);
-        await caughtUp.CancelAsync().ConfigureAwait(false);
-        await producing.ConfigureAwait(false);
-        LoadResult result = meter.Stop(LoadKind.Mixed, producers, extent, flushMessages);
-        return result with
+        var meter = new LoadMeter(LoadKind.Mixed, target, producers, consumers, stop);
+        var consumed = consumers.Flow(meter.StartNs);
+        var result = await meter.RunAsync(extent, CatchUpAsync, quota => ProduceAsync(quota, stop.Token))
+            .ConfigureAwait(false);
+        return producers.Complete(result, flushMessages) with
         {
             RecordsCount = result.RecordsCount + consumed.RecordsCount,
             BytesCount = result.BytesCount + consumed.BytesCount,
-            WarmupRecordsCount = warmupRecordsCount,
             Consumed = consumed,
+            EndToEndLatency = LatencySummary.OfAny(tail.Latency.Total()),
         };
+
+        async Task ProduceAsync(LoadQuota quota, CancellationToken enough)
+        {
+            tail.BeginAnew();
+            await producers.RunUntilAsync(quota, enough).ConfigureAwait(false);
+            await tail.ReachAsync(producers.RecordsCount).ConfigureAwait(false);
+        }
+
+        async Task CatchUpAsync(LoadQuota quota)
+        {
+            using var caughtUp = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+            var producing = ProduceAsync(quota, caughtUp.Token);
+            await consumers.StartAsync(atEnd: false).ConfigureAwait(false);
+            await consumers.ReachAsync(backlogRecordsCount, quota.UntilNs).ConfigureAwait(false);
+            consumed = consumers.Flow(meter.StartNs);
+            await caughtUp.CancelAsync().ConfigureAwait(false);
+            await producing.ConfigureAwait(false);
+        }
     }
 
     private async Task StoreBacklogAsync(LoadStop stop)
     {
-        ProduceSettings atFullSpeed = produce with { RateRecordsPerSecond = null };
-        await using ProducerFleet producers =
-            await ProducerFleet.OpenAsync(target, atFullSpeed, carriesTime: false, stop).ConfigureAwait(false);
-        using IDisposable progress = LiveProgress.Start(
-            target, "backlog", backlogRecordsCount, () => producers.Acknowledged.RecordsCount);
-        await producers.RunAsync(LoadQuota.Of(backlogRecordsCount), stop.Token).ConfigureAwait(false);
+        await using ProducerFleet producers = new(target, produce with { RateRecordsPerSecond = null }, stop);
+        await producers.OpenAsync().ConfigureAwait(false);
+        using var progress = LiveProgress.Start(target, "backlog", backlogRecordsCount, () => producers.RecordsCount);
+        await producers.RunAsync(LoadQuota.Of(backlogRecordsCount)).ConfigureAwait(false);
     }
 }

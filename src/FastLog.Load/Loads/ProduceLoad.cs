@@ -28,24 +28,10 @@ public sealed class ProduceLoad(LoadTarget target, ProduceSettings settings, Loa
     internal async Task<LoadResult> RunAsync(LoadKind kind, string? flushMessages, CancellationToken cancellationToken)
     {
         using LoadStop stop = new(cancellationToken);
-        await using ProducerFleet producers =
-            await ProducerFleet.OpenAsync(target, settings, carriesTime: false, stop).ConfigureAwait(false);
-        await RunAsync(producers, "warm-up", LoadQuota.Of(extent.WarmupRecordsCount), stop).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-
-        using LoadMeter meter = LoadMeter.Start(target, producers, null, stop);
-        LoadQuota quota = LoadQuota.Of(extent.RecordsCount, extent.Duration);
-        await RunAsync(producers, "produce", quota, stop).ConfigureAwait(false);
-        return meter.Stop(kind, producers, extent, flushMessages);
-    }
-
-    private async Task RunAsync(ProducerFleet producers, string phase, LoadQuota quota, LoadStop stop)
-    {
-        if (quota.RecordsCount > 0)
-        {
-            using IDisposable progress = LiveProgress.Start(
-                target, phase, quota.RecordsCount, () => producers.Acknowledged.RecordsCount);
-            await producers.RunAsync(quota, stop.Token).ConfigureAwait(false);
-        }
+        await using ProducerFleet producers = new(target, settings, stop);
+        await producers.OpenAsync().ConfigureAwait(false);
+        var result = await new LoadMeter(kind, target, producers, null, stop)
+            .RunAsync(extent, producers.RunAsync).ConfigureAwait(false);
+        return producers.Complete(result, flushMessages);
     }
 }

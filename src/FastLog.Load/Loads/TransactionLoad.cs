@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Load.Measuring;
+using FastLog.Load.Producing;
 using FastLog.Load.Results;
 using FastLog.Load.Transactions;
 
@@ -26,36 +27,42 @@ public sealed class TransactionLoad(LoadTarget target, TransactionSettings setti
                 .ConfigureAwait(false);
         }
 
-        await using var fleet = await TransactionFleet.OpenAsync(target, settings, stop).ConfigureAwait(false);
-        await RunAsync(fleet, "warm-up", LoadQuota.Of(extent.WarmupRecordsCount)).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-
-        using var meter = LoadMeter.Start(target, fleet, null, stop);
-        await RunAsync(fleet, "transactions", LoadQuota.Of(extent.RecordsCount, extent.Duration)).ConfigureAwait(false);
-        var flow = fleet.Flow(meter.StartNs);
-        return meter.Stop(LoadKind.Transactions, flow, target.PartitionsCount, extent.WarmupRecordsCount) with
+        await using ProducerFleet fleet = new(target, settings.Produce with { RateRecordsPerSecond = null }, stop);
+        await fleet.OpenAsync(idPrefix: settings.IdPrefix).ConfigureAwait(false);
+        await Task.WhenAll(fleet.Lanes.Select(lane => lane.Producer.InitTransactionsAsync(stop.Token)))
+            .ConfigureAwait(false);
+        var commits = new MeasuredFlow(fleet.Lanes.Count);
+        var result = await new LoadMeter(LoadKind.Transactions, target, fleet, null, stop)
+            .RunAsync(extent, StoreAsync).ConfigureAwait(false);
+        return fleet.Complete(result, flushMessages) with
         {
-            RecordSizeBytes = settings.Produce.Sizes.MinBytes,
-            TopicFlushMessages = flushMessages,
-            Produced = flow,
-            AcknowledgementLatency = LatencySummary.OfAny(fleet.Latency.Total()),
             Transactions = new TransactionsSummary
             {
-                TransactionsCount = fleet.CommitsCount,
+                TransactionsCount = commits.RecordsCount,
                 RecordsPerTransaction = settings.RecordsPerTransaction,
-                CommitLatency = LatencySummary.OfAny(fleet.CommitLatency.Total()),
+                CommitLatency = LatencySummary.OfAny(commits.Latency.Total()),
                 RestingIdsCount = settings.RestingIdsCount,
                 ResidentBytesBefore = residentBefore,
             },
         };
-    }
 
-    private async Task RunAsync(TransactionFleet fleet, string phase, LoadQuota quota)
-    {
-        if (quota.RecordsCount > 0)
+        Task StoreAsync(LoadQuota quota)
         {
-            using var progress = LiveProgress.Start(target, phase, quota.RecordsCount, () => fleet.RecordsCount);
-            await fleet.RunAsync(quota).ConfigureAwait(false);
+            commits.BeginAnew();
+            return stop.ShareAsync(quota, fleet.Lanes.Count, async (index, count) =>
+            {
+                var (lane, size) = (fleet.Lanes[index], settings.RecordsPerTransaction);
+                for (; count > 0 && MonotonicClock.NowNs < quota.UntilNs; count -= size)
+                {
+                    await lane.Producer.BeginTransactionAsync(stop.Token).ConfigureAwait(false);
+                    await ClosedLoop.RunAsync(lane, Math.Min(count, size), long.MaxValue, stop.Token)
+                        .ConfigureAwait(false);
+                    stop.Token.ThrowIfCancellationRequested();
+                    var askedNs = MonotonicClock.NowNs;
+                    await lane.Producer.CommitTransactionAsync(stop.Token).ConfigureAwait(false);
+                    commits.OnAnswered(askedNs);
+                }
+            });
         }
     }
 }

@@ -47,7 +47,7 @@ internal abstract class GroupMember(LoadGroup group, int index, BrokerConnection
     /// <summary>Counts an error that is no part of joining; waits a moment so that a broker in trouble is not stormed.</summary>
     protected Task OnErrorAsync(ErrorCode error, CancellationToken cancellationToken)
     {
-        counts.Errors.Count(error);
+        counts.OnError(error);
         return Task.Delay(RetryPause, cancellationToken);
     }
 
@@ -57,7 +57,7 @@ internal abstract class GroupMember(LoadGroup group, int index, BrokerConnection
     {
         long sentNs = MonotonicClock.NowNs;
         TResponse response = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
-        counts.OnHeartbeat(sentNs);
+        counts.OnAnswered(sentNs);
         return response;
     }
 }

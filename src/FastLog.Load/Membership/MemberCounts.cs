@@ -1,11 +1,12 @@
-using FastLog.Load.Connecting;
-using FastLog.Load.Measuring;
+using FastLog.Load.Loads;
 
 namespace FastLog.Load.Membership;
 
 /// <summary>What all members together did; the answers counted are those to heartbeats. Any thread.</summary>
 /// <param name="groupsCount">How many groups are to become stable.</param>
-internal sealed class MemberCounts(int groupsCount) : AnswerRecorder, IGroupProgress
+/// <param name="groupSize">Members of each.</param>
+internal sealed class MemberCounts(int groupsCount, int groupSize = 1)
+    : MeasuredFlow(groupsCount * groupSize), IGroupProgress
 {
     private readonly TaskCompletionSource _allStable = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _rebalances;
@@ -20,8 +21,6 @@ internal sealed class MemberCounts(int groupsCount) : AnswerRecorder, IGroupProg
     /// <summary>Completes when all groups are stable for the first time.</summary>
     public Task AllStable => _allStable.Task;
 
-    public void OnHeartbeat(long sentNs) => OnAnswered(sentNs, MonotonicClock.NowNs);
-
     public void OnRebalance() => Interlocked.Increment(ref _rebalances);
 
     public void OnStable(int change)
@@ -33,9 +32,9 @@ internal sealed class MemberCounts(int groupsCount) : AnswerRecorder, IGroupProg
     }
 
     /// <summary>Counts from here on; what is stable stays so.</summary>
-    public override void Clear()
+    public override void BeginAnew()
     {
-        base.Clear();
+        base.BeginAnew();
         Interlocked.Exchange(ref _rebalances, 0);
     }
 }

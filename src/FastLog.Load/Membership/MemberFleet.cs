@@ -1,44 +1,22 @@
 using FastLog.Client;
 using FastLog.Load.Connecting;
 using FastLog.Load.Loads;
-using FastLog.Load.Measuring;
-using FastLog.Load.Results;
 
 namespace FastLog.Load.Membership;
 
 /// <summary>All members of all groups of a load.</summary>
-internal sealed class MemberFleet : IMeasuredFlow, IAsyncDisposable
+internal sealed class MemberFleet(LoadTarget target, GroupSettings settings, LoadStop stop) : IAsyncDisposable
 {
     private static readonly TimeSpan LeaveTimeMax = TimeSpan.FromSeconds(10);
 
-    private readonly GroupSettings _settings;
-    private readonly LoadStop _stop;
-    private readonly CancellationTokenSource _ending;
-    private readonly CoordinatorConnections _connections;
-    private readonly LoadGroup[] _groups;
+    private readonly CancellationTokenSource _ending = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+    private readonly CoordinatorConnections _connections = new();
     private readonly List<GroupMember> _members = [];
+    private LoadGroup[] _groups = [];
     private Task _running = Task.CompletedTask;
 
-    private MemberFleet(
-        GroupSettings settings, LoadStop stop, TopicMetadata topic, IReadOnlyList<string> groupIds, CoordinatorConnections connections)
-    {
-        _settings = settings;
-        _stop = stop;
-        _ending = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        _connections = connections;
-        Counts = new MemberCounts(groupIds.Count);
-        _groups = [.. groupIds.Select(id => new LoadGroup(id, settings.MembersPerGroup, topic.Partitions.Count, Counts))];
-        for (int i = 0; i < _groups.Length * settings.MembersPerGroup; i++)
-        {
-            _members.Add(NewMember(i, topic));
-        }
-    }
-
     /// <summary>What all members did.</summary>
-    public MemberCounts Counts { get; }
-
-    /// <inheritdoc/>
-    public LatencyRecorder Latency => Counts.Latency;
+    public MemberCounts Counts { get; } = new(settings.GroupsCount, settings.MembersPerGroup);
 
     /// <summary>How many members there are.</summary>
     public int MembersCount => _members.Count;
@@ -47,15 +25,17 @@ internal sealed class MemberFleet : IMeasuredFlow, IAsyncDisposable
     public int ConnectionsCount => _connections.All.Count;
 
     /// <summary>Connects; nobody joins yet.</summary>
-    public static async Task<MemberFleet> OpenAsync(LoadTarget target, GroupSettings settings, LoadStop stop)
+    public async Task OpenAsync()
     {
         await using AdminClient admin = new(target.Client);
         TopicMetadata topic = await admin.DescribeTopicAsync(target.Topic, stop.Token).ConfigureAwait(false);
         string[] groupIds = [.. Enumerable.Range(0, settings.GroupsCount).Select(index => $"{settings.GroupPrefix}-{index}")];
         int connectionsCount = settings.ConnectionsCount * (settings.IsConsumerProtocol ? 1 : 2);
-        CoordinatorConnections connections = await CoordinatorConnections.OpenAsync(
+        await _connections.OpenAsync(
             target, groupIds, connectionsCount, continuesOnReadLoop: false, stop.Token).ConfigureAwait(false);
-        return new MemberFleet(settings, stop, topic, groupIds, connections);
+        var size = settings.MembersPerGroup;
+        _groups = [.. groupIds.Select(id => new LoadGroup(id, size, topic.Partitions.Count, Counts))];
+        _members.AddRange(Enumerable.Range(0, _groups.Length * size).Select(number => NewMember(number, topic)));
     }
 
     /// <summary>Has all members join, and waits until every group is stable.</summary>
@@ -65,23 +45,23 @@ internal sealed class MemberFleet : IMeasuredFlow, IAsyncDisposable
         // First all get their ids: those who join then come so close together that no group has to rebalance twice.
         await Task.WhenAll(_members.Select(member => member.IdentifyAsync(_ending.Token))).ConfigureAwait(false);
         _running = Task.WhenAll(_members.Select(RunAsync));
-        Task limit = Task.Delay(_settings.StableTimeoutMs, _stop.Token);
+        Task limit = Task.Delay(settings.StableTimeoutMs, stop.Token);
         if (await Task.WhenAny(Counts.AllStable, limit).ConfigureAwait(false) == limit)
         {
-            _stop.ThrowIfFailed();
-            _stop.Token.ThrowIfCancellationRequested();
+            stop.ThrowIfFailed();
+            stop.Token.ThrowIfCancellationRequested();
             throw new LoadFailedException(
-                $"{Counts.StableCount} of {_groups.Length} groups were stable after {_settings.StableTimeoutMs} ms; "
-                + $"{_groups[0].Describe()}; errors: {string.Join(", ", Counts.Errors.ByName())}");
+                $"{Counts.StableCount} of {_groups.Length} groups were stable after {settings.StableTimeoutMs} ms; "
+                + $"{_groups[0].Describe()}; errors: {string.Join(", ", Counts.ErrorsByName)}");
         }
     }
 
     /// <summary>Lets heartbeats run for a time, or until the load is to end.</summary>
     public async Task RestAsync(TimeSpan duration)
     {
-        await Task.WhenAny(Task.Delay(duration, _stop.Token)).ConfigureAwait(false);
-        _stop.ThrowIfFailed();
-        if (Counts.StableCount < _groups.Length && !_stop.Token.IsCancellationRequested)
+        await Task.WhenAny(Task.Delay(duration, stop.Token)).ConfigureAwait(false);
+        stop.ThrowIfFailed();
+        if (Counts.StableCount < _groups.Length && !stop.Token.IsCancellationRequested)
         {
             throw new LoadFailedException($"only {Counts.StableCount} of {_groups.Length} groups are stable at the end");
         }
@@ -95,12 +75,6 @@ internal sealed class MemberFleet : IMeasuredFlow, IAsyncDisposable
         await Task.WhenAll(_members.Select(member => member.LeaveAsync(limit.Token))).ConfigureAwait(false);
     }
 
-    /// <inheritdoc/>
-    public void BeginAnew() => Counts.Clear();
-
-    /// <inheritdoc/>
-    public FlowResult Flow(long startNs) => Counts.Flow(_members.Count, startNs);
-
     public async ValueTask DisposeAsync()
     {
         await EndAsync().ConfigureAwait(false);
@@ -110,18 +84,18 @@ internal sealed class MemberFleet : IMeasuredFlow, IAsyncDisposable
 
     private GroupMember NewMember(int number, TopicMetadata topic)
     {
-        LoadGroup group = _groups[number / _settings.MembersPerGroup];
-        int index = number % _settings.MembersPerGroup;
-        BrokerConnection connection = _connections.All[number % _settings.ConnectionsCount];
-        if (_settings.IsConsumerProtocol)
+        LoadGroup group = _groups[number / settings.MembersPerGroup];
+        int index = number % settings.MembersPerGroup;
+        BrokerConnection connection = _connections.All[number % settings.ConnectionsCount];
+        if (settings.IsConsumerProtocol)
         {
-            return new ConsumerMember(group, index, connection, topic, _settings, Counts);
+            return new ConsumerMember(group, index, connection, topic, settings, Counts);
         }
 
-        BrokerConnection waiting = _connections.All[_settings.ConnectionsCount + (number % _settings.ConnectionsCount)];
-        double share = (number + 1.0) / (_groups.Length * _settings.MembersPerGroup);
-        TimeSpan firstBeat = TimeSpan.FromMilliseconds(_settings.HeartbeatIntervalMs * share);
-        return new ClassicMember(group, index, connection, waiting, topic, _settings, Counts, firstBeat);
+        BrokerConnection waiting = _connections.All[settings.ConnectionsCount + (number % settings.ConnectionsCount)];
+        double share = (number + 1.0) / (_groups.Length * settings.MembersPerGroup);
+        TimeSpan firstBeat = TimeSpan.FromMilliseconds(settings.HeartbeatIntervalMs * share);
+        return new ClassicMember(group, index, connection, waiting, topic, settings, Counts, firstBeat);
     }
 
     private async Task RunAsync(GroupMember member)
@@ -136,7 +110,7 @@ internal sealed class MemberFleet : IMeasuredFlow, IAsyncDisposable
         }
         catch (Exception e) when (e is KafkaException or Network.ConnectionLostException)
         {
-            _stop.Fail(new LoadFailedException($"a member is gone: {e.Message}", e));
+            stop.Fail(new LoadFailedException($"a member is gone: {e.Message}", e));
         }
     }
 

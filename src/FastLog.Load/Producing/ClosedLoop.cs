@@ -1,4 +1,3 @@
-using FastLog.Load.Loads;
 using FastLog.Load.Measuring;
 
 namespace FastLog.Load.Producing;
@@ -14,29 +13,26 @@ internal static class ClosedLoop
     /// <summary>After so many of one producer, others have their turn.</summary>
     private const int RecordsPerTurn = 8192;
 
-    /// <summary>Appends all of a quota; returns earlier when the load is to end.</summary>
-    public static Task RunAsync(IReadOnlyList<ProducerLane> lanes, LoadQuota quota, CancellationToken stop) =>
-        Task.WhenAll(lanes.Select((lane, index) =>
-            Task.Run(() => RunAsync(lane, quota.ShareOf(index, lanes.Count), quota.UntilNs, stop), CancellationToken.None)));
-
-    private static async Task RunAsync(ProducerLane lane, long count, long untilNs, CancellationToken stop)
+    /// <summary>Appends so many records, or what there is time for.</summary>
+    public static async Task RunAsync(ProducerLane lane, long count, long untilNs, CancellationToken stop)
     {
         long end = lane.AppendedCount + Math.Min(count, long.MaxValue - lane.AppendedCount);
         while (lane.AppendedCount < end && !stop.IsCancellationRequested && MonotonicClock.NowNs < untilNs)
         {
-            if (TryAppend(lane, (int)Math.Min(RecordsPerTurn, end - lane.AppendedCount), untilNs))
+            if (!TryAppend(lane, (int)Math.Min(RecordsPerTurn, end - lane.AppendedCount), untilNs))
+            {
+                try
+                {
+                    await lane.Producer.WaitForSpaceAsync(stop).ConfigureAwait(false);
+                }
+                catch (OperationCanceledException) when (stop.IsCancellationRequested)
+                {
+                    return;
+                }
+            }
+            else if (lane.AppendedCount < end)
             {
                 await Task.Yield();
-                continue;
-            }
-
-            try
-            {
-                await lane.WaitForSpaceAsync(stop).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                return;
             }
         }
     }

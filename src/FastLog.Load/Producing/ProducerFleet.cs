@@ -4,38 +4,26 @@ using FastLog.Load.Measuring;
 using FastLog.Load.Pacing;
 using FastLog.Load.Payloads;
 using FastLog.Load.Results;
+using FastLog.Protocol;
 using FastLog.Records;
 
 namespace FastLog.Load.Producing;
 
 /// <summary>All producers of a load.</summary>
-internal sealed class ProducerFleet : IMeasuredFlow, IAsyncDisposable
+internal sealed class ProducerFleet(LoadTarget target, ProduceSettings settings, LoadStop stop)
+    : MeasuredFlow(settings.ProducersCount * target.TopicsCount), IDeliveryHandler, IAsyncDisposable
 {
     /// <summary>How long records on their way may take to be acknowledged after the user ended the load.</summary>
     private static readonly TimeSpan InterruptedFlush = TimeSpan.FromSeconds(1);
 
-    private readonly ProduceSettings _settings;
     private readonly List<ProducerLane> _lanes = [];
-    private readonly LoadStop _stop;
-    private readonly OpenLoop? _openLoop;
+    private OpenLoop? _openLoop;
+    private int _partitionsCount;
     private long _recordsBefore;
     private long _bytesBefore;
     private long _refusalsBefore;
 
-    private ProducerFleet(ProduceSettings settings, LoadStop stop)
-    {
-        _settings = settings;
-        _stop = stop;
-        Acknowledged = new AcknowledgementRecorder(stop);
-        _openLoop = settings.RateRecordsPerSecond is { } rate ? new OpenLoop(_lanes, rate) : null;
-    }
-
-    public AcknowledgementRecorder Acknowledged { get; }
-
-    public int PartitionsCount { get; private set; }
-
-    /// <inheritdoc/>
-    public LatencyRecorder Latency => Acknowledged.Latency;
+    public IReadOnlyList<ProducerLane> Lanes => _lanes;
 
     /// <summary>The mean size of the values sent since <see cref="BeginAnew"/>.</summary>
     public double MeanValueBytes
@@ -44,89 +32,92 @@ internal sealed class ProducerFleet : IMeasuredFlow, IAsyncDisposable
         {
             long records = _lanes.Sum(lane => lane.AppendedCount) - _recordsBefore;
             long bytes = _lanes.Sum(lane => lane.AppendedBytes) - _bytesBefore;
-            return _settings.Sizes.IsFixed || records <= 0 ? _settings.Sizes.MinBytes : (double)bytes / records;
+            return settings.Sizes.IsFixed || records <= 0 ? settings.Sizes.MinBytes : (double)bytes / records;
         }
     }
 
     /// <summary>Connects all producers.</summary>
-    /// <param name="target">Where to.</param>
-    /// <param name="settings">How many, and what they send.</param>
     /// <param name="carriesTime">Whether values begin with the time they were meant to be sent at.</param>
-    /// <param name="stop">Ends the load.</param>
-    public static async Task<ProducerFleet> OpenAsync(
-        LoadTarget target, ProduceSettings settings, bool carriesTime, LoadStop stop)
+    /// <param name="idPrefix">What their transactional ids begin with; null for none.</param>
+    public async Task OpenAsync(bool carriesTime = false, string? idPrefix = null)
     {
-        ProducerFleet fleet = new(settings, stop);
-        try
+        var stretch = RecordPayloads.StretchFor(
+            settings.Payload, settings.Sizes, settings.Compression != CompressionType.None, settings.Seed);
+        var options = ProducerSettings.OptionsFor(target, settings);
+        foreach (var one in target.EachTopic.SelectMany(one => Enumerable.Repeat(one, settings.ProducersCount)))
         {
-            PayloadStretch stretch = RecordPayloads.StretchFor(
-                settings.Payload, settings.Sizes, settings.Compression != CompressionType.None, settings.Seed);
-            ProducerOptions options = ProducerSettings.OptionsFor(target, settings);
-            foreach (var one in target.EachTopic.SelectMany(one => Enumerable.Repeat(one, settings.ProducersCount)))
-            {
-                var i = fleet._lanes.Count;
-                Producer producer = new(options);
-                TopicProducer topic =
-                    await producer.OpenTopicAsync(one.Topic, fleet.Acknowledged, stop.Token).ConfigureAwait(false);
-                fleet.PartitionsCount = topic.PartitionsCount * target.TopicsCount;
-                RecordSource source = new(settings, stretch, i, carriesTime);
-                fleet._lanes.Add(new ProducerLane(
-                    producer, topic, source, new PartitionTurn(settings.Spread, topic.PartitionsCount, i)));
-            }
+            var i = _lanes.Count;
+            Producer producer = new(idPrefix is null ? options : options with { TransactionalId = $"{idPrefix}-{i}" });
+            var topic = await producer.OpenTopicAsync(one.Topic, this, stop.Token).ConfigureAwait(false);
+            _partitionsCount = topic.PartitionsCount * target.TopicsCount;
+            RecordSource source = new(settings, stretch, i, carriesTime);
+            _lanes.Add(new(producer, topic, source, new PartitionTurn(settings.Spread, topic.PartitionsCount, i)));
+        }
 
-            return fleet;
-        }
-        catch
-        {
-            await fleet.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        _openLoop = settings.RateRecordsPerSecond is { } rate ? new OpenLoop(_lanes, rate) : null;
     }
 
     /// <summary>Sends all of a quota and waits until all of it is acknowledged, or the load is to end.</summary>
-    public async Task RunAsync(LoadQuota quota, CancellationToken stop)
+    public Task RunAsync(LoadQuota quota) => RunUntilAsync(quota, stop.Token);
+
+    /// <summary>The same, but sends no more after a signal. What is on its way then is still waited for.</summary>
+    public async Task RunUntilAsync(LoadQuota quota, CancellationToken enough)
     {
-        await (_openLoop?.RunAsync(quota, stop) ?? ClosedLoop.RunAsync(_lanes, quota, stop)).ConfigureAwait(false);
+        var sending = _openLoop?.RunAsync(quota, enough) ?? stop.ShareAsync(
+            quota, _lanes.Count, (index, count) => ClosedLoop.RunAsync(_lanes[index], count, quota.UntilNs, enough));
+        await sending.ConfigureAwait(false);
         using CancellationTokenSource flushing = new();
-        using CancellationTokenRegistration ending = stop.Register(() => flushing.CancelAfter(InterruptedFlush));
+        using var ending = stop.Token.Register(() => flushing.CancelAfter(InterruptedFlush));
         try
         {
-            await Task.WhenAll(_lanes.Select(lane => lane.FlushAsync(flushing.Token))).ConfigureAwait(false);
+            await Task.WhenAll(_lanes.Select(lane => lane.Producer.FlushAsync(flushing.Token))).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (flushing.IsCancellationRequested)
         {
             // What is acknowledged by now is what was measured.
         }
 
-        _stop.ThrowIfFailed();
+        stop.ThrowIfFailed();
     }
 
-    /// <summary>Counts from here on.</summary>
-    public void BeginAnew()
+    /// <summary>A batch came back; each record's token is the time that its latency counts from.</summary>
+    public void OnDelivered(in DeliveryReport report)
     {
-        Acknowledged.Clear();
+        if (report.ErrorCode != ErrorCode.None)
+        {
+            // What was given up because the load ends early is no failure of the broker.
+            stop.Fail(new LoadFailedException(
+                $"{report.RecordsCount} records of {report.Topic}-{report.Partition} were not stored: "
+                + (report.ErrorMessage ?? report.ErrorCode.Message())));
+            return;
+        }
+
+        Latency.RecordSince(report.Tokens, MonotonicClock.NowNs);
+        Add(report.RecordsCount);
+    }
+
+    public override void BeginAnew()
+    {
+        base.BeginAnew();
         _recordsBefore = _lanes.Sum(lane => lane.AppendedCount);
         _bytesBefore = _lanes.Sum(lane => lane.AppendedBytes);
         _refusalsBefore = _lanes.Sum(lane => lane.RefusalsCount);
     }
 
-    /// <summary>What was stored since <see cref="BeginAnew"/>.</summary>
-    /// <param name="startNs">When the clock started.</param>
-    public FlowResult Flow(long startNs)
+    public override FlowResult Flow(long startNs)
     {
-        long records = Acknowledged.RecordsCount;
-        return new FlowResult
-        {
-            ClientsCount = _lanes.Count,
-            RecordsCount = records,
-            BytesCount = (long)Math.Round(records * MeanValueBytes),
-            BatchesCount = Acknowledged.BatchesCount,
-            Seconds = records == 0 ? 0 : (Acknowledged.LastAtNs - startNs) / 1e9,
-        };
+        var flow = base.Flow(startNs);
+        return flow with { BytesCount = (long)Math.Round(flow.RecordsCount * MeanValueBytes) };
     }
 
-    /// <summary>How well the times of an open loop were kept; null for a closed one.</summary>
-    public PacingSummary? Pacing() => _openLoop?.Summary(_lanes.Sum(lane => lane.RefusalsCount) - _refusalsBefore);
+    /// <summary>Adds to a result what only the producers know.</summary>
+    public LoadResult Complete(LoadResult result, string? flushMessages) => result with
+    {
+        PartitionsCount = _partitionsCount,
+        RecordSizeBytes = (int)Math.Round(MeanValueBytes),
+        TopicFlushMessages = flushMessages,
+        Pacing = _openLoop?.Summary(_lanes.Sum(lane => lane.RefusalsCount) - _refusalsBefore),
+    };
 
     public async ValueTask DisposeAsync()
     {

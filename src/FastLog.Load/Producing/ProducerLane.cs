@@ -14,6 +14,8 @@ internal sealed class ProducerLane(Producer producer, TopicProducer topic, Recor
     private int _refusedValueBytes = -1;
     private PartitionTurn _turn = turn;
 
+    public Producer Producer => producer;
+
     /// <summary>Records that the client took.</summary>
     public long AppendedCount { get; private set; }
 
@@ -58,10 +60,6 @@ internal sealed class ProducerLane(Producer producer, TopicProducer topic, Recor
         AppendedBytes += value.Length;
         return true;
     }
-
-    public ValueTask WaitForSpaceAsync(CancellationToken cancellationToken) => producer.WaitForSpaceAsync(cancellationToken);
-
-    public Task FlushAsync(CancellationToken cancellationToken) => producer.FlushAsync(cancellationToken);
 
     /// <summary>Closes at once: whoever wants all records stored flushes before.</summary>
     public ValueTask DisposeAsync() => producer.AbortAsync();

@@ -21,10 +21,10 @@ public sealed class QueueLoad(LoadTarget target, IQueueBroker broker, QueueSetti
         await broker.OpenAsync(cancellationToken).ConfigureAwait(false);
         if (extent.WarmupRecordsCount > 0)
         {
-            await RunPhaseAsync("warm-up", 0, extent.WarmupRecordsCount, null, stop).ConfigureAwait(false);
+            await RunPhaseAsync(0, extent.WarmupRecordsCount, null, stop).ConfigureAwait(false);
         }
 
-        return await RunPhaseAsync("queue", extent.WarmupRecordsCount, extent.RecordsCount, extent.Duration, stop)
+        return await RunPhaseAsync(extent.WarmupRecordsCount, extent.RecordsCount, extent.Duration, stop)
             .ConfigureAwait(false);
     }
 
@@ -42,27 +42,23 @@ public sealed class QueueLoad(LoadTarget target, IQueueBroker broker, QueueSetti
         }
     }
 
-    private async Task<LoadResult> RunPhaseAsync(
-        string phase, long firstNumber, long count, TimeSpan? duration, LoadStop stop)
+    private async Task<LoadResult> RunPhaseAsync(long firstNumber, long count, TimeSpan? duration, LoadStop stop)
     {
         await FillAsync(firstNumber, count, stop.Token).ConfigureAwait(false);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
         var tally = new QueueTally(settings, firstNumber, count, ending.Token);
-        using var progress = LiveProgress.Start(target, phase, count, () => tally.RecordsCount);
-        using var meter = LoadMeter.Start(target, null, tally, stop);
-        ending.CancelAfter(duration ?? Timeout.InfiniteTimeSpan);
-        var workers = Task.WhenAll(Enumerable.Range(0, settings.WorkersCount)
-            .Select(worker => Task.Run(() => WorkAsync(worker, tally, ending))));
+        var workers = Task.CompletedTask;
         try
         {
-            await WaitAsync(tally, count).ConfigureAwait(false);
-            stop.ThrowIfFailed();
-            var flow = tally.Flow(meter.StartNs);
-            return meter.Stop(LoadKind.Queue, flow, target.PartitionsCount, extent.WarmupRecordsCount) with
+            var meter = new LoadMeter(LoadKind.Queue, target, null, tally.Acknowledged, stop);
+            var result = await meter.RunAsync(new() { RecordsCount = count }, _ =>
             {
-                RecordSizeBytes = settings.RecordSizeBytes,
-                Consumed = flow,
-            };
+                ending.CancelAfter(duration ?? Timeout.InfiniteTimeSpan);
+                workers = Task.WhenAll(Enumerable.Range(0, settings.WorkersCount)
+                    .Select(worker => Task.Run(() => WorkAsync(worker, tally, ending))));
+                return WaitAsync(tally, count);
+            }).ConfigureAwait(false);
+            return result with { RecordSizeBytes = settings.RecordSizeBytes, WarmupRecordsCount = firstNumber };
         }
         finally
         {

@@ -1,20 +1,17 @@
 using System.Buffers.Binary;
 using FastLog.Load.Loads;
-using FastLog.Load.Measuring;
 using FastLog.Load.Results;
 
 namespace FastLog.Load.Queues;
 
 /// <summary>Checks that each numbered record is delivered exactly once, and counts acknowledgements.</summary>
 /// <remarks>Thread-safe.</remarks>
-public sealed class QueueTally : IMeasuredFlow
+public sealed class QueueTally
 {
     private readonly TaskCompletionSource _complete = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly QueueSettings _settings;
     private readonly long _firstNumber;
     private readonly bool[] _isDelivered;
-    private long _recordsCount;
-    private long _batchesCount;
 
     internal QueueTally(QueueSettings settings, long firstNumber, long count, CancellationToken ended)
     {
@@ -22,17 +19,18 @@ public sealed class QueueTally : IMeasuredFlow
         _firstNumber = firstNumber;
         _isDelivered = new bool[count];
         Ended = ended;
+        Acknowledged = new MeasuredFlow(settings.WorkersCount);
     }
 
     /// <summary>Cancelled when the workers are to stop.</summary>
     public CancellationToken Ended { get; }
 
-    LatencyRecorder? IMeasuredFlow.Latency => null;
+    internal MeasuredFlow Acknowledged { get; }
 
     /// <summary>Ends when all records are acknowledged.</summary>
     internal Task Complete => _complete.Task;
 
-    internal long RecordsCount => Volatile.Read(ref _recordsCount);
+    internal long RecordsCount => Acknowledged.RecordsCount;
 
     /// <summary>A worker got a record.</summary>
     /// <exception cref="LoadFailedException">It came before, or this load did not add it.</exception>
@@ -53,25 +51,12 @@ public sealed class QueueTally : IMeasuredFlow
     /// <summary>A worker has acknowledged so many records.</summary>
     public void OnAcknowledged(int count)
     {
-        Interlocked.Add(ref _batchesCount, Math.Sign(count));
-        if (Interlocked.Add(ref _recordsCount, count) == _isDelivered.Length)
+        if (count > 0 && Acknowledged.Add(count, (long)count * _settings.RecordSizeBytes) == _isDelivered.Length)
         {
             _complete.TrySetResult();
         }
     }
 
     /// <summary>What was acknowledged since the clock started.</summary>
-    public FlowResult Flow(long startNs) => new()
-    {
-        ClientsCount = _settings.WorkersCount,
-        RecordsCount = RecordsCount,
-        BytesCount = RecordsCount * _settings.RecordSizeBytes,
-        BatchesCount = Volatile.Read(ref _batchesCount),
-        Seconds = (MonotonicClock.NowNs - startNs) / 1e9,
-    };
-
-    void IMeasuredFlow.BeginAnew()
-    {
-        // Each phase has a tally of its own.
-    }
+    public FlowResult Flow(long startNs) => Acknowledged.Flow(startNs);
 }

@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Load.Consuming;
 using FastLog.Load.Loads;
 
 namespace FastLog.Load.Queues;
@@ -30,14 +31,9 @@ internal abstract class TopicBroker(LoadTarget target) : IQueueBroker
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
         await LoadTopic.EnsureAsync(target, cancellationToken).ConfigureAwait(false);
-        var topic = await Admin.DescribeTopicAsync(target.Topic, cancellationToken).ConfigureAwait(false);
-        _partitionsCount = topic.Partitions.Count;
-        var ends = await Admin.ListOffsetsAsync(
-            topic.Partitions.ToDictionary(
-                partition => new TopicAndPartition(topic.Name, partition.Index), _ => StartPosition.Latest),
-            cancellationToken: cancellationToken).ConfigureAwait(false);
-        await JoinAsync(ends.ToDictionary(end => end.Key, end => end.Value.Offset), cancellationToken)
-            .ConfigureAwait(false);
+        var ends = await PartitionStarts.FindAsync(target, atEnd: true, cancellationToken).ConfigureAwait(false);
+        _partitionsCount = ends.Count;
+        await JoinAsync(ends.ToDictionary(), cancellationToken).ConfigureAwait(false);
     }
 
     public Task AddAsync(IReadOnlyList<byte[]> values, CancellationToken cancellationToken) =>

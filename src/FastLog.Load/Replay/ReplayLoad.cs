@@ -37,40 +37,21 @@ public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadE
         }
 
         using var loop = new ReplayLoop(leaders, api, settings);
-        var result = await Task.Factory.StartNew(
-            () => Measure(loop, partitionsCount, cancellationToken),
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default).ConfigureAwait(false);
-        return result with { TopicFlushMessages = flushMessages };
-    }
-
-    private LoadResult Measure(ReplayLoop loop, int partitionsCount, CancellationToken cancellationToken)
-    {
         using var stop = new LoadStop(cancellationToken);
         var (tally, isFetch) = (loop.Tally, settings.FetchBytesMax is not null);
-        loop.Connect();
-        Run(loop, "warm-up", LoadQuota.Of(extent.WarmupRecordsCount), stop);
-        var warmupRecordsCount = tally.RecordsCount;
-        cancellationToken.ThrowIfCancellationRequested();
-
-        using var meter = LoadMeter.Start(target, isFetch ? null : tally, isFetch ? tally : null, stop);
-        Run(loop, "replay", LoadQuota.Of(extent.RecordsCount, extent.Duration), stop);
-        var flow = tally.Flow(meter.StartNs);
-        return meter.Stop(LoadKind.Replay, flow, partitionsCount, warmupRecordsCount) with
+        await Task.Run(loop.Connect, cancellationToken).ConfigureAwait(false);
+        var result = await new LoadMeter(LoadKind.Replay, target, isFetch ? null : tally, isFetch ? tally : null, stop)
+            .RunAsync(extent, ReplayAsync).ConfigureAwait(false);
+        return result with
         {
+            PartitionsCount = partitionsCount,
+            TopicFlushMessages = flushMessages,
             RecordSizeBytes = isFetch ? 0 : settings.RecordSizeBytes,
             RequestsCount = tally.AnsweredCount,
-            Produced = isFetch ? null : flow,
-            Consumed = isFetch ? flow : null,
             AcknowledgementLatency = LatencySummary.OfAny(tally.Latency.Total()),
         };
-    }
 
-    private void Run(ReplayLoop loop, string phase, LoadQuota quota, LoadStop stop)
-    {
-        using var progress = LiveProgress.Start(target, phase, quota.RecordsCount, () => loop.Tally.RecordsCount);
-        loop.Run(quota, stop.Token);
-        stop.ThrowIfFailed();
+        Task ReplayAsync(LoadQuota quota) => Task.Factory.StartNew(
+            () => loop.Run(quota, stop.Token), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 }

@@ -25,7 +25,7 @@ public sealed record LoadResult
     /// <summary>The mean size of a value.</summary>
     public required int RecordSizeBytes { get; init; }
 
-    /// <summary>Records moved while the clock ran: acknowledged by a produce load, commits or heartbeats
+    /// <summary>Records moved while the clock ran: acknowledged by a load that produces, commits or heartbeats
     /// acknowledged to groups, read by all others; a mixed load adds up both directions.</summary>
     public required long RecordsCount { get; init; }
 

@@ -21,8 +21,22 @@ public static class ResultColumns
         ("heartbeats/s", result => MovedPerSecond(result, result.Groups is not null)),
         ("MB/s", result => IsOfRecords(result) ? Number(result.MegabytesPerSecond, "N1") : Nothing),
         ("requests/s", result => Number(result.RequestsCount / result.Measured.Seconds, "N0")),
-        .. GroupColumns.All,
-        .. TransactionColumns.All,
+        ("groups / connections", result =>
+            Of(result.Commits, commits => $"{commits.GroupsCount:N0} / {commits.ConnectionsCount:N0}")),
+        ("offsets verified", result => Number(result.Commits?.OffsetsVerifiedCount, "N0")),
+        ("groups / members / connections", result => Of(result.Groups, groups =>
+            $"{groups.GroupsCount:N0} {groups.Protocol} / {groups.MembersCount:N0} / {groups.ConnectionsCount:N0}")),
+        ("stable after s", result => Number(result.Groups?.StableSeconds, "N2")),
+        ("broker CPU s until stable", result => Number(result.Groups?.FormingBrokerCpuSeconds, "N2")),
+        ("rebalances until stable / after", result =>
+            Of(result.Groups, groups => $"{groups.FormingRebalancesCount:N0} / {groups.RestRebalancesCount:N0}")),
+        ("broker MB before / at rest", result => Grown(result, result.Groups?.ResidentBytesBefore)),
+        ("errors", result => Errors(result.Commits?.ErrorsByName ?? result.Groups?.ErrorsByName)),
+        ("transactions/s of records", result => Of(result.Transactions, summary =>
+            $"{summary.TransactionsCount / result.Measured.Seconds:N0} of {summary.RecordsPerTransaction:N0}")),
+        ("commit p50 / p99 / max ms", result => Percentiles(result.Transactions?.CommitLatency)),
+        ("resting ids", result => Number(result.Transactions?.RestingIdsCount, "N0")),
+        ("broker MB before / with them", result => Grown(result, result.Transactions?.ResidentBytesBefore)),
         ("batches/s", result => IsOfRecords(result) ? Number(result.Produced?.BatchesPerSecond, "N0") : Nothing),
         ("produced + consumed records/s", result => result is { Produced: { } produced, Consumed: { } consumed }
             ? $"{Number(produced.RecordsPerSecond, "N0")} + {Number(consumed.RecordsPerSecond, "N0")}"
@@ -61,9 +75,18 @@ public static class ResultColumns
     private static string MovedPerSecond(LoadResult result, bool isShown) =>
         isShown ? Number(result.RecordsPerSecond, "N0") : Nothing;
 
-    private static string Percentiles(LatencySummary? latency) => latency is null
+    private static string Percentiles(LatencySummary? latency) =>
+        Of(latency, known => $"{known.P50Ms:N2} / {known.P99Ms:N2} / {known.MaxMs:N2}");
+
+    private static string Grown(LoadResult result, long? bytesBefore) =>
+        Of(bytesBefore, before => $"{before / 1e6:N0} / {result.Measured.Broker?.ResidentBytes / 1e6:N0}");
+
+    private static string Errors(IReadOnlyDictionary<string, long>? counts) => counts is null
         ? Nothing
-        : $"{Number(latency.P50Ms, "N2")} / {Number(latency.P99Ms, "N2")} / {Number(latency.MaxMs, "N2")}";
+        : string.Join(", ", counts.Select(pair => $"{pair.Key} {Number(pair.Value, "N0")}").DefaultIfEmpty("none"));
+
+    private static string Of<T>(T? part, Func<T, FormattableString> show) =>
+        part is null ? Nothing : show(part).ToString(CultureInfo.InvariantCulture);
 
     private static string OfBroker(LoadResult result, Func<ProcessUse, string> show) =>
         result.Measured.Broker is { } broker ? show(broker) : Nothing;

@@ -1,7 +1,6 @@
 using FastLog.Client;
 using FastLog.Load.Connecting;
 using FastLog.Load.Loads;
-using FastLog.Load.Measuring;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -29,12 +28,7 @@ internal static class RestingIds
         var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Math.Min(count, ConnectionsCount)).Select(async _ =>
         {
-            await using var connection = await BrokerConnection.OpenAsync(
-                BrokerEndpoint.ParseList(target.BootstrapServers)[0],
-                new ClientOptions { ClientId = "fastlog-load", Security = target.Security },
-                pool,
-                continuesOnReadLoop: false,
-                cancellationToken).ConfigureAwait(false);
+            await using var connection = await target.ConnectAsync(pool, cancellationToken).ConfigureAwait(false);
             while (Interlocked.Increment(ref next) is var index && index < count)
             {
                 await CommitOneAsync(connection, target, $"{prefix}-resting-{index}", index, cancellationToken)
@@ -81,23 +75,13 @@ internal static class RestingIds
         var find = new FindCoordinatorRequest { KeyType = TransactionKeyType };
         find.CoordinatorKeys.Add(id);
         var init = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = TimeoutMs };
-        var sinceNs = MonotonicClock.NowNs;
-        while (true)
-        {
-            var found = await connection.RequestAsync(find, cancellationToken).ConfigureAwait(false);
-            var error = found.Coordinators[0].ErrorCode;
-            if (error == ErrorCode.None)
-            {
-                var given = await connection.RequestAsync(init, cancellationToken).ConfigureAwait(false);
-                error = given.ErrorCode;
-                if (error == ErrorCode.None)
-                {
-                    return given;
-                }
-            }
-
-            await CoordinatorConnections.PauseAsync(sinceNs, error, cancellationToken).ConfigureAwait(false);
-        }
+        await CoordinatorConnections.WhenReadyAsync(
+            () => connection.RequestAsync(find, cancellationToken),
+            found => [found.Coordinators[0].ErrorCode],
+            cancellationToken).ConfigureAwait(false);
+        return await CoordinatorConnections.WhenReadyAsync(
+            () => connection.RequestAsync(init, cancellationToken), given => [given.ErrorCode], cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static void ThrowOnError(string id, ErrorCode error)

@@ -21,6 +21,7 @@ internal sealed record Workload(
     {
         target = target with
         {
+            NeedsNewTopics = true,
             TopicsCount = workload.TakeNumber("topics", 1, CountMax),
             PartitionsCount = workload.TakeNumber("partitionsPerTopic", 1, CountMax),
             ReplicasCount = driver.TakeNumber<short>("replicationFactor", -1, short.MaxValue, -1),
@@ -36,11 +37,13 @@ internal sealed record Workload(
         var extent = new LoadExtent
         {
             RecordsCount = long.MaxValue,
-            Duration = backlogCount > 0 ? null : duration,
+            Duration = backlogCount > 0 || duration == TimeSpan.Zero ? null : duration,
             WarmupRecordsCount = long.MaxValue,
             WarmupDuration = TimeSpan.FromMinutes(workload.TakeNumber("warmupDurationMinutes", 0.0, CountMax, 1)),
         };
-        return new Workload(target, produce, consume, extent, backlogCount);
+        return backlogCount > 0 && consume.GroupsCount == 0
+            ? throw new FormatException("consumerBacklogSizeGB needs a subscription with consumers")
+            : new Workload(target, produce, consume, extent, backlogCount);
     }
 
     public Task<LoadResult> RunAsync(CancellationToken cancellationToken) => BacklogRecordsCount > 0
