@@ -1,14 +1,13 @@
 using System.CommandLine;
 using FastLog.Load.Commands;
+using FastLog.LoadGen;
 using FastLog.LoadGen.Clients;
-using FastLog.LoadGen.Effects;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite;
-using FastLog.LoadGen.Tiered;
 
 var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.")
 {
-    SuiteCommand.Create(), TieredCommand.Create(), EffectsCommand.Create(),
+    SuiteCommand.Create(), FiguresCommands.Tiered(), FiguresCommands.Effects(),
 };
 foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()).Append(ClientsCommand.Create()))
 {

@@ -112,7 +112,7 @@ public sealed class ReplayTableTests
     public void The_generator_understands_the_command_line_of_every_row()
     {
         var generator = LoadCommands.Bench();
-        Assert.All(VersusTable.All, scenario =>
+        Assert.All(VersusTable.All.Concat(ScenarioTable.All).Where(scenario => scenario.Load.IsLoad), scenario =>
         {
             var order = new LoadOrder
             {
@@ -127,6 +127,17 @@ public sealed class ReplayTableTests
             Assert.Empty(generator.Parse(OwnCommandLine.Of(order)).Errors);
             Assert.Empty(generator.Parse(OwnCommandLine.Filling(order)).Errors);
         });
+    }
+
+    [Theory]
+    [InlineData(6, "✓")]
+    [InlineData(6.1, "✗")]
+    public void A_disturbed_load_is_held_against_the_steady_one(double p99Ms, string mark)
+    {
+        var disturbed = Replayed(Own, 10, run => run with { Latency = run.Latency! with { P99Ms = p99Ms } });
+        var report = Report(
+            Judged("steady", Replayed(Own, 10)).Results[0], Judged("steady-backlog", disturbed).Results[0]);
+        Assert.EndsWith($"p99 ≤ 1.5x steady {mark}", VersusRows.GoalOf(report.Versus[1])[3], StringComparison.Ordinal);
     }
 
     private static CaseResult Replayed(string target, int megabytes, Func<RunFigures, RunFigures>? change = null)

@@ -8,6 +8,8 @@ namespace FastLog.LoadGen.Tests;
 
 public sealed class ScenarioTableTests
 {
+    private const string Where = "--timeline-ms 100 --bootstrap-server host:1 --topic t --json";
+
     [Fact]
     public void Names_are_different_and_can_be_typed()
     {
@@ -95,11 +97,12 @@ public sealed class ScenarioTableTests
     {
         string line = string.Join(' ', OwnCommandLine.Of(Order("requests-64c-fsync")));
         Assert.Equal(
-            "produce --bootstrap-server host:1 --topic t --scenario requests-64c-fsync --warmup-records 7 --timeline-ms 100 --json "
-            + "--records 70 --broker-pid 5 --partitions 1 --record-size-bytes 100 --acks all --idempotent false --linger-ms 0 "
-            + "--batch-size-bytes 131072 --in-flight-max 5 --batch-records-max 1 --producers 64",
+            "produce --partitions 1 --record-size-bytes 100 --acks all --idempotent false --linger-ms 0 "
+            + "--in-flight-max 5 --producers 64 --batch-records-max 1 --batch-size-bytes 131072 --records 70 "
+            + $"--warmup-records 7 --scenario requests-64c-fsync {Where} --broker-pid 5",
             line);
-        Assert.Contains("--backlog-records 70 --rate 100000", string.Join(' ', OwnCommandLine.Of(Order("catch-up"))), StringComparison.Ordinal);
+        line = string.Join(' ', OwnCommandLine.Of(Order("catch-up")));
+        Assert.Contains("--rate 100000 --backlog-records 70", line, StringComparison.Ordinal);
         Assert.Contains("--rate 20000", string.Join(' ', OwnCommandLine.Of(Order("open-loop-20k-fsync"))), StringComparison.Ordinal);
     }
 
@@ -107,20 +110,20 @@ public sealed class ScenarioTableTests
     public void The_own_generator_is_told_everything_about_groups()
     {
         Assert.Equal(
-            "commits --bootstrap-server host:1 --topic t --scenario commits-50k --timeline-ms 100 --json --group-prefix t --groups 1000 "
-            + "--connections 64 --partitions 1 --warmup-records 7 --records 70 --rate 50000 --broker-pid 5",
+            "commits --group-prefix t --partitions 1 --groups 1000 --connections 64 --rate 50000 --records 70 "
+            + $"--warmup-records 7 --scenario commits-50k {Where} --broker-pid 5",
             string.Join(' ', OwnCommandLine.Of(Order("commits-50k"))));
         Assert.Equal(
-            "groups --bootstrap-server host:1 --topic t --scenario groups-consumer --timeline-ms 100 --json --group-prefix t --groups 1000 "
-            + "--connections 64 --partitions 10 --members 5 --group-protocol consumer --duration-seconds 20 --broker-pid 5",
+            "groups --group-prefix t --partitions 10 --groups 1000 --connections 64 --members 5 --group-protocol "
+            + $"consumer --duration-seconds 20 --warmup-records 7 --scenario groups-consumer {Where} --broker-pid 5",
             string.Join(' ', OwnCommandLine.Of(Order("groups-consumer"))));
     }
 
     [Fact]
     public void The_own_generator_is_told_how_connections_are_protected() =>
         Assert.Equal(
-            "connections --bootstrap-server host:1 --command-config c.properties --topic t --scenario tls-handshakes "
-            + "--warmup-records 7 --timeline-ms 100 --json --records 70 --broker-pid 5 --clients 16",
+            $"connections --clients 16 --records 70 --warmup-records 7 --scenario tls-handshakes {Where} "
+            + "--command-config c.properties --broker-pid 5",
             string.Join(' ', OwnCommandLine.Of(Order("tls-handshakes") with
             {
                 Target = new Target("peer", "host:1", [5], IsPeer: true) { CommandConfig = "c.properties" },

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using FastLog.Load.Results;
-using FastLog.LoadGen.Suite;
 using FastLog.LoadGen.Suite.Runs;
 
 namespace FastLog.LoadGen.Effects;
@@ -22,7 +21,7 @@ internal static class CoresRow
         ("fetches of 16 KB at any offset", "--fetch-bytes 16384 --connections 32 --in-flight-max 1", true),
     ];
 
-    public static async Task RunAsync(EffectsOptions options, CancellationToken cancellation)
+    public static async Task RunAsync(FiguresOptions options, CancellationToken cancellation)
     {
         var cores = AllowedCores();
         List<(int[] Cores, Stand Stand)> stands = [];
@@ -107,9 +106,6 @@ internal static class CoresRow
                 "taskset", ["-a", "-p", "-c", string.Join(',', cores), pid], isErrorShown: false, default);
         }
 
-        if (taskset!.ExitCode != 0)
-        {
-            throw new SuiteException($"taskset failed: {taskset.LastErrorLine}");
-        }
+        taskset!.Require("taskset");
     }
 }

@@ -1,9 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using FastLog.Client;
-using FastLog.LoadGen.Suite;
-using FastLog.Network;
-using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
 using Microsoft.Win32.SafeHandles;
@@ -14,18 +10,14 @@ namespace FastLog.LoadGen.Effects;
 /// It looks only at the headers of batches, so that its own CPU time disturbs little.</summary>
 internal sealed partial class HistoryReader(Stand stand)
 {
-    private const short LastFetchVersionWithNames = 12;
-    private const int FetchBytesMax = 1024 * 1024;
     private const int NotNeeded = 4;
 
     private long _offset;
 
     /// <summary>Goes on where it has stopped, until some other work ends. Returns the bytes it read a second.</summary>
-    public async Task<double> ReadUntilAsync(Task other, double bytesPerSecondMax, CancellationToken cancellation)
+    public async Task<double> ReadUntilAsync(Task other, long bytesPerSecondMax)
     {
-        using var pool = new PinnedBlockPool();
-        await using var connection = await BrokerConnection.OpenAsync(
-            stand.Endpoint, new ClientOptions(), pool, continuesOnReadLoop: false, cancellation);
+        await using var connection = await stand.ConnectAsync(stand.Endpoint);
         var (clock, bytesCount) = (Stopwatch.StartNew(), 0L);
         while (!other.IsCompleted)
         {
@@ -34,13 +26,10 @@ internal sealed partial class HistoryReader(Stand stand)
                 Uncache();
             }
 
-            FetchRequest request = new();
-            request.Topics.Add().Topic = Stand.History;
-            request.Topics[0].Partitions.Add(new() { FetchOffset = _offset, PartitionMaxBytes = FetchBytesMax });
-            bytesCount += await connection.RequestAsync(request, Pass, cancellation, LastFetchVersionWithNames);
-            if (TimeSpan.FromSeconds(bytesCount / bytesPerSecondMax) - clock.Elapsed is { Ticks: > 0 } ahead)
+            bytesCount += await stand.FetchAsync(connection, Stand.History, _offset, Pass);
+            if (TimeSpan.FromSeconds((double)bytesCount / bytesPerSecondMax) - clock.Elapsed is { Ticks: > 0 } ahead)
             {
-                await Task.Delay(ahead, cancellation);
+                await Task.Delay(ahead, stand.Cancellation);
             }
         }
 
@@ -51,14 +40,8 @@ internal sealed partial class HistoryReader(Stand stand)
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle file, long position, long length, int advice);
 
-    private int Pass(FetchResponse response)
+    private int Pass(FetchResponse.PartitionData partition)
     {
-        var partition = response.Responses[0].Partitions[0];
-        if (partition.ErrorCode != ErrorCode.None)
-        {
-            throw new SuiteException($"a fetch of old records failed with {partition.ErrorCode.Name()}");
-        }
-
         var batches = partition.Records.Bytes;
         while (RecordBatchHeader.TryRead(batches, out var header))
         {

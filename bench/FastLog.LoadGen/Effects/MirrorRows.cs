@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using FastLog.Client;
-using FastLog.LoadGen.Suite;
 using FastLog.LoadGen.Suite.Runs;
 using FastLog.LoadGen.Suite.Targets;
 using FastLog.LoadGen.Tiered;
@@ -15,9 +14,7 @@ internal static class MirrorRows
     private const double IdlePercentMax = 5;
     private const int FarMs = 50;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
-
-    public static async Task CatchUpAsync(EffectsOptions options, CancellationToken cancellation)
+    public static async Task CatchUpAsync(FiguresOptions options, CancellationToken cancellation)
     {
         await using Stand source = NewStand(), follower = NewStand(), copy = NewStand();
         var ports = FreePort.Find(2);
@@ -37,13 +34,12 @@ internal static class MirrorRows
         var sizeInBytes = options.BytesOf(gigabytes: 1);
         await source.WriteHistoryAsync(sizeInBytes);
         await Task.WhenAll(follower.StartAsync([.. cluster, "node.id=2", "process.roles=broker"]), copy.StartAsync());
-        await using AdminClient there = source.NewAdmin(), here = copy.NewAdmin();
 
         Figure followed = new(), direct = new(), near = new(), far = new();
         for (var run = 0; run < options.RunsCount; run++)
         {
-            followed.Add(await RateAsync(() => PlaceAsync([1, 2])));
-            await PlaceAsync([1]);
+            followed.Add(await RateAsync(() => source.PlaceAsync(Stand.History, 1, 2)));
+            await source.PlaceAsync(Stand.History, 1);
             direct.Add(await MirrorAsync(source.Endpoint.Port, 0));
             near.Add(await MirrorAsync(proxy.Port, 0));
             far.Add(await MirrorAsync(proxy.Port, FarMs));
@@ -62,15 +58,6 @@ internal static class MirrorRows
             return sizeInBytes / 1e6 / watch.Elapsed.TotalSeconds;
         }
 
-        async Task PlaceAsync(int[] nodes)
-        {
-            await there.AlterPartitionReassignmentsAsync(
-                new Dictionary<TopicAndPartition, IReadOnlyList<int>?> { [new(Stand.History, 0)] = nodes },
-                cancellation);
-            await UntilAsync(async () =>
-                (await there.DescribeTopicAsync(Stand.History, cancellation)).Partitions[0].Isr.Count == nodes.Length);
-        }
-
         async Task<double> MirrorAsync(int port, int delayMs)
         {
             proxy.DelayMs = delayMs;
@@ -78,31 +65,30 @@ internal static class MirrorRows
             var rate = await RateAsync(async () =>
             {
                 await AlterAsync(new(MirrorAction.AddTopics) { Topics = [new(new(Stand.History, 1))] });
-                await UntilLevelAsync(here, cancellation);
+                await UntilLevelAsync(copy);
             });
-            await here.DeleteTopicAsync(Stand.History, cancellation);
+            await copy.Admin.DeleteTopicAsync(Stand.History, cancellation);
             await AlterAsync(new(MirrorAction.Delete));
             return rate;
         }
 
-        Task AlterAsync(MirrorChange change) => here.AlterMirrorAsync("m", change, cancellation);
+        Task AlterAsync(MirrorChange change) => copy.Admin.AlterMirrorAsync("m", change, cancellation);
     }
 
-    public static async Task IdleAsync(EffectsOptions options, CancellationToken cancellation)
+    public static async Task IdleAsync(FiguresOptions options, CancellationToken cancellation)
     {
         await using Stand source = new(options.Server, options.MemoryFolder, cancellation),
             copy = new(options.Server, options.MemoryFolder, cancellation);
         await Task.WhenAll(source.StartAsync(), copy.StartAsync());
-        await using AdminClient there = source.NewAdmin(), here = copy.NewAdmin();
         var topicsCount = (int)Math.Ceiling(100 * options.Scale);
         for (var topic = 0; topic < topicsCount; topic++)
         {
-            await there.CreateTopicAsync(new($"idle-{topic}", 100), cancellationToken: cancellation);
+            await source.Admin.CreateTopicAsync(new($"idle-{topic}", 100), cancellationToken: cancellation);
         }
 
         string[] create = ["mirror", "create", "m", "--from", $"{source.Endpoint}", "-b", $"{copy.Endpoint}"];
         await ChildProcess.RunAsync(options.Server, create, isErrorShown: true, cancellation);
-        await UntilLevelAsync(here, cancellation);
+        await UntilLevelAsync(copy);
 
         // The first half minute goes to the compiler.
         var (period, percent) = (TimeSpan.FromSeconds(options.SecondsOf(10)), new Figure());
@@ -129,18 +115,9 @@ internal static class MirrorRows
             title, $"{rate.Text("MB/s", "F0")}, {share:P0}", Figure.Goal($"at least {ShareMin:P0}", share >= ShareMin));
     }
 
-    private static Task UntilLevelAsync(AdminClient here, CancellationToken cancellation) => UntilAsync(async () =>
-        (await here.DescribeMirrorAsync("m", cancellation)).Topics is [_, ..] topics
-        && topics.SelectMany(topic => topic.Partitions).All(one => one.EndOffset >= one.SourceEndOffset));
-
-    private static async Task UntilAsync(Func<Task<bool>> isDone)
-    {
-        for (var watch = Stopwatch.StartNew(); !await isDone(); await Task.Delay(25))
-        {
-            if (watch.Elapsed > Patience)
-            {
-                throw new SuiteException("the copy does not catch up");
-            }
-        }
-    }
+    private static Task UntilLevelAsync(Stand copy) => copy.UntilAsync(
+        "the copy has caught up",
+        async () => (await copy.Admin.DescribeMirrorAsync("m", copy.Cancellation)).Topics is [_, ..] topics
+            && topics.SelectMany(topic => topic.Partitions).All(one => one.EndOffset >= one.SourceEndOffset),
+        pauseMs: 25);
 }

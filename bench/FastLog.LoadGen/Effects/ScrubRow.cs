@@ -24,7 +24,7 @@ internal static partial class ScrubRow
     // With so short a period a pass begins at once and cannot yield. It goes on under the default period.
     private static readonly Case Late = new("a late pass, at 32 MiB/s", PeriodMs: 1_000);
 
-    public static async Task RunAsync(EffectsOptions options, CancellationToken cancellation)
+    public static async Task RunAsync(FiguresOptions options, CancellationToken cancellation)
     {
         await using var stand = new Stand(options.Server, options.DataFolder, cancellation);
         await stand.StartAsync(Off.Setting);
@@ -104,7 +104,7 @@ internal static partial class ScrubRow
         return (Math.Exp(mean), Math.Exp(mean) * Math.Sqrt(variance / logs.Count));
     }
 
-    private static async Task<string> WatchAsync(int pid, EffectsOptions options, CancellationToken cancellation)
+    private static async Task<string> WatchAsync(int pid, FiguresOptions options, CancellationToken cancellation)
     {
         // The broker takes a while to begin or end a pass.
         await Task.Delay(TimeSpan.FromSeconds(options.SecondsOf(4)), cancellation);

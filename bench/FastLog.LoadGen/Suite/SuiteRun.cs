@@ -16,7 +16,7 @@ internal sealed class SuiteRun(SuiteOptions options)
 {
     private const int ClusterNodesCount = 3;
     private const int SettleProbeTimesMax = 10;
-    private const string StartOutput = "start.txt";
+    private const string StartOutput = "start";
 
     private readonly SuiteProgress _progress = new();
     private readonly List<ScenarioResult> _results = [];
@@ -114,8 +114,9 @@ internal sealed class SuiteRun(SuiteOptions options)
         }
 
         int nodesCount = isOfCluster ? ClusterNodesCount : 1;
-        await using ServerNodes nodes = await ServerNodes.StartAsync(
-            options.Server, nodesCount, fresh.Below(isOfCluster ? "cluster" : "log"), raw.Folder, cancellationToken);
+        var (logFolder, outputPrefix) = (fresh.Below(isOfCluster ? "cluster" : "log"), $"{raw.Folder}/broker");
+        await using ServerNodes nodes = new(options.Server, nodesCount, logFolder, outputPrefix, cancellationToken);
+        await nodes.StartAsync();
         Target own = new(Target.OwnName, nodes.Addresses, nodes.Pids, IsPeer: false);
         IReadOnlyList<Target> targets = [own, .. isOfCluster ? options.PeerClusters : options.Peers];
         List<ILoadDriver> drivers =
@@ -154,14 +155,21 @@ internal sealed class SuiteRun(SuiteOptions options)
         {
             nodes.ThrowIfEnded();
             _progress.Head(_results.Count + 1, options.Scenarios.Count, scenario);
-            _results.Add(scenario.Load switch
+            try
             {
-                { IsLoad: true, Guard: not Guard.None } => await MeasureGuardedAsync(
-                    loads, scenario, fresh.Below(scenario.Name), raw.Folder, cancellationToken),
-                { IsLoad: true } => await loads.RunAsync(scenario, guarded: null, cancellationToken),
-                { IsFault: true } => await faults.RunAsync(scenario, cancellationToken),
-                _ => await singles.RunAsync(scenario, cancellationToken),
-            });
+                _results.Add(scenario.Load switch
+                {
+                    { IsLoad: true, Guard: not Guard.None } => await MeasureGuardedAsync(scenario),
+                    { IsLoad: true } => await loads.RunAsync(scenario, guarded: null, cancellationToken),
+                    { IsFault: true } => await faults.RunAsync(scenario, cancellationToken),
+                    _ => await singles.RunAsync(scenario, cancellationToken),
+                });
+            }
+            catch (Exception e) when (e is SuiteException or KafkaException or ProcessGoneException)
+            {
+                _progress.Say($"FAILED: {e.Message}");
+                _results.Add(new ScenarioResult { Scenario = scenario, Failure = e.Message });
+            }
         }
 
         if (hasLoads && !isOfCluster && !options.IsVersus)
@@ -171,22 +179,16 @@ internal sealed class SuiteRun(SuiteOptions options)
 
         _brokerCommands.AddRange(nodes.CommandLines);
         await nodes.StopAsync();
-    }
 
-    private async Task<ScenarioResult> MeasureGuardedAsync(
-        ScenarioRunner loads, Scenario scenario, string folder, string outputFolder, CancellationToken cancellationToken)
-    {
-        try
+        async Task<ScenarioResult> MeasureGuardedAsync(Scenario scenario)
         {
-            await using GuardedBroker guarded = await GuardedBroker.StartAsync(
-                options.Server, scenario.Load.Guard, folder, outputFolder, cancellationToken);
-            await loads.WarmUpAsync(guarded.Target, cancellationToken);
-            return await loads.RunAsync(scenario, guarded.Target, cancellationToken);
-        }
-        catch (Exception e) when (e is SuiteException or KafkaException)
-        {
-            _progress.Say($"FAILED: {e.Message}");
-            return new ScenarioResult { Scenario = scenario, Failure = e.Message };
+            await using ServerNodes node = new(
+                options.Server, 1, fresh.Below(scenario.Name), $"{outputPrefix}-{scenario.Name}", cancellationToken);
+            var guarded = await GuardedBroker.StartAsync(node, scenario.Load.Guard, options.Server);
+            await loads.WarmUpAsync(guarded, cancellationToken);
+            var result = await loads.RunAsync(scenario, guarded, cancellationToken);
+            await node.StopAsync();
+            return result;
         }
     }
 

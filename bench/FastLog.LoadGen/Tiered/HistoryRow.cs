@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using FastLog.LoadGen.Suite;
-using FastLog.Protocol;
-using FastLog.Protocol.Messages;
 
 namespace FastLog.LoadGen.Tiered;
 
@@ -12,12 +9,11 @@ internal static class HistoryRow
     private const int DelaysToFirstRecordMax = 3;
     private const double ShareMin = 0.8;
     private const int FirstRecordsCount = 4;
-    private const short LastFetchVersionWithNames = 12;
 
-    public static async Task RunAsync(TieredOptions options, CancellationToken cancellation)
+    public static async Task RunAsync(FiguresOptions options, CancellationToken cancellation)
     {
         await using var stand = await TieredStand.StartAsync(options, nodesCount: 1, usesProxy: true, cancellation);
-        await ReadAsync(await TieredTopic.OfHistoryAsync(stand, options.BytesOf(gigabytes: 0.2)));
+        await ReadAsync(stand, await TieredTopic.OfHistoryAsync(stand, options.BytesOf(gigabytes: 0.2)));
 
         var requestsCount = stand.Proxy.RequestsCount;
         var topic = await TieredTopic.OfHistoryAsync(stand, options.BytesOf(gigabytes: 2));
@@ -30,7 +26,7 @@ internal static class HistoryRow
             foreach (var (rate, delayMs) in new[] { (near, 0), (far, DelayMs) })
             {
                 (stand.Proxy.DelayMs, requestsCount) = (delayMs, stand.Proxy.RequestsCount);
-                rate.Add(await ReadAsync(topic));
+                rate.Add(await ReadAsync(stand, topic));
                 readRequests.Add((stand.Proxy.RequestsCount - requestsCount) / gigabytes);
             }
         }
@@ -49,25 +45,22 @@ internal static class HistoryRow
         Figure.Print("requests to read them", readRequests.Text("per GB", "F0"));
     }
 
-    private static async Task<double> ReadAsync(TieredTopic topic) =>
-        (await topic.RunAsync("consume", "--records", $"{topic.RecordsCount}")).MegabytesPerSecond;
+    private static async Task<double> ReadAsync(Stand stand, TieredTopic topic) =>
+        (await stand.RunAsync(topic.Name, $"consume --records {topic.RecordsCount}")).MegabytesPerSecond;
 
     // From the end backwards, so that no read-ahead has been where the next one begins.
     private static async Task<Figure> FirstRecordsAsync(TieredStand stand, TieredTopic topic)
     {
         stand.Proxy.DelayMs = DelayMs;
-        await using var connection = await stand.ConnectAsync(stand.Address);
+        await using var connection = await stand.ConnectAsync(stand.Endpoint);
         var elapsedMs = new Figure();
         for (var place = FirstRecordsCount - 1; place >= 0; place--)
         {
             var offset = (long)(topic.RecordsCount * (place + 0.1) / FirstRecordsCount);
-            var request = new FetchRequest { MaxWaitMs = 500, MinBytes = 1 };
-            request.Topics.Add().Topic = topic.Name;
-            request.Topics[0].Partitions.Add(new() { FetchOffset = offset, PartitionMaxBytes = 1 << 20 });
             var watch = Stopwatch.StartNew();
             await stand.UntilAsync(
                 "a record of history arrives",
-                () => connection.RequestAsync(request, HasRecords, stand.Cancellation, LastFetchVersionWithNames),
+                () => stand.FetchAsync(connection, topic.Name, offset, partition => partition.Records.SizeInBytes > 0),
                 pauseMs: 0);
             elapsedMs.Add(watch.Elapsed.TotalMilliseconds);
             await Task.Delay(10 * DelayMs, stand.Cancellation);
@@ -75,9 +68,4 @@ internal static class HistoryRow
 
         return elapsedMs;
     }
-
-    private static bool HasRecords(FetchResponse response) =>
-        response.Responses[0].Partitions[0] is var partition && partition.ErrorCode == ErrorCode.None
-            ? partition.Records.SizeInBytes > 0
-            : throw new SuiteException($"a fetch of history failed with {partition.ErrorCode}");
 }

@@ -14,7 +14,7 @@ internal static partial class SegmentsRow
     private const int SegmentsPerRequest = 1000;
     private const int RecordsPerSegment = 1_000_000;
 
-    public static async Task RunAsync(TieredOptions options, CancellationToken cancellation)
+    public static async Task RunAsync(FiguresOptions options, CancellationToken cancellation)
     {
         List<(double Seconds, double Megabytes)> costs = [];
         foreach (var count in new[] { 0, (int)(100_000 * options.Scale), (int)(1_000_000 * options.Scale) })
@@ -25,7 +25,8 @@ internal static partial class SegmentsRow
             var (seconds, megabytes) = (new Figure(), new Figure());
             for (var run = 0; run < options.RunsCount; run++)
             {
-                seconds.Add((await stand.RestartAsync()).TotalSeconds);
+                await stand.StopAsync();
+                seconds.Add((await stand.StartAgainAsync(1)).TotalSeconds);
                 await topic.UntilUploadedAsync(end);
                 megabytes.Add(stand.Use.ResidentBytes / 1e6);
             }
@@ -46,9 +47,10 @@ internal static partial class SegmentsRow
     private static async Task<long> RecordAsync(TieredStand stand, TieredTopic topic, int count)
     {
         var folder = Directory.GetDirectories(stand.BucketDirectory, $"{topic.Name}-*").Single();
-        var brokerEpoch = long.Parse(BrokerEpoch().Match(stand.Output).Groups[1].Value, CultureInfo.InvariantCulture);
+        var output = await File.ReadAllTextAsync(stand.OutputFileOf(1));
+        var brokerEpoch = long.Parse(BrokerEpoch().Match(output).Groups[1].Value, CultureInfo.InvariantCulture);
         var end = await topic.UploadedEndAsync();
-        await using var controller = await stand.ConnectAsync(stand.ControllerAddress);
+        await using var controller = await stand.ConnectAsync(stand.Controller);
         foreach (var some in Enumerable.Range(0, count).Chunk(SegmentsPerRequest))
         {
             var record = new RemoteLogRecord { TopicId = topic.Id, FolderId = Guid.Parse(folder[^32..]) };

@@ -1,6 +1,5 @@
 using FastLog.Client;
 using FastLog.Load.Results;
-using FastLog.LoadGen.Suite.Runs;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.LoadGen.Tiered;
@@ -61,10 +60,6 @@ internal sealed class TieredTopic(TieredStand stand, CreatedTopic created, long 
         return topic;
     }
 
-    /// <summary>Runs a load of the generator against it, in a process of its own.</summary>
-    public async Task<LoadResult> RunAsync(params string[] load) => ResultJson.ReadResult(
-        await OwnDriver.RunAsync([.. load, "-b", stand.Address, "--topic", Name, "--json"], stand.Cancellation));
-
     /// <summary>Replays batches until about so many bytes are written.</summary>
     public async Task WriteAsync(long sizeInBytes, int recordBytes, int batchRecords)
     {
@@ -80,7 +75,7 @@ internal sealed class TieredTopic(TieredStand stand, CreatedTopic created, long 
     /// <summary>Closes the active segment with one more record. Of a tiered topic, waits for its upload.</summary>
     public async Task UploadAllAsync()
     {
-        await SetAsync("segment.ms", "1");
+        await stand.SetAsync("segment.ms=1", Name);
         await ReplayAsync(recordsCount: 1, recordBytes: 100, batchRecords: 1);
         if (isTiered)
         {
@@ -94,18 +89,15 @@ internal sealed class TieredTopic(TieredStand stand, CreatedTopic created, long 
 
     public async Task<long> UploadedEndAsync() => await OffsetAsync(LatestTiered) + 1;
 
-    private Task<LoadResult> ReplayAsync(long recordsCount, int recordBytes, int batchRecords) => RunAsync(
-        "replay", "--records", $"{recordsCount}", "--record-size-bytes", $"{recordBytes}", "--batch-records",
-        $"{batchRecords}");
-
-    private Task SetAsync(string key, string value) => stand.Admin.IncrementalAlterConfigsAsync(
-        ConfigResourceType.Topic, Name, [new(key, ConfigChangeKind.Set, value)], false, stand.Cancellation);
+    private Task<LoadResult> ReplayAsync(long recordsCount, int recordBytes, int batchRecords) => stand.RunAsync(
+        Name, $"replay --records {recordsCount} --record-size-bytes {recordBytes} --batch-records {batchRecords}");
 
     private async Task<long> OffsetAsync(long timestamp)
     {
         var request = new ListOffsetsRequest { ReplicaId = -1 };
         request.Topics.Add(new() { Name = Name });
         request.Topics[0].Partitions.Add(new() { Timestamp = timestamp });
-        return (await stand.AskAsync(request)).Topics[0].Partitions[0].Offset;
+        await using var connection = await stand.ConnectAsync(stand.Endpoint);
+        return (await connection.RequestAsync(request, stand.Cancellation)).Topics[0].Partitions[0].Offset;
     }
 }

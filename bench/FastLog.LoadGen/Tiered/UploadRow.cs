@@ -7,7 +7,7 @@ internal static class UploadRow
 {
     private const double RatioMax = 1.4;
 
-    public static async Task RunAsync(TieredOptions options, CancellationToken cancellation)
+    public static async Task RunAsync(FiguresOptions options, CancellationToken cancellation)
     {
         await using var stand = await TieredStand.StartAsync(options, nodesCount: 1, usesProxy: false, cancellation);
         var (plain, tiered, sizeInBytes) = (new Figure(), new Figure(), options.BytesOf(gigabytes: 1.5));

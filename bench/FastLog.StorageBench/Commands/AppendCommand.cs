@@ -52,12 +52,12 @@ internal static class AppendCommand
         {
             // In turns, and each first every other time: a disk that changes its mind does so for both.
             if (round % 2 == 1)
-                raw.Add(roundMegabytes / Raw(folder, round, batch, batches, group));
+                raw.Add(roundMegabytes / Raw(folder, batch, batches, group));
             (double seconds, group) = Ours(folder, round, batch, batches, inFlight);
             ours.Add(roundMegabytes / seconds);
             groups.Add(group);
             if (round % 2 == 0)
-                raw.Add(roundMegabytes / Raw(folder, round, batch, batches, group));
+                raw.Add(roundMegabytes / Raw(folder, batch, batches, group));
         }
 
         Report report = new($"append, {batches} batches of {batch.Length} bytes, {inFlight} in flight, {rounds} rounds");
@@ -72,16 +72,18 @@ internal static class AppendCommand
     {
         string path = folder.File($"ours-{round}");
         LogDirectory directory = BenchDirectory.Open(path);
-        DurableWindow window = new(BenchDirectory.OpenLogs(directory, 1, new LogConfig())[0]);
+        using DurableGate gate = new();
+        var log = BenchDirectory.OpenLogs(directory, 1, new LogConfig())[0];
+        log.Listener = gate;
         long[] ends = new long[batches];
         long begin = Stopwatch.GetTimestamp();
         for (int i = 0; i < batches; i++)
         {
             if (i >= inFlight)
-                window.WaitFor(ends[i - inFlight]);
-            ends[i] = window.Append(batch);
+                gate.WaitFor(log, ends[i - inFlight]);
+            ends[i] = DurableGate.Append(log, batch);
         }
-        window.WaitFor(ends[^1]);
+        gate.WaitFor(log, ends[^1]);
         double seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         double batchesPerSync = (double)batches / directory.FlushCounts.RoundsCount;
         directory.DisposeAsync().AsTask().GetAwaiter().GetResult();
@@ -89,22 +91,19 @@ internal static class AppendCommand
         return (seconds, batchesPerSync);
     }
 
-    private static double Raw(ScratchFolder folder, int round, byte[] batch, int batches, double batchesPerSync)
+    private static double Raw(ScratchFolder folder, byte[] batch, int batches, double batchesPerSync)
     {
-        string path = folder.File($"raw-{round}");
-        double seconds;
-        using (RawFile file = new(path))
+        using RawFile file = new(folder.DirectoryPath);
+        long begin = Stopwatch.GetTimestamp();
+        for (int i = 0; i < batches; i++)
         {
-            long begin = Stopwatch.GetTimestamp();
-            for (int i = 0; i < batches; i++)
+            file.Append(batch);
+            if ((long)((i + 1) / batchesPerSync) > (long)(i / batchesPerSync) || i == batches - 1)
             {
-                file.Append(batch);
-                if ((long)((i + 1) / batchesPerSync) > (long)(i / batchesPerSync) || i == batches - 1)
-                    file.Sync();
+                file.Sync();
             }
-            seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         }
-        File.Delete(path);
-        return seconds;
+
+        return Stopwatch.GetElapsedTime(begin).TotalSeconds;
     }
 }

@@ -46,43 +46,29 @@ internal static class IdleCommand
         using ScratchFolder folder = new(parent);
         string path = folder.File("idle");
         Opened? made = await StartAsync(path, count, "--fill");
-        Dictionary<string, Samples> samples = new(StringComparer.Ordinal);
+        Report report = new($"idle, {count} partitions with one batch each, {rounds} rounds");
         for (int round = 0; made is not null && round < rounds; round++)
         {
             // What the last run left decides how this one starts.
             made = await StartAsync(path, count, "--die");
-            Take(samples, "clean", made);
+            Take(report, "a", "clean", made);
             if (made is not null)
                 made = await StartAsync(path, count);
-            Take(samples, "unclean", made);
+            Take(report, "an", "unclean", made);
         }
         if (made is null)
             return 1;
-        Report report = new($"idle, {count} partitions with one batch each, {rounds} rounds");
-        foreach ((string start, string article) in ((string, string)[])[("clean", "a"), ("unclean", "an")])
-        {
-            report.Add($"{start} start", $"{start}_start_s", samples[start + " s"].Median, "s");
-            report.Add($"resident memory after {article} {start} start", $"{start}_resident_mb", samples[start + " mb"].Median, "MiB");
-            report.Add($"open files after {article} {start} start", $"{start}_open_files", samples[start + " files"].Median, "");
-        }
         report.Print();
         return 0;
     }
 
-    private static void Take(Dictionary<string, Samples> samples, string start, Opened? opened)
+    private static void Take(Report report, string article, string start, Opened? opened)
     {
         if (opened is null)
             return;
-        Add(" s", opened.Seconds);
-        Add(" mb", opened.ResidentMegabytes);
-        Add(" files", opened.OpenFiles);
-
-        void Add(string name, double value)
-        {
-            if (!samples.TryGetValue(start + name, out Samples? list))
-                samples[start + name] = list = new Samples();
-            list.Add(value);
-        }
+        report.Add($"{start} start", $"{start}_start_s", opened.Seconds, "s");
+        report.Add($"resident memory after {article} {start} start", $"{start}_resident_mb", opened.ResidentMiB, "MiB");
+        report.Add($"open files after {article} {start} start", $"{start}_open_files", opened.OpenFiles, "");
     }
 
     private static async Task<Opened?> StartAsync(string path, int count, params string[] options)
@@ -120,5 +106,5 @@ internal static class IdleCommand
         return 0;
     }
 
-    private sealed record Opened(double Seconds, double ResidentMegabytes, int OpenFiles);
+    private sealed record Opened(double Seconds, double ResidentMiB, int OpenFiles);
 }

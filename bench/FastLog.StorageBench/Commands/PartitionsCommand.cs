@@ -81,15 +81,16 @@ internal static class PartitionsCommand
         LogDirectory directory = BenchDirectory.Open(folder.File($"ours-{directories.Count}"), hasJournal);
         directories.Add(directory);
         PartitionLog[] logs = BenchDirectory.OpenLogs(directory, count, new LogConfig());
-        Array.ForEach(logs, gate.Watch);
+        Array.ForEach(logs, log => log.Listener = gate);
         return () => OurRound(gate, logs, batch);
     }
 
     private static void OurRound(DurableGate gate, PartitionLog[] logs, byte[] batch)
     {
-        gate.Begin(logs.Length);
-        foreach (PartitionLog log in logs)
-            DurableGate.Append(log, batch);
-        gate.Wait();
+        Array.ForEach(logs, log => DurableGate.Append(log, batch));
+
+        // The last log tends to be durable last, so this thread is woken once.
+        gate.WaitFor(logs[^1], logs[^1].LogEndOffset);
+        Array.ForEach(logs, log => gate.WaitFor(log, log.LogEndOffset));
     }
 }

@@ -36,19 +36,40 @@ internal static class ReadsCommand
 
         Random random = new(1);
         byte[] buffer = new byte[2 * BatchBytes];
-        Kind byOffset = new("by offset", "offset", _ => random.NextInt64(log.LogEndOffset));
-        Kind byTimestamp = new("by timestamp", "timestamp", _ => log.OffsetForTimestamp(firstMs + random.NextInt64(batches)).Offset);
+        Report report =
+            new($"reads, one batch of {BatchBytes} bytes each, log of {gigabytes} GB, {rounds} rounds of {reads}");
         for (int round = 0; round < rounds; round++)
         {
-            byOffset.Measure(log, buffer, reads);
-            byTimestamp.Measure(log, buffer, reads);
+            Measure("offset", () => random.NextInt64(log.LogEndOffset));
+            Measure("timestamp", () => log.OffsetForTimestamp(firstMs + random.NextInt64(batches)).Offset);
         }
 
-        Report report = new($"reads, one batch of {BatchBytes} bytes each, log of {gigabytes} GB, {rounds} rounds of {reads}");
-        byOffset.AddTo(report);
-        byTimestamp.AddTo(report);
         report.Print();
         directory.DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+        // One way to find the offset, and what reading from there takes.
+        void Measure(string key, Func<long> find)
+        {
+            Samples micros = new();
+            TimeSpan cpuBefore = Environment.CpuUsage.TotalTime;
+            long begin = Stopwatch.GetTimestamp();
+            for (int i = 0; i < reads; i++)
+            {
+                long at = Stopwatch.GetTimestamp();
+                ReadResult read = log.Read(find(), BatchBytes, long.MaxValue, atLeastOneBatch: true);
+                if (read.SizeInBytes == 0)
+                    throw new IOException($"nothing to read: {read.Status}");
+                read.Lease!.File.Read(read.Position, buffer.AsSpan(0, Math.Min(buffer.Length, read.SizeInBytes)));
+                read.Lease.Dispose();
+                micros.Add(Stopwatch.GetElapsedTime(at).TotalMicroseconds);
+            }
+            double seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
+            var cpu = Environment.CpuUsage.TotalTime - cpuBefore;
+            report.Add($"by {key}, median", $"{key}_p50_us", micros.Median, "µs");
+            report.Add($"by {key}, 99 %", $"{key}_p99_us", micros.Quantile(0.99), "µs");
+            report.Add($"by {key}, reads", $"{key}_reads_s", reads / seconds, "per s");
+            report.Add($"by {key}, CPU", $"{key}_cpu_us", cpu.TotalMicroseconds / reads, "µs per read");
+        }
     }
 
     // A millisecond for each batch: every one can be asked for by its time.
@@ -57,50 +78,8 @@ internal static class ReadsCommand
         long batches = Math.Max(1, bytes / BatchBytes);
         for (long i = 0; i < batches; i++)
         {
-            byte[] batch = BenchBatches.Make(BatchBytes, firstMs + i, seed: 1);
-            AppendResult result = log.Append(new(batch), AppendOrigin.Client, leaderEpoch: 0);
-            if (result.Error != AppendError.None)
-                throw new IOException($"{result.Error} {result.Message}");
+            DurableGate.Append(log, BenchBatches.Make(BatchBytes, firstMs + i));
         }
         return batches;
-    }
-
-    /// <summary>One way to find the offset, and what reading from there took.</summary>
-    private sealed class Kind(string name, string key, Func<int, long> find)
-    {
-        private readonly Samples _medians = new();
-        private readonly Samples _tails = new();
-        private readonly Samples _perSecond = new();
-        private readonly Samples _cpu = new();
-
-        public void Measure(PartitionLog log, byte[] buffer, int reads)
-        {
-            Samples micros = new();
-            TimeSpan cpuBefore = Environment.CpuUsage.TotalTime;
-            long begin = Stopwatch.GetTimestamp();
-            for (int i = 0; i < reads; i++)
-            {
-                long at = Stopwatch.GetTimestamp();
-                ReadResult read = log.Read(find(i), BatchBytes, long.MaxValue, atLeastOneBatch: true);
-                if (read.SizeInBytes == 0)
-                    throw new IOException($"nothing to read: {read.Status}");
-                read.Lease!.File.Read(read.Position, buffer.AsSpan(0, Math.Min(buffer.Length, read.SizeInBytes)));
-                read.Lease.Dispose();
-                micros.Add(Stopwatch.GetElapsedTime(at).TotalMicroseconds);
-            }
-            double seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
-            _cpu.Add((Environment.CpuUsage.TotalTime - cpuBefore).TotalMicroseconds / reads);
-            _medians.Add(micros.Median);
-            _tails.Add(micros.Quantile(0.99));
-            _perSecond.Add(reads / seconds);
-        }
-
-        public void AddTo(Report report)
-        {
-            report.Add($"{name}, median", $"{key}_p50_us", _medians.Median, "µs");
-            report.Add($"{name}, 99 %", $"{key}_p99_us", _tails.Median, "µs");
-            report.Add($"{name}, reads", $"{key}_reads_s", _perSecond.Median, "per s");
-            report.Add($"{name}, CPU", $"{key}_cpu_us", _cpu.Median, "µs per read");
-        }
     }
 }

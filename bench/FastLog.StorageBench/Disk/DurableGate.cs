@@ -2,67 +2,57 @@ using FastLog.Storage;
 
 namespace FastLog.StorageBench.Disk;
 
-/// <summary>Waits until what was appended to a set of logs is durable in all of them.</summary>
-internal sealed class DurableGate : IDisposable
+/// <summary>Lets one thread append to logs that this listens to, and wait until that is durable.</summary>
+internal sealed class DurableGate : ILogListener, IDisposable
 {
-    private readonly ManualResetEventSlim _open = new();
-    private int _pendingCount;
-    private Exception? _failure;
+    private readonly ManualResetEventSlim _advanced = new();
+    private PartitionLog? _awaited;
+    private volatile Exception? _failure;
 
-    /// <summary>Listens to a log from here on.</summary>
-    public void Watch(PartitionLog log) => log.Listener = new Watcher(this);
-
-    /// <summary>So many logs are about to be appended to, each once.</summary>
-    public void Begin(int logsCount)
+    /// <summary>Appends one batch and says where the log ends behind it.</summary>
+    public static long Append(PartitionLog log, byte[] batch)
     {
-        _open.Reset();
-        Volatile.Write(ref _pendingCount, logsCount);
+        var result = log.Append(new(batch), AppendOrigin.Client, leaderEpoch: 0);
+        return result.Error == AppendError.None
+            ? result.LastOffset + 1
+            : throw new IOException($"{log.Partition}: {result.Error} {result.Message}");
     }
 
-    /// <summary>Appends one batch; <see cref="Wait"/> returns once it is durable.</summary>
-    public static void Append(PartitionLog log, byte[] batch)
+    /// <summary>Returns once all below the offset is durable.</summary>
+    public void WaitFor(PartitionLog log, long endOffset)
     {
-        Watcher watcher = (Watcher)log.Listener!;
-        // Durable may be said before the append returns: the watcher must know by then what it waits for.
-        watcher.Expect(log.LogEndOffset);
-        AppendResult result = log.Append(new(batch), AppendOrigin.Client, leaderEpoch: 0);
-        if (result.Error != AppendError.None)
-            throw new IOException($"{log.Partition}: {result.Error} {result.Message}");
-    }
-
-    public void Wait()
-    {
-        _open.Wait();
-        if (_failure is not null)
-            throw new IOException(_failure.Message, _failure);
-    }
-
-    public void Dispose() => _open.Dispose();
-
-    private sealed class Watcher(DurableGate gate) : ILogListener
-    {
-        private long _beyond = long.MaxValue;
-
-        public void Expect(long endOffsetBefore) => Volatile.Write(ref _beyond, endOffsetBefore);
-
-        public void OnAppended(PartitionLog log, long logEndOffset)
+        // With a fence here and one in the listener, either it sees who waits or its advance is seen.
+        Interlocked.Exchange(ref _awaited, log);
+        while (log.DurableEndOffset < endOffset)
         {
-        }
-
-        public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
-        {
-            long beyond = Volatile.Read(ref _beyond);
-            if (durableEndOffset > beyond && Interlocked.CompareExchange(ref _beyond, long.MaxValue, beyond) == beyond
-                && Interlocked.Decrement(ref gate._pendingCount) == 0)
+            if (_failure is { } failure)
             {
-                gate._open.Set();
+                throw new IOException(failure.Message, failure);
             }
-        }
 
-        public void OnFailed(PartitionLog log, Exception failure)
-        {
-            gate._failure = failure;
-            gate._open.Set();
+            _advanced.Wait();
+            _advanced.Reset();
         }
     }
+
+    public void OnAppended(PartitionLog log, long logEndOffset)
+    {
+    }
+
+    public void OnDurableEndAdvanced(PartitionLog log, long durableEndOffset)
+    {
+        Interlocked.MemoryBarrier();
+        if (_awaited == log)
+        {
+            _advanced.Set();
+        }
+    }
+
+    public void OnFailed(PartitionLog log, Exception failure)
+    {
+        _failure = failure;
+        _advanced.Set();
+    }
+
+    public void Dispose() => _advanced.Dispose();
 }

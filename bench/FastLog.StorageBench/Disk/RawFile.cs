@@ -17,9 +17,11 @@ internal sealed partial class RawFile : IDisposable
     private readonly SafeFileHandle _handle;
     private long _position;
 
-    public RawFile(string path, long preallocatedBytes = 0)
+    /// <summary>Makes a new file in a folder. It goes away when it is disposed.</summary>
+    public RawFile(string folder, long preallocatedBytes = 0)
     {
-        _handle = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite);
+        var path = Path.Combine(folder, $"raw-{Guid.NewGuid():N}");
+        _handle = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, options: FileOptions.DeleteOnClose);
         if (preallocatedBytes > 0)
         {
             // Written, and not only reserved: a sync then has no extent to convert.
@@ -29,6 +31,9 @@ internal sealed partial class RawFile : IDisposable
             Sync();
         }
     }
+
+    /// <summary>Appends start over at the beginning once they have come so far.</summary>
+    public long LengthMax { get; init; } = long.MaxValue;
 
     /// <summary>Memory for direct writes. A virtual disk takes it faster than ordinary pages.</summary>
     public static Memory<byte> HugePages(int sizeInBytes)
@@ -47,13 +52,11 @@ internal sealed partial class RawFile : IDisposable
     public void Append(ReadOnlySpan<byte> bytes)
     {
         RandomAccess.Write(_handle, bytes, _position);
-        _position += bytes.Length;
+        _position = _position + bytes.Length < LengthMax ? _position + bytes.Length : 0;
     }
 
     /// <summary>Turns on O_DIRECT; writes must then be aligned to pages. False where the file system refuses.</summary>
     public bool TryBypassCache() => Control(_handle, SetFlags, Direct) == 0;
-
-    public void Rewind() => _position = 0;
 
     public void Sync() => Check(SyncData(_handle), "fdatasync");
 

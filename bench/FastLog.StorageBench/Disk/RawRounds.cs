@@ -10,13 +10,12 @@ internal sealed class RawRounds : IDisposable
 
     public RawRounds(ScratchFolder folder, int count, byte[] batch)
     {
-        Directory.CreateDirectory(folder.File("raw"));
         _batch = batch;
-        _files = [.. Enumerable.Range(0, count).Select(index => new RawFile(folder.File($"raw/{index}")))];
+        _files = [.. Enumerable.Range(0, count).Select(_ => new RawFile(folder.DirectoryPath))];
         _all = new byte[(long)count * batch.Length];
         for (int i = 0; i < count; i++)
             batch.CopyTo(_all, i * batch.Length);
-        _journal = new RawFile(folder.File("journal"), preallocatedBytes: Math.Max(1 << 20, 2L * _all.Length));
+        _journal = new RawFile(folder.DirectoryPath, Math.Max(1 << 20, 2L * _all.Length)) { LengthMax = _all.Length };
     }
 
     /// <summary>All written, then synced one file at a time by so many threads.</summary>
@@ -49,7 +48,6 @@ internal sealed class RawRounds : IDisposable
     public void Journal()
     {
         WriteAll();
-        _journal.Rewind();
         _journal.Append(_all);
         _journal.Sync();
     }

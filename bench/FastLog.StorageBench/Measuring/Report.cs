@@ -6,19 +6,26 @@ namespace FastLog.StorageBench.Measuring;
 /// <summary>One measurement's figures: a table for people, then one line of JSON for programs.</summary>
 internal sealed class Report(string measurement)
 {
-    private readonly List<(string Name, string Key, double Value, string Unit)> _figures = [];
+    private readonly OrderedDictionary<string, (string Name, Samples Values, string Unit)> _figures = [];
 
-    public void Add(string name, string key, double value, string unit) => _figures.Add((name, key, value, unit));
+    /// <summary>Of several values with one key, the median is printed.</summary>
+    public void Add(string name, string key, double value, string unit)
+    {
+        _figures.TryAdd(key, (name, new Samples(), unit));
+        _figures[key].Values.Add(value);
+    }
 
     public void Print()
     {
-        int width = _figures.Max(figure => figure.Name.Length);
+        int width = _figures.Values.Max(figure => figure.Name.Length);
         Console.WriteLine(measurement);
-        foreach ((string name, _, double value, string unit) in _figures)
-            Console.WriteLine($"  {name.PadRight(width)}  {Text(value),12} {unit}");
         Dictionary<string, object> line = new() { ["measurement"] = measurement };
-        foreach ((_, string key, double value, _) in _figures)
-            line[key] = Math.Round(value, 4);
+        foreach (var (key, (name, values, unit)) in _figures)
+        {
+            Console.WriteLine($"  {name.PadRight(width)}  {Text(values.Median),12} {unit}");
+            line[key] = Math.Round(values.Median, 4);
+        }
+
         Console.WriteLine(JsonSerializer.Serialize(line));
     }
 

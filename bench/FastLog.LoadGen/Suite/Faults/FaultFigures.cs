@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using FastLog.Client;
 using FastLog.Load.Measuring;
 using FastLog.Load.Results;
 using FastLog.LoadGen.Suite.Reports;
@@ -14,32 +13,24 @@ namespace FastLog.LoadGen.Suite.Faults;
 internal sealed class FaultFigures(
     ServerNodes nodes, Target own, SuiteExtent extent, SuiteTopics topics, SuiteProgress progress)
 {
-    /// <summary>Runs one; what fails is told in the result.</summary>
+    /// <summary>Runs one.</summary>
     public async Task<ScenarioResult> RunAsync(Scenario scenario, CancellationToken cancellationToken)
     {
-        try
+        var load = scenario.Load with { PartitionsCount = extent.PartitionsOf(scenario.Load) };
+        var topic = await topics.CreateAsync(own, scenario with { Load = load }, cancellationToken);
+        await using ClusterState state = new(own.Address, topic);
+        var figures = load.Type switch
         {
-            var load = scenario.Load with { PartitionsCount = extent.PartitionsOf(scenario.Load) };
-            var topic = await topics.CreateAsync(own, scenario with { Load = load }, cancellationToken);
-            await using ClusterState state = new(own.Address, topic);
-            var figures = load.Type switch
-            {
-                LoadType.LeaderKills => await KillLeadersAsync(topic, state, cancellationToken),
-                LoadType.RollingRestart => await RestartAllAsync(topic, state, load.PartitionsCount, cancellationToken),
-                _ => await LoseBrokerAsync(state, load.PartitionsCount, cancellationToken),
-            };
-            await SuiteTopics.DeleteAsync(own, topic, cancellationToken);
-            return new ScenarioResult
-            {
-                Scenario = scenario,
-                Cases = [new CaseResult { Driver = Driver.Own, Target = own.Name, Runs = [figures] }],
-            };
-        }
-        catch (Exception e) when (e is SuiteException or KafkaException)
+            LoadType.LeaderKills => await KillLeadersAsync(topic, state, cancellationToken),
+            LoadType.RollingRestart => await RestartAllAsync(topic, state, load.PartitionsCount, cancellationToken),
+            _ => await LoseBrokerAsync(state, load.PartitionsCount, cancellationToken),
+        };
+        await SuiteTopics.DeleteAsync(own, topic, cancellationToken);
+        return new ScenarioResult
         {
-            progress.Say($"FAILED: {e.Message}");
-            return new ScenarioResult { Scenario = scenario, Failure = e.Message };
-        }
+            Scenario = scenario,
+            Cases = [new CaseResult { Driver = Driver.Own, Target = own.Name, Runs = [figures] }],
+        };
     }
 
     /// <summary>A leader may be the active controller, too.</summary>
@@ -57,7 +48,7 @@ internal sealed class FaultFigures(
             progress.Say(string.Create(
                 CultureInfo.InvariantCulture,
                 $"kill {kill} of {extent.KillsCount}: next acknowledged write after {outage.TotalMilliseconds:N0} ms"));
-            await nodes.StartAgainAsync(leader, cancellationToken);
+            await nodes.StartAgainAsync(leader);
             await state.UntilInSyncAsync(cancellationToken);
         }
 
@@ -74,7 +65,7 @@ internal sealed class FaultFigures(
         {
             progress.Say($"node {id} is restarted");
             await nodes.StopAsync(id);
-            await nodes.StartAgainAsync(id, cancellationToken);
+            await nodes.StartAgainAsync(id);
             await state.UntilInSyncAsync(cancellationToken);
         }
 
@@ -98,7 +89,7 @@ internal sealed class FaultFigures(
         await state.UntilServedAsync(led, lost, cancellationToken);
         var seconds = Stopwatch.GetElapsedTime(killedAt).TotalSeconds;
         progress.Say(string.Create(CultureInfo.InvariantCulture, $"{led.Count:N0} led again after {seconds:N2} s"));
-        await nodes.StartAgainAsync(lost, cancellationToken);
+        await nodes.StartAgainAsync(lost);
         await state.UntilInSyncAsync(cancellationToken);
         return RunFigures.OfNothing(1) with { LedAgainSeconds = seconds };
     }

@@ -10,6 +10,11 @@ internal sealed record VersusVerdict(
     VersusGoal Goal, [property: JsonIgnore] ScenarioResult Result, [property: JsonIgnore] Capacity Capacity)
 {
     private const double GuardedShareMin = 0.75;
+    private const double DisturbedRatioMax = 1.5;
+
+    /// <summary>FastLog's runs of <see cref="VersusGoal.Undisturbed"/>; null when there were none.</summary>
+    [JsonIgnore]
+    public CaseResult? Undisturbed { get; init; }
 
     [JsonIgnore]
     public CaseResult? Own => Result.Own(Driver.Rdkafka) ?? Result.Own(Driver.Own);
@@ -42,6 +47,12 @@ internal sealed record VersusVerdict(
             {
                 var kept = Ratio.OfSpeed(Result.Cases.FirstOrDefault(one => one.IsPeer), Own, Result.Scenario.Load);
                 yield return ($"≥ {GuardedShareMin:P0} of plaintext", OutcomeOf(kept - GuardedShareMin));
+            }
+
+            if (Goal.Undisturbed is { } name)
+            {
+                var ratio = Ratio.Of(Own, Undisturbed, FigureKind.P99Ms);
+                yield return ($"p99 ≤ {DisturbedRatioMax}x {name}", OutcomeOf(DisturbedRatioMax - ratio));
             }
 
             if (Goal.DiskShareMin is { } share)
@@ -78,7 +89,10 @@ internal sealed record VersusVerdict(
             || result.Cases.Any(measured => VersusTable.IsKafka(measured.Target)))
             ? VersusTable.Goals.Join(
                 results, goal => goal.Scenario, result => result.Scenario.Name,
-                (goal, result) => new VersusVerdict(goal, result, capacity))
+                (goal, result) => new VersusVerdict(goal, result, capacity)
+                {
+                    Undisturbed = results.FirstOrDefault(one => one.Scenario.Name == goal.Undisturbed)?.Own(Driver.Own),
+                })
             : [];
 
     private Outcome OutcomeOf(double? margin) =>

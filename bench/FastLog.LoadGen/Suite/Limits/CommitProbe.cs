@@ -28,28 +28,20 @@ internal static class CommitProbe
     {
         var bytes = RawFile.HugePages(commitBytes).Span;
         Random.Shared.NextBytes(bytes);
-        var path = Path.Combine(folder, $"probe-{Guid.NewGuid():N}");
-        try
+        using var file = new RawFile(folder);
+        file.TryBypassCache();
+        var (clock, writtenBytes, reservedBytes) = (Stopwatch.StartNew(), 0L, 0L);
+        for (; clock.Elapsed < time || writtenBytes == 0; writtenBytes += commitBytes)
         {
-            using var file = new RawFile(path);
-            file.TryBypassCache();
-            var (clock, writtenBytes, reservedBytes) = (Stopwatch.StartNew(), 0L, 0L);
-            for (; clock.Elapsed < time || writtenBytes == 0; writtenBytes += commitBytes)
+            if (writtenBytes + commitBytes > reservedBytes)
             {
-                if (writtenBytes + commitBytes > reservedBytes)
-                {
-                    file.TryReserve(reservedBytes += ReservedStepBytes);
-                }
-
-                file.Append(bytes);
-                file.Sync();
+                file.TryReserve(reservedBytes += ReservedStepBytes);
             }
 
-            return writtenBytes / 1e6 / clock.Elapsed.TotalSeconds;
+            file.Append(bytes);
+            file.Sync();
         }
-        finally
-        {
-            File.Delete(path);
-        }
+
+        return writtenBytes / 1e6 / clock.Elapsed.TotalSeconds;
     }
 }

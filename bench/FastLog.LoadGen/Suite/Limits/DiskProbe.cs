@@ -17,49 +17,33 @@ internal static class DiskProbe
     /// <returns>Writes a second, and the median time of the writes of one sync with it.</returns>
     public static ProbeFigures Run(string folder, int writeBytes, int? writesPerSync, TimeSpan time)
     {
-        string path = Path.Combine(folder, $"probe-{Guid.NewGuid():N}");
         byte[] bytes = new byte[writeBytes];
         new Random(1).NextBytes(bytes);
         LatencyHistogram rounds = new();
         long writesCount = 0;
         long roundWrites = writesPerSync ?? 1;
-        try
+        using var file = new RawFile(folder) { LengthMax = FileBytesMax };
+        long startedAt = Stopwatch.GetTimestamp();
+        TimeSpan elapsed;
+        do
         {
-            using RawFile file = new(path);
-            long fileBytes = 0;
-            long startedAt = Stopwatch.GetTimestamp();
-            TimeSpan elapsed;
-            do
+            long roundAt = Stopwatch.GetTimestamp();
+            for (long i = 0; i < roundWrites; i++)
             {
-                long roundAt = Stopwatch.GetTimestamp();
-                for (long i = 0; i < roundWrites; i++)
-                {
-                    file.Append(bytes);
-                }
-
-                if (writesPerSync is not null)
-                {
-                    file.Sync();
-                }
-
-                rounds.Record((long)Stopwatch.GetElapsedTime(roundAt).TotalNanoseconds);
-                writesCount += roundWrites;
-                fileBytes += roundWrites * writeBytes;
-                if (fileBytes > FileBytesMax)
-                {
-                    file.Rewind();
-                    fileBytes = 0;
-                }
-
-                elapsed = Stopwatch.GetElapsedTime(startedAt);
+                file.Append(bytes);
             }
-            while (elapsed < time);
-            return new ProbeFigures(writesCount / elapsed.TotalSeconds, rounds.Percentile(50) / 1e6);
+
+            if (writesPerSync is not null)
+            {
+                file.Sync();
+            }
+
+            rounds.Record((long)Stopwatch.GetElapsedTime(roundAt).TotalNanoseconds);
+            writesCount += roundWrites;
+            elapsed = Stopwatch.GetElapsedTime(startedAt);
         }
-        finally
-        {
-            File.Delete(path);
-        }
+        while (elapsed < time);
+        return new ProbeFigures(writesCount / elapsed.TotalSeconds, rounds.Percentile(50) / 1e6);
     }
 }
 

@@ -39,7 +39,7 @@ internal sealed class QuietDisk(string folder, TimeSpan timeMax)
     /// <summary>Writes all dirty pages of the file system, and says how long that took.</summary>
     public TimeSpan Sync()
     {
-        using var file = new RawFile(Path.Combine(folder, "settle"));
+        using var file = new RawFile(folder);
         var startedAt = Stopwatch.GetTimestamp();
         file.SyncAll();
         return Stopwatch.GetElapsedTime(startedAt);

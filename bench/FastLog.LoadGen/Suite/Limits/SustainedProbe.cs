@@ -12,14 +12,14 @@ internal static class SustainedProbe
     private const int PageBytes = 4096;
 
     /// <summary>A writer starts over after 2 GiB, so that a fast disk does not fill up.</summary>
-    private const int FileWritesMax = 256;
+    private const long FileBytesMax = 2L << 30;
 
     /// <summary>Megabytes (10^6) a second in the second half of the time, when a disk's burst is over.</summary>
     public static async Task<double> MeasureAsync(string folder, TimeSpan time, CancellationToken cancellationToken)
     {
         var clock = Stopwatch.StartNew();
         var writers = await Task.WhenAll(Enumerable.Range(0, WritersCount).Select(_ => Task.Factory.StartNew(
-            () => Write(Path.Combine(folder, $"probe-{Guid.NewGuid():N}"), clock, time, cancellationToken),
+            () => Write(folder, clock, time, cancellationToken),
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default)));
@@ -39,36 +39,25 @@ internal static class SustainedProbe
             .Sum() / (to - from).TotalSeconds;
 
     private static List<TimeSpan> Write(
-        string path, Stopwatch clock, TimeSpan time, CancellationToken cancellationToken)
+        string folder, Stopwatch clock, TimeSpan time, CancellationToken cancellationToken)
     {
         var memory = GC.AllocateUninitializedArray<byte>(WriteBytes + PageBytes, pinned: true);
         var alignedStart = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(memory, 0) & (PageBytes - 1));
         var bytes = memory.AsSpan(alignedStart, WriteBytes);
         Random.Shared.NextBytes(bytes);
         var syncedAt = new List<TimeSpan>();
-        try
-        {
-            using var file = new RawFile(path);
+        using var file = new RawFile(folder) { LengthMax = FileBytesMax };
 
-            // Where the file system refuses, the syncs still make every byte reach the disk.
-            file.TryBypassCache();
-            while (clock.Elapsed < time)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                file.Append(bytes);
-                file.Sync();
-                syncedAt.Add(clock.Elapsed);
-                if (syncedAt.Count % FileWritesMax == 0)
-                {
-                    file.Rewind();
-                }
-            }
-
-            return syncedAt;
-        }
-        finally
+        // Where the file system refuses, the syncs still make every byte reach the disk.
+        file.TryBypassCache();
+        while (clock.Elapsed < time)
         {
-            File.Delete(path);
+            cancellationToken.ThrowIfCancellationRequested();
+            file.Append(bytes);
+            file.Sync();
+            syncedAt.Add(clock.Elapsed);
         }
+
+        return syncedAt;
     }
 }

@@ -68,9 +68,7 @@ internal sealed class RedisBenchmarkDriver(RawOutput raw) : ILoadDriver
             var address = order.Target.Address.Split(':');
             string[] arguments = ["-h", address[0], "-p", address[1], .. words.Split(' ')];
             var child = await ChildProcess.RunAsync(program, arguments, isErrorShown: false, cancellationToken);
-            return child.ExitCode == 0
-                ? child.Output
-                : throw new SuiteException($"{program} ended with exit code {child.ExitCode}: {child.LastErrorLine}");
+            return child.Require(program);
         }
     }
 }

@@ -96,9 +96,7 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
             return;
         }
 
-        Line($"");
-        Line($"## Not reached");
-        Line($"");
+        Heading("Not reached");
         Verdict[] open = [.. report.Verdicts.Where(verdict => verdict.Outcome != Outcome.Reached)];
         if (open.Length == 0 && report.Results.All(result => result.Failure is null))
         {
@@ -127,9 +125,7 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
             return;
         }
 
-        Line($"");
-        Line($"## FastLog to peers");
-        Line($"");
+        Heading("FastLog to peers");
         Line($"Ratios of medians; runs were interleaved, FastLog and peers in turns. More is better for records/s, less for the others.");
         Line($"");
         Row(["scenario", "by", "peer", "ratios"]);
@@ -157,9 +153,7 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
             return;
         }
 
-        Line($"");
-        Line($"## Limits of the machine, measured in the same run");
-        Line($"");
+        Heading("Limits of the machine, measured in the same run");
         Row(["scenario", "bytes a message", "on the way", "pwrite + fdatasync MB/s", "the same, synced one by one", "one write and sync ms", "loopback MB/s", "loopback round trip ms"]);
         Row(["---", "---:", "---:", "---:", "---:", "---:", "---:", "---:"]);
         foreach (ScenarioResult result in report.Results.Where(result => result.Limits is not null))
@@ -187,9 +181,7 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
             return;
         }
 
-        Line($"");
-        Line($"## For comparison");
-        Line($"");
+        Heading("For comparison");
         Line($"{ScenarioTable.KafkaSource}. Not measured in this run; `--peer` does that.");
         Line($"");
         foreach (ScenarioResult result in known)
@@ -229,6 +221,8 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
             Line($"");
         }
     }
+
+    private void Heading(string title) => Line($"\n## {title}\n");
 
     private void Table(IReadOnlyList<string> heads, IEnumerable<IReadOnlyList<string>> rows, Func<int, bool> isText)
     {

@@ -58,6 +58,11 @@ internal static class ChildProcess
 /// <summary>How a program ended, and what it printed.</summary>
 internal sealed record ChildOutput(int ExitCode, string Output, string Error)
 {
+    /// <summary>What it printed, if it ended well.</summary>
+    /// <exception cref="SuiteException">It did not; the message has this name for it.</exception>
+    public string Require(string name) =>
+        ExitCode == 0 ? Output : throw new SuiteException($"{name} ended with exit code {ExitCode}: {LastErrorLine}");
+
     /// <summary>The last line of the error output that is not empty.</summary>
     public string LastErrorLine => Error.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
         .LastOrDefault("it said nothing");

@@ -1,8 +1,6 @@
-using System.Globalization;
 using FastLog.Load.Replay;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Suite.Scenarios;
-using FastLog.LoadGen.Suite.Targets;
 
 namespace FastLog.LoadGen.Suite.Runs;
 
@@ -16,229 +14,83 @@ internal static class OwnCommandLine
 
     public static IReadOnlyList<string> Of(LoadOrder order)
     {
-        LoadShape load = order.Scenario.Load;
-        if (load.IsOfGroups)
-        {
-            return OfGroups(order);
-        }
-
-        if (load.Replay is { } replay)
-        {
-            return OfReplay(order, replay);
-        }
-
-        if (load.Traffic is { } traffic)
-        {
-            return OfTraffic(order, traffic);
-        }
-
-        List<string> arguments =
-        [
-            order.Target.IsPeerQueue ? PeerQueues.CommandName : Command(load.Type),
-            .. To(order.Target),
-            "--topic", order.Topic,
-            "--scenario", order.Scenario.Name,
-            "--warmup-records", Text(order.WarmupRecordsCount),
-            "--timeline-ms", Text(TimelineMs),
-            "--json",
-        ];
-        // A catch-up ends when its backlog is read, whatever was produced meanwhile.
-        arguments.AddRange(load.Type == LoadType.CatchUp
-            ? ["--backlog-records", Text(order.RecordsCount), "--rate", Text(LoadShape.CatchUpRate)]
-            : ["--records", Text(order.RecordsCount)]);
-        arguments.AddRange(Watching(order.Target));
-
-        if (load.Type == LoadType.Transactions)
-        {
-            arguments.AddRange(
-            [
-                "--transaction-records", Text(load.TransactionRecords), "--resting-ids", Text(load.RestingIdsCount),
-                // Each run has ids of its own, as it has a topic.
-                "--id-prefix", order.Topic,
-            ]);
-        }
-        else if (load.Type == LoadType.Queue)
-        {
-            arguments.AddRange(
-            [
-                "--kind", order.Target.QueueKind ?? "share",
-                "--workers", Text(load.MembersPerGroup),
-                "--batch-records-max", Text(load.AcknowledgedRecordsMax),
-                "--partitions", Text(load.PartitionsCount),
-                "--record-size-bytes", Text(load.RecordSizeBytes),
-            ]);
-        }
-        else if (load.Type == LoadType.Connections)
-        {
-            arguments.AddRange(["--clients", Text(load.ProducersCount)]);
-        }
-        else if (load.Type != LoadType.Consume)
-        {
-            arguments.AddRange(Producing(load));
-        }
-
-        return arguments;
-    }
-
-    private static List<string> OfGroups(LoadOrder order)
-    {
-        LoadShape load = order.Scenario.Load;
-        List<string> arguments =
-        [
-            Command(load.Type),
-            .. To(order.Target),
-            "--topic", order.Topic,
-            "--scenario", order.Scenario.Name,
-            "--timeline-ms", Text(TimelineMs),
-            "--json",
-            // Each run has groups of its own, as it has a topic.
-            "--group-prefix", order.Topic,
-            "--groups", Text(load.GroupsCount),
-            "--connections", Text(load.ProducersCount),
-            "--partitions", Text(load.PartitionsCount),
-        ];
-        arguments.AddRange(load.Type == LoadType.Commits
-            ? ["--warmup-records", Text(order.WarmupRecordsCount), "--records", Text(order.RecordsCount)]
-            : ["--members", Text(load.MembersPerGroup), "--group-protocol", load.GroupProtocol, "--duration-seconds", Text(load.RestSeconds)]);
-        if (load.Rate is { } rate)
-        {
-            arguments.AddRange(["--rate", Text(rate)]);
-        }
-
-        arguments.AddRange(Watching(order.Target));
-
-        return arguments;
-    }
-
-    private static string[] Timed(LoadOrder order) =>
-    [
-        Command(order.Scenario.Load.Type),
-        .. To(order.Target),
-        "--topic", order.Topic,
-        "--scenario", order.Scenario.Name,
-        "--timeline-ms", Text(ReplayTimelineMs),
-        "--json",
-        "--duration-seconds", order.Duration.TotalSeconds.ToString(CultureInfo.InvariantCulture),
-        "--warmup-records", Text(order.Scenario.Load.WarmupRecordsCount),
-        .. Watching(order.Target),
-    ];
-
-    private static string[] OfTraffic(LoadOrder order, Traffic traffic)
-    {
         var load = order.Scenario.Load;
+        return Line(
+            order,
+            Command(order, load),
+            load.Options,
+            load.Rate is { } rate ? $"--rate {rate}" : "",
+            load.IsTimed ? $"--duration-seconds {order.Duration.TotalSeconds}" : "",
+            load switch
+            {
+                { Type: LoadType.Groups } or { IsTimed: true, IsReading: true } => "",
 
-        // This leaves room for all headers, and none for another record.
-        var batchBytes = (traffic.BatchRecords * (load.RecordSizeBytes + 10)) + 100;
-        var requestBytes = batchBytes * traffic.RequestBatches;
-        var connectionsCount = load.ProducersCount * load.ReplicasCount;
-        return
-        [
-            .. Timed(order),
-            load.Type == LoadType.CatchUp ? "--backlog-records" : "--records", Text(order.RecordsCount),
-            .. load.Rate is { } rate ? ["--rate", Text(rate)] : (string[])["--closed-loop"],
-            "--partitions", Text(load.PartitionsCount),
-            "--record-size-bytes", Text(load.RecordSizeBytes),
-            "--producers", Text(load.ProducersCount),
-            "--spread", "sticky",
-            "--linger-ms", Text(load.LingerMs),
-            "--batch-size-bytes", Text(batchBytes),
-            "--request-size-bytes", Text(requestBytes),
-
-            // Twice what can be in flight, so that requests are full.
-            "--buffer-memory-bytes", Text(2L * requestBytes * load.InFlightMax * connectionsCount),
-            "--consumers", "4",
-            "--groups", Text(traffic.GroupsCount),
-        ];
-    }
-
-    private static List<string> OfReplay(LoadOrder order, ReplaySettings replay)
-    {
-        List<string> arguments =
-        [
-            .. Timed(order),
-            "--connections", Text(replay.ConnectionsCount),
-            "--in-flight-max", Text(replay.InFlightMax),
-        ];
-        arguments.AddRange(replay.FetchBytesMax is { } bytesMax
-            ? ["--fetch-bytes", Text(bytesMax)]
-            :
-            [
-                "--records", Text(order.RecordsCount),
-                "--partitions", Text(order.Scenario.Load.PartitionsCount),
-                "--request-partitions", Text(replay.RequestPartitionsMax),
-                "--batch-records", Text(replay.BatchRecords),
-                "--record-size-bytes", Text(replay.RecordSizeBytes),
-                "--payload", replay.Payload.ToString().ToLowerInvariant(),
-                "--compression", replay.Compression.ToString().ToLowerInvariant(),
-            ]);
-        return arguments;
+                // A catch-up ends when its backlog is read, whatever was produced meanwhile.
+                { Type: LoadType.CatchUp } => $"--backlog-records {order.RecordsCount}",
+                _ => $"--records {order.RecordsCount}",
+            },
+            $"--warmup-records {(load.IsTimed ? load.WarmupRecordsCount : order.WarmupRecordsCount)}",
+            $"--scenario {order.Scenario.Name} --timeline-ms {(load.IsTimed ? ReplayTimelineMs : TimelineMs)}");
     }
 
     /// <summary>Puts into a topic what a consuming load is to read.</summary>
-    public static IReadOnlyList<string> Filling(LoadOrder order) =>
+    public static IReadOnlyList<string> Filling(LoadOrder order) => Line(
+        order,
+        order.Scenario.Load.Replay is { } replay ? $"replay --batch-records {replay.BatchRecords}" : "produce",
+        $"{Records(order.Scenario.Load)} --records {order.RecordsCount}");
+
+    private static string[] Line(LoadOrder order, params string[] parts) =>
     [
-        .. order.Scenario.Load.Replay is { } replay
-            ? ["replay", "--batch-records", Text(replay.BatchRecords)]
-            : (string[])["produce"],
-        .. To(order.Target),
-        "--topic", order.Topic,
-        "--records", Text(order.RecordsCount),
-        "--partitions", Text(order.Scenario.Load.PartitionsCount),
-        "--record-size-bytes", Text(order.Scenario.Load.RecordSizeBytes),
-        "--json",
+        .. parts.SelectMany(part => part.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+        "--bootstrap-server", order.Target.Address, "--topic", order.Topic, "--json",
+        .. order.Target.CommandConfig is { } file ? ["--command-config", file] : (string[])[],
+        .. order.Target.Pids.SelectMany(pid => new[] { "--broker-pid", $"{pid}" }),
     ];
 
-    private static IReadOnlyList<string> To(Target target) => target.CommandConfig is { } file
-        ? ["--bootstrap-server", target.Address, "--command-config", file]
-        : ["--bootstrap-server", target.Address];
-
-    private static IEnumerable<string> Watching(Target target) =>
-        target.Pids.SelectMany(pid => new[] { "--broker-pid", Text(pid) });
-
-    private static List<string> Producing(LoadShape load)
+    // Each run has groups and transactional ids of its own, as it has a topic.
+    private static string Command(LoadOrder order, LoadShape load) => load.Type switch
     {
-        List<string> arguments =
-        [
-            "--partitions", Text(load.PartitionsCount),
-            "--record-size-bytes", Text(load.RecordSizeBytes),
-            "--acks", load.Acks,
-            "--idempotent", load.IsIdempotent ? "true" : "false",
-            "--linger-ms", Text(load.LingerMs),
-            "--batch-size-bytes", Text(LoadShape.BatchedBytes),
-            "--in-flight-max", Text(load.InFlightMax),
-        ];
-        if (load.IsRecordPerRequest)
-        {
-            arguments.AddRange(["--batch-records-max", "1"]);
-        }
-
-        if (load.ProducersCount > 1)
-        {
-            arguments.AddRange(["--producers", Text(load.ProducersCount)]);
-        }
-
-        if (load.Rate is { } rate)
-        {
-            arguments.AddRange(["--rate", Text(rate)]);
-        }
-
-        return arguments;
-    }
-
-    private static string Command(LoadType type) => type switch
-    {
-        LoadType.Produce => "produce",
+        LoadType.Produce => $"produce {Producing(load)}",
         LoadType.Consume => "consume",
-        LoadType.EndToEnd => "end-to-end",
-        LoadType.CatchUp => "mixed",
-        LoadType.Commits => "commits",
-        LoadType.Groups => "groups",
-        LoadType.Transactions => "transactions",
-        LoadType.Replay => "replay",
-        LoadType.Queue => "queue",
-        LoadType.Connections => "connections",
-        _ => throw new ArgumentOutOfRangeException(nameof(type)),
+        LoadType.EndToEnd => $"end-to-end {Producing(load)}",
+        LoadType.CatchUp => $"mixed {Producing(load)}",
+        LoadType.Commits => $"commits --group-prefix {order.Topic} --partitions {load.PartitionsCount}",
+        LoadType.Groups => $"groups --group-prefix {order.Topic} --partitions {load.PartitionsCount}",
+        LoadType.Transactions => $"transactions --id-prefix {order.Topic}",
+        LoadType.Connections => $"connections --clients {load.ProducersCount}",
+        LoadType.Queue => $"{(order.Target.IsPeerQueue ? PeerQueues.CommandName : "queue")} {Records(load)} "
+            + $"--kind {order.Target.QueueKind ?? "share"} --workers {load.MembersPerGroup} "
+            + $"--batch-records-max {load.AcknowledgedRecordsMax}",
+        LoadType.Replay => $"replay {Replaying(load, load.Replay!)}",
+        _ => throw new ArgumentOutOfRangeException(nameof(load)),
     };
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string Records(LoadShape load) =>
+        $"--partitions {load.PartitionsCount} --record-size-bytes {load.RecordSizeBytes}";
+
+    private static string Producing(LoadShape load) =>
+        $"{Records(load)} --acks {load.Acks} --idempotent {(load.IsIdempotent ? "true" : "false")} "
+        + $"--linger-ms {load.LingerMs} --in-flight-max {load.InFlightMax} --producers {load.ProducersCount} "
+        + (load.IsRecordPerRequest ? "--batch-records-max 1 " : "")
+        + (load.Traffic is { } traffic ? OfTraffic(load, traffic) : $"--batch-size-bytes {LoadShape.BatchedBytes}");
+
+    private static string OfTraffic(LoadShape load, Traffic traffic)
+    {
+        // This leaves room for all headers, and none for another record.
+        var batchBytes = (traffic.BatchRecords * (load.RecordSizeBytes + 10)) + 100;
+        var requestBytes = batchBytes * traffic.RequestBatches;
+
+        // Twice what can be in flight, so that requests are full.
+        var bufferBytes = 2L * requestBytes * load.InFlightMax * load.ProducersCount * load.ReplicasCount;
+        return $"--spread sticky --batch-size-bytes {batchBytes} --request-size-bytes {requestBytes} "
+            + $"--buffer-memory-bytes {bufferBytes} --consumers 4 --groups {traffic.GroupsCount} "
+            + (load.Rate is null ? "--closed-loop" : "");
+    }
+
+    private static string Replaying(LoadShape load, ReplaySettings replay) =>
+        $"--connections {replay.ConnectionsCount} --in-flight-max {replay.InFlightMax} " + (load.IsReading
+            ? $"--fetch-bytes {replay.FetchBytesMax}"
+            : $"{Records(load)} --batch-records {replay.BatchRecords} "
+                + $"--request-partitions {replay.RequestPartitionsMax} "
+                + $"--payload {replay.Payload} --compression {replay.Compression}".ToLowerInvariant());
 }

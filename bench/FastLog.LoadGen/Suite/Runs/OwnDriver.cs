@@ -38,8 +38,6 @@ internal sealed class OwnDriver(RawOutput raw) : ILoadDriver
 
         ChildOutput child = await ChildProcess.RunAsync(
             start, isErrorShown: !Console.IsErrorRedirected, cancellationToken);
-        return child.ExitCode == 0
-            ? child.Output
-            : throw new SuiteException($"the generator ended with exit code {child.ExitCode}: {child.LastErrorLine}");
+        return child.Require("the generator");
     }
 }

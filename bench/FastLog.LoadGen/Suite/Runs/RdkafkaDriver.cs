@@ -15,8 +15,18 @@ internal sealed class RdkafkaDriver(string program, RawOutput raw) : ILoadDriver
     public async Task<RunFigures> RunAsync(LoadOrder order, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> arguments = RdkafkaCommandLine.Of(order);
-        var ((summary, output), figures) =
-            await ChildrenCpu.WatchAsync(order, () => RunAsync(arguments, order, cancellationToken));
+        var (child, figures) = await ChildrenCpu.WatchAsync(
+            order, () => ChildProcess.RunAsync(program, arguments, isErrorShown: false, cancellationToken));
+        var output = child.Require("rdkafka_performance") + child.Error;
+        var summary = RdkafkaSummary.Parse(output);
+
+        // A consumer gets whole batches, and may count a few records beyond what it was asked for.
+        if (summary.FailedCount > 0 || summary.RecordsCount < order.RecordsCount)
+        {
+            throw new SuiteException($"rdkafka_performance moved {summary.RecordsCount} of {order.RecordsCount} "
+                + $"records, {summary.FailedCount} failed");
+        }
+
         await raw.WriteAsync($"{order.Scenario.Name}-rdkafka-{order.Target.Name}-{order.Run}.txt", output, cancellationToken);
         return figures with
         {
@@ -25,30 +35,5 @@ internal sealed class RdkafkaDriver(string program, RawOutput raw) : ILoadDriver
             RecordsCount = summary.RecordsCount,
             BytesCount = summary.BytesCount,
         };
-    }
-
-    private async Task<(RdkafkaSummary Summary, string Output)> RunAsync(
-        IReadOnlyList<string> arguments, LoadOrder order, CancellationToken cancellationToken)
-    {
-        ChildOutput child = await ChildProcess.RunAsync(program, arguments, isErrorShown: false, cancellationToken);
-        string output = child.Output + child.Error;
-        if (child.ExitCode != 0)
-        {
-            throw new SuiteException($"rdkafka_performance ended with exit code {child.ExitCode}: {child.LastErrorLine}");
-        }
-
-        try
-        {
-            RdkafkaSummary summary = RdkafkaSummary.Parse(output);
-            // A consumer gets whole batches, and may count a few records beyond what it was asked for.
-            return summary.FailedCount == 0 && summary.RecordsCount >= order.RecordsCount
-                ? (summary, output)
-                : throw new SuiteException(
-                    $"rdkafka_performance moved {summary.RecordsCount} of {order.RecordsCount} records, {summary.FailedCount} failed");
-        }
-        catch (FormatException e)
-        {
-            throw new SuiteException(e.Message, e);
-        }
     }
 }

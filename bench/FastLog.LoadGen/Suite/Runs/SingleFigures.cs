@@ -1,4 +1,3 @@
-using FastLog.Client;
 using FastLog.Load.Measuring;
 using FastLog.LoadGen.Suite.Reports;
 using FastLog.LoadGen.Suite.Scenarios;
@@ -12,19 +11,11 @@ internal sealed class SingleFigures(
 {
     public async Task<ScenarioResult> RunAsync(Scenario scenario, CancellationToken cancellationToken)
     {
-        try
+        return new ScenarioResult
         {
-            return new ScenarioResult
-            {
-                Scenario = scenario,
-                Cases = scenario.Load.Type == LoadType.Memory ? Memory() : [await StartsAsync(cancellationToken)],
-            };
-        }
-        catch (Exception e) when (e is SuiteException or KafkaException or ProcessGoneException)
-        {
-            progress.Say($"FAILED: {e.Message}");
-            return new ScenarioResult { Scenario = scenario, Failure = e.Message };
-        }
+            Scenario = scenario,
+            Cases = scenario.Load.Type == LoadType.Memory ? Memory() : [await StartsAsync(cancellationToken)],
+        };
     }
 
     private IReadOnlyList<CaseResult> Memory() =>

@@ -50,9 +50,6 @@ internal sealed record LoadShape
     /// <summary>The size at which the own generator sends a batch.</summary>
     public const int BatchedBytes = 128 * 1024;
 
-    /// <summary>Records a second that are produced while a consumer catches up.</summary>
-    public const int CatchUpRate = 100_000;
-
     public required LoadType Type { get; init; }
 
     /// <summary>What the load is measured with and without.</summary>
@@ -108,26 +105,14 @@ internal sealed record LoadShape
     /// <summary>Records a second of an open loop; null for a closed one.</summary>
     public int? Rate { get; init; }
 
-    /// <summary>Groups that commit or have members.</summary>
-    public int GroupsCount { get; init; }
-
-    /// <summary>Members of each group at rest, or workers of a queue.</summary>
+    /// <summary>Workers of a queue.</summary>
     public int MembersPerGroup { get; init; }
 
     /// <summary>Records that a worker of a queue takes and acknowledges at once.</summary>
     public int AcknowledgedRecordsMax { get; init; }
 
-    /// <summary>The groups' protocol: classic or consumer.</summary>
-    public string GroupProtocol { get; init; } = "classic";
-
-    /// <summary>How long groups are watched at rest.</summary>
-    public int RestSeconds { get; init; }
-
-    /// <summary>Records of each transaction.</summary>
-    public int TransactionRecords { get; init; }
-
-    /// <summary>Transactional ids that the broker keeps beside the one that is used.</summary>
-    public int RestingIdsCount { get; init; }
+    /// <summary>Options of the own generator that nothing else has to know, separated by spaces.</summary>
+    public string Options { get; init; } = "";
 
     /// <summary>Whether librdkafka's program can do the same.</summary>
     public bool IsForRdkafka { get; init; }

@@ -84,8 +84,7 @@ internal static class ScenarioTable
             {
                 Type = LoadType.Commits,
                 IsFsync = true,
-                GroupsCount = 1_000,
-                ProducersCount = 64,
+                Options = "--groups 1000 --connections 64",
                 RecordsCount = 1_000_000,
                 WarmupRecordsCount = 200_000,
                 Rate = 50_000,
@@ -143,7 +142,10 @@ internal static class ScenarioTable
         {
             Name = "catch-up",
             Title = "old records are read while 100,000 a second are produced, both counted, fsync",
-            Load = Batched(recordsCount: 3_000_000) with { Type = LoadType.CatchUp, IsFsync = true, IsForRdkafka = false },
+            Load = Batched(recordsCount: 3_000_000) with
+            {
+                Type = LoadType.CatchUp, IsFsync = true, IsForRdkafka = false, Options = "--rate 100000",
+            },
         },
         Tls("tls-produce-1kb", "1 KB, 1 partition, no fsync: plaintext, and with TLS", Batched(recordsCount: 1_500_000) with
         {
@@ -215,8 +217,7 @@ internal static class ScenarioTable
                 IsFsync = true,
                 RecordsCount = recordsCount,
                 WarmupRecordsCount = recordsCount / 5,
-                TransactionRecords = transactionRecords,
-                RestingIdsCount = restingIdsCount,
+                Options = $"--transaction-records {transactionRecords} --resting-ids {restingIdsCount}",
             },
         };
 
@@ -239,11 +240,7 @@ internal static class ScenarioTable
         {
             Type = LoadType.Groups,
             PartitionsCount = 10,
-            GroupsCount = 1_000,
-            MembersPerGroup = 5,
-            GroupProtocol = protocol,
-            ProducersCount = 64,
-            RestSeconds = 20,
+            Options = $"--groups 1000 --connections 64 --members 5 --group-protocol {protocol} --duration-seconds 20",
         },
         Goals = [new(BrokerCpus, 0.25), new(ResidentMegabytes, 400)],
     };

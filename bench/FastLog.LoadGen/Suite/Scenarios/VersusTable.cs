@@ -12,6 +12,7 @@ namespace FastLog.LoadGen.Suite.Scenarios;
 /// <param name="Own">A bound for another of its own figures.</param>
 /// <param name="KafkaRecorded">A speed of <see cref="VersusTable.RecordedSource"/>. It is shown in a run without Kafka,
 /// and decides nothing.</param>
+/// <param name="Undisturbed">The scenario whose p99 it is to stay near.</param>
 internal sealed record VersusGoal(
     string Scenario,
     long? RecordsCount = null,
@@ -20,7 +21,8 @@ internal sealed record VersusGoal(
     double? P99MsMax = null,
     double? DiskShareMin = null,
     Goal? Own = null,
-    RecordedFigure? KafkaRecorded = null);
+    RecordedFigure? KafkaRecorded = null,
+    string? Undisturbed = null);
 
 /// <summary>A figure of another run.</summary>
 internal sealed record RecordedFigure(FigureKind Kind, double Value);
@@ -37,8 +39,10 @@ internal static class VersusTable
 
     public static IReadOnlyList<VersusGoal> Goals { get; } =
     [
-        .. ProductionScenarioTable.All.Select(row =>
-            new VersusGoal(row.Name, SpeedMin: row.Load.Guard == Guard.None ? 1 : null)),
+        .. ProductionScenarioTable.All.Select(row => new VersusGoal(
+            row.Name,
+            SpeedMin: row.Load.Guard == Guard.None ? 1 : null,
+            Undisturbed: row.Name.StartsWith("steady-", StringComparison.Ordinal) ? "steady" : null)),
         new("replay-1p-1m", Own: new(BrokerCpuSecondsPerGigabyte, 1.2)),
         new("replay-1p-16k", DiskShareMin: 0.9, Own: new(BrokerCpuSecondsPerGigabyte, 2.5)),
         new("replay-64p-16k", DiskShareMin: 0.9, Own: new(BrokerCpuSecondsPerGigabyte, 2.5)),

@@ -12,29 +12,6 @@ internal static class BrokerSettings
         .. Common(logFolder),
     ];
 
-    /// <summary>The same with an encrypted listener.</summary>
-    /// <param name="address">Where it listens.</param>
-    /// <param name="logFolder">Its log.</param>
-    /// <param name="keysFolder">What <c>fastlog tls dev</c> made.</param>
-    public static IReadOnlyList<string> WithTls(string address, string logFolder, string keysFolder) =>
-    [
-        $"listeners=SSL://{address}",
-        "ssl.keystore.type=PEM",
-        $"ssl.keystore.location={Path.Combine(keysFolder, "broker.pem")}",
-        "ssl.truststore.type=PEM",
-        $"ssl.truststore.location={Path.Combine(keysFolder, "ca.pem")}",
-        .. Common(logFolder),
-    ];
-
-    /// <summary>The same with an authorizer, which lets everybody add the ACLs that come first.</summary>
-    public static IReadOnlyList<string> WithAuthorizer(string address, string logFolder) =>
-    [
-        .. Alone(address, logFolder),
-        "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        "super.users=User:admin",
-        "allow.everyone.if.no.acl.found=true",
-    ];
-
     /// <summary>The nodes of a cluster, each broker and controller.</summary>
     /// <param name="addresses">Where each is reached by clients.</param>
     /// <param name="logFolder">Holds a folder for each.</param>

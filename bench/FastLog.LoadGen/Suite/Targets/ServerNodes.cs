@@ -1,55 +1,61 @@
-using System.Globalization;
+using System.Diagnostics;
+using FastLog.Client;
 
 namespace FastLog.LoadGen.Suite.Targets;
 
 /// <summary>What is started to be measured: a broker by itself, or the nodes of a cluster. Ids count from 1.</summary>
-internal sealed class ServerNodes : IAsyncDisposable
+/// <param name="program">The executable <c>fastlog</c>.</param>
+/// <param name="count">How many.</param>
+/// <param name="logFolder">Where their logs go.</param>
+/// <param name="outputPrefix">What they print goes to a file each, whose path begins with this.</param>
+/// <param name="cancellation">Ends all waiting for them.</param>
+internal class ServerNodes(
+    string program, int count, string logFolder, string outputPrefix, CancellationToken cancellation) : IAsyncDisposable
 {
-    private readonly BrokerProcess[] _nodes;
+    private readonly BrokerEndpoint[] _endpoints =
+        [.. FreePort.Find(count).Select(port => new BrokerEndpoint("127.0.0.1", port))];
 
-    private ServerNodes(IEnumerable<BrokerProcess> nodes) => _nodes = [.. nodes];
+    private readonly List<BrokerProcess> _nodes = [];
+
+    public CancellationToken Cancellation => cancellation;
+
+    public string LogFolder => logFolder;
+
+    /// <summary>Whether they have the settings of a cluster, which a single node can have too.</summary>
+    public bool IsCluster { get; init; } = count > 1;
+
+    /// <summary>Where clients reach node 1.</summary>
+    public BrokerEndpoint Endpoint => _endpoints[0];
 
     /// <summary>What a client is given to connect to.</summary>
-    public string Addresses => string.Join(',', _nodes.Select(node => node.Address));
+    public string Addresses => string.Join(',', _endpoints);
 
     public IReadOnlyList<int> Pids => [.. _nodes.Select(node => node.Pid)];
 
     public IReadOnlyList<string> CommandLines => [.. _nodes.Select(node => node.CommandLine)];
 
-    /// <summary>Starts them and waits until they are ready.</summary>
-    /// <param name="program">The executable <c>fastlog</c>.</param>
-    /// <param name="count">How many.</param>
-    /// <param name="logFolder">Where their logs go.</param>
-    /// <param name="outputFolder">What they print goes to a <c>broker*.txt</c> each in here.</param>
-    /// <param name="cancellationToken">Ends them.</param>
+    /// <summary>Starts them, once, and waits until they are ready.</summary>
+    /// <param name="settings">Each as <c>key=value</c>, beside or in place of the usual ones.</param>
     /// <exception cref="SuiteException">One did not start.</exception>
-    public static async Task<ServerNodes> StartAsync(
-        string program, int count, string logFolder, string outputFolder, CancellationToken cancellationToken)
+    public Task StartAsync(params string[] settings)
     {
-        var addresses = FreePort.Find(count)
-            .Select(port => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port}")).ToArray();
-        var settings = count == 1
-            ? [BrokerSettings.Alone(addresses[0], logFolder)]
-            : BrokerSettings.OfCluster(addresses, logFolder);
-        var nodes = new ServerNodes(settings.Select((one, index) =>
-        {
-            var output = count == 1 ? "broker.txt" : $"broker-{index + 1}.txt";
-            return BrokerProcess.Start(program, addresses[index], one, Path.Combine(outputFolder, output));
-        }));
-        try
-        {
-            await Task.WhenAll(nodes._nodes.Select(node => node.WaitUntilReadyAsync(cancellationToken)));
-            return nodes;
-        }
-        catch
-        {
-            await nodes.DisposeAsync();
-            throw;
-        }
+        var addresses = Addresses.Split(',');
+        var usual =
+            IsCluster ? BrokerSettings.OfCluster(addresses, logFolder) : [BrokerSettings.Alone(Addresses, logFolder)];
+        _nodes.AddRange(usual.Select((own, index) => BrokerProcess.Start(
+            program,
+            addresses[index],
+            settings.Concat(own).DistinctBy(setting => setting.Split('=')[0]),
+            OutputFileOf(index + 1))));
+        return Task.WhenAll(_nodes.Select(node => node.WaitUntilReadyAsync(cancellation)));
     }
 
+    public string OutputFileOf(int id) => count == 1 ? $"{outputPrefix}.txt" : $"{outputPrefix}-{id}.txt";
+
+    public AdminClient NewAdmin() => new(new ClientOptions { BootstrapServers = Addresses, ClientId = "runbench" });
+
     /// <exception cref="SuiteException">One has ended by itself.</exception>
-    public void ThrowIfEnded() => Array.ForEach(_nodes, node => node.ThrowIfEnded());
+    public virtual void ThrowIfEnded() => _nodes.ForEach(node => node.ThrowIfEnded());
 
     /// <summary>Ends one at once (SIGKILL).</summary>
     public void Kill(int id) => _nodes[id - 1].Kill();
@@ -58,13 +64,14 @@ internal sealed class ServerNodes : IAsyncDisposable
     /// <exception cref="SuiteException">It did not, or with an error.</exception>
     public Task StopAsync(int id) => _nodes[id - 1].StopAsync();
 
-    /// <summary>Starts one that has ended on its ports and data, and waits until it is ready.</summary>
+    /// <summary>Starts one that has ended on its ports and data, and returns how long it takes to be ready.</summary>
     /// <exception cref="SuiteException">It did not start.</exception>
-    public async Task StartAgainAsync(int id, CancellationToken cancellationToken)
+    public async Task<TimeSpan> StartAgainAsync(int id)
     {
         await _nodes[id - 1].DisposeAsync();
         _nodes[id - 1] = _nodes[id - 1].StartAgain();
-        await _nodes[id - 1].WaitUntilReadyAsync(cancellationToken);
+        await _nodes[id - 1].WaitUntilReadyAsync(cancellation);
+        return Stopwatch.GetElapsedTime(_nodes[id - 1].StartedAt);
     }
 
     /// <summary>Asks all to end, and waits.</summary>
@@ -72,7 +79,7 @@ internal sealed class ServerNodes : IAsyncDisposable
     public Task StopAsync() => Task.WhenAll(_nodes.Select(node => node.StopAsync()));
 
     /// <summary>Ends those that are there yet.</summary>
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
         {

@@ -6,7 +6,7 @@ namespace FastLog.LoadGen.Suite.Targets;
 
 /// <summary>How long a broker takes from the start of its process, on an empty directory, to its first acknowledged
 /// record: connecting, creating the topic and its metadata included.</summary>
-internal sealed class StartTiming(string program, string dataFolder, string outputFile)
+internal sealed class StartTiming(string program, string dataFolder, string outputPrefix)
 {
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(60);
@@ -15,25 +15,16 @@ internal sealed class StartTiming(string program, string dataFolder, string outp
     /// <exception cref="KafkaException">It does not take the record.</exception>
     public async Task<double> MeasureAsync(CancellationToken cancellationToken)
     {
-        string folder = Path.Combine(dataFolder, $"start-{Guid.NewGuid():N}");
-        string address = $"127.0.0.1:{FreePort.Find(1)[0]}";
-        BrokerProcess broker = BrokerProcess.Start(program, address, BrokerSettings.Alone(address, folder), outputFile);
-        try
-        {
-            await ConnectAsync(broker, cancellationToken);
-            await ProduceOneAsync(broker.Address, "first", cancellationToken);
-            double seconds = Stopwatch.GetElapsedTime(broker.StartedAt).TotalSeconds;
-            await broker.StopAsync();
-            return seconds;
-        }
-        finally
-        {
-            await broker.DisposeAsync();
-            if (Directory.Exists(folder))
-            {
-                Directory.Delete(folder, recursive: true);
-            }
-        }
+        using var fresh = new FreshFolder(dataFolder);
+        await using var broker = new ServerNodes(program, 1, fresh.Below("log"), outputPrefix, cancellationToken);
+        var clock = Stopwatch.StartNew();
+        var ready = broker.StartAsync();
+        await ConnectAsync(broker.Endpoint, clock, cancellationToken);
+        await ProduceOneAsync(broker.Addresses, "first", cancellationToken);
+        var seconds = clock.Elapsed.TotalSeconds;
+        await ready;
+        await broker.StopAsync();
+        return seconds;
     }
 
     /// <summary>Creates a topic and waits for one record's acknowledgement.</summary>
@@ -47,19 +38,17 @@ internal sealed class StartTiming(string program, string dataFolder, string outp
         await producer.ProduceAsync(topic, new ProducerRecord { Value = new byte[100] }, cancellationToken);
     }
 
-    private static async Task ConnectAsync(BrokerProcess broker, CancellationToken cancellationToken)
+    private static async Task ConnectAsync(BrokerEndpoint broker, Stopwatch clock, CancellationToken cancellationToken)
     {
-        string[] parts = broker.Address.Split(':');
-        int port = int.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture);
         while (true)
         {
             using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             try
             {
-                await socket.ConnectAsync(parts[0], port, cancellationToken);
+                await socket.ConnectAsync(broker.Host, broker.Port, cancellationToken);
                 return;
             }
-            catch (SocketException) when (Stopwatch.GetElapsedTime(broker.StartedAt) < TimeMax)
+            catch (SocketException) when (clock.Elapsed < TimeMax)
             {
                 await Task.Delay(ConnectPause, cancellationToken);
             }
