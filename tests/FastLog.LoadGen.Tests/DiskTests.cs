@@ -19,7 +19,8 @@ public sealed class DiskTests : IDisposable
     public void A_device_counts_in_sectors_of_512_bytes()
     {
         File.WriteAllText(_folder.Below("stat"), "   1   2   3   4   5   6   1000   8   9   10   11\n");
-        Assert.Equal(new DeviceCounts(512_000, 9, 10, null), new BlockDevice(_folder.Below("stat")).Read());
+        var counts = new BlockDevice(_folder.Below("stat")).Read();
+        Assert.Equal(new DeviceCounts(512_000, 9, 10, null) { WritesCount = 5 }, counts);
         File.WriteAllText(_folder.Below("stat"), "1 2 3 4 5 6 1000 8 9 10 11 12 13 14 15 16 17\n");
         Assert.Equal(16, new BlockDevice(_folder.Below("stat")).Read().FlushesCount);
         Assert.Null(BlockDevice.Of("/proc"));

@@ -137,7 +137,8 @@ public sealed class ReplayTableTests
         var disturbed = Replayed(Own, 10, run => run with { Latency = run.Latency! with { P99Ms = p99Ms } });
         var report = Report(
             Judged("steady", Replayed(Own, 10)).Results[0], Judged("steady-backlog", disturbed).Results[0]);
-        Assert.EndsWith($"p99 ≤ 1.5x steady {mark}", VersusRows.GoalOf(report.Versus[1])[3], StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"p99 ≤ 1.5x steady {mark}", VersusRows.GoalOf(report.Versus[1])[3], StringComparison.Ordinal);
     }
 
     private static CaseResult Replayed(string target, int megabytes, Func<RunFigures, RunFigures>? change = null)
