@@ -5,7 +5,8 @@ namespace FastLog.Protocol;
 
 /// <summary>
 /// The list messages are made of. <see cref="Clear"/> keeps the elements that were in it, and
-/// <see cref="MessageListExtensions.Add{T}"/> hands them out again, so that a message that is decoded or built over and
+/// <see cref="MessageListExtensions.Add{T}(MessageList{T})"/> hands them out again,
+/// so that a message that is decoded or built over and
 /// over settles at allocating nothing. Not safe for use by several threads at once.
 /// </summary>
 /// <typeparam name="T">A primitive, a string, or a struct of a message.</typeparam>
@@ -192,7 +193,7 @@ public static class MessageListExtensions
         return item;
     }
 
-    /// <summary>Like <see cref="Add{T}"/> for a caller that sets every field anyhow.</summary>
+    /// <summary>Like <see cref="Add{T}(MessageList{T})"/> for a caller that sets every field anyhow.</summary>
     internal static T AddRecycled<T>(this MessageList<T> list)
         where T : class, IMessageStruct, new()
     {
