@@ -48,7 +48,7 @@ public sealed partial class ControllerState
 
         mirror ??= new MirrorImage(_newId(), request.Name, "", request.SourceClusterId);
         var response = new AlterMirrorResponse();
-        IEnumerable<IMetadataRecord> changes = action switch
+        var changes = action switch
         {
             // The level comes first: a node that does not know it stops there.
             MirrorAction.Create =>
