@@ -98,12 +98,43 @@ internal sealed class ProducerReplay(
     {
         while (true)
         {
-            var from = Math.Max(LoadNewest(offset), logStartOffset);
+            var snapshot = LoadNewest(offset);
+            var from = Math.Max(snapshot, logStartOffset);
+            ReplayDeletedMarkers(snapshot, Math.Min(from, endOffset));
             if (segments
                 .Where(segment => segment.NextOffset > from && segment.BaseOffset < endOffset)
                 .All(segment => TryReplay(segment, from, endOffset, isToIndex)))
             {
                 return from;
+            }
+        }
+    }
+
+    // Without them, a transaction that is open in the snapshot would stay so. Damage among deleted batches harms nobody
+    // who reads, so it is not reported.
+    private void ReplayDeletedMarkers(long from, long endOffset)
+    {
+        if (from >= endOffset || _table.Count == 0)
+        {
+            return;
+        }
+
+        Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
+        foreach (var segment in segments.Where(one => one.NextOffset > from && one.BaseOffset < endOffset))
+        {
+            using var held = segment.Log.Acquire();
+            TryMakeReady(segment);
+            var (_, size) = segment.Tail;
+            var file = new SalvagedFile(held.File, size);
+            using var crc = new BatchCrc(file);
+            var scanner = BatchScanner.From(segment, window, Math.Max(from, segment.BaseOffset), size, file);
+            while (scanner.MoveNext(segment.Holes) && scanner.Header is var header && header.LastOffset < endOffset)
+            {
+                if (header is { HasProducerId: true, IsControl: true } && header.LastOffset >= from
+                    && crc.IsValid(header, scanner.Position))
+                {
+                    _table.Append(header, EndMarker.Read(file, header, scanner.Position));
+                }
             }
         }
     }

@@ -70,6 +70,25 @@ public sealed class TransactionTests
         Assert.Equal(7, stand.Log.LastStableOffset(7));
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(7)]
+    public void A_transaction_whose_marker_is_below_the_logs_start_stays_ended_after_a_crash(long start)
+    {
+        LogStand stand = new();
+        AppendData(stand, First);                    // 0, 1
+        stand.Log.Roll();
+        AppendMarker(stand, First, committed: true); // 2
+        stand.MustAppend(TestBatches.Make(4));       // 3 to 6
+        stand.Flush();
+        stand.Log.AdvanceLogStart(start);
+
+        stand.Kill();
+
+        stand.MustAppend(TestBatches.Make());
+        Assert.Equal(8, stand.Log.LastStableOffset(8));
+    }
+
     [Fact]
     public void Entries_have_Kafkas_bytes_and_the_file_comes_with_the_first()
     {
