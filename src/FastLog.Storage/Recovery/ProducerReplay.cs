@@ -100,7 +100,7 @@ internal sealed class ProducerReplay(
         {
             var snapshot = LoadNewest(offset);
             var from = Math.Max(snapshot, logStartOffset);
-            ReplayDeletedMarkers(snapshot, Math.Min(from, endOffset));
+            ReplayDeleted(snapshot, Math.Min(from, endOffset));
             if (segments
                 .Where(segment => segment.NextOffset > from && segment.BaseOffset < endOffset)
                 .All(segment => TryReplay(segment, from, endOffset, isToIndex)))
@@ -110,9 +110,9 @@ internal sealed class ProducerReplay(
         }
     }
 
-    // Without them, a transaction that is open in the snapshot would stay so. Damage among deleted batches harms nobody
-    // who reads, so it is not reported.
-    private void ReplayDeletedMarkers(long from, long endOffset)
+    // Without them, a transaction that is open in the snapshot would stay so, and its producer's next batch would
+    // be out of order. Damage among deleted batches harms nobody who reads, so it is not reported.
+    private void ReplayDeleted(long from, long endOffset)
     {
         if (from >= endOffset || _table.Count == 0)
         {
@@ -130,10 +130,11 @@ internal sealed class ProducerReplay(
             var scanner = BatchScanner.From(segment, window, Math.Max(from, segment.BaseOffset), size, file);
             while (scanner.MoveNext(segment.Holes) && scanner.Header is var header && header.LastOffset < endOffset)
             {
-                if (header is { HasProducerId: true, IsControl: true } && header.LastOffset >= from
+                if (header.HasProducerId && header.LastOffset >= from
+                    && (header.IsControl || _table.Find(header.ProducerId) is not null)
                     && crc.IsValid(header, scanner.Position))
                 {
-                    _table.Append(header, EndMarker.Read(file, header, scanner.Position));
+                    _table.Append(header, header.IsControl ? EndMarker.Read(file, header, scanner.Position) : default);
                 }
             }
         }

@@ -90,6 +90,25 @@ public sealed class TransactionTests
     }
 
     [Fact]
+    public void A_producer_whose_last_batches_are_below_the_logs_start_goes_on_after_a_crash()
+    {
+        LogStand stand = new();
+        stand.MustAppend(Batch(0));
+        stand.Log.Roll();
+        stand.MustAppend(Batch(1));
+        stand.MustAppend(TestBatches.Make());
+        stand.Flush();
+        stand.Log.AdvanceLogStart(2);
+
+        stand.Kill();
+
+        Assert.Equal(3, stand.MustAppend(Batch(2)).BaseOffset);
+
+        static byte[] Batch(int sequence) =>
+            CompactionRecords.Batch([("k", "v")], producerId: First, baseSequence: sequence);
+    }
+
+    [Fact]
     public void Entries_have_Kafkas_bytes_and_the_file_comes_with_the_first()
     {
         LogStand stand = new();
