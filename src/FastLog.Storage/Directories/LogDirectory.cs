@@ -258,7 +258,9 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             Space.Reserve.Fill();
         }
 
-        Space.UseReserve(() => place.MoveTo(_journal is null ? null : _options.JournalDirectory));
+        // A guard that stands for kept entries could not tell whether a journal outside was made, or is lost.
+        var staysInside = _journal is null || new JournalGuard(_files, DirectoryPath).Exists;
+        Space.UseReserve(() => place.MoveTo(staysInside ? null : _options.JournalDirectory));
         _journal?.Open();
     }
 

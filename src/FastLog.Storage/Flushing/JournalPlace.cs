@@ -16,6 +16,10 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
 
     public bool Exists => files.FileExists(FilePath);
 
+    // A copy of the directory names the same journal, and must leave it to the original.
+    private string OwnPrefix => $"{CommitJournal.FileName}."
+        + $"{ReceiptLine.CrcOf(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))):x8}.";
+
     /// <summary>A device that is not mounted is no reason to give its records up.</summary>
     /// <exception cref="LogDirectoryException">The journal lies outside and is not there.</exception>
     public void ThrowIfUnreachable()
@@ -38,15 +42,8 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
             return;
         }
 
-        if (folder is not null && !files.DirectoryExists(folder))
-        {
-            throw new LogDirectoryException(directory, $"log.flush.journal.dir is {folder}, which is no directory");
-        }
-
+        var next = folder is null ? null : NewPathIn(folder);
         Delete();
-        var next = folder is null
-            ? null
-            : Path.Combine(folder, $"{CommitJournal.FileName}.{NodeEnvironment.Current.NewId():N}");
         FormatFile.WriteJournal(files, directory, next);
         _outside = next;
     }
@@ -54,7 +51,7 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
     /// <summary>Deletes a replayed journal for good: a second replay would bring back what was cut since.</summary>
     public void Delete()
     {
-        if (Exists)
+        if (Exists && Path.GetFileName(_outside)?.StartsWith(OwnPrefix, StringComparison.Ordinal) != false)
         {
             files.DeleteFile(FilePath);
             SyncName();
@@ -62,4 +59,25 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
     }
 
     public void SyncName() => files.SyncDirectory(_outside is null ? directory : Path.GetDirectoryName(_outside)!);
+
+    // Only the first commit makes the file, and a refusal would take the directory offline then.
+    private string NewPathIn(string folder)
+    {
+        var trial = Path.Combine(folder, OwnPrefix + "trial");
+        try
+        {
+            files.Open(trial, FileOpenMode.OpenOrCreate).Dispose();
+            files.DeleteFile(trial);
+        }
+        catch (DiskException failure) when (!failure.IsOutOfSpace)
+        {
+            throw new LogDirectoryException(directory, $"log.flush.journal.dir cannot be used: {failure.Message}");
+        }
+        catch (DiskException)
+        {
+            // Without room for a journal, commits sync the segments.
+        }
+
+        return Path.Combine(folder, $"{OwnPrefix}{NodeEnvironment.Current.NewId():N}");
+    }
 }

@@ -53,9 +53,10 @@ internal sealed class JournalReplay(
                 _ends[partition] = JournaledLog.UnknownEnd;
             }
         }
-        else if (files.FileExists(path) && !Replay(path, partitions, isGuarded: _isGuarded && spent.Count == 0))
+        else if (files.FileExists(path) && !Replay(path, partitions, isGuarded: _isGuarded && spent.Count == 0)
+            && path == Path.Combine(directory, CommitJournal.FileName))
         {
-            // Its blocks may be bad.
+            // Its blocks may be bad. One that lies outside is never used again.
             spent.Add(path);
         }
 

@@ -64,6 +64,19 @@ public sealed class JournalPlaceTests
     }
 
     [Fact]
+    public void A_copy_of_the_directory_leaves_the_journal_to_the_original()
+    {
+        var stand = Commit(Fast);
+        _disk.CreateDirectory("/copy");
+        FormatFile.WriteJournal(_disk, "/copy", FormatFile.ReadJournal(_disk, stand.RootPath));
+
+        _ = new LogStand(_disk, root: "/copy", options: stand.DirectoryOptions);
+
+        stand.CutPower(survival: 0);
+        Assert.Single(stand.ReadAll());
+    }
+
+    [Fact]
     public void A_folder_that_does_not_exist_is_refused() => Assert.Throws<LogDirectoryException>(() => Open("/typo"));
 
     private static SimulatedFileSystem NewDisk(int seed)
