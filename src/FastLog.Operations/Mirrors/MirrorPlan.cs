@@ -105,6 +105,14 @@ public sealed class MirrorPlan
             throw new KafkaException(ErrorCode.InvalidRequest, problem);
         }
 
+        // The sync brings configs later than records, which the retention of an empty topic would delete meanwhile.
+        foreach (var topic in _copies.Where(copy => copy.CutOffsets?.Max() == 0).Select(copy => copy.Topic))
+        {
+            await _link.Here.IncrementalAlterConfigsAsync(
+                ConfigResourceType.Topic, topic.Name, TopicRules.RetentionOf(topic), false, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
         Warnings.AddRange(
             await new TopicSync(_link).AddAsync(_copies, _settings, cancellationToken).ConfigureAwait(false));
         await _link.NoteAsync(_takenOver.Keys.Select(name => MirrorNotes.Switched.Set(name, null)), cancellationToken)
@@ -160,7 +168,7 @@ public sealed class MirrorPlan
             if (!cuts.SequenceEqual(own) && TopicRules.IsCompacted(
                 await TopicSync.ConfigsAsync(here, name, cancellationToken).ConfigureAwait(false)))
             {
-                cuts = TopicRules.CutsIfCompacted(cuts, own, ours.GetValueOrDefault(name));
+                cuts = TopicRules.CutsIfCompacted(cuts, own);
             }
 
             PartitionsOf(topic).ToList().ForEach(partition => _commonEnds[partition] = cuts[partition.Partition]);

@@ -101,16 +101,14 @@ internal static class TopicRules
     }
 
     /// <summary>The cuts of a compacted topic. The records that go may have replaced older ones, which only copying
-    /// from the start brings back. The one marker of a switch has replaced nothing.</summary>
-    public static long[] CutsIfCompacted(long[] cuts, long[] ends, MirroredTopic? switched) =>
-    [
-        .. cuts.Select((cut, index) => (ends[index] - cut) switch
-        {
-            0 => cut,
-            1 when switched?.Partitions.ElementAtOrDefault(index)?.SwitchOffset == cut => cut,
-            _ => 0,
-        }),
-    ];
+    /// from the start brings back. Any cut also hides for how long the copy has missed tombstones.</summary>
+    public static long[] CutsIfCompacted(long[] cuts, long[] ends) =>
+        [.. cuts.Zip(ends, (cut, end) => cut == end ? cut : 0)];
+
+    /// <summary>Sets the configs of a new copy that say which records stay.</summary>
+    public static List<ConfigChange> RetentionOf(NewTopic copy) => Changes(
+        copy.Configs.Where(one => one.Key is "cleanup.policy" or "retention.ms" or "retention.bytes").ToDictionary(),
+        here: []);
 
     /// <summary>Why a topic of the source is not copied.</summary>
     public static string Conflict(string topic) =>

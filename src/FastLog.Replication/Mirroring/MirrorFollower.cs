@@ -49,8 +49,11 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     private bool IsCurrent => owner.IsCopiedBy(this);
 
     // The only hint where there is neither a topic id nor a batch to compare, and records here to lose.
-    private bool MayBeRecreated => place.TopicId == Guid.Empty && HasRecords
+    private bool MayBeRecreated => !HasTopicId && HasRecords
         && place.LeaderEpoch >= 0 && place.LeaderEpoch < owner.SourceEpoch;
+
+    // A source that has got its ids by an upgrade has none on record here.
+    private bool HasTopicId => place.TopicId != Guid.Empty && Replica.Mirror!.SourceTopicId != Guid.Empty;
 
     private bool HasRecords => Partition.LogStartOffset < Log.LogEndOffset;
 
@@ -134,7 +137,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
                 return;
             }
 
-            var isPlainRetention = leaderStart > _refusedOffset && (place.TopicId != Guid.Empty || !HasRecords);
+            var isPlainRetention = leaderStart > _refusedOffset && (HasTopicId || !HasRecords);
             if (!(isPlainRetention || IsPlaceConfirmed()))
             {
                 Interrupt($"The source has refused offset {_refusedOffset}.");

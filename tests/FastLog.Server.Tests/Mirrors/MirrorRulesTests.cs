@@ -81,12 +81,8 @@ public sealed class MirrorRulesTests
     }
 
     [Fact]
-    public void A_compacted_partition_is_copied_again_unless_it_loses_only_the_marker_of_its_switch()
-    {
-        var partition = new MirroredPartition(Site.T0, MirrorState.Switched) { SwitchOffset = 3 };
-        var topic = new MirroredTopic("t", "a", default, MirrorState.Switched, [partition, partition]);
-        Assert.Equal([3, 0, 0, 3], TopicRules.CutsIfCompacted([3, 3, 3, 3], [4, 5, 4, 3], topic));
-    }
+    public void A_compacted_partition_that_is_cut_is_copied_again() =>
+        Assert.Equal([0, 0, 3], TopicRules.CutsIfCompacted([3, 3, 3], [4, 5, 3]));
 
     [Fact]
     public void A_copy_that_keeps_up_with_a_producer_is_not_promoted()

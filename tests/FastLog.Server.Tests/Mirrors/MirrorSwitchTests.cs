@@ -100,6 +100,20 @@ public sealed class MirrorSwitchTests : TwoSites
     }
 
     [Fact]
+    public async Task An_empty_topic_has_the_retention_of_the_source_before_its_first_record()
+    {
+        await StartAsync(["log.retention.ms=-1"]);
+        await Here.Admin.CreateTopicAsync(new("t"));
+        Source.Relay.Hold((api, _) => api == ApiKey.Fetch && Here.Node.Server.Image.FindTopic("t")!.Mirror is not null);
+
+        await Here.MirrorAsync(Source);
+
+        await Wait.UntilAsync(async () => await Here.ConfigAsync("retention.ms") == "-1");
+        Source.Relay.Release();
+        await Here.UntilCopiedAsync(3);
+    }
+
+    [Fact]
     public async Task An_empty_topic_that_gets_a_record_during_the_checks_is_not_taken_over()
     {
         await StartAsync();
