@@ -122,7 +122,7 @@ public sealed partial class ControllerState
                 return new(
                     ErrorCode.InvalidRequest,
                     $"Partition {index} has records from offset {cuts[index]} on in the object store, where nothing "
-                    + "is cut. Save those that you need and delete the topic; it is then copied again.");
+                    + "is cut. Save those that you need, delete the topic, and run the command again.");
             }
         }
 

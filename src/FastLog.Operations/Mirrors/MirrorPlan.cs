@@ -115,8 +115,8 @@ public sealed class MirrorPlan
 
         Warnings.AddRange(
             await new TopicSync(_link).AddAsync(_copies, _settings, cancellationToken).ConfigureAwait(false));
-        await _link.NoteAsync(_takenOver.Keys.Select(name => MirrorNotes.Switched.Set(name, null)), cancellationToken)
-            .ConfigureAwait(false);
+        var unswitched = _copies.Select(copy => MirrorNotes.Switched.Set(copy.Topic.Name, null));
+        await _link.NoteAsync(unswitched, cancellationToken).ConfigureAwait(false);
     }
 
     private static IEnumerable<TopicAndPartition> PartitionsOf(TopicMetadata topic) =>

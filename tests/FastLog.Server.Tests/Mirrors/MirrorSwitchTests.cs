@@ -100,6 +100,19 @@ public sealed class MirrorSwitchTests : TwoSites
     }
 
     [Fact]
+    public async Task The_end_of_a_drill_copies_a_deleted_topic_again()
+    {
+        await StartMirroringAsync();
+        await Here.FailOverAsync();
+        await Here.Admin.DeleteTopicAsync("t");
+
+        await Here.MirrorAsync(Source, reverses: true);
+
+        await Here.UntilCopiedAsync(3);
+        Assert.Empty(MirrorNotes.Switched.Of(await Here.DescribeAsync()));
+    }
+
+    [Fact]
     public async Task An_empty_topic_has_the_retention_of_the_source_before_its_first_record()
     {
         await StartAsync(["log.retention.ms=-1"]);
