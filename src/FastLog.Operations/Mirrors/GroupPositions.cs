@@ -11,6 +11,8 @@ internal sealed record GroupPositions(
 
     public string Id => Group.GroupId;
 
+    public bool IsShare => Group.Type == ShareType;
+
     /// <summary>Reads them; with <paramref name="isStable"/> only when no open transaction holds newer ones.</summary>
     public static async Task<GroupPositions> ReadAsync(
         AdminClient admin, GroupListing group, bool isStable, CancellationToken cancellationToken)
@@ -34,7 +36,7 @@ internal sealed record GroupPositions(
         {
             var starts = Offsets.Select(pair => (pair.Key, pair.Value.Offset));
             var writing = Offsets.Count == 0 ? Task.CompletedTask
-                : Group.Type != ShareType ? admin.AlterGroupOffsetsAsync(Id, Offsets, cancellationToken)
+                : !IsShare ? admin.AlterGroupOffsetsAsync(Id, Offsets, cancellationToken)
                 : admin.AlterShareGroupOffsetsAsync(Id, starts.ToDictionary(), cancellationToken);
             await writing.ConfigureAwait(false);
             return true;

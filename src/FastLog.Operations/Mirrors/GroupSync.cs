@@ -55,10 +55,14 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         async Task MoveAsync(GroupPositions group)
         {
             var there = source.Find(one => one.Id == group.Id);
+
+            // A share group may have acknowledged records beyond its start, and forgets that when the start is set.
             var back = group.Offsets.Keys.Where(ends.ContainsKey)
                 .Select(one => (Partition: one, Max: Math.Min(ends[one], there?.Find(one)?.Offset ?? long.MaxValue)))
-                .Where(bound => group.Offsets[bound.Partition].Offset > bound.Max)
-                .ToDictionary(bound => bound.Partition, bound => new OffsetAndMetadata(bound.Max));
+                .Where(bound => group.Offsets[bound.Partition].Offset > (group.IsShare ? -1 : bound.Max))
+                .ToDictionary(
+                    bound => bound.Partition,
+                    bound => new OffsetAndMetadata(Math.Min(bound.Max, group.Offsets[bound.Partition].Offset)));
             if (!await (group with { Offsets = back }).TryWriteAsync(admin, cancellationToken).ConfigureAwait(false))
             {
                 throw new KafkaException(
@@ -157,6 +161,14 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
                     offset, before?.Find(partition)?.Offset, here.Find(partition), end, hasRunHere) is { } next)
                 {
                     offsets[partition] = next;
+                }
+            }
+
+            foreach (var added in OffsetRules.UnseenPartitions(source, here, ends.Keys))
+            {
+                if (isCopying(added.Topic))
+                {
+                    offsets[added] = new OffsetAndMetadata(0);
                 }
             }
 

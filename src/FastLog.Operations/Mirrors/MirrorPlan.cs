@@ -21,6 +21,9 @@ public sealed class MirrorPlan
     private readonly List<GroupPositions> _groups = [];
     private readonly Dictionary<TopicAndPartition, long> _commonEnds = [];
     private readonly Dictionary<string, (int Replicas, long Cut, long[] Offsets)> _takenOver = [];
+
+    // Topics of a drill that cannot be cut. The sync copies them again once the operator has deleted them.
+    private readonly List<string> _toBeDeleted = [];
     private readonly MirrorChange _change;
     private Dictionary<TopicAndPartition, long> _ends = [];
 
@@ -105,8 +108,8 @@ public sealed class MirrorPlan
             throw new KafkaException(ErrorCode.InvalidRequest, problem);
         }
 
-        // The sync brings configs later than records, which the retention of an empty topic would delete meanwhile.
-        foreach (var topic in _copies.Where(copy => copy.CutOffsets?.Max() == 0).Select(copy => copy.Topic))
+        // The sync brings configs later than records, which the topic's earlier retention would delete meanwhile.
+        foreach (var topic in _copies.Where(copy => copy.CutOffsets is not null).Select(copy => copy.Topic))
         {
             await _link.Here.IncrementalAlterConfigsAsync(
                 ConfigResourceType.Topic, topic.Name, TopicRules.RetentionOf(topic), false, cancellationToken)
@@ -115,7 +118,8 @@ public sealed class MirrorPlan
 
         Warnings.AddRange(
             await new TopicSync(_link).AddAsync(_copies, _settings, cancellationToken).ConfigureAwait(false));
-        var unswitched = _copies.Select(copy => MirrorNotes.Switched.Set(copy.Topic.Name, null));
+        var unswitched = _copies.Select(copy => copy.Topic.Name).Concat(_toBeDeleted)
+            .Select(name => MirrorNotes.Switched.Set(name, null));
         await _link.NoteAsync(unswitched, cancellationToken).ConfigureAwait(false);
     }
 
@@ -158,8 +162,10 @@ public sealed class MirrorPlan
                 new(SourceClusterId, wanted[name], theirs.GetValueOrDefault(name)),
                 own,
                 reverses);
+            var endsDrill = reverses && switches.GetValueOrDefault(name) == MirrorSwitch.Failover;
             if (cuts is null)
             {
+                _toBeDeleted.AddRange(endsDrill && refusal == TopicRules.Conflict(name) ? [name] : []);
                 Warnings.Add(refusal!);
                 wanted.Remove(name);
                 continue;
@@ -171,7 +177,14 @@ public sealed class MirrorPlan
                 cuts = TopicRules.CutsIfCompacted(cuts, own);
             }
 
-            PartitionsOf(topic).ToList().ForEach(partition => _commonEnds[partition] = cuts[partition.Partition]);
+            // The source may have committed what the drill has aborted, and groups here have passed over.
+            var drilled = (endsDrill ? ours.GetValueOrDefault(name)?.Partitions : null) ?? [];
+            foreach (var partition in PartitionsOf(topic))
+            {
+                _commonEnds[partition] = (drilled.ElementAtOrDefault(partition.Partition)?.Aborted ?? [])
+                    .Select(aborted => aborted.FirstOffset).Append(cuts[partition.Partition]).Min();
+            }
+
             _takenOver[name] = (topic.Partitions[0].Replicas.Count, own.Sum() - cuts.Sum(), cuts);
         }
 

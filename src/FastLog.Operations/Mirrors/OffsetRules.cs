@@ -27,4 +27,14 @@ internal static class OffsetRules
             || (known.Offset == wanted.Offset && known.Metadata != wanted.Metadata);
         return livesAtSource && differs ? wanted : null;
     }
+
+    /// <summary>The partitions that were added to a share group's topics since it last ran. The source would give it
+    /// all their records, but here they may be as old as their topics.</summary>
+    public static IEnumerable<TopicAndPartition> UnseenPartitions(
+        GroupPositions source, GroupPositions here, IEnumerable<TopicAndPartition> copied)
+    {
+        var topics = source.Offsets.Keys.Select(partition => partition.Topic).ToHashSet();
+        return (source.IsShare ? copied : []).Where(
+            one => topics.Contains(one.Topic) && source.Find(one) is null && here.Find(one) is not { Offset: >= 0 });
+    }
 }

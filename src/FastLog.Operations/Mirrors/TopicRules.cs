@@ -14,12 +14,15 @@ internal static class TopicRules
     private static readonly string[] TimestampBounds =
         ["message.timestamp.before.max.ms", "message.timestamp.after.max.ms"];
 
-    // What is kept and what is accepted. The source's defaults count too: a shorter one here would delete history.
-    private static readonly string[] Effective =
+    private static readonly string[] Retention =
     [
         "cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms",
-        "max.compaction.lag.ms", "max.message.bytes", "compression.type", "message.timestamp.type", .. TimestampBounds,
+        "max.compaction.lag.ms",
     ];
+
+    // What is kept and what is accepted. The source's defaults count too: a shorter one here would delete history.
+    private static readonly string[] Effective =
+        [.. Retention, "max.message.bytes", "compression.type", "message.timestamp.type", .. TimestampBounds];
 
     // Tuning, which counts only where it was set for the topic.
     private static readonly string[] Explicit =
@@ -85,7 +88,9 @@ internal static class TopicRules
         var (ours, theirs) = (SwitchOffsets(here, there, ends.Length), SwitchOffsets(there, here, ends.Length));
 
         // The later switch counts. One to this side is undone only if it was a failover, as in a drill.
-        var isOurs = ours?.Sum() > (theirs?.Sum() ?? -1);
+        // Switches of an empty topic have no order, so there the side with records counts.
+        var lead = ours?.Sum() - (theirs?.Sum() ?? -1);
+        var isOurs = lead > 0 || (lead == 0 && ends.Max() > 0);
         return (isOurs ? ours : theirs) switch
         {
             _ when here.Mirrored is { State: not MirrorState.Switched } => (null, $"topic {name} is mirrored already"),
@@ -106,9 +111,8 @@ internal static class TopicRules
         [.. cuts.Zip(ends, (cut, end) => cut == end ? cut : 0)];
 
     /// <summary>Sets the configs of a new copy that say which records stay.</summary>
-    public static List<ConfigChange> RetentionOf(NewTopic copy) => Changes(
-        copy.Configs.Where(one => one.Key is "cleanup.policy" or "retention.ms" or "retention.bytes").ToDictionary(),
-        here: []);
+    public static List<ConfigChange> RetentionOf(NewTopic copy) =>
+        Changes(copy.Configs.IntersectBy(Retention, config => config.Key).ToDictionary(), here: []);
 
     /// <summary>Why a topic of the source is not copied.</summary>
     public static string Conflict(string topic) =>

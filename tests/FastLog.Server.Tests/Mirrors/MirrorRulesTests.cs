@@ -84,6 +84,21 @@ public sealed class MirrorRulesTests
     public void A_compacted_partition_that_is_cut_is_copied_again() =>
         Assert.Equal([0, 0, 3], TopicRules.CutsIfCompacted([3, 3, 3], [4, 5, 3]));
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(5, false)]
+    public void A_topic_that_was_switched_empty_both_ways_loses_no_records(long end, bool isTakenOver)
+    {
+        var topic = new TopicMetadata("t", Guid.NewGuid(), false, [default!]);
+        var copy = new MirroredTopic(
+            "t", "a", topic.Id, MirrorState.Switched, [new(Site.T0, MirrorState.Switched) { SwitchOffset = 0 }]);
+
+        var (cuts, _) = TopicRules.TakeOver(
+            new("a", topic, copy with { SourceClusterId = "b" }), new("b", topic, copy), [end], reverses: true);
+
+        Assert.Equal(isTakenOver, cuts is not null);
+    }
+
     [Fact]
     public void A_copy_that_keeps_up_with_a_producer_is_not_promoted()
     {

@@ -113,6 +113,33 @@ public sealed class MirrorSwitchTests : TwoSites
     }
 
     [Fact]
+    public async Task A_topic_that_has_grown_in_a_drill_is_copied_again_once_it_is_deleted()
+    {
+        await StartMirroringAsync();
+        await Here.FailOverAsync();
+        await Here.Admin.CreatePartitionsAsync("t", 2);
+        Assert.Contains(TopicRules.Conflict("t"), (await Here.MirrorAsync(Source, reverses: true)).Warnings);
+
+        await Here.Admin.DeleteTopicAsync("t");
+
+        await Here.UntilCopiedAsync(3);
+    }
+
+    [Fact]
+    public async Task A_share_group_reads_a_partition_that_it_has_not_seen_from_its_start()
+    {
+        await StartAsync();
+        await Source.Admin.AlterShareGroupOffsetsAsync(
+            "queue", new Dictionary<TopicAndPartition, long> { [Site.T0] = 2 });
+        await Source.Admin.CreatePartitionsAsync("t", 2);
+        await Here.MirrorAsync(Source);
+
+        await PromoteAsync();
+
+        Assert.Equal(0, (await Here.Admin.ListShareGroupOffsetsAsync("queue"))[new("t", 1)].StartOffset);
+    }
+
+    [Fact]
     public async Task An_empty_topic_has_the_retention_of_the_source_before_its_first_record()
     {
         await StartAsync(["log.retention.ms=-1"]);
