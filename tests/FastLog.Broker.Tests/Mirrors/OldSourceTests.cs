@@ -303,7 +303,9 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
         _client.Mirror(_source.Address, new() { Configs = { configs } });
         await _client.CopiedAsync(3);
         await _client.SwitchAsync();
-        await Wait.UntilAsync(() => HasSnapshotUpTo(4) && !HasSnapshotUpTo(3));
+
+        // The switch may end a writer before it deletes the snapshot before, which then stays until the next write.
+        await Wait.UntilAsync(() => HasSnapshotUpTo(4));
 
         _client.AddTopic(new() { CutOffsets = [3] });
 
