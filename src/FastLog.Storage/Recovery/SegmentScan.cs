@@ -137,8 +137,11 @@ internal static class SegmentScan
             endWithoutGap = nextOffset + header.LastOffsetDelta + 1;
             if (isFresh && checkedFrom < 0)
                 checkedFrom = scanner.Position;
-            if (isFresh)
-                epochs?.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
+            if (isFresh && epochs is not null && !IsOutvoted(header, epochs.LatestEpoch, ref scanner))
+            {
+                epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
+            }
+
             segment.Appender.Account(header, (int)scanner.Position, indexIntervalBytes, indexesFit: header.LastOffset > lastIndexed);
             nextOffset = header.NextOffset;
         }
@@ -150,6 +153,12 @@ internal static class SegmentScan
             new(nextOffset, position, position - start, checkedFrom < 0 ? position : checkedFrom, problem, lastEpoch,
                 isOutOfOrder, endsAfterGap, witness);
     }
+
+    // No CRC covers an epoch. One that differs between two equal ones would take their start out of the table.
+    private static bool IsOutvoted(in RecordBatchHeader header, int epochBefore, ref BatchScanner scanner) =>
+        header.PartitionLeaderEpoch != epochBefore
+        && scanner.Peek() is { Magic: RecordBatchHeader.CurrentMagic } after
+        && (after.PartitionLeaderEpoch, after.BaseOffset) == (epochBefore, header.NextOffset);
 
     private static string? FindProblem(in RecordBatchHeader header, long baseOffset, long offsetMin)
     {

@@ -3,6 +3,24 @@ namespace FastLog.Storage.Tests;
 /// <summary>A leader whose epoch rises while producers write, as at the end of a reassignment.</summary>
 public sealed class NewEpochTests
 {
+    [Theory]
+    [InlineData(2)]
+    [InlineData(7)]
+    public void A_flipped_epoch_between_two_equal_ones_leaves_the_table_as_it_was(byte flipped)
+    {
+        var stand = new LogStand(options: LogStand.WritingThrough with { CommitJournalBytes = 0 });
+        Array.ForEach([1, 3, 3, 3], epoch => stand.MustAppend(TestBatches.Make(1), leaderEpoch: epoch));
+        stand.Flush();
+        var path = stand.LogPath(0, SegmentNames.Log);
+        var bytes = stand.Simulation!.ReadAll(path);
+        bytes[(bytes.Length / 2) + 15] = flipped;
+        stand.Simulation.WriteAll(path, bytes);
+
+        stand.Kill();
+
+        Assert.Equal([new(1, 0), new(3, 1)], stand.Log.EpochEntries());
+    }
+
     [Fact]
     public void An_append_that_set_out_before_the_epoch_began_carries_it()
     {
