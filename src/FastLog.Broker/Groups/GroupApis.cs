@@ -41,7 +41,7 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.ListGroups,
             Parts(Group(Describe, Describe)),
-            broker => new ListGroupsHandler(broker.Coordinators.Groups)),
+            broker => new ListGroupsHandler(broker.Coordinators)),
         Api.OfBrokers(
             ApiKey.DescribeGroups,
             Parts(Group(Describe)),

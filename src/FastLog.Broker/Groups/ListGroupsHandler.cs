@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Coordinators;
 using FastLog.Broker.Requests;
 using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
@@ -9,12 +10,16 @@ using FastLog.Security.Authorization;
 namespace FastLog.Broker.Groups;
 
 /// <summary>ListGroups: all groups coordinated here, or those in given states and of given types (KIP-518, KIP-848).</summary>
-internal sealed class ListGroupsHandler(GroupCoordinator groups) : RequestHandler<ListGroupsRequest, ListGroupsResponse>
+internal sealed class ListGroupsHandler(CoordinatorHost coordinators)
+    : RequestHandler<ListGroupsRequest, ListGroupsResponse>
 {
     internal override async ValueTask<ListGroupsResponse> HandleAsync(RequestContext context, ListGroupsRequest request)
     {
         var response = new ListGroupsResponse();
-        var listings = await groups.Shards
+
+        // A partition that is led here since a moment may have no shard yet.
+        await coordinators.Followed.ConfigureAwait(false);
+        var listings = await coordinators.Groups.Shards
             .AskAllAsync((shard, turn, reply) => shard.ListGroups(turn, reply), ShardAnswer.Failed<GroupListing>)
             .ConfigureAwait(false);
         foreach (var listing in listings)

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Coordinators;
 using FastLog.Broker.Requests;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Transactions;
@@ -10,7 +11,7 @@ using FastLog.Security.Patterns;
 namespace FastLog.Broker.Transactions;
 
 /// <summary>ListTransactions (KIP-664, KIP-994, KIP-1152): the transactional ids coordinated here.</summary>
-internal sealed class ListTransactionsHandler(TransactionService transactions)
+internal sealed class ListTransactionsHandler(CoordinatorHost coordinators)
     : RequestHandler<ListTransactionsRequest, ListTransactionsResponse>
 {
     private const int PatternLengthMax = 4_096;
@@ -27,7 +28,10 @@ internal sealed class ListTransactionsHandler(TransactionService transactions)
 
         var response = new ListTransactionsResponse();
         response.UnknownStateFilters.AddRange([.. request.StateFilters.Except(States, StringComparer.Ordinal)]);
-        var listings = await transactions.Coordinator.Shards
+
+        // A partition that is led here since a moment may have no shard yet.
+        await coordinators.Followed.ConfigureAwait(false);
+        var listings = await coordinators.Transactions.Coordinator.Shards
             .AskAllAsync<TransactionListing>(
                 (shard, turn, reply) => shard.List(turn, request, reply), ShardAnswer.Failed<TransactionListing>)
             .ConfigureAwait(false);

@@ -39,6 +39,6 @@ internal static class TransactionApis
         Api.OfBrokers(
             ApiKey.ListTransactions,
             Parts(TransactionalId(Describe)),
-            broker => new ListTransactionsHandler(broker.Coordinators.Transactions)),
+            broker => new ListTransactionsHandler(broker.Coordinators)),
     ];
 }
