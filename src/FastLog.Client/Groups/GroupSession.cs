@@ -273,7 +273,7 @@ internal sealed class GroupSession : IDisposable
                 dueMs = Math.Min(dueMs, _metadataDueMs);
             }
 
-            if (deadlineMs > nowMs)
+            if (_failure is null && deadlineMs > nowMs)
             {
                 dueMs = Math.Min(dueMs, deadlineMs);
             }

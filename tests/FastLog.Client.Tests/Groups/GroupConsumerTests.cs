@@ -228,8 +228,8 @@ public partial class GroupConsumerTests
         RestingTime time = new();
         await using Consumer consumer = new(Options(cluster) with { TimeProvider = time });
         consumer.Subscribe(["t"]);
-        await Assert.ThrowsAsync<KafkaException>(() => consumer.ReadAsync(Wait.Timeout()).AsTask());
         await Wait.UntilAsync(() => time.LongestRest == TimeSpan.FromMilliseconds(int.MaxValue));
+        await Assert.ThrowsAsync<KafkaException>(() => consumer.ReadAsync(Wait.Timeout()).AsTask());
     }
 
     [Theory]
