@@ -100,7 +100,15 @@ internal sealed class SnapshotWriter : IDisposable
         Volatile.Write(ref _checkedMs, NowMs);
         if (chain.Missing is null && _partition.Replica.Image.UncleanEpoch <= last!.Epoch && IsCurrent(last))
         {
-            return last.EndOffset <= _partition.Log.LogEndOffset ? last : throw LastCopy(last);
+            if (last.EndOffset > _partition.Log.LogEndOffset)
+            {
+                throw LastCopy(last);
+            }
+
+            // Its writer may have ended before it deleted these, and an idle topic gets no other snapshot.
+            var replaced = names.Where(name => SnapshotPart.Parse(name) is { } part && last.Replaces(part));
+            await _tiering.Store.DeleteAllAsync(replaced, _end).ConfigureAwait(false);
+            return last;
         }
 
         // Leader epochs fall when the controllers come back from a backup.

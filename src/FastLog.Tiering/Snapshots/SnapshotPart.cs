@@ -21,6 +21,11 @@ public sealed record SnapshotPart(
         CultureInfo.InvariantCulture,
         $"{Epoch}-{Generation}-{FirstOffset:D20}-{EndOffset:D20}-{StartOffset}-{Crc}{(IsLast ? ".last" : "")}.log");
 
+    /// <summary>Whether a whole snapshot that ends with this part makes another part needless.</summary>
+    public bool Replaces(SnapshotPart other) => other.Rank == Rank
+        ? other.IsLast && (other.EndOffset, other.StartOffset).CompareTo((EndOffset, StartOffset)) < 0
+        : other.Rank.CompareTo(Rank) < 0;
+
     /// <summary>The part that a name belongs to, be it that of an unfinished write; null for any other name.</summary>
     public static SnapshotPart? Parse(string name)
     {

@@ -303,9 +303,7 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
         _client.Mirror(_source.Address, new() { Configs = { configs } });
         await _client.CopiedAsync(3);
         await _client.SwitchAsync();
-
-        // The switch may end a writer before it deletes the snapshot before, which then stays until the next write.
-        await Wait.UntilAsync(() => HasSnapshotUpTo(4));
+        await Wait.UntilAsync(() => HasSnapshotUpTo(4) && !HasSnapshotUpTo(3));
 
         _client.AddTopic(new() { CutOffsets = [3] });
 

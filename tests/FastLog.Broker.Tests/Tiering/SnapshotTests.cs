@@ -36,6 +36,22 @@ public sealed class SnapshotTests : TieredTests
     }
 
     [Fact]
+    public async Task The_next_leader_of_an_idle_topic_deletes_what_the_snapshot_has_replaced()
+    {
+        CreateTable([1, 2]);
+        Put("a=1", "b=1");
+        var saved = await SavedAsync();
+        var last = saved[^1];
+        SnapshotPart[] replaced = [last with { Generation = 0 }, last with { FirstOffset = 0, EndOffset = 1 }];
+        Array.ForEach(replaced, part => Store.Objects[Prefix + part.Name] = []);
+
+        await ElectAsync(2);
+
+        await Wait.UntilAsync(() => !replaced.Any(part => Store.Objects.ContainsKey(Prefix + part.Name)));
+        Assert.Equal(saved, await SavedAsync());
+    }
+
+    [Fact]
     public async Task A_key_whose_tombstone_was_compacted_away_before_its_upload_does_not_stay()
     {
         CreateTable([1], ("delete.retention.ms", "0"), ("min.cleanable.dirty.ratio", "0"));
