@@ -8,6 +8,7 @@ internal sealed class SimulatedStore(SimulatedWorld world)
 {
     private const int PageCountMax = 20;
 
+    private readonly HashSet<string> _lost = [];
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
 
     /// <summary>These objects are about to be deleted.</summary>
@@ -44,8 +45,15 @@ internal sealed class SimulatedStore(SimulatedWorld world)
         var found = names.Where(_objects.ContainsKey).ToList();
         found.ForEach(name => world.History.Note($"broker {brokerId} has deleted {name}"));
         Deleting?.Invoke(found);
-        found.ForEach(Lose);
+        found.ForEach(name => _objects.Remove(name));
     }
 
-    public void Lose(string name) => _objects.Remove(name);
+    public void Lose(string name)
+    {
+        _objects.Remove(name);
+        _lost.Add(name);
+    }
+
+    /// <summary>Whether an object was lost, and nobody has written it again.</summary>
+    public bool IsLost(string name) => _lost.Contains(name) && Find(name) is null;
 }

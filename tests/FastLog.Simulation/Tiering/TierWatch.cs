@@ -58,6 +58,8 @@ internal sealed class TierWatch
             partition.Remote = Topic?.Remote?.LogOf(partition.Index);
             (partition.EndOffsetMax, partition.InheritedEnd) = (before.EndOffsetMax, before.Remote!.EndOffset);
             partition.Ledger.AllowStart(before.Ledger.StartMax);
+            var start = before.Remote.StartOffset;
+            partition.UnmarkedStart = Store.Find(before.Names.OfStart(start)) is null ? start : null;
             foreach (var record in before.Remote.Segments.SelectMany(segment => RecordsOf(before, segment)))
             {
                 partition.Ledger.OnCommitted(record, "in the old cluster's store", leaderEpoch: -1);
@@ -210,7 +212,7 @@ internal sealed class TierWatch
         foreach (var segment in remote.Segments.Skip(remote.IndexOf(endBefore)))
         {
             // The lost cluster may have deleted expired records while the store refused the mark of their end.
-            if (segment.IsGap && partition.InheritedEnd is not null && segment.EndOffset <= ledger.StartMax)
+            if (segment.IsGap && segment.EndOffset <= partition.UnmarkedStart)
             {
                 (ledger.HasGap, ledger.UnmarkedStart) = (true, segment.EndOffset);
                 continue;
@@ -218,9 +220,9 @@ internal sealed class TierWatch
 
             // A leader that adopts a segment rebuilds its manifest afterwards. So does one whose metadata comes from
             // a copy, in which the segment was not yet committed.
-            var isAdopted = segment.LeaderEpoch != Topic!.Partitions[partition.Index].LeaderEpoch
-                || segment.EndOffset <= partition.InheritedEnd;
-            var described = isAdopted && Store.Find(partition.Names.Of(segment, ObjectNames.Manifest)) is null
+            var isAdopted = segment.LeaderEpoch != Topic!.Partitions[partition.Index].LeaderEpoch;
+            var manifest = partition.Names.Of(segment, ObjectNames.Manifest);
+            var described = Store.IsLost(manifest) || (isAdopted && Store.Find(manifest) is null)
                 ? segment
                 : SegmentManifest.Decode(Read(partition, segment, ObjectNames.Manifest)).Segment;
             var indexes = SegmentIndexes.Decode(Read(partition, segment, ObjectNames.Indexes));
@@ -311,6 +313,9 @@ internal sealed class TierWatch
 
         /// <summary>How far the cluster before this one had uploaded.</summary>
         public long? InheritedEnd { get; set; }
+
+        /// <summary>Where that cluster started, if the store has no mark of it.</summary>
+        public long? UnmarkedStart { get; set; }
 
         public ObjectNames Names => new(Remote!.Folder, Index);
 
