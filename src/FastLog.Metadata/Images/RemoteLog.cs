@@ -28,6 +28,12 @@ public sealed record RemoteLog(RemoteFolder Folder)
     /// <summary>The leader epochs of their records.</summary>
     public ImmutableArray<EpochEntry> Epochs { get; private init; } = [];
 
+    /// <summary>The leader epoch of the record before the end, even if it is deleted; -1 when not known.</summary>
+    public int LastEpoch => Segments.IsEmpty ? DeletedEpoch : EpochOf(EndOffset - 1);
+
+    /// <summary>While no segment is left: the leader epoch of the last deleted record.</summary>
+    internal int DeletedEpoch { get; private init; } = -1;
+
     /// <summary>Index of the first segment that ends behind an offset; the count of segments when none does.</summary>
     public int IndexOf(long offset) =>
         Segments.BinarySearch(new RemoteSegment { EndOffset = offset }, ByEnd) is var index && index >= 0
@@ -94,7 +100,9 @@ public sealed record RemoteLog(RemoteFolder Folder)
     }
 
     /// <summary>The log without what lies below an offset, which may be beyond its end.</summary>
-    public RemoteLog StartAt(long offset)
+    /// <param name="offset">The new start.</param>
+    /// <param name="deletedEpoch">The leader epoch of the record before it.</param>
+    public RemoteLog StartAt(long offset, int deletedEpoch = -1)
     {
         if (offset <= StartOffset)
         {
@@ -105,6 +113,7 @@ public sealed record RemoteLog(RemoteFolder Folder)
         return this with
         {
             StartOffset = offset,
+            DeletedEpoch = deletedEpoch,
             EndOffset = Math.Max(EndOffset, offset),
             SizeInBytes = SizeInBytes - Segments.Take(goneCount).Sum(segment => (long)segment.SizeInBytes),
             Segments = Segments.RemoveRange(0, goneCount),

@@ -21,7 +21,8 @@ public static class RemoteRecords
         int partition,
         long startOffset,
         IEnumerable<RemoteSegment> segments,
-        IEnumerable<EpochEntry> epochs)
+        IEnumerable<EpochEntry> epochs,
+        int deletedEpoch = -1)
     {
         var record = new RemoteLogRecord
         {
@@ -29,6 +30,7 @@ public static class RemoteRecords
             FolderId = folder.Id,
             PartitionIndex = partition,
             StartOffset = startOffset,
+            DeletedEpoch = deletedEpoch,
         };
         foreach (var segment in segments)
         {
@@ -63,7 +65,8 @@ public static class RemoteRecords
     public static IEnumerable<RemoteLogRecord> Of(Guid topicId, int partition, RemoteLog log) => log.Segments
         .Chunk(SegmentsPerRecordMax)
         .DefaultIfEmpty([])
-        .Select((run, index) => Of(topicId, log.Folder, partition, log.StartOffset, run, index == 0 ? log.Epochs : []));
+        .Select((run, index) =>
+            Of(topicId, log.Folder, partition, log.StartOffset, run, index == 0 ? log.Epochs : [], log.DeletedEpoch));
 
     /// <summary>What a snapshot says of tiered storage, behind its topics.</summary>
     internal static IEnumerable<IMetadataRecord> Of(MetadataImage image)
@@ -102,7 +105,7 @@ public static class RemoteRecords
         var epochs = record.Epochs.Select(data => new EpochEntry(data.Epoch, data.StartOffset)).ToList();
         var fillings = record.Fillings.Select(data => new RemoteSegment(
             data.Id, data.FirstOffset, data.EndOffset, data.SizeInBytes, data.MaxTimestampMs, data.LeaderEpoch));
-        log = log.Append(segments, epochs).Fill(fillings, epochs);
-        return topic with { Logs = topic.Logs.SetItem(record.PartitionIndex, log.StartAt(record.StartOffset)) };
+        log = log.Append(segments, epochs).Fill(fillings, epochs).StartAt(record.StartOffset, record.DeletedEpoch);
+        return topic with { Logs = topic.Logs.SetItem(record.PartitionIndex, log) };
     }
 }

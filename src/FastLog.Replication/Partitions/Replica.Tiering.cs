@@ -128,6 +128,6 @@ public sealed partial class Replica
         && (Log.LogEndOffset < end
             || (Log.LogStartOffset < end
                 && Image.UncleanEpoch > Log.EpochOf(Log.LogEndOffset - 1)
-                && Log.EpochOf(end - 1) != remote.EpochOf(end - 1)
-                && remote.EpochOf(end - 1) >= 0));
+                && Log.EpochOf(end - 1) != remote.LastEpoch
+                && remote.LastEpoch >= 0));
 }

@@ -119,8 +119,10 @@ public sealed class TieredReplicaTests : TieredTests
     }
 
     // KAFKA-15241
-    [Fact]
-    public async Task An_unclean_leader_with_other_records_than_the_store_gives_them_up()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public async Task An_unclean_leader_with_other_records_than_the_store_gives_them_up(int deletedCount)
     {
         Create([1, 2]);
         Write(2);
@@ -131,12 +133,13 @@ public sealed class TieredReplicaTests : TieredTests
         Start(2);
         Controller.Elect("t", 2);
         await WriteHistoryAsync(3);
+        await ReplicaOn(2).Leading!.DeleteRecordsAsync(deletedCount);
         await StopAsync(2);
         Start(1);
         ElectUnclean(1);
         await WriteHistoryAsync(2);
 
-        Assert.Equal(Values(0, 7), Client.Consume());
+        Assert.Equal(Values(0, 7).Skip(deletedCount), Client.Consume(deletedCount));
     }
 
     [Fact]

@@ -76,12 +76,6 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
     /// <summary>A producer was told, in this epoch or later, that all in-sync replicas have its records.</summary>
     public void OnAcknowledged(long baseOffset, IReadOnlyList<string> values, int epoch)
     {
-        // An unclean leader may find a retry in an end of its own, at offsets that expired before the store had them.
-        if (HadUncleanElection && baseOffset + values.Count <= StartMax && !_stored.ContainsKey(baseOffset))
-        {
-            return;
-        }
-
         for (var i = 0; i < values.Count; i++)
         {
             OnCommitted(new(baseOffset + i, values[i], epoch, TimestampMs: -1), "in an acknowledgement", epoch);
