@@ -15,9 +15,7 @@ internal sealed class JournalDamage(Random random, LogStand stand, FuzzedLog[] l
         var disk = stand.Simulation!.Copy(stand.RootPath, isSyncedOnly: random.Next(2) == 0);
         var journal = stand.Simulation!.ReadAll(stand.JournalPath);
         disk.WriteAll(stand.JournalPath, journal);
-        var position = random.Next(2) == 0
-            ? random.Next(journal.Length)
-            : (int)stand.Directory.JournalPosition - 1 - random.Next(IFile.BlockBytes);
+        var position = ChoosePosition(disk, journal.Length);
         var kind = random.Next(6);
         Action damage = kind switch
         {
@@ -40,6 +38,24 @@ internal sealed class JournalDamage(Random random, LogStand stand, FuzzedLog[] l
 
             disk.Crash();
         }
+    }
+
+    // Most of the file is padding or unused, and the newest entries have the fewest witnesses.
+    private int ChoosePosition(SimulatedFileSystem disk, int length)
+    {
+        using var file = disk.Open(stand.JournalPath, FileOpenMode.ReadWrite);
+        var entries = new JournalReader(file).Scan().Entries
+            .Where(entry => entry.Head.Kind != JournalEntryKind.Padding)
+            .OrderByDescending(entry => entry.Sequence)
+            .Take(random.Next(2) == 0 ? logs.Length + 1 : int.MaxValue)
+            .ToList();
+        if (entries.Count == 0 || random.Next(5) == 0)
+        {
+            return random.Next(length);
+        }
+
+        var chosen = entries[random.Next(entries.Count)];
+        return (int)random.NextInt64(chosen.Start, chosen.End);
     }
 
     private void Check(LogDirectory directory, FuzzedLog fuzzed, bool mayLose, string story)
