@@ -16,7 +16,8 @@ internal enum Readers
 /// <summary>Says whether a log gathers its appends. That takes memory and space, so it is for busy logs.</summary>
 internal struct GatherRule()
 {
-    // Under full load, each of a thousand partitions gets its turn only a few times a second.
+    // Under full load, each of a thousand partitions gets its turn only a few times a second, and less often
+    // with large batches.
     private const int BusyGapMsMax = 500;
     private const int IdleMsMin = 5_000;
 
@@ -32,7 +33,7 @@ internal struct GatherRule()
     public void NoteMiss() => _miss.Note();
 
     /// <summary>Counts an append; true when the log is busy.</summary>
-    public bool Gathers(long nowMs, LogDirectoryOptions options, out Readers readers)
+    public bool Gathers(long nowMs, long sizeInBytes, LogDirectoryOptions options, out Readers readers)
     {
         var isRead = _read.AgeMs(nowMs) <= options.UnreadMsMin;
         readers = _miss.AgeMs(nowMs) <= options.UnreadMsMin ? Readers.Behind : isRead ? Readers.AtTail : Readers.None;
@@ -41,7 +42,8 @@ internal struct GatherRule()
         var isBusy = _closeAppendsCount >= options.BusyAppendsMin;
         if (!isBusy)
         {
-            _closeAppendsCount = nowMs - _appendedMs <= BusyGapMsMax ? _closeAppendsCount + 1 : 0;
+            var gapMsMax = sizeInBytes < TailCache.ChunkBytes ? BusyGapMsMax : IdleMsMin;
+            _closeAppendsCount = nowMs - _appendedMs <= gapMsMax ? _closeAppendsCount + 1 : 0;
         }
 
         _appendedMs = nowMs;

@@ -52,7 +52,7 @@ public sealed partial class PartitionLog
             // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
             && _store.Space.Reserve.IsWhole
             && _store.Resources.TailCache is { } cache
-            && _gatherRule.Gathers(nowMs, cache.Options, out var readers))
+            && _gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options, out var readers))
         {
             _isGathering = true;
             if (active.Appender.TryGather(head, payload, cache, readers))

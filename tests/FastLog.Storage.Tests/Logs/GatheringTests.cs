@@ -28,14 +28,16 @@ public sealed class GatheringTests(ITestOutputHelper output)
         Assert.Equal(20, stand.ReadAll().Count);
     }
 
-    [Fact]
-    public void A_few_appends_a_second_make_a_log_busy()
+    [Theory]
+    [InlineData(300, 1)]
+    [InlineData(2_000, 20_000)]
+    public void A_few_appends_a_second_or_fewer_large_ones_make_a_log_busy(int gapMs, int valueBytes)
     {
         var stand = new LogStand();
         for (var i = 0; i < 20; i++)
         {
-            stand.Clock.NowMs += 300;
-            stand.Append();
+            stand.Clock.NowMs += gapMs;
+            stand.MustAppend(TestBatches.Make(1, new string('x', valueBytes)));
         }
 
         Assert.InRange(FileLength(stand), 1, stand.Log.SizeInBytes - 1);
