@@ -72,10 +72,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
         if (_journal is not null)
             (_journal.OnHalfFull, _catchUp.FilledShare) = (_catchUp.Enqueue, () => _journal.FilledShare);
-        _flusher = new GroupCommitFlusher(path, this, time, _journal, _syncThreadsMax, Fail)
-        {
-            BackoffMs = options.FlushBackoffMs,
-        };
+        _flusher = new GroupCommitFlusher(path, this, time, _journal, _syncThreadsMax, options.FlushBackoffMs, Fail);
     }
 
     /// <summary>Raised once, on the thread that met the failure, after all logs' listeners were told.</summary>

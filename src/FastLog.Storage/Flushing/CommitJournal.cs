@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using FastLog.Storage.Flushing;
 
 namespace FastLog.Storage;
@@ -8,6 +9,8 @@ namespace FastLog.Storage;
 /// is the place used again. After a crash <see cref="JournalReplay"/> puts the bytes where they belong before any log is opened.
 /// <para>Two halves: while one is written, the logs of the other catch up. When both are in use the caller syncs file
 /// by file. An entry is about the newest segment of its log only; older ones were synced before the next had a name.</para>
+/// <para>A round syncs outside the lock, so the next one is copied and checksummed meanwhile. Writes wait for that
+/// sync (<see cref="SyncedFile"/>): the disk sees one round after the other, and a crash tears only the last.</para>
 /// <para>Lock order: a log's lock, then this one. A log that is cut asks for <see cref="Forget"/> under its own lock,
 /// after it has counted the cut: an entry written before that is forgotten, and none is written after it.</para>
 /// </summary>
@@ -16,13 +19,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     public const string FileName = "commit-journal";
 
     private readonly Lock _lock = new();
+
+    // Held during a sync, and taken only under the lock.
+    private readonly Lock _syncing = new();
     private readonly List<PartitionLog>[] _logs = [[], []];
     private readonly long[] _firstSequences = [0, 0];
     private readonly JournalLedger _ledger = new();
     private readonly JournalGuard _guard = new(files, directory);
     private IFile? _file;
     private JournalWriter? _writer;
-    private DiskException? _syncFailure;
+    private ExceptionDispatchInfo? _syncFailure;
     private JournalHeader _header = new(0, halfBytes);
     private long _summarizedSequence;
     private int _half;
@@ -30,6 +36,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private int _otherBytes = 1;
     private bool _otherIsFree = true;
     private bool _isGuarded;
+    private volatile bool _isSyncOwed;
 
     // A new generation must begin first: the sequences of a refused write would be missed like damaged entries.
     private bool _isInterrupted;
@@ -100,21 +107,35 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
                     flush.IsCommitted = false;
                 return false;
             }
-            Sync();
-            return true;
+            BeginSync();
         }
+
+        EndSync();
+        return true;
     }
 
     /// <summary>What was written of the logs is void: they are cut or deleted. First their files are synced, for what stays.</summary>
     /// <exception cref="DiskException">A sync failed.</exception>
     public void Forget(params IEnumerable<PartitionLog> logs)
     {
+        List<PartitionLog> live;
         lock (_lock)
         {
-            List<PartitionLog> live = [.. logs.Where(IsLive)];
+            live = [.. logs.Where(IsLive)];
+        }
+
+        if (live.Count == 0)
+        {
+            return;
+        }
+
+        // They get no more entries, so the rounds of other logs need not wait for this.
+        live.ForEach(log => log.SyncFiles());
+        lock (_lock)
+        {
+            live.RemoveAll(log => !IsLive(log));
             if (live.Count == 0)
                 return;
-            live.ForEach(log => log.SyncFiles());
             if (!TryWriteForget(live))
                 Restart();
             live.ForEach(log => log.JournaledSequence = 0);
@@ -148,9 +169,9 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
         try
         {
-            if (_file is not null && _isGuarded && _summarizedSequence != _ledger.Sequence)
+            if (_file is not null && _isGuarded && !_isSyncOwed && _summarizedSequence != _ledger.Sequence)
             {
-                _file.Write(JournalHeader.ReceiptPosition, _ledger.Summary());
+                SyncedFile().Write(JournalHeader.ReceiptPosition, _ledger.Summary());
                 _summarizedSequence = _ledger.Sequence;
             }
         }
@@ -176,6 +197,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     {
         lock (_lock)
         {
+            using var noSync = _syncing.EnterScope();
             _file?.Dispose();
             (_file, _writer) = (null, null);
         }
@@ -235,7 +257,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         // From here on the length is fixed, so that a start can tell a truncated file.
         if (_file!.Length < StartOf(2))
         {
-            _file.Truncate(StartOf(2));
+            SyncedFile().Truncate(StartOf(2));
         }
 
         StartHalf(1 - full);
@@ -247,27 +269,52 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private void StartHalf(int half)
     {
         var start = _ledger.Start();
-        _file!.Write(StartOf(half), start);
+        SyncedFile().Write(StartOf(half), start);
         _firstSequences[half] = _ledger.Add(default, StartOf(half) + start.Length);
         Sync();
         (_half, _usedBytes) = (half, start.Length);
         _logs[half].Clear();
     }
 
-    // Whoever comes before the directory is offline must not succeed: the entries before its own may be lost.
+    // After a failed sync nobody may succeed, though the directory is not offline yet: earlier entries may be lost.
+    private IFile SyncedFile()
+    {
+        lock (_syncing)
+        {
+            _syncFailure?.Throw();
+            return _file!;
+        }
+    }
+
     private void Sync()
     {
-        if (_syncFailure is { } failure)
-            throw new DiskException(failure.Operation, failure.Path, failure.ErrorNumber, failure);
+        BeginSync();
+        EndSync();
+    }
+
+    // Receipts call the entries synced from here on, since none is written unless that has come true.
+    private void BeginSync()
+    {
+        _syncing.Enter();
+        _isSyncOwed = true;
+        _ledger.MarkSynced();
+    }
+
+    private void EndSync()
+    {
         try
         {
-            _file!.FlushData();
-            _ledger.MarkSynced();
+            SyncedFile().FlushData();
+            _isSyncOwed = false;
         }
-        catch (DiskException failed)
+        catch (Exception failure)
         {
-            _syncFailure = failed;
+            _syncFailure = ExceptionDispatchInfo.Capture(failure);
             throw;
+        }
+        finally
+        {
+            _syncing.Exit();
         }
     }
 
@@ -298,7 +345,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     {
         _isInterrupted = true;
         var next = _header.Next();
-        next.Write(_file!);
+        next.Write(SyncedFile());
         Sync();
         _header = next;
     }
@@ -308,7 +355,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         VoidEntries();
         _ledger.Begin(_header.Generation);
         StartHalf(0);
-        _header.WriteCopy(_file!);
+        _header.WriteCopy(SyncedFile());
         _firstSequences[1] = _firstSequences[0];
         _logs[1].Clear();
         (_otherIsFree, _isInterrupted) = (true, false);
@@ -368,7 +415,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     private JournalWriter BeginWrite()
     {
-        _writer ??= new JournalWriter(_file!, halfBytes);
+        _writer ??= new JournalWriter(SyncedFile, halfBytes);
         _writer.Begin(StartOf(_half), StartOf(_half + 1), Position);
         _isInterrupted = true;
         _ledger.WriteDue(_writer);

@@ -6,21 +6,31 @@ using FastLog.Storage.Flushing;
 namespace FastLog.Storage;
 
 /// <summary>
-/// Syncs for everybody in one log directory. It has two lanes with a thread each, so that the journal does not wait for
-/// the syncs of segments. A lane takes all logs that came while it was busy, commits them in one
+/// Syncs for everybody in one log directory. It has two lanes with threads of their own, so that the journal does not
+/// wait for the syncs of segments. A lane takes all logs that came while it was busy, commits them in one
 /// <see cref="CommitRound"/> and thereby completes all that was appended to them meanwhile. When nothing waits, a
 /// single append is committed at once. After a failure both stop: fsync is never tried again.
-/// <para>A log is in one lane at a time, since a commit counts on the one before it.</para>
+/// <para>A log is in one round at a time, since a commit counts on the one before it.</para>
+/// <para>The journal's lane has a second runner, which prepares a large round while the one before is synced.</para>
 /// </summary>
 internal sealed class GroupCommitFlusher
 {
+    /// <summary>When so much waits for the journal, its round begins before the last one is over.</summary>
+    // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
+    public const int EarlyRoundBytesMin = 1024 * 1024;
+
     private readonly object _gate = new();
     private readonly ILogHome _home;
     private readonly TimeProvider _time;
+
+    // The least time between the beginnings of two rounds of a lane.
+    private readonly int _backoffMs;
     private readonly SyncThreads _syncThreads;
     private readonly Action<Exception> _onFailure;
-    private readonly Lane _journalLane;
-    private readonly Lane _fileLane;
+    private readonly Lane _journalLane = new();
+    private readonly Lane _fileLane = new();
+    private readonly JournalRound _journalRound;
+    private readonly Runner[] _runners;
 
     // The logs in the lanes, and whether each has asked for another commit since.
     private readonly Dictionary<PartitionLog, bool> _logs = [];
@@ -30,20 +40,25 @@ internal sealed class GroupCommitFlusher
     private CommitMetrics? _metrics;
 
     public GroupCommitFlusher(
-        string name, ILogHome home, TimeProvider time, CommitJournal? journal, int threadsMax,
+        string name, ILogHome home, TimeProvider time, CommitJournal? journal, int threadsMax, int backoffMs,
         Action<Exception> onFailure)
     {
-        (_home, _time, _onFailure) = (home, time, onFailure);
+        (_home, _time, _backoffMs, _onFailure) = (home, time, backoffMs, onFailure);
         _syncThreads = new SyncThreads("sync " + name, threadsMax);
-        (Journal, Files) = (new JournalRound(home, journal), new FileRound(home, _syncThreads));
-        _journalLane = new Lane("flusher " + name, Journal, Turn);
-        _fileLane = new Lane("flusher of files " + name, Files, Turn);
+        (_journalRound, Files) = (new JournalRound(home, journal), new FileRound(home, _syncThreads));
+        _journalLane.Runners.Add(new("flusher " + name, _journalLane, _journalRound, Turn));
+        if (journal is not null && _backoffMs == 0)
+        {
+            _journalLane.Runners.Add(new("flusher " + name, _journalLane, new JournalRound(home, journal), Turn));
+        }
+
+        _fileLane.Runners.Add(new("flusher of files " + name, _fileLane, Files, Turn));
+        _runners = [.. _journalLane.Runners, .. _fileLane.Runners];
     }
 
-    /// <summary>The least time between the beginnings of two rounds of a lane.</summary>
-    public int BackoffMs { get; init; }
-
-    public JournalRound Journal { get; }
+    public (long RoundsCount, long LogsCount) Journal => (
+        _journalLane.Runners.Sum(runner => runner.Round.RoundsCount),
+        _journalLane.Runners.Sum(runner => runner.Round.LogsCount));
 
     public FileRound Files { get; }
 
@@ -54,7 +69,19 @@ internal sealed class GroupCommitFlusher
     public long FlushesCount => Journal.LogsCount + Files.LogsCount;
 
     /// <summary>For how long the oldest running round has lasted; 0 while none runs.</summary>
-    public long RoundMs => Math.Max(RoundMsOf(_journalLane), RoundMsOf(_fileLane));
+    public long RoundMs
+    {
+        get
+        {
+            var longestMs = 0L;
+            foreach (var runner in _runners)
+            {
+                longestMs = Math.Max(longestMs, RoundMsOf(runner));
+            }
+
+            return longestMs;
+        }
+    }
 
     /// <summary>Where every round is noted; null while nobody asks.</summary>
     public CommitMetrics? Metrics
@@ -71,8 +98,7 @@ internal sealed class GroupCommitFlusher
         }
 
         // Later the process may have no thread to spare.
-        _journalLane.Worker.Wake();
-        _fileLane.Worker.Wake();
+        Array.ForEach(_runners, runner => runner.Worker.Wake());
     }
 
     public void Enqueue(PartitionLog log)
@@ -87,7 +113,7 @@ internal sealed class GroupCommitFlusher
         {
             if (_logs.TryAdd(log, false))
             {
-                LaneFor(log).Waiting.Add(log);
+                LaneFor(log).Add(log);
             }
             else
             {
@@ -129,7 +155,7 @@ internal sealed class GroupCommitFlusher
             "a flusher with a thread flushes by itself");
         try
         {
-            while (TryRunRound(_journalLane, heedsHolds: false) | TryRunRound(_fileLane, heedsHolds: false))
+            while (TryRunRound(_runners[0], isTurn: false) | TryRunRound(_runners[^1], isTurn: false))
             {
             }
         }
@@ -162,8 +188,7 @@ internal sealed class GroupCommitFlusher
     public void Stop()
     {
         Halt();
-        _journalLane.Worker.Close();
-        _fileLane.Worker.Close();
+        Array.ForEach(_runners, runner => runner.Worker.Close());
         _syncThreads.Stop();
     }
 
@@ -176,27 +201,27 @@ internal sealed class GroupCommitFlusher
         }
     }
 
-    private Lane LaneFor(PartitionLog log) => Journal.MayTake(log) ? _journalLane : _fileLane;
+    private Lane LaneFor(PartitionLog log) => _journalRound.MayTake(log) ? _journalLane : _fileLane;
 
     private Sleepers TakeSleepers() =>
         _isStarted && _holdsCount == 0 ? new(_journalLane.TakeSleeper(), _fileLane.TakeSleeper()) : default;
 
-    private long RoundMsOf(Lane lane) => lane.StartedAt is not 0 and var startedAt
+    private long RoundMsOf(Runner runner) => runner.StartedAt is not 0 and var startedAt
         ? (long)_time.GetElapsedTime(startedAt).TotalMilliseconds
-        : lane.Worker.HeldMs;
+        : runner.Worker.HeldMs;
 
     [SuppressMessage("Design", "CA1031", Justification = "Whatever fails here, the directory must stop acknowledging.")]
-    private int Turn(Lane lane)
+    private int Turn(Runner runner)
     {
         // After a round and not before it, so that an append on a quiet disk is still committed at once.
-        if (lane.BackoffStartedAt is { } since && _time.GetElapsedTime(since).TotalMilliseconds < BackoffMs)
+        if (runner.BackoffStartedAt is { } since && _time.GetElapsedTime(since).TotalMilliseconds < _backoffMs)
         {
             return 1;
         }
 
         try
         {
-            return TryRunRound(lane, heedsHolds: true) ? 0 : Timeout.Infinite;
+            return TryRunRound(runner, isTurn: true) ? 0 : Timeout.Infinite;
         }
         catch (Exception failure)
         {
@@ -206,49 +231,51 @@ internal sealed class GroupCommitFlusher
         }
     }
 
-    private bool TryRunRound(Lane lane, bool heedsHolds)
+    private bool TryRunRound(Runner runner, bool isTurn)
     {
+        var lane = runner.Lane;
         lock (_gate)
         {
-            lane.IsAwake = !_isStopping && lane.Waiting.Count > 0 && !(heedsHolds && _holdsCount > 0);
-            if (!lane.IsAwake)
+            runner.IsAwake = false;
+            if (_isStopping || (isTurn ? _holdsCount > 0 || !lane.NeedsRunner : lane.Waiting.Count == 0))
             {
                 return false;
             }
 
-            (lane.Waiting, lane.Flushing) = (lane.Flushing, lane.Waiting);
+            runner.IsAwake = true;
+            (lane.Waiting, lane.WaitingBytes, runner.Flushing) = (runner.Flushing, 0, lane.Waiting);
         }
 
-        lane.StartedAt = _time.GetTimestamp();
+        runner.StartedAt = _time.GetTimestamp();
         var metrics = Metrics;
         var started = metrics?.Begin() ?? 0;
         _home.SyncNames();
-        if (lane.Round.Commit(lane.Flushing) is > 0 and var logsCount)
+        if (runner.Round.Commit(runner.Flushing) is > 0 and var logsCount)
         {
-            metrics?.Record(started, logsCount, lane.Round.LastRoundBytes);
-            lane.BackoffStartedAt = BackoffMs > 0 ? lane.StartedAt : null;
+            metrics?.Record(started, logsCount, runner.Round.LastRoundBytes);
+            runner.BackoffStartedAt = _backoffMs > 0 ? runner.StartedAt : null;
         }
 
-        lane.StartedAt = 0;
-        EndRound(lane).Wake();
+        runner.StartedAt = 0;
+        EndRound(runner).Wake();
         return true;
     }
 
-    private Sleepers EndRound(Lane lane)
+    private Sleepers EndRound(Runner runner)
     {
         lock (_gate)
         {
-            foreach (var log in lane.Flushing)
+            foreach (var log in runner.Flushing)
             {
-                var isDeclined = lane.Round.Declined.Remove(log);
+                var isDeclined = runner.Round.Declined.Remove(log);
                 if (_logs.Remove(log, out var hasAsked) && (hasAsked || isDeclined))
                 {
                     _logs.Add(log, false);
-                    (isDeclined ? _fileLane : LaneFor(log)).Waiting.Add(log);
+                    (isDeclined ? _fileLane : LaneFor(log)).Add(log);
                 }
             }
 
-            lane.Flushing.Clear();
+            runner.Flushing.Clear();
             if (_logs.Count == 0)
             {
                 Monitor.PulseAll(_gate);
@@ -270,14 +297,42 @@ internal sealed class GroupCommitFlusher
 
     private sealed class Lane
     {
-        public Lane(string name, CommitRound round, Func<Lane, int> turn) =>
-            (Round, Worker) = (round, NodeEnvironment.Current.CreateWorker(name, () => turn(this)));
+        public List<Runner> Runners { get; } = [];
+
+        public List<PartitionLog> Waiting { get; set; } = [];
+
+        /// <summary>What the waiting logs had when they came.</summary>
+        public long WaitingBytes { get; set; }
+
+        public bool NeedsRunner => Waiting.Count > 0
+            && (WaitingBytes >= EarlyRoundBytesMin || !Runners.Exists(runner => runner.IsAwake));
+
+        public void Add(PartitionLog log)
+        {
+            Waiting.Add(log);
+            WaitingBytes += log.UncommittedBytes;
+        }
+
+        // A runner that is between two rounds will take all that waits.
+        public IWorker? TakeSleeper()
+        {
+            var isNeeded = NeedsRunner && !Runners.Exists(runner => runner.IsAwake && runner.Flushing.Count == 0);
+            var sleeper = isNeeded ? Runners.Find(runner => !runner.IsAwake) : null;
+            sleeper?.IsAwake = true;
+            return sleeper?.Worker;
+        }
+    }
+
+    private sealed class Runner
+    {
+        public Runner(string name, Lane lane, CommitRound round, Func<Runner, int> turn) =>
+            (Lane, Round, Worker) = (lane, round, NodeEnvironment.Current.CreateWorker(name, () => turn(this)));
+
+        public Lane Lane { get; }
 
         public CommitRound Round { get; }
 
         public IWorker Worker { get; }
-
-        public List<PartitionLog> Waiting { get; set; } = [];
 
         public List<PartitionLog> Flushing { get; set; } = [];
 
@@ -290,13 +345,6 @@ internal sealed class GroupCommitFlusher
         {
             get => Volatile.Read(ref field);
             set => Volatile.Write(ref field, value);
-        }
-
-        public IWorker? TakeSleeper()
-        {
-            var isNeeded = !IsAwake && Waiting.Count > 0;
-            IsAwake |= isNeeded;
-            return isNeeded ? Worker : null;
         }
     }
 }

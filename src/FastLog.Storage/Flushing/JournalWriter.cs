@@ -6,7 +6,9 @@ namespace FastLog.Storage;
 /// Gathers entries for one half of the commit journal and writes them as whole blocks, past the page cache. A block
 /// that was begun, as the first of a half is, is written with what it held. Nothing outside the half is touched.
 /// </summary>
-internal sealed class JournalWriter(IFile file, int halfBytes)
+/// <param name="file">Gives the file as soon as it may be written.</param>
+/// <param name="halfBytes">The size of a half.</param>
+internal sealed class JournalWriter(Func<IFile> file, int halfBytes)
 {
     private const int BlockBytes = IFile.BlockBytes;
 
@@ -20,7 +22,7 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
     private const int ZerosAheadBytes = 128 * 1024;
 
     // Only a real device gains by huge pages and large writes.
-    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(file.Handle is null
+    private readonly Memory<byte> _buffer = AlignedMemory.Allocate(file().Handle is null
         ? BufferBytesMin
         : Math.Clamp(halfBytes / BuffersPerHalf, AlignedMemory.HugePageBytes, BufferBytesMax));
 
@@ -53,9 +55,9 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
 
         _bufferPosition = Math.Max(halfStart, position - (position % BlockBytes));
         _filled = (int)(position - _bufferPosition);
-        if (file.Read(_bufferPosition, _buffer.Span[.._filled]) < _filled)
+        if (file().Read(_bufferPosition, _buffer.Span[.._filled]) < _filled)
         {
-            throw new DiskException("pread", file.Path, DiskException.InputOutputError);
+            throw new DiskException("pread", file().Path, DiskException.InputOutputError);
         }
     }
 
@@ -90,7 +92,7 @@ internal sealed class JournalWriter(IFile file, int halfBytes)
         var blocks = _buffer.Span[..(int)(end - _bufferPosition)];
         blocks[_filled..].Clear();
         trailer.CopyTo(blocks[(int)(trailerStart - _bufferPosition)..]);
-        file.WriteDirect(_bufferPosition, ReadOnlySequence<byte>.Empty, blocks);
+        file().WriteDirect(_bufferPosition, ReadOnlySequence<byte>.Empty, blocks);
         _writtenEnd = Math.Max(_writtenEnd, end);
 
         var keptBytes = (int)Math.Min(_filled, Position % BlockBytes);

@@ -25,15 +25,19 @@ public sealed partial class PartitionLog
     /// <summary>The sequence of the log's newest entry in the commit journal; the journal's own, under its lock.</summary>
     internal long JournaledSequence { get; set; }
 
-    /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock, which a roll holds to sync.</summary>
-    internal bool MayFitJournal(int bytesMax)
+    /// <summary>What the newest segment has to commit. It takes no lock, so it may be wrong.</summary>
+    internal int UncommittedBytes
     {
-        var active = Segments[^1];
-        return !_isRolling
-            && !_directoryIsDirty
-            && !Partition.IsMetadata
-            && active.SizeInBytes - active.Appender.CommittedBytes <= bytesMax;
+        get
+        {
+            var active = Segments[^1];
+            return active.SizeInBytes - active.Appender.CommittedBytes;
+        }
     }
+
+    /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock, which a roll holds to sync.</summary>
+    internal bool MayFitJournal(int bytesMax) =>
+        !_isRolling && !_directoryIsDirty && !Partition.IsMetadata && UncommittedBytes <= bytesMax;
 
     /// <summary>True when the log was not waiting for a directory's flusher and is now.</summary>
     internal bool TryQueue(ILogHome home) => Interlocked.Exchange(ref _queuedAt, home) != home;

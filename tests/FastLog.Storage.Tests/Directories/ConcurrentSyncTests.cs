@@ -111,6 +111,61 @@ public sealed class ConcurrentSyncTests
         await AssertDurableSurvives(disk, logs, survival: 0);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_round_is_prepared_during_a_sync_and_written_only_if_that_succeeds(bool fails)
+    {
+        const int ValueBytes = 60_000;
+        var disk = new SimulatedFileSystem(1);
+        var (directory, logs) = Open(disk, 2 + (GroupCommitFlusher.EarlyRoundBytesMin / ValueBytes), 64 << 20);
+        var journalPath = Path.Combine("/data", CommitJournal.FileName);
+        Append(logs[0], Small);
+        directory.Flusher.WaitUntilIdle();
+        using var sync = new Barrier(2);
+        disk.OnSyncing = _ => Assert.True(sync.SignalAndWait(60_000) && sync.SignalAndWait(60_000));
+        Append(logs[0], Small);
+        Assert.True(sync.SignalAndWait(60_000));
+        disk.OnSyncing = null;
+        var writesCount = 0;
+        disk.OnWritten = (path, _) => Interlocked.Add(ref writesCount, path == journalPath ? 1 : 0);
+
+        directory.WriteBehind();
+        Array.ForEach(logs[1..], log => Append(log, TestBatches.Make(1, new string('v', ValueBytes))));
+        await Wait.UntilAsync(() => logs[1].JournaledSequence > 0);
+        Assert.Equal((0, 1), (writesCount, logs.Sum(log => log.DurableEndOffset)));
+        disk.Fault = (call, _) => fails && call == "fdatasync" ? DiskException.InputOutputError : 0;
+        Assert.True(sync.SignalAndWait(60_000));
+        directory.Flusher.WaitUntilIdle();
+        directory.StopFlusher();
+
+        Assert.Equal(fails, writesCount == 0);
+        Assert.Equal(fails ? 1 : logs.Length + 1, logs.Sum(log => log.DurableEndOffset));
+        disk.Fault = null;
+        await AssertDurableSurvives(disk, logs, survival: 0);
+    }
+
+    [Fact]
+    public async Task The_journal_goes_on_while_a_log_that_it_forgets_is_synced()
+    {
+        var disk = new SimulatedFileSystem(1);
+        var (directory, logs) = Open(disk, journalBytes: 1 << 20);
+        Append(logs[0], Small);
+        directory.Flusher.WaitUntilIdle();
+        disk.OnSyncing = _ =>
+        {
+            disk.OnSyncing = null;
+            Append(logs[1], Small);
+            Assert.True(SpinWait.SpinUntil(() => logs[1].DurableEndOffset == 1, 60_000));
+        };
+
+        logs[0].Home.ForgetJournaled(logs[0]);
+
+        Assert.Equal(1, logs[1].DurableEndOffset);
+        directory.StopFlusher();
+        await AssertDurableSurvives(disk, logs, survival: 0);
+    }
+
     [Fact]
     public void A_failed_sync_of_the_logs_names_is_final_for_the_other_lane_too()
     {

@@ -23,7 +23,7 @@ public sealed class JournalWriterTests : IDisposable
         var expected = Enumerable.Repeat(Untouched, halfEnd + 10_000).ToArray();
         File.WriteAllBytes(_path, expected);
         using var file = new PosixFileSystem().Open(_path, FileOpenMode.ReadWrite);
-        var writer = new JournalWriter(file, halfBytes);
+        var writer = new JournalWriter(() => file, halfBytes);
 
         for (var lap = 0; lap < 2; lap++)
         {
