@@ -22,6 +22,10 @@ internal sealed class FollowerFetchSession
     /// <summary>All partitions of the round.</summary>
     public IEnumerable<IFollower> Followers => _entries.Values.Select(entry => entry.Follower);
 
+    /// <summary>Whether all below the offsets of the round is on the disk by now.</summary>
+    public bool IsSynced() =>
+        _entries.Values.All(static entry => entry.Ask.DurableOffset < 0 || entry.Follower.HasSynced(entry.Ask));
+
     /// <summary>Begins a request.</summary>
     public void Begin(FetchRequest request)
     {

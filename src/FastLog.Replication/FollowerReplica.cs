@@ -150,6 +150,17 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         }
     }
 
+    /// <summary>Whether the log still ends as a fetch said, and all of it is on the disk by now.</summary>
+    public bool HasSynced(in FetchAsk asked)
+    {
+        lock (_gate)
+        {
+            // The log of one that was stopped may have been cut and filled again by another leader.
+            return !_isStopped && !Volatile.Read(ref _hasFailed) && Log.DurableEndOffset == asked.Offset
+                && Log.EpochOf(asked.Offset - 1) == asked.LastEpoch;
+        }
+    }
+
     /// <summary>Takes what the leader sent: appends it, or cuts the log.</summary>
     /// <param name="asked">What was asked for.</param>
     /// <param name="data">What came.</param>

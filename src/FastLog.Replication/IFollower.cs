@@ -36,6 +36,9 @@ internal interface IFollower
     /// <inheritdoc cref="FollowerReplica.Next"/>
     FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false);
 
+    /// <inheritdoc cref="FollowerReplica.HasSynced"/>
+    bool HasSynced(in FetchAsk asked) => false;
+
     /// <inheritdoc cref="FollowerReplica.OnAnswer"/>
     FollowerStep OnAnswer(in FetchAsk asked, FetchResponse.PartitionData data);
 

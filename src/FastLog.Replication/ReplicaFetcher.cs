@@ -12,7 +12,7 @@ namespace FastLog.Replication;
 /// <see cref="FetchLane"/>. A partition changes over when the other fetcher begins a round, so that nothing waits for a
 /// long poll.
 /// <para>Each fetch tells the leader what is on the disk. <see cref="FetchWindow"/> says whether the next one waits for
-/// the sync of what came, or goes ahead of it.</para>
+/// the sync of what came, or goes ahead of it. A sync that ends while a fetch is out is reported apart.</para>
 /// </summary>
 internal sealed class ReplicaFetcher : IAsyncDisposable
 {
@@ -31,6 +31,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private readonly HashSet<IFollower> _arrivals = [];
     private readonly FollowerFetchSession _session = new();
     private readonly FetchWindow _window = new();
+    private readonly SyncReporter _reporter;
     private readonly FetchRequest _request = new();
     private readonly FetchResponse _response = new();
     private List<IFollower> _followers = [];
@@ -54,6 +55,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         _news = context.Background.NewSignal();
         _connector = connector;
         _logger = logger;
+        _reporter = new SyncReporter(leaderId, connector, logger, _stopping.Token);
     }
 
     /// <summary>Bytes of records that came from the leader.</summary>
@@ -113,6 +115,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
 
         await _loop.ConfigureAwait(false);
+        await _reporter.DisposeAsync().ConfigureAwait(false);
         _stopping.Dispose();
     }
 
@@ -259,7 +262,16 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
         Complete(_request, connection.FetchVersion, retryAtMs);
         List<IFollower> outOfRange = [];
-        using (await connection.FetchAsync(_request, _response).ConfigureAwait(false))
+        var answer = connection.FetchAsync(_request, _response).AsTask();
+        var goingOn = ConfigureAwaitOptions.None;
+        if (_window.SyncToReport is { } sync && await Task.WhenAny(answer, sync).ConfigureAwait(false) == sync)
+        {
+            _reporter.Send(_request, _session.IsSynced() ? SyncReport.Synced : SyncReport.Partly);
+            // This is the flusher's thread, which is not to append an answer that has come meanwhile.
+            goingOn = ConfigureAwaitOptions.ForceYielding;
+        }
+
+        using (await answer.ConfigureAwait(goingOn))
         {
             _session.OnResponse(_response);
             Apply(outOfRange);
@@ -288,7 +300,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         var options = _context.Options;
         // Whoever pauses is not to wait for news of the others as well.
-        var waitMs = _window.IsAhead ? 0 : Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax);
+        var waitMs = _window.MayWaitAtLeader ? Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax) : 0;
         request.MaxWaitMs = (int)(_lane == FetchLane.CatchUp ? Math.Min(waitMs, CatchUpWaitMs) : waitMs);
         request.MinBytes = options.FetchBytesMin;
         request.MaxBytes = options.FetchBytesMax;
@@ -335,7 +347,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             }
         }
 
-        _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore);
+        var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail && _reporter.GetReady(_context.NowMs);
+        _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport);
     }
 
     private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)

@@ -106,6 +106,54 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(false, SyncReport.Synced)]
+    [InlineData(true, SyncReport.Partly)]
+    public async Task A_fetch_waits_at_the_leader_while_the_sync_is_reported_apart(bool isStopped, SyncReport expected)
+    {
+        var follower = await GetRecordsAtTailAsync(takesReports: true);
+        var next = await _leader.NextFetchAsync();
+        Assert.Equal((20, 10, _context.Options.FetchWaitMsMax), (next.Offset, next.DurableOffset, next.WaitMsMax));
+        Assert.False(_leader.Report.Task.IsCompleted);
+
+        if (isStopped)
+        {
+            follower.Stop(ErrorCode.NotLeaderOrFollower);
+        }
+
+        _maySync.SetResult();
+
+        Assert.Equal(expected, await _leader.Report.Task.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 1)]
+    public async Task Without_a_way_to_report_the_fetch_follows_the_sync(bool takesReports, int connectionsMax)
+    {
+        _leader.ConnectionsLeft = connectionsMax;
+        await GetRecordsAtTailAsync(takesReports);
+
+        _maySync.SetResult();
+        var next = await _leader.NextFetchAsync();
+
+        Assert.Equal((20, -1), (next.Offset, next.DurableOffset));
+    }
+
+    private async Task<FollowerReplica> GetRecordsAtTailAsync(bool takesReports)
+    {
+        var follower = Follow(_log);
+        follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 0, Records = NextRecords() });
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
+        _lanes[(int)FetchLane.Tail].Add(follower);
+        var fetch = await _leader.NextFetchAsync();
+        fetch.Response.TakesSyncReports = takesReports;
+        await AnswerAsync(fetch, highWatermark: 10);
+        return follower;
+    }
+
+    private RecordsField NextRecords() => new(TestBatches.Stored(TestBatches.Make(10), _log.LogEndOffset, Epoch));
+
     private FollowerReplica Follow(PartitionLog log)
     {
         var image = new PartitionImage
@@ -125,7 +173,12 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     {
         _lanes[(int)FetchLane.CatchUp].Add(Follow(_log));
         var fetch = await _leader.NextFetchAsync();
+        fetch.Response.HasMore = true;
+        await AnswerAsync(fetch, highWatermark);
+    }
 
+    private async Task AnswerAsync(Fetch fetch, long highWatermark)
+    {
         _files.OnSyncing = path =>
         {
             if (path.EndsWith(".log", StringComparison.Ordinal))
@@ -133,12 +186,11 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
                 _maySync.Task.Wait();
             }
         };
-        fetch.Response.HasMore = true;
         var topic = fetch.Response.Responses.Add();
         topic.TopicId = _log.TopicId;
         var partition = topic.Partitions.Add();
         partition.HighWatermark = highWatermark;
-        partition.Records = new RecordsField(TestBatches.Stored(TestBatches.Make(10), baseOffset: 0, Epoch));
+        partition.Records = NextRecords();
 
         // On a thread of the pool the fetcher goes on at once, and so has planned its next step when this returns.
         await Task.Run(fetch.Answered.SetResult);
@@ -158,10 +210,15 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
 
         public bool IsOpen => true;
 
+        public int ConnectionsLeft { get; set; } = int.MaxValue;
+
+        public TaskCompletionSource<SyncReport> Report { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public Task<Fetch> NextFetchAsync() => _fetches.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
 
         public Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation) =>
-            Task.FromResult<ILeaderConnection>(this);
+            ConnectionsLeft-- > 0 ? Task.FromResult<ILeaderConnection>(this) : throw new IOException("Refused.");
 
         public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
         {
@@ -173,7 +230,11 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         }
 
         public Task<TResponse> RequestAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
-            where TResponse : class, IResponse, new() => throw new NotSupportedException();
+            where TResponse : class, IResponse, new()
+        {
+            Report.SetResult((SyncReport)Assert.IsType<FetchRequest>(request).SyncReport);
+            return Task.FromResult(new TResponse());
+        }
 
         public ValueTask DisposeAsync()
         {

@@ -81,9 +81,7 @@ internal sealed class FetchOperation(
         _reads.Check(_context, _limits);
         if (_limits.IsFollower)
         {
-            // The high watermark may move, and a producer get its answer.
-            using var answer = FollowUp.Offer();
-            _reads.TellLeaders(replicas, _limits);
+            TellLeaders();
         }
 
         Run(mayWaitForDisk: _limits.IsFollower && NodeEnvironment.Current.IsOnPool);
@@ -123,6 +121,20 @@ internal sealed class FetchOperation(
         _context = default;
         _session = default;
         pool.Return(this);
+    }
+
+    private void TellLeaders()
+    {
+        // The high watermark may move, and a producer get its answer.
+        using var answer = FollowUp.Offer();
+        _reads.TellLeaders(replicas, _limits);
+        if (_session.Session is { } session)
+        {
+            lock (session)
+            {
+                session.OnLeadersTold(_reads, _limits, replicas);
+            }
+        }
     }
 
     private void ReadFromDisk()

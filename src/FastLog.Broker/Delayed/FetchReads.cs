@@ -112,30 +112,35 @@ internal sealed class FetchReads
     {
         for (var i = 0; i < _count; i++)
         {
-            ref var read = ref _reads[i];
-            Locate(ref read, replicas, limits);
-            if (read.Error != ErrorCode.None || read.Partition is not { } partition)
-            {
-                continue;
-            }
+            TellLeader(ref _reads[i], replicas, limits);
+        }
+    }
 
-            read.LogStartOffset = partition.LogStartOffset;
-            ref readonly var target = ref read.Target;
-            // What is not part of this log says nothing about it.
-            if (!Diverges(ref read, isFollower: true) && target.FetchOffset >= read.LogStartOffset
-                && target.FetchOffset <= partition.EndOffsetFor(ReadIsolation.LogEnd))
+    /// <summary>Tells one partition's leader, if the follower knows its epoch and their logs agree.</summary>
+    public static void TellLeader(ref PartitionRead read, ReplicaRegistry replicas, in FetchLimits limits)
+    {
+        Locate(ref read, replicas, limits);
+        if (read.Error != ErrorCode.None || read.Partition is not { } partition)
+        {
+            return;
+        }
+
+        read.LogStartOffset = partition.LogStartOffset;
+        ref readonly var target = ref read.Target;
+        // What is not part of this log says nothing about it.
+        if (!Diverges(ref read, isFollower: true) && target.FetchOffset >= read.LogStartOffset
+            && target.FetchOffset <= partition.EndOffsetFor(ReadIsolation.LogEnd))
+        {
+            var durableEnd = target.DurableOffset < 0
+                ? target.FetchOffset
+                : Math.Min(target.DurableOffset, target.FetchOffset);
+            var fetch = new FollowerFetch(
+                limits.FollowerId, limits.FollowerEpoch, durableEnd, target.LogStartOffset, target.CleanedOffset)
             {
-                var durableEnd = target.DurableOffset < 0
-                    ? target.FetchOffset
-                    : Math.Min(target.DurableOffset, target.FetchOffset);
-                var fetch = new FollowerFetch(
-                    limits.FollowerId, limits.FollowerEpoch, durableEnd, target.LogStartOffset, target.CleanedOffset)
-                {
-                    FetchOffset = target.FetchOffset,
-                    WaitMsMax = limits.MaxWaitMs,
-                };
-                read.Refusal = partition.OnFollowerFetch(fetch);
-            }
+                FetchOffset = target.FetchOffset,
+                WaitMsMax = limits.MaxWaitMs,
+            };
+            read.Refusal = partition.OnFollowerFetch(fetch);
         }
     }
 

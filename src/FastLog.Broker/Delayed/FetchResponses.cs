@@ -64,6 +64,7 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         }
 
         response.SessionId = live.Id;
+        response.TakesSyncReports = live.Privileged;
         // A pipelined request may already change the session's partitions.
         lock (live)
         {

@@ -87,7 +87,7 @@ internal sealed partial class FetchSession
         {
             WakeFetch();
             _waiting = fetch;
-            if (_woken.Count > 0)
+            if (_woken.Count > 0 || _isCutShort)
             {
                 WakeFetch();
             }
@@ -129,7 +129,7 @@ internal sealed partial class FetchSession
 
     private void WakeFetch()
     {
-        _waiting?.Wake(expired: false);
+        _waiting?.Wake(expired: _isCutShort);
         _waiting = null;
     }
 

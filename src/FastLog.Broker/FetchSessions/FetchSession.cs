@@ -10,6 +10,7 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
 {
     private readonly Dictionary<(string? Topic, Guid TopicId, int Partition), SessionPartition> _byName = [];
     private readonly LinkedList<SessionPartition> _ready = new();
+    private int _epoch;
 
     /// <summary>Nonzero session id.</summary>
     public int Id { get; } = id;
@@ -39,7 +40,11 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
     public IReadOnlyCollection<SessionPartition> Ready => _ready;
 
     /// <summary>Moves to the next epoch: 1 to 2147483647, then 1 again.</summary>
-    public void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+    public void AdvanceEpoch()
+    {
+        (_epoch, _told, _isCutShort) = (NextEpoch, null, false);
+        NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+    }
 
     /// <summary>Adds a partition, or takes over what the request says about a known one.</summary>
     public void Upsert(in FetchTarget target)

@@ -1,9 +1,12 @@
+using FastLog.Broker.Authorization;
 using FastLog.Broker.Delayed;
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Records;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Fetching;
@@ -74,6 +77,12 @@ internal sealed class FetchHandler : RequestHandler
         }
 
         var asker = isFollower ? context.WithoutQuota() : context;
+        if (request.SyncReport != 0)
+        {
+            TakeReport(asker, request, replicaId);
+            return;
+        }
+
         var session = FetchContext.For(request, context.Version, _sessions, isFollower);
         var limits = new FetchLimits(
             request.MinBytes,
@@ -106,6 +115,22 @@ internal sealed class FetchHandler : RequestHandler
                 reads.Add(FetchContext.TargetOf(topic, partition, usesTopicIds), null);
             }
         }
+    }
+
+    private void TakeReport(in RequestContext context, FetchRequest report, int followerId)
+    {
+        var refusal = context.CheckCluster();
+        if (refusal == ErrorCode.None && _sessions.Find(report.SessionId) is { } session)
+        {
+            // The high watermark may move, and a producer get its answer.
+            using var answer = FollowUp.Offer();
+            lock (session)
+            {
+                session.OnReport(followerId, report.SessionEpoch, (SyncReport)report.SyncReport, _replicas);
+            }
+        }
+
+        context.Respond(new FetchResponse { ErrorCode = refusal });
     }
 
     private int FetchBytesMax(in RequestContext context, int wantedBytes)

@@ -56,7 +56,7 @@ internal sealed class WireTap(BrokerCluster cluster, SimulatedMachine caller, No
         }
 
         var response = Frames.ReadResponse<FetchResponse>(header, frame);
-        response.HasMore = false;
+        response.HasMore = response.TakesSyncReports = false;
         return Frames.Write(header, response);
     }
 }
