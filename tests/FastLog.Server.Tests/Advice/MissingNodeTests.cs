@@ -84,9 +84,11 @@ public sealed class MissingNodeTests
         await cluster.StopAsync(3);
         await cluster.UntilAdvisedAsync("quorum", "Start them before you stop another controller");
         await cluster.RunAsync("cluster quorum");
-        Assert.Equal(
-            ["Wait until these have caught up: 3.", "Wait until their other replicas are in sync."],
-            (await MayStopAsync()).Checks.Select(check => check.Advice).OfType<string>());
+        // Node 1 is named too until it has fetched from a new leader, and whenever it stalls for two seconds.
+        string[] advice = ["Wait until these have caught up: 3.", "Wait until their other replicas are in sync."];
+        await cluster.UntilAsync(
+            async () => (await MayStopAsync()).Checks,
+            checks => checks.Select(check => check.Advice).OfType<string>().SequenceEqual(advice));
 
         await cluster.StartAsync(3);
         await cluster.UntilHealthyAsync();
