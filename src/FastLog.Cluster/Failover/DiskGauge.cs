@@ -90,6 +90,8 @@ internal sealed class DiskGauge
     public void OnProbed(bool hasRoom, long nowMs)
     {
         (_isProbing, _hasRoom) = (false, hasRoom);
-        _lastSyncMs = _probe == DiskProbe.Sync ? nowMs - _probedMs : _lastSyncMs;
+
+        // A write that was slow counts until a sync has been timed, or the disk would seem well in between.
+        _lastSyncMs = _probe == DiskProbe.Sync ? nowMs - _probedMs : SyncMs;
     }
 }

@@ -7,6 +7,22 @@ public sealed class DiskGaugeTests
     private readonly DiskGauge _gauge = new();
 
     [Fact]
+    public void A_slow_write_counts_until_a_sync_is_timed()
+    {
+        var gauge = new DiskGauge();
+        Assert.Equal(DiskProbe.Write, LookAt(0));
+        LookAt(3_000);
+        gauge.OnProbed(hasRoom: true, 3_000);
+        Assert.Equal((DiskProbe.Sync, 3_000L), (LookAt(3_100), gauge.SyncMs));
+
+        gauge.OnProbed(hasRoom: true, 3_101);
+        LookAt(3_200);
+        Assert.Equal(1, gauge.SyncMs);
+
+        DiskProbe? LookAt(long nowMs) => gauge.Look(commitMs: 0, refusalsCount: 0, isAsked: false, nowMs);
+    }
+
+    [Fact]
     public void A_disk_is_synced_only_while_it_or_another_looks_slow()
     {
         Assert.Equal(DiskProbe.Write, Probe(0));
