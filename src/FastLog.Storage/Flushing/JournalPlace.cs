@@ -16,7 +16,9 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
 
     public bool Exists => files.FileExists(FilePath);
 
-    // A copy of the directory names the same journal, and must leave it to the original.
+    /// <summary>False in a copy of the directory, which names the same journal and leaves it to the original.</summary>
+    public bool IsOwn => Path.GetFileName(_outside)?.StartsWith(OwnPrefix, StringComparison.Ordinal) != false;
+
     private string OwnPrefix => $"{CommitJournal.FileName}."
         + $"{ReceiptLine.CrcOf(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))):x8}.";
 
@@ -51,7 +53,7 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
     /// <summary>Deletes a replayed journal for good: a second replay would bring back what was cut since.</summary>
     public void Delete()
     {
-        if (Exists && Path.GetFileName(_outside)?.StartsWith(OwnPrefix, StringComparison.Ordinal) != false)
+        if (Exists && IsOwn)
         {
             files.DeleteFile(FilePath);
             SyncName();

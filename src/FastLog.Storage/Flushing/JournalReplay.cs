@@ -61,6 +61,14 @@ internal sealed class JournalReplay(
         }
 
         Finish(spent);
+        if (!place.IsOwn && place.Exists)
+        {
+            logger.LogWarning(
+                "{Path} was copied or renamed, so its replayed commit journal {Journal} is left in place. "
+                + "Delete that file unless the original directory still exists",
+                directory, path);
+        }
+
         if (_logsCount > 0)
         {
             logger.LogInformation(

@@ -77,6 +77,20 @@ public sealed class JournalPlaceTests
     }
 
     [Fact]
+    public void A_renamed_directory_gets_its_records_and_names_the_journal_that_it_leaves()
+    {
+        var stand = Commit(Fast);
+        _disk.Crash(survival: 0);
+        _disk.Rename(stand.RootPath, "/renamed");
+        var (journal, logger) = (_disk.ListFiles(Fast).Single(), new RecordingLogger());
+
+        var renamed = new LogStand(_disk, root: "/renamed", options: stand.DirectoryOptions, logger: logger);
+
+        Assert.Single(renamed.ReadAll());
+        Assert.Contains(logger.Lines, line => line.Contains(journal + " is left", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_folder_that_does_not_exist_is_refused() => Assert.Throws<LogDirectoryException>(() => Open("/typo"));
 
     private static SimulatedFileSystem NewDisk(int seed)
