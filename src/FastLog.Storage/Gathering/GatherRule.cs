@@ -19,9 +19,11 @@ internal struct GatherRule()
     // Under full load, each of a thousand partitions gets its turn only a few times a second, and less often
     // with large batches.
     private const int BusyGapMsMax = 500;
+    private const int BusyBytesPerMs = 4;
     private const int IdleMsMin = 5_000;
 
     private long _appendedMs = long.MinValue / 2;
+    private long _dueMs = long.MinValue;
     private int _closeAppendsCount;
     private Sighting _read = new();
     private Sighting _miss = new();
@@ -42,8 +44,9 @@ internal struct GatherRule()
         var isBusy = _closeAppendsCount >= options.BusyAppendsMin;
         if (!isBusy)
         {
-            var gapMsMax = sizeInBytes < TailCache.ChunkBytes ? BusyGapMsMax : IdleMsMin;
-            _closeAppendsCount = nowMs - _appendedMs <= gapMsMax ? _closeAppendsCount + 1 : 0;
+            // The mean gap counts, because appends come in bursts when the broker is overloaded.
+            (_closeAppendsCount, _dueMs) = nowMs <= _dueMs ? (_closeAppendsCount + 1, _dueMs) : (0, nowMs);
+            _dueMs = Math.Min(_dueMs + Math.Max(BusyGapMsMax, sizeInBytes / BusyBytesPerMs), nowMs + IdleMsMin);
         }
 
         _appendedMs = nowMs;

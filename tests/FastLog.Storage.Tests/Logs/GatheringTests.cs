@@ -29,14 +29,15 @@ public sealed class GatheringTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [InlineData(300, 1)]
-    [InlineData(2_000, 20_000)]
-    public void A_few_appends_a_second_or_fewer_large_ones_make_a_log_busy(int gapMs, int valueBytes)
+    [InlineData(300, 1, 1)]
+    [InlineData(1_500, 5, 1)]
+    [InlineData(2_000, 1, 20_000)]
+    public void A_few_appends_a_second_or_fewer_large_ones_make_a_log_busy(int gapMs, int burst, int valueBytes)
     {
         var stand = new LogStand();
         for (var i = 0; i < 20; i++)
         {
-            stand.Clock.NowMs += gapMs;
+            stand.Clock.NowMs += i % burst == 0 ? gapMs : 0;
             stand.MustAppend(TestBatches.Make(1, new string('x', valueBytes)));
         }
 
