@@ -19,14 +19,18 @@ internal static class CatchUpPace
     private const long LogBytesMin = 256 * 1024;
     private const long LogBytesMax = 1024 * 1024;
     private const int SharesMin = 4;
-    private const int SharesMax = 32;
+    private const int SharesPerHalf = 32;
+
+    // What has not caught up lies in the tail cache, which is as large as a half by default.
+    private const double UnwrittenShareMax = 0.375;
 
     /// <summary>After how many bytes a half with so many logs is left, if the other one is free.</summary>
     public static long UsualBytesOf(int halfBytes, int logsCount)
     {
-        var shareBytes = Math.Min(LogBytesMax, halfBytes / SharesMax);
-        var manyLogsBytes = logsCount > SharesMax ? logsCount * LogBytesMin : 0;
-        return Math.Min(halfBytes, Math.Max(Math.Clamp(logsCount, SharesMin, SharesMax) * shareBytes, manyLogsBytes));
+        var shareBytes = Math.Min(LogBytesMax, halfBytes / SharesPerHalf);
+        var sharesMax = Math.Max(SharesPerHalf, (int)(halfBytes * UnwrittenShareMax / LogBytesMax));
+        var manyLogsBytes = logsCount > SharesPerHalf ? logsCount * LogBytesMin : 0;
+        return Math.Min(halfBytes, Math.Max(Math.Clamp(logsCount, SharesMin, sharesMax) * shareBytes, manyLogsBytes));
     }
 
     /// <summary>How many logs should be synced by now.</summary>

@@ -18,7 +18,7 @@ internal sealed class JournalWriter(Func<IFile> file, int halfBytes)
     private const int BufferBytesMin = 1024 * 1024;
 
     // The first write to a reserved block makes the sync write the file system's own records too. So zeros go ahead
-    // of the entries, and one sync in many pays for that.
+    // of the entries, and one sync in many pays for that. Large rounds would use the zeros up at once.
     private const int ZerosAheadBytes = 128 * 1024;
 
     // Only a real device gains by huge pages and large writes.
@@ -88,7 +88,8 @@ internal sealed class JournalWriter(Func<IFile> file, int halfBytes)
     {
         var trailerStart = Math.Min(RoundUp(Position, BlockBytes), _halfEnd);
         var usedEnd = trailerStart + trailer.Length;
-        var end = Math.Min(RoundUp(usedEnd, usedEnd > _writtenEnd ? ZerosAheadBytes : BlockBytes), _halfEnd);
+        var needsZeros = usedEnd > _writtenEnd && _filled <= ZerosAheadBytes / 4;
+        var end = Math.Min(RoundUp(usedEnd, needsZeros ? ZerosAheadBytes : BlockBytes), _halfEnd);
         var blocks = _buffer.Span[..(int)(end - _bufferPosition)];
         blocks[_filled..].Clear();
         trailer.CopyTo(blocks[(int)(trailerStart - _bufferPosition)..]);

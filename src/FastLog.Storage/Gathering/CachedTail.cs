@@ -95,7 +95,12 @@ internal sealed class CachedTail(TailCache cache)
                 return (inFileBytes, 0);
             }
 
-            SliceLocked(start, end).CopyTo(destination[inFileBytes..]);
+            for (var at = start; at < end; at += ChunkBytes - (at % ChunkBytes))
+            {
+                var bytes = ChunkAt(at).Bytes.Span[(int)(at % ChunkBytes)..];
+                bytes[..(int)Math.Min(bytes.Length, end - at)].CopyTo(destination[(int)(at - position)..]);
+            }
+
             return (inFileBytes, (int)(end - start));
         }
     }
@@ -105,7 +110,13 @@ internal sealed class CachedTail(TailCache cache)
     {
         lock (_lock)
         {
-            return start < end ? SliceLocked(start, end) : ReadOnlySequence<byte>.Empty;
+            if (start >= end)
+            {
+                return ReadOnlySequence<byte>.Empty;
+            }
+
+            var (first, last) = (ChunkAt(start), ChunkAt(end - 1));
+            return new(first, (int)(start - first.RunningIndex), last, (int)(end - last.RunningIndex));
         }
     }
 
@@ -229,13 +240,8 @@ internal sealed class CachedTail(TailCache cache)
         }
     }
 
-    private Chunk ChunkAt(long position) => _chunks[(int)((position - _chunks[0].RunningIndex) / ChunkBytes)];
-
-    private ReadOnlySequence<byte> SliceLocked(long start, long end)
-    {
-        var (first, last) = (ChunkAt(start), ChunkAt(end - 1));
-        return new(first, (int)(start - first.RunningIndex), last, (int)(end - last.RunningIndex));
-    }
+    // The first chunk is that of the start.
+    private Chunk ChunkAt(long position) => _chunks[(int)((position / ChunkBytes) - (_start / ChunkBytes))];
 
     private void GiveBack(int count)
     {
