@@ -13,7 +13,9 @@ namespace FastLog.Replication.Repair;
 public sealed class ReplicaRepairs : IAsyncDisposable
 {
     private const int LookMs = 500;
-    private const int ReclaimMs = 2_000;
+    private const int LookMsMax = 2_500;
+    private const int ReplicasPerLookMs = 4;
+    private const int LooksPerReclaim = 4;
 
     private readonly ConcurrentDictionary<Replica, RepairCase> _cases = new();
     private readonly ReplicationContext _context;
@@ -48,6 +50,9 @@ public sealed class ReplicaRepairs : IAsyncDisposable
             : _cases.GetValueOrDefault(replica)?.Reports is { Count: > 0 } reports ? reports
             : (IReadOnlyList<DamageReport>)[new(replica.Log.Partition, offset, offset, DamageState.Waiting, [])]),
     ];
+
+    /// <summary>The pause between looks for damage. Each walks all replicas, so thousands make it longer.</summary>
+    internal int CalmLookMs { get; private set; } = LookMs;
 
     /// <summary>Whether damage was met that has not had its first try.</summary>
     public bool IsBusy => _replicas.Replicas.Any(replica =>
@@ -90,7 +95,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     internal void Start()
     {
         _loop.Start(LookMs);
-        _reclaiming.Start(ReclaimMs);
+        _reclaiming.Start(LooksPerReclaim * CalmLookMs);
     }
 
     private Task<int> ReclaimAsync(CancellationToken cancellation)
@@ -100,7 +105,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
             directory.Strays.Reclaim(FindCommitted, cancellation);
         }
 
-        return Task.FromResult(ReclaimMs);
+        return Task.FromResult(LooksPerReclaim * CalmLookMs);
 
         (PartitionLog, long)? FindCommitted(TopicPartition partition) =>
             _replicas.FindReplica(partition) is { } replica
@@ -150,7 +155,8 @@ public sealed class ReplicaRepairs : IAsyncDisposable
             await _copies.DisposeAsync().ConfigureAwait(false);
         }
 
-        return LookMs;
+        CalmLookMs = Math.Clamp(_replicas.Replicas.Count() / ReplicasPerLookMs, LookMs, LookMsMax);
+        return _cases.IsEmpty ? CalmLookMs : LookMs;
     }
 
     private async Task RepairAsync(Replica replica, RepairCase known, CancellationToken cancellation)

@@ -169,7 +169,7 @@ public sealed class Scrubber : IAsyncDisposable
         }
 
         await _copies.DisposeAsync().ConfigureAwait(false);
-        return IdleMs;
+        return _repairs.CalmLookMs;
     }
 
     private async Task<int> ScrubAsync(
