@@ -37,6 +37,18 @@ public sealed class OptionalPackagesTests : OtherSystem
     }
 
     [Fact]
+    public async Task A_mirror_is_refused_because_nothing_would_let_topics_and_groups_follow()
+    {
+        await using var broker = await StartAsync(_ => { });
+        await using var admin = new Client.AdminClient(new() { BootstrapServers = broker.BootstrapServers });
+
+        var refusal = await Assert.ThrowsAsync<Client.KafkaException>(() => admin.AlterMirrorAsync(
+            "m", new(Protocol.MirrorAction.Create) { BootstrapServers = broker.BootstrapServers }));
+
+        Assert.Contains("can only be the source of a mirror", refusal.Message);
+    }
+
+    [Fact]
     public async Task The_AWS_SDK_is_not_brought_along_and_a_store_in_S3_names_its_package()
     {
         Assert.Empty(Directory.GetFiles(AppContext.BaseDirectory, "AWSSDK*"));

@@ -11,6 +11,11 @@ internal sealed class AlterMirrorHandler(ClientService broker) : RequestHandler<
     internal override async ValueTask<AlterMirrorResponse> HandleAsync(
         RequestContext context, AlterMirrorRequest request)
     {
+        if (broker.Node.MirrorRefusal is { } refusal)
+        {
+            return new() { ErrorCode = ErrorCode.PolicyViolation, ErrorMessage = refusal };
+        }
+
         var response = await broker.Node.Mirrors!.CheckAsync(request).ConfigureAwait(false)
             ?? (AlterMirrorResponse)await broker.Controller.AskAsync(context, request).ConfigureAwait(false);
         if (request is { Action: (sbyte)MirrorAction.Create, ValidateOnly: false }

@@ -137,6 +137,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>Copies the topics of other clusters; null on a node that is no broker.</summary>
     public BrokerMirrors? Mirrors => _parts.Mirrors;
 
+    /// <summary>Why it creates no mirror, where its host cannot let topics and groups follow.</summary>
+    public string? MirrorRefusal { get; set; }
+
     /// <summary>The metadata quorum.</summary>
     public IMetadataQuorum Quorum => _parts.Quorum;
 
