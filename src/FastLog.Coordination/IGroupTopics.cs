@@ -23,4 +23,8 @@ public interface IGroupTopics
 /// <param name="Name">Its name.</param>
 /// <param name="PartitionsCount">How many partitions it has.</param>
 /// <param name="IsInternal">Whether it belongs to a coordinator; patterns do not match it.</param>
-public readonly record struct GroupTopic(Guid Id, string Name, int PartitionsCount, bool IsInternal);
+public readonly record struct GroupTopic(Guid Id, string Name, int PartitionsCount, bool IsInternal)
+{
+    /// <summary>No offset in it counts as older than this. Those of a mirror's copy are as old as its switch.</summary>
+    public long? OffsetsAgeFromMs { get; init; }
+}

@@ -38,5 +38,5 @@ internal class LeaderConnection(NodeConnection connection, short fetchVersion) :
         where TResponse : class, IResponse, new() =>
         connection.RequestAsync(request, cancellation);
 
-    public ValueTask DisposeAsync() => connection.DisposeAsync();
+    public virtual ValueTask DisposeAsync() => connection.DisposeAsync();
 }

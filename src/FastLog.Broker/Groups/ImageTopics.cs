@@ -27,5 +27,9 @@ internal sealed class ImageTopics(MetadataImage image) : IGroupTopics
 
     public GroupTopic? Find(Guid id) => Image.FindTopic(id) is { } topic ? From(topic) : null;
 
-    private static GroupTopic From(TopicImage topic) => new(topic.Id, topic.Name, topic.PartitionsCount, topic.IsInternal);
+    private static GroupTopic From(TopicImage topic) =>
+        new(topic.Id, topic.Name, topic.PartitionsCount, topic.IsInternal)
+        {
+            OffsetsAgeFromMs = topic.Mirror is { IsCopying: true } ? long.MaxValue : topic.Mirror?.SwitchedMs,
+        };
 }

@@ -54,6 +54,11 @@ public sealed partial class OffsetProtocol
 
     private bool IsExpired(Turn turn, Group? group, string topic, CommittedOffset offset)
     {
+        if (turn.Topics.Find(topic)?.OffsetsAgeFromMs > turn.ExpiryMs - context.Options.OffsetsRetentionMs)
+        {
+            return false;
+        }
+
         if (group is null)
         {
             return offset.CommitTimestampMs + context.Options.OffsetsRetentionMs <= turn.ExpiryMs;

@@ -8,7 +8,7 @@ public sealed partial class Controller
     /// <summary>Creates, changes or deletes a mirror.</summary>
     public async ValueTask<AlterMirrorResponse> AlterMirrorAsync(AlterMirrorRequest request)
     {
-        var outcome = await RunAsync(image => State.AlterMirror(image, request), CancellationToken.None)
+        var outcome = await RunAsync(image => State.AlterMirror(image, request, UnixMs), CancellationToken.None)
             .ConfigureAwait(false);
         return outcome.Result ?? new() { ErrorCode = outcome.Error, ErrorMessage = outcome.Message };
     }

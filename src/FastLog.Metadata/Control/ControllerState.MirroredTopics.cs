@@ -1,3 +1,5 @@
+using FastLog.Configs;
+using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -42,7 +44,8 @@ public sealed partial class ControllerState
         var after = before with { SourceEpoch = Math.Max(before.SourceEpoch, report.SourceEpoch) };
         if (topic.Mirror.IsCopying)
         {
-            after = after with { Fault = report.Fault ?? before.Fault };
+            var mark = report.MarkOffset < 0 ? before.Mark : new(report.MarkOffset, report.MarkMs);
+            after = after with { Fault = report.Fault ?? before.Fault, Mark = mark };
         }
         else if (report.SwitchOffset >= 0 && report.LeaderEpoch > before.SwitchEpoch)
         {
@@ -71,7 +74,7 @@ public sealed partial class ControllerState
             topicId, index, partition with { LeaderEpoch = epoch, PartitionEpoch = partition.PartitionEpoch + 1 });
 
     private static List<IMetadataRecord> BeginSwitch(
-        MetadataImage image, MirrorImage mirror, AlterMirrorRequest request, AlterMirrorResponse response)
+        MetadataImage image, MirrorImage mirror, AlterMirrorRequest request, AlterMirrorResponse response, long unixMs)
     {
         List<IMetadataRecord> records = [];
         foreach (var name in request.Topics.Select(topic => topic.Name))
@@ -86,7 +89,8 @@ public sealed partial class ControllerState
             Answer(response, name, ErrorCode.None, null);
             if (topic.Mirror.IsCopying)
             {
-                records.Add(MirrorRecords.Of(topic.Id, topic.Mirror with { SwitchedCount = topic.PartitionsCount }));
+                var switched = topic.Mirror with { SwitchedCount = topic.PartitionsCount, SwitchedMs = unixMs };
+                records.Add(MirrorRecords.Of(topic.Id, switched));
             }
         }
 
@@ -151,7 +155,7 @@ public sealed partial class ControllerState
             var (existing, made) = (image.FindTopic(asked.Name), results.GetValueOrDefault(asked.Name));
             var refusal = InternalTopics.IsInternal(asked.Name)
                 ? new(ErrorCode.InvalidTopicException, "Internal topics cannot be mirrored.")
-                : asked.CutOffsets is { } cuts ? CheckTakeOver(existing, cuts) : null;
+                : asked.CutOffsets is { } cuts ? CheckTakeOver(existing, cuts) ?? SetConfigs(asked) : null;
             var error = refusal?.Error ?? made?.Error ?? ErrorCode.None;
             Answer(response, asked.Name, error, refusal?.Message ?? made?.Message);
             if (error == ErrorCode.None)
@@ -163,6 +167,16 @@ public sealed partial class ControllerState
         }
 
         return records;
+
+        // In one step with the cut: before it, the source's retention could delete records that are to be set aside.
+        Refusal? SetConfigs(AlterMirrorRequest.TopicData topic)
+        {
+            var sets = topic.Configs.Select(one => new ConfigOperation(one.Name, ConfigOperationKind.Set, one.Value));
+            var altered = AlterConfigs(
+                image, [new(new(ConfigResourceType.Topic, topic.Name), [.. sets], ReplacesAll: false)], false);
+            records.AddRange(altered.Records.Select(one => one.Record));
+            return altered.Result[0] is { Error: not ErrorCode.None } told ? new(told.Error, told.Message!) : null;
+        }
 
         static NewTopic ToNewTopic(AlterMirrorRequest.TopicData topic) => new()
         {

@@ -38,7 +38,7 @@ public sealed partial class ControllerState
     }
 
     /// <summary>Creates, changes or deletes a mirror.</summary>
-    internal Decision<AlterMirrorResponse> AlterMirror(MetadataImage image, AlterMirrorRequest request)
+    internal Decision<AlterMirrorResponse> AlterMirror(MetadataImage image, AlterMirrorRequest request, long unixMs)
     {
         var (action, mirror) = ((MirrorAction)request.Action, image.FindMirror(request.Name));
         if (CheckMirror(image, mirror, request) is { } refusal)
@@ -60,7 +60,7 @@ public sealed partial class ControllerState
             MirrorAction.AddTopics => AddMirroredTopics(image, mirror, request, response),
             MirrorAction.Pause => Change(mirror with { IsPaused = true }),
             MirrorAction.Resume => Change(mirror with { IsPaused = false }).Concat(ClearFaults(image, mirror)),
-            MirrorAction.Switch => BeginSwitch(image, mirror, request, response),
+            MirrorAction.Switch => BeginSwitch(image, mirror, request, response, unixMs),
             _ => [new RemoveMirrorRecord { MirrorId = mirror.Id }],
         };
         var notes = request.Notes

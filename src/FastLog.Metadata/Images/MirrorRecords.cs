@@ -49,6 +49,7 @@ internal static class MirrorRecords
         SourceClusterId = topic.SourceClusterId,
         SourceTopicId = topic.SourceTopicId,
         SwitchedCount = topic.SwitchedCount,
+        SwitchedMs = topic.SwitchedMs,
     };
 
     public static MirrorPartitionRecord Of(Guid topicId, int index, PartitionMirror partition) => new()
@@ -67,6 +68,8 @@ internal static class MirrorRecords
                 new MirrorPartitionRecord.AbortedData { ProducerId = one.ProducerId, FirstOffset = one.FirstOffset }),
         },
         OpenEpoch = partition.OpenEpoch,
+        MarkOffset = partition.Mark?.Offset ?? -1,
+        MarkMs = partition.Mark?.UnixMs ?? 0,
     };
 
     public static MirrorImage Apply(MirrorImage? before, MirrorRecord record) =>
@@ -90,10 +93,11 @@ internal static class MirrorRecords
 
     public static TopicMirror Apply(TopicMirror? before, MirrorTopicRecord record) =>
         before is not null && record.SwitchedCount > 0
-            ? before with { SwitchedCount = record.SwitchedCount }
+            ? before with { SwitchedCount = record.SwitchedCount, SwitchedMs = record.SwitchedMs }
             : new(record.MirrorId, record.SourceClusterId, record.SourceTopicId)
             {
                 SwitchedCount = record.SwitchedCount,
+                SwitchedMs = record.SwitchedMs,
             };
 
     public static TopicMirror Apply(TopicMirror? before, MirrorPartitionRecord record)
@@ -109,6 +113,7 @@ internal static class MirrorRecords
             SwitchEpoch = record.SwitchEpoch,
             Aborted = [.. record.Aborted.Select(one => (one.ProducerId, one.FirstOffset))],
             OpenEpoch = record.OpenEpoch,
+            Mark = record.MarkOffset < 0 ? null : new(record.MarkOffset, record.MarkMs),
         });
     }
 }

@@ -15,6 +15,9 @@ public sealed record PartitionMirror
     /// <summary>The source's leader epoch. It is recorded anew when it has used up half of the margin.</summary>
     public int SourceEpoch { get; init; }
 
+    /// <summary>How old the copy of a compacted partition is; null when that is not known.</summary>
+    public SourceMark? Mark { get; init; }
+
     /// <summary>Why copying has stopped, and what to do; null when it has not.</summary>
     public string? Fault { get; init; }
 

@@ -11,6 +11,9 @@ public sealed record TopicMirror(Guid MirrorId, string SourceClusterId, Guid Sou
     /// <summary>How many partitions it had when its switch began; 0 before. Later ones were never mirrored.</summary>
     public int SwitchedCount { get; init; }
 
+    /// <summary>When its switch began, in Unix time.</summary>
+    public long SwitchedMs { get; init; }
+
     /// <summary>Whether its switch has not begun.</summary>
     public bool IsCopying => SwitchedCount == 0;
 

@@ -86,8 +86,9 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         try
         {
             var dialer = DialerOf(ControllerState.Updated(mirror, request));
-            (var connection, request.SourceClusterId) =
-                await dialer.OpenAsync(dialer.Bootstrap, CancellationToken.None).ConfigureAwait(false);
+            var (connection, listing) =
+                await dialer.OpenAsync(dialer.Bootstrap, [], CancellationToken.None).ConfigureAwait(false);
+            request.SourceClusterId = listing.ClusterId ?? "";
             await connection.DisposeAsync().ConfigureAwait(false);
             return null;
         }

@@ -7,7 +7,7 @@ internal static class MirrorAdvice
 
     public const string Recreated = "The source's topic was deleted and created again. " + KeepOrCopy;
 
-    public const string Overdue = "The copy stood still for longer than delete.retention.ms, and the source may have "
+    public const string Overdue = "The copy is further behind than delete.retention.ms, and the source may have "
         + "compacted away tombstones and transaction markers. " + KeepOrCopy
         + " 'fastlog mirror resume' accepts that deleted keys and aborted records may live on here.";
 

@@ -10,6 +10,9 @@ namespace FastLog.Replication.Mirroring;
 /// <summary>What a mirror does with the source's batches, and the few that it writes itself.</summary>
 internal static class MirrorBatches
 {
+    // Any other would date a segment whose records have none, and retention would go by it.
+    private const long NoTimestamp = -1;
+
     /// <summary>The whole batches before the first that is cut short or of another format.</summary>
     public static ReadOnlySequence<byte> Storable(in ReadOnlySequence<byte> records)
     {
@@ -58,7 +61,7 @@ internal static class MirrorBatches
     /// </summary>
     public static byte[] Bridge(long firstOffset, long endOffset)
     {
-        var reset = Abort(endOffset - 1, ProducerReset.ProducerId, 0, timestampMs: 0);
+        var reset = Abort(endOffset - 1, ProducerReset.ProducerId, 0, NoTimestamp);
         if (endOffset - firstOffset is 1 or > int.MaxValue)
         {
             return reset;
@@ -70,6 +73,7 @@ internal static class MirrorBatches
         {
             BaseOffset = firstOffset,
             LastOffsetDelta = (int)(endOffset - firstOffset - 2),
+            MaxTimestamp = NoTimestamp,
             ProducerId = RecordBatchHeader.NoProducerId,
             ProducerEpoch = RecordBatchHeader.NoProducerEpoch,
             BaseSequence = RecordBatchHeader.NoSequence,

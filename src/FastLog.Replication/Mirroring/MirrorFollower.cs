@@ -1,4 +1,3 @@
-using System.Buffers;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -115,7 +114,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             {
                 owner.Fail(MirrorAdvice.ForeignFormat(format, asked.Offset));
             }
-            else if (TryCopy(asked.Offset, MirrorBatches.Storable(data.Records.Bytes), data.HighWatermark))
+            else if (TryCopy(asked.Offset, data))
             {
                 (Problem, _listingsAtRefusal) = (null, null);
                 _agreement.Agree();
@@ -188,8 +187,9 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         source.ListingsCount >= (_listingsAtRefusal ??= source.ListingsCount) + source.ListingsToConfirm
         && source.Listing.Find(Partition.Topic, place.TopicId, Partition.Index) == place;
 
-    private bool TryCopy(long askedOffset, ReadOnlySequence<byte> records, long sourceEnd)
+    private bool TryCopy(long askedOffset, FetchResponse.PartitionData data)
     {
+        var (records, sourceEnd) = (MirrorBatches.Storable(data.Records.Bytes), data.HighWatermark);
         var end = Log.LogEndOffset;
         if (!RecordBatchHeader.TryRead(records, out var first))
         {
@@ -197,48 +197,47 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             return askedOffset == end || (askedOffset > end && askedOffset == sourceEnd && TryBridge(askedOffset));
         }
 
-        var joins = askedOffset < end
-            ? TryCompare(first, end, sourceEnd)
-            : TryBridge(Math.Min(askedOffset, first.BaseOffset));
-        if (!joins)
+        var (news, known) = (records, (RecordBatchHeader?)null);
+        while (RecordBatchHeader.TryRead(news, out var batch) && batch.BaseOffset < end)
         {
-            return false;
+            (news, known) = (news.Slice(batch.TotalSizeInBytes), batch);
         }
 
-        if (first.BaseOffset < end && first.NextOffset != end)
-        {
-            owner.Fail(MirrorAdvice.Diverged(end - 1));
-            return false;
-        }
-
-        var news = first.BaseOffset < end ? records.Slice(first.TotalSizeInBytes) : records;
-        if (owner.Overdue.AreThinnedIn(news, end))
-        {
-            owner.Fail(MirrorAdvice.Overdue);
-            return false;
-        }
-
-        return news.IsEmpty || Succeeds(owner.Append(news));
-    }
-
-    private bool TryCompare(in RecordBatchHeader theirs, long end, long sourceEnd)
-    {
         try
         {
-            using var own = Log.ReadBatches(end - 1, end, readBytesMax: 0);
-            if (own.MoveNext() && !SourceAgreement.Matches(own.Header, theirs))
+            if (known is { } theirs && !TryCompare(theirs, end))
             {
-                owner.Fail(MirrorAdvice.Diverged(end - 1));
                 return false;
             }
 
-            owner.OnCompared(sourceEnd);
-            return Succeeds(own.Status == ReadStatus.Ok ? null : $"Offset {end - 1} cannot be read here.");
+            var start = Math.Max(Log.LogStartOffset, data.LogStartOffset);
+            if (askedOffset < end && !_agreement.OnCompared(askedOffset, known?.NextOffset, !news.IsEmpty, start, end))
+            {
+                Problem = "The copy is being compared with the source.";
+                return false;
+            }
+
+            return owner.AdmitsGapsIn(news, sourceEnd)
+                && TryBridge(Math.Min(askedOffset, first.BaseOffset))
+                && (news.IsEmpty || Succeeds(owner.Append(news)));
         }
         catch (Exception failure) when (failure is IOException or LogUnavailableException)
         {
             return Succeeds(failure.Message);
         }
+    }
+
+    private bool TryCompare(in RecordBatchHeader theirs, long end)
+    {
+        var offset = Math.Min(theirs.LastOffset, end - 1);
+        using var own = Log.ReadBatches(offset, end, readBytesMax: 0);
+        if (theirs.NextOffset > end || (own.MoveNext() && !SourceAgreement.Matches(own.Header, theirs)))
+        {
+            owner.Fail(MirrorAdvice.Diverged(offset));
+            return false;
+        }
+
+        return Succeeds(own.Status == ReadStatus.Ok ? null : $"Offset {offset} cannot be read here.");
     }
 
     private bool TryBridge(long offset) => offset <= Log.LogEndOffset || Succeeds(owner.SkipTo(offset));

@@ -1,7 +1,6 @@
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
-using FastLog.Protocol.Messages;
 using FastLog.Replication.Repair;
 using FastLog.Security.Connecting;
 using Microsoft.Extensions.Logging;
@@ -40,6 +39,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     {
         (_dialer, _topics, _onListed, Context, _logger) = (dialer, topics, onListed, context, logger);
         _listings = new BackgroundLoop(context, ListAsync, logger) { Work = "Mirroring" };
+        _listings.Wake();
         _listings.Start(pauseMs: 0);
     }
 
@@ -81,7 +81,14 @@ internal sealed class MirrorSource : IAsyncDisposable
     }
 
     /// <summary>A partition was not where the listing said, or is not in it.</summary>
-    public void ListSoon() => _isOutdated = true;
+    public void ListSoon()
+    {
+        if (!_isOutdated)
+        {
+            _isOutdated = true;
+            _listings.Wake();
+        }
+    }
 
     /// <summary>Fetches for a partition until it is stopped.</summary>
     public void Add(MirrorFollower follower, in SourcePlace place)
@@ -117,7 +124,7 @@ internal sealed class MirrorSource : IAsyncDisposable
         _retryMs = !_isOutdated && Context.NowMs > _listedMs + RetryMsMax ? 0 : _retryMs;
         if (Context.NowMs < _listedMs + (_isOutdated ? _retryMs : RefreshMs))
         {
-            return LookMs;
+            return _isOutdated ? LookMs : RetryMsMax + LookMs;
         }
 
         _retryMs = _isOutdated ? Math.Clamp(_retryMs * 2, LookMs, RetryMsMax) : 0;
@@ -145,16 +152,10 @@ internal sealed class MirrorSource : IAsyncDisposable
     private async Task<SourceListing> AskAsync(CancellationToken stopping)
     {
         NodeAddress[] known = [.. _dialer.Bootstrap.Union(_brokers.Values)];
-        var (connection, _) = await _dialer
-            .OpenAsync(known.OrderBy(address => _askedTurns.GetValueOrDefault(address)).Select(Note), stopping)
+        var (connection, response) = await _dialer
+            .OpenAsync(known.OrderBy(address => _askedTurns.GetValueOrDefault(address)).Select(Note), _topics, stopping)
             .ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
-        var request = new MetadataRequest
-        {
-            Topics = [.. _topics.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name })],
-            AllowAutoTopicCreation = false,
-        };
-        var response = await connection.RequestAsync(request, stopping).ConfigureAwait(false);
         _brokers = response.Brokers.ToDictionary(one => one.NodeId, one => new NodeAddress(one.Host, one.Port));
         return new(_listing, response, connection.VersionOf(ApiKey.Metadata), Context.NowMs);
 
@@ -184,7 +185,7 @@ internal sealed class MirrorSource : IAsyncDisposable
         public async Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation)
         {
             var (connection, _) = source._brokers.TryGetValue(brokerId, out var address)
-                ? await source._dialer.OpenAsync([address], cancellation).ConfigureAwait(false)
+                ? await source._dialer.OpenAsync([address], [], cancellation).ConfigureAwait(false)
                 : throw new IOException($"broker {brokerId} of the source is down");
             return new SourceConnection(source, connection, hasTopicIds, cancellation);
         }

@@ -23,7 +23,10 @@ internal sealed partial class MirroredPartition
             if (Topic.IsCopying)
             {
                 var isEpochDue = _sourceEpoch - recorded.SourceEpoch > PartitionMirror.EpochMargin / 2;
-                return _fault is not null || isEpochDue ? NewReport() : null;
+                var mark = _fault == MirrorAdvice.Overdue ? _markToAccept
+                    : _tombstones.IsToRecord(recorded.Mark, Log.Config.DeleteRetentionMs) ? _tombstones.Passed
+                    : null;
+                return _fault is not null || isEpochDue || mark is not null ? NewReport(mark) : null;
             }
 
             var end = Log.LogEndOffset;
@@ -69,13 +72,15 @@ internal sealed partial class MirroredPartition
         return report;
     }
 
-    private ReportMirrorsRequest.PartitionData NewReport() => new()
+    private ReportMirrorsRequest.PartitionData NewReport(SourceMark? mark = null) => new()
     {
         TopicId = partition.Replica.TopicId,
         PartitionIndex = partition.Index,
         LeaderEpoch = partition.LeaderEpoch,
         SourceEpoch = _sourceEpoch,
         Fault = _fault,
+        MarkOffset = mark?.Offset ?? -1,
+        MarkMs = mark?.UnixMs ?? 0,
         IsSealed = _isSealed,
     };
 }

@@ -19,16 +19,17 @@ internal sealed partial class MirroredPartition(
     private const long StrideBytes = 32 << 20;
 
     // A copy that was complete so lately has no lag: fetches wait at the source for a while.
-    private const int FreshMs = 2_000;
+    private const int FreshMs = SourceConnection.RestMsMax + 1_000;
 
     private readonly long _ledSinceMs = context.NowMs;
+    private readonly TombstoneWatch _tombstones = new();
     private volatile MirrorFollower? _follower;
     private (MirrorSource? Source, SourcePlace Place) _route;
     private (long Before, long Last, long BytesSince) _strides;
     private string? _fault;
     private PartitionMirror? _recordedAtFault;
     private int _sourceEpoch;
-    private long _acceptedEnd = -1;
+    private SourceMark _markToAccept;
     private long _sourceStart;
     private long _sourceEnd = -1;
     private long _completeMs = long.MinValue;
@@ -40,8 +41,6 @@ internal sealed partial class MirroredPartition(
 
     /// <summary>The highest leader epoch that the source is known to have had.</summary>
     public int SourceEpoch => Math.Max(_sourceEpoch, Recorded.SourceEpoch);
-
-    public OverdueOffsets Overdue { get; private set; }
 
     private PartitionLog Log => partition.Log;
 
@@ -65,7 +64,6 @@ internal sealed partial class MirroredPartition(
         lock (Gate)
         {
             NoteQuiet();
-            _acceptedEnd = (_fault ?? Recorded.Fault) == MirrorAdvice.Overdue ? Log.LogEndOffset : _acceptedEnd;
 
             // Once the report is in, the metadata decides. An operator may have cleared the fault there already.
             _fault = ReferenceEquals(Recorded, _recordedAtFault) ? _fault : null;
@@ -98,17 +96,33 @@ internal sealed partial class MirroredPartition(
     public bool IsReadyFor(long offset) => partition.HighWatermark >= _strides.Before
         && (offset <= Log.LogEndOffset || Log.LogEndOffset == 0 || partition.LowWatermark >= Log.LogEndOffset);
 
-    /// <summary>The log still agrees with the source after an interruption.</summary>
+    /// <summary>Whether the next batches can lack no tombstone or marker. The partition fails if they can.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void OnCompared(long sourceEnd)
+    public bool AdmitsGapsIn(in ReadOnlySequence<byte> records, long sourceEnd)
     {
-        if (Log.Config is { IsCompacted: true, DeleteRetentionMs: var keptMs }
-            && Log.LogEndOffset != _acceptedEnd
-            && _completeMs <= context.NowMs - keptMs
-            && Log.ReadLastWrittenMs() <= UnixMs - keptMs)
+        if (Log.Config is not { IsCompacted: true, DeleteRetentionMs: var keptMs })
         {
-            Overdue = new(sourceEnd);
+            return true;
         }
+
+        var end = Log.LogEndOffset;
+        if (partition.LogStartOffset >= end)
+        {
+            // While the source has a record, its tombstone does not begin to expire.
+            _tombstones.Pass(new(end, UnixMs));
+            return true;
+        }
+
+        _tombstones.Pass(Recorded.Mark ?? _tombstones.Passed ?? new(end, Log.ReadLastWrittenMs()));
+        if (!_tombstones.MayMiss(records, end, UnixMs, keptMs))
+        {
+            return true;
+        }
+
+        // Recorded with the fault, it counts once an operator has cleared that.
+        _markToAccept = new(sourceEnd, UnixMs);
+        Fail(MirrorAdvice.Overdue);
+        return false;
     }
 
     /// <summary>Appends batches with their offsets, in this leader's epoch. The caller holds the gate.</summary>
@@ -154,7 +168,6 @@ internal sealed partial class MirroredPartition(
     {
         var end = Log.LogEndOffset;
         var problem = Append(new(MirrorBatches.Bridge(end, offset)));
-        Overdue = default;
         if (problem is null && end > 0)
         {
             logger.LogWarning(
@@ -173,6 +186,7 @@ internal sealed partial class MirroredPartition(
     {
         (_sourceStart, _sourceEnd) = (start, end);
         _completeMs = IsComplete ? context.NowMs : _completeMs;
+        NoteSourceEnd(context.NowMs);
         AskForStart();
     }
 
@@ -182,6 +196,7 @@ internal sealed partial class MirroredPartition(
         if (IsComplete && _follower!.Fetcher is { } fetcher)
         {
             _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
+            NoteSourceEnd(_completeMs);
         }
     }
 
@@ -189,7 +204,6 @@ internal sealed partial class MirroredPartition(
     public void Fail(string advice)
     {
         (_fault, _follower, _route, _sourceStart) = (advice, null, default, 0);
-        Overdue = default;
         _recordedAtFault = Recorded;
         TellOfStop(advice);
         mirrors.LookSoon();
@@ -228,6 +242,14 @@ internal sealed partial class MirroredPartition(
                 : _route.Source is null ? (MirrorState)data.State
                 : data.Problem is null ? MirrorState.Mirroring
                 : MirrorState.Waiting);
+        }
+    }
+
+    private void NoteSourceEnd(long seenMs)
+    {
+        if (Log.Config is { IsCompacted: true, DeleteRetentionMs: var keptMs })
+        {
+            _tombstones.OnSourceEnd(new(_sourceEnd, UnixMs - context.NowMs + seenMs), partition.HighWatermark, keptMs);
         }
     }
 

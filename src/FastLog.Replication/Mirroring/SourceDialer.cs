@@ -23,17 +23,17 @@ internal sealed class SourceDialer(
     public IReadOnlyList<NodeAddress> Bootstrap { get; } =
         [.. (HostAndPort.TryParseList(mirror.BootstrapServers) ?? []).Select(at => new NodeAddress(at.Host, at.Port))];
 
-    /// <summary>Connects to the first of some brokers that answers.</summary>
+    /// <summary>Connects to the first of some brokers that answers, and has it list some topics.</summary>
     /// <exception cref="RequestFailedException">None does; INCONSISTENT_CLUSTER_ID if another cluster did.</exception>
-    public async Task<(NodeConnection Connection, string ClusterId)> OpenAsync(
-        IEnumerable<NodeAddress> addresses, CancellationToken cancellation)
+    public async Task<(NodeConnection Connection, MetadataResponse Listing)> OpenAsync(
+        IEnumerable<NodeAddress> addresses, string[] topics, CancellationToken cancellation)
     {
         RequestFailedException? told = null;
         foreach (var address in addresses)
         {
             try
             {
-                return await OpenAsync(address, cancellation).ConfigureAwait(false);
+                return await OpenAsync(address, topics, cancellation).ConfigureAwait(false);
             }
             catch (RequestFailedException failure)
             {
@@ -50,7 +50,8 @@ internal sealed class SourceDialer(
         throw told ?? new RequestFailedException(ErrorCode.InvalidRequest, "no address is known (expected HOST:PORT)");
     }
 
-    private async Task<(NodeConnection, string)> OpenAsync(NodeAddress address, CancellationToken cancellation)
+    private async Task<(NodeConnection, MetadataResponse)> OpenAsync(
+        NodeAddress address, string[] topics, CancellationToken cancellation)
     {
         var options = new NodeConnectionOptions
         {
@@ -68,13 +69,17 @@ internal sealed class SourceDialer(
                 throw new RequestFailedException(ErrorCode.UnsupportedVersion, $"{address} is older than Kafka 2.1");
             }
 
-            var request = new MetadataRequest { Topics = [], AllowAutoTopicCreation = false };
-            var found = (await connection.RequestAsync(request, cancellation).ConfigureAwait(false)).ClusterId;
-            return mirror.SourceClusterId.Length == 0 || found == mirror.SourceClusterId
-                ? (connection, found ?? "")
+            var request = new MetadataRequest
+            {
+                Topics = [.. topics.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name })],
+                AllowAutoTopicCreation = false,
+            };
+            var listing = await connection.RequestAsync(request, cancellation).ConfigureAwait(false);
+            return mirror.SourceClusterId.Length == 0 || listing.ClusterId == mirror.SourceClusterId
+                ? (connection, listing)
                 : throw new RequestFailedException(
                     ErrorCode.InconsistentClusterId,
-                    MirrorAdvice.Replaced(address.ToString(), found, mirror.SourceClusterId));
+                    MirrorAdvice.Replaced(address.ToString(), listing.ClusterId, mirror.SourceClusterId));
         }
         catch
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using FastLog.Protocol;
@@ -40,6 +41,8 @@ internal sealed class OldKafka : IDisposable
     public bool IsSilent { get; set; }
 
     public int UnansweredCount { get; private set; }
+
+    public ConcurrentQueue<long> AskedOffsets { get; } = [];
 
     public Action? OnStartAsked { get; set; }
 
@@ -116,6 +119,11 @@ internal sealed class OldKafka : IDisposable
             OnStartAsked?.Invoke();
         }
 
+        if (request is FetchRequest fetch)
+        {
+            AskedOffsets.Enqueue(fetch.Topics[0].Partitions[0].FetchOffset);
+        }
+
         return output.WrittenSpan.ToArray();
     }
 
@@ -142,12 +150,12 @@ internal sealed class OldKafka : IDisposable
         },
         FetchRequest { ReplicaId: -1, Topics: [{ Topic: "t", Partitions: [var asked] }] } => new FetchResponse
         {
-            Responses = { new() { Topic = "t", Partitions = { Read(asked.FetchOffset) } } },
+            Responses = { new() { Topic = "t", Partitions = { Read(asked.FetchOffset, asked.PartitionMaxBytes) } } },
         },
         _ => throw new NotSupportedException(),
     };
 
-    private FetchResponse.PartitionData Read(long offset) => offset < Start || offset > End
+    private FetchResponse.PartitionData Read(long offset, int bytesMax) => offset < Start || offset > End
         ? new() { ErrorCode = ErrorCode.OffsetOutOfRange }
         : new()
         {
@@ -155,7 +163,9 @@ internal sealed class OldKafka : IDisposable
             LogStartOffset = Start,
             Records = new RecordsField(Batches
                 .Where(batch => NextOffsetOf(batch) > offset && NextOffsetOf(batch) <= (HighWatermark ?? End))
-                .SelectMany(batch => batch)
+                .SelectMany((batch, index) => batch.Select(value => (Value: value, IsFirst: index == 0)))
+                .TakeWhile((one, position) => one.IsFirst || position < bytesMax)
+                .Select(one => one.Value)
                 .ToArray()),
         };
 }

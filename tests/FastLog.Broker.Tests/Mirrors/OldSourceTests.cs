@@ -1,3 +1,4 @@
+using FastLog.Broker.Groups;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Configs;
 using FastLog.Protocol;
@@ -202,13 +203,16 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
     {
         await MirrorAsync();
         var last = _source.Batches[1];
-        _source.Restart(() => _source.Batches.Remove(last));
-        _source.OnStartAsked = () =>
+        _source.Restart(() =>
         {
-            _source.LeaderEpoch++;
-            _source.Append(last);
-            _source.Append(TestBatch.Of("d"));
-        };
+            _source.Batches.Remove(last);
+            _source.OnStartAsked = () =>
+            {
+                _source.LeaderEpoch++;
+                _source.Append(last);
+                _source.Append(TestBatch.Of("d"));
+            };
+        });
 
         await _client.CopiedAsync(4);
     }
@@ -239,7 +243,9 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_throttle_holds_fetches_back_until_it_is_lifted()
     {
-        _source.Append(TestBatch.Sized(10_000));
+        // The first answer has only this batch.
+        _source.Batches.Clear();
+        _source.Append(TestBatch.Sized(10_000), offset: 3);
         _client.Alter(MirrorAction.Create, new() { BootstrapServers = _source.Address, BytesPerSecond = 1 });
         _client.AddTopic(new());
         await _client.CopiedAsync(4);
@@ -292,8 +298,16 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
 
         await Wait.UntilAsync(() => _broker.Server.Image.FindTopic("t")!.Mirror!.Find(0)!.Fault is not null);
         Assert.Contains("delete.retention.ms", (await _client.UntilAsync(MirrorState.Failed)).Problem);
+        _source.IsSilent = true;
         _client.Alter(MirrorAction.Resume);
+        await RestartAsync();
+        _source.IsSilent = false;
+        await RestartAsync();
         await _client.CopiedAsync(6);
+
+        // Also without an interruption.
+        _source.Append(TestBatch.Of("h"), offset: 7);
+        Assert.Equal(6, (await _client.UntilAsync(MirrorState.Failed)).EndOffset);
     }
 
     [Fact]
@@ -312,6 +326,72 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
         bool HasSnapshotUpTo(long end) => Directory
             .EnumerateFiles($"{_broker.DirectoryPath}/store", $"*-{end:D20}-0-*.last.log", SearchOption.AllDirectories)
             .Any();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_truncation_is_found_although_the_source_has_compacted_the_last_batch_away(bool isTruncated)
+    {
+        Enumerable.Range(3, 97).ToList().ForEach(_ => _source.Append(TestBatch.Sized(500)));
+        await MirrorAsync(100);
+        _source.Restart(() =>
+        {
+            _source.Batches.RemoveRange(80, 19);
+            if (isTruncated)
+            {
+                _source.Append(TestBatch.Of("other"));
+            }
+
+            _source.Append(TestBatch.Of("later"), offset: 110);
+        });
+
+        await _client.UntilAsync(
+            seen => isTruncated ? seen.Problem?.Contains("other records at offset 81") == true : seen.EndOffset == 111);
+    }
+
+    [Fact]
+    public async Task Fetches_that_go_ahead_leave_no_gap_and_no_double_however_wrong_their_guess_is()
+    {
+        var (random, end) = (new Random(1), 3L);
+        for (var count = 0; count < 600; count++)
+        {
+            end += random.Next(50) == 0 ? random.Next(100) : 0;
+            _source.Append(TestBatch.Sized(random.Next(count / 100 % 2 == 0 ? 20 : 600)), end++);
+        }
+
+        await MirrorAsync(end);
+
+        _source.Batches.ForEach(batch => RecordBatchHeader.WritePartitionLeaderEpoch(batch, 0));
+        Assert.Equal(_source.Batches.SelectMany(one => one), FetchedRecord.BytesOf(_client.FetchOne("t", 0).Records));
+        var asked = _source.AskedOffsets.ToArray();
+        Assert.NotEqual(asked.Order(), asked);
+    }
+
+    [Fact]
+    public async Task A_start_beyond_the_last_record_copies_no_history()
+    {
+        _source.Start = 3;
+        await MirrorAsync();
+        await Wait.UntilAsync(() => _client.StartOffset("t") == 3);
+        _source.Append(TestBatch.Of("d"));
+
+        await _client.CopiedAsync(4);
+        Assert.Equal(["d"], _client.ReadCommitted("t", 3));
+    }
+
+    [Fact]
+    public async Task The_offsets_of_groups_begin_to_age_with_the_switch()
+    {
+        await MirrorAsync();
+        Assert.Equal(long.MaxValue, AgeFromMs());
+        var beforeMs = TestBatch.NowMs;
+
+        await _client.SwitchAsync();
+
+        Assert.InRange(AgeFromMs(), beforeMs, TestBatch.NowMs);
+
+        long AgeFromMs() => new ImageTopics(_broker.Server.Image).Find("t")?.OffsetsAgeFromMs ?? 0;
     }
 
     [Fact]
@@ -333,6 +413,7 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
         "remote.log.manager.task.interval.ms=5",
         "log.initial.task.delay.ms=0",
         "log.retention.check.interval.ms=20",
+        "mirror.fetch.max.bytes=4096",
         "replica.fetch.backoff.ms=50",
         "replica.socket.timeout.ms=600000",
         "transaction.state.log.num.partitions=1",

@@ -97,6 +97,21 @@ public sealed class OffsetProtocolTests : IDisposable
     }
 
     [Fact]
+    public void Offsets_in_a_mirrored_topic_expire_from_its_switch()
+    {
+        var topic = _bench.Topics.Find("t")!.Value;
+        _bench.Topics = _bench.Topics.With(topic with { OffsetsAgeFromMs = long.MaxValue });
+        _bench.Commit();
+        _bench.Time.Advance(RetentionMs);
+        Assert.Equal([], Expire());
+        _bench.Topics = _bench.Topics.With(topic with { OffsetsAgeFromMs = ManualClock.StartMs + RetentionMs });
+        _bench.Time.Advance(RetentionMs - 1);
+        Assert.Equal([], Expire());
+        _bench.Time.Advance(1);
+        Assert.Equal(["t-0"], Expire());
+    }
+
+    [Fact]
     public void An_old_clients_retention_time_goes_before_the_configured_one()
     {
         _bench.Commit(partition: 0, with: request => request.RetentionTimeMs = 1_000);

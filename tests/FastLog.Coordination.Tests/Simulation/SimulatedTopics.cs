@@ -43,6 +43,9 @@ internal sealed class SimulatedTopics : IGroupTopics
             new(_topics) { [name] = new GroupTopic(id, name, partitionsCount, IsInternal: name.StartsWith("__", StringComparison.Ordinal)) });
     }
 
+    public SimulatedTopics With(GroupTopic changed) =>
+        new(Version + 1, _createdCount, new(_topics) { [changed.Name] = changed });
+
     public SimulatedTopics Without(string name)
     {
         var topics = new Dictionary<string, GroupTopic>(_topics);

@@ -55,7 +55,7 @@ public sealed class MirrorTests
         Create();
         Assert.Equal(ErrorCode.InvalidRequest, Alter(MirrorAction.AddTopics, [5]).Topics[0].ErrorCode);
         Alter(MirrorAction.AddTopics, [5, 6]);
-        Report(new() { LeaderEpoch = 2, Fault = "why" });
+        Report(new() { LeaderEpoch = 2, Fault = "why", MarkOffset = 7, MarkMs = 70 });
         Alter(MirrorAction.Pause);
         Alter(MirrorAction.Switch);
         Report(new() { LeaderEpoch = 2, SwitchOffset = 9, Open = { new() { ProducerId = 4, FirstOffset = 8 } } });
@@ -68,6 +68,7 @@ public sealed class MirrorTests
         var (mirror, topic) = (read.FindMirror("m")!, read.FindTopic("t")!.Mirror!);
         Assert.Equal(("note", "property", true), (mirror.Notes["n"], mirror.Properties["p"], mirror.IsPaused));
         Assert.Equal((mirror.Id, 2, 6), (topic.MirrorId, topic.SwitchedCount, topic.Find(1)!.CutOffset));
+        Assert.Equal((1, new SourceMark(7, 70)), (topic.SwitchedMs, topic.Find(0)!.Mark!.Value));
         Assert.Equal([(4L, 8L)], topic.Find(0)!.Aborted);
         Assert.Equal(First, topic.Find(0)! with { Aborted = First.Aborted });
     }
@@ -86,7 +87,7 @@ public sealed class MirrorTests
     private AlterMirrorResponse Decide(AlterMirrorRequest request)
     {
         request.Name = "m";
-        var decision = _cluster.State.AlterMirror(_cluster.Image, request);
+        var decision = _cluster.State.AlterMirror(_cluster.Image, request, unixMs: 1);
         _cluster.Apply(decision.Records);
         return decision.Result;
     }

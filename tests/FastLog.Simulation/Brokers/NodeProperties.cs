@@ -52,6 +52,7 @@ internal static class NodeProperties
         """;
 
     private static string OfReplication(ReplicationConfig replication) => $"""
+        mirror.fetch.max.bytes={Math.Max(1_024, replication.FetchPartitionBytesMax)}
         replica.fetch.max.bytes={replication.FetchPartitionBytesMax}
         replica.fetch.backoff.ms={replication.FetchBackoffMs}
         replica.socket.timeout.ms={replication.SocketTimeoutMs}

@@ -126,7 +126,7 @@ internal sealed class Site(SimulatedWorld world, BrokerCluster cluster, Cleanup 
     public override string ToString() => $"site {cluster.Plan.Site}";
 
     private string? FindOpenTransaction() => Partitions.SelectMany(ReplicasOf)
-        .Where(one => one.Replica.LastStableOffset < one.Replica.Log.LogEndOffset)
+        .Where(one => one.Replica.LastStableOffset != one.Replica.Log.LogEndOffset)
         .Select(one => $"{one.Replica} on broker {one.Broker} stays unstable from {one.Replica.LastStableOffset} on: "
             + string.Join(", ", one.Replica.Log.ActiveProducers()))
         .FirstOrDefault();
