@@ -28,14 +28,40 @@ public sealed partial class AdminClient
                     : throw KafkaException.For(result.ErrorCode, $"{type} {name}", result.ErrorMessage);
             },
             cancellationToken).ConfigureAwait(false);
-        return [.. response.Results[0].Configs
-            .Select(config => new ConfigEntry(
-                config.Name, config.Value, (ConfigSource)config.ConfigSource, config.ReadOnly, config.IsSensitive)
-            {
-                Documentation = config.Documentation,
-            })
-            .OrderBy(config => config.Name, StringComparer.Ordinal)];
+        return [.. response.Results[0].Configs.Select(ToEntry).OrderBy(config => config.Name, StringComparer.Ordinal)];
     }
+
+    /// <summary>Some configs of many topics, in one request. A topic that the broker refuses is left out.</summary>
+    /// <exception cref="KafkaException">No broker answers.</exception>
+    public Task<Dictionary<string, IReadOnlyList<ConfigEntry>>> DescribeTopicConfigsAsync(
+        IEnumerable<string> topics, IEnumerable<string> keys, CancellationToken cancellationToken = default)
+    {
+        DescribeConfigsRequest request = new();
+        MessageList<string> wanted = [.. keys];
+        foreach (var topic in topics.Distinct())
+        {
+            var resource = request.Resources.Add();
+            resource.ResourceType = (sbyte)ConfigResourceType.Topic;
+            (resource.ResourceName, resource.ConfigurationKeys) = (topic, wanted);
+        }
+
+        return RetryAsync(AskAsync, cancellationToken);
+
+        async Task<Dictionary<string, IReadOnlyList<ConfigEntry>>> AskAsync()
+        {
+            var connection = await _cluster.InformedAsync(cancellationToken).ConfigureAwait(false);
+            var answer = await connection.RequestAsync(request, cancellationToken).ConfigureAwait(false);
+            return answer.Results.Where(result => result.ErrorCode == ErrorCode.None).ToDictionary(
+                result => result.ResourceName,
+                IReadOnlyList<ConfigEntry> (result) => [.. result.Configs.Select(ToEntry)]);
+        }
+    }
+
+    private static ConfigEntry ToEntry(DescribeConfigsResponse.DescribeConfigsResourceResult config) =>
+        new(config.Name, config.Value, (ConfigSource)config.ConfigSource, config.ReadOnly, config.IsSensitive)
+        {
+            Documentation = config.Documentation,
+        };
 
     /// <summary>Only a broker itself knows what it was started with; of topics every broker knows all.</summary>
     private async ValueTask<BrokerConnection> ConfigHolderAsync(

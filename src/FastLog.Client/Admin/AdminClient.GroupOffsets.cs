@@ -41,17 +41,30 @@ public sealed partial class AdminClient
             cancellationToken);
     }
 
-    /// <summary>All that a group has committed, once no open transaction holds offsets for it. Brokers before Kafka 2.5
-    /// do not wait for that.</summary>
-    /// <exception cref="KafkaException">UnstableOffsetCommit, GroupAuthorizationFailed, ...</exception>
-    public async Task<IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata>> ListStableGroupOffsetsAsync(
-        string groupId, CancellationToken cancellationToken = default)
+    /// <summary>Whether an open transaction holds offsets of a group in some partitions. Brokers before Kafka 2.5 do
+    /// not tell.</summary>
+    /// <exception cref="KafkaException">GroupAuthorizationFailed, ...</exception>
+    public Task<bool> HasPendingOffsetsAsync(
+        string groupId,
+        IReadOnlyCollection<TopicAndPartition> partitions,
+        CancellationToken cancellationToken = default)
     {
         GroupOffsets group = new(new GroupCoordinator(groupId, _cluster, _options));
-        return await AskCoordinatorAsync(
-            groupId,
-            connection => group.FetchAsync(connection, null, GroupIdentity.Nobody, cancellationToken),
-            cancellationToken).ConfigureAwait(false);
+        return AskCoordinatorAsync(groupId, AskAsync, cancellationToken);
+
+        async Task<bool> AskAsync(BrokerConnection connection)
+        {
+            try
+            {
+                await group.FetchAsync(connection, partitions, GroupIdentity.Nobody, cancellationToken)
+                    .ConfigureAwait(false);
+                return false;
+            }
+            catch (KafkaException e) when (e.ErrorCode == ErrorCode.UnstableOffsetCommit)
+            {
+                return true;
+            }
+        }
     }
 
     /// <summary>Sets what a group has committed; it must have no members that could do so themselves.</summary>

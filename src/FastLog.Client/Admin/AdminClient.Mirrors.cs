@@ -82,9 +82,9 @@ public sealed partial class AdminClient
     private static MirroredTopic Merge(
         DescribeMirrorsResponse.TopicData newest, IEnumerable<DescribeMirrorsResponse.TopicData> told)
     {
-        var partitions = told.SelectMany(topic => topic.Partitions)
-            .OrderBy(row => (row.PartitionIndex, !row.IsLeader))
-            .DistinctBy(row => row.PartitionIndex)
+        // Each broker tells of the partitions in their order.
+        var partitions = told.MaxBy(topic => topic.Partitions.Count)!.Partitions
+            .Select(row => row.IsLeader ? row : OfLeader(row.PartitionIndex) ?? row)
             .Select(row => new MirroredPartition(new(newest.Name, row.PartitionIndex), (MirrorState)row.State)
             {
                 Problem = row is { IsLeader: false, State: (sbyte)MirrorState.Waiting }
@@ -95,10 +95,13 @@ public sealed partial class AdminClient
                 SourceEndOffset = Known(row.SourceEndOffset),
                 LagMs = Known(row.LagMs),
                 SwitchOffset = Known(row.SwitchOffset),
-                Aborted = [.. row.Aborted.Select(open => (open.ProducerId, open.FirstOffset))],
+                Aborted = row.Aborted is [] ? [] : [.. row.Aborted.Select(open => (open.ProducerId, open.FirstOffset))],
             });
         return new MirroredTopic(
             newest.Name, newest.SourceClusterId, newest.SourceTopicId, (MirrorState)newest.State, [.. partitions]);
+
+        DescribeMirrorsResponse.PartitionData? OfLeader(int index) => told
+            .FirstOrDefault(one => index < one.Partitions.Count && one.Partitions[index].IsLeader)?.Partitions[index];
 
         static long? Known(long value) => value < 0 ? null : value;
     }

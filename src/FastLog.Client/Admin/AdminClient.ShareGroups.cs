@@ -23,6 +23,13 @@ public sealed partial class AdminClient
     /// <summary>How far a share group is in each partition that it has begun.</summary>
     /// <exception cref="KafkaException">GroupAuthorizationFailed, ...</exception>
     public async Task<IReadOnlyDictionary<TopicAndPartition, ShareGroupOffset>> ListShareGroupOffsetsAsync(
+        string groupId, CancellationToken cancellationToken = default) =>
+        (await ListSharePartitionsAsync(groupId, cancellationToken).ConfigureAwait(false))
+            .Where(pair => pair.Value.StartOffset >= 0).ToDictionary();
+
+    /// <summary>The same, with a start offset of -1 for each partition that it knows and has not begun.</summary>
+    /// <exception cref="KafkaException">GroupAuthorizationFailed, ...</exception>
+    public async Task<IReadOnlyDictionary<TopicAndPartition, ShareGroupOffset>> ListSharePartitionsAsync(
         string groupId, CancellationToken cancellationToken = default)
     {
         var request = new DescribeShareGroupOffsetsRequest();
@@ -38,7 +45,7 @@ public sealed partial class AdminClient
             cancellationToken).ConfigureAwait(false);
         return response.Groups[0].Topics
             .SelectMany(
-                topic => topic.Partitions.Where(item => item.StartOffset >= 0),
+                topic => topic.Partitions,
                 (topic, item) => (
                     new TopicAndPartition(topic.TopicName, item.PartitionIndex),
                     new ShareGroupOffset(item.StartOffset, item.Lag < 0 ? null : item.Lag)))

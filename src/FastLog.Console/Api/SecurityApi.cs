@@ -44,18 +44,7 @@ internal static class SecurityApi
 
     /// <summary>Deletes an ACL, and tells what was deleted.</summary>
     public static Task<IReadOnlyList<AclBinding>> DeleteAclAsync(Session session, [AsParameters] AclBinding acl) =>
-        session.Admin.DeleteAclsAsync(
-            new AclFilter
-            {
-                ResourceType = acl.ResourceType,
-                ResourceName = acl.ResourceName,
-                PatternType = acl.PatternType,
-                Principal = acl.Principal,
-                Host = acl.Host,
-                Operation = acl.Operation,
-                Permission = acl.Permission,
-            },
-            session.Ended);
+        session.Admin.DeleteAclsAsync(AclFilter.Exactly(acl), session.Ended);
 
     /// <summary>Lists the users of SCRAM.</summary>
     public static async Task<Paged<UserDescription>> UsersAsync(Session session, [AsParameters] PageQuery query) =>

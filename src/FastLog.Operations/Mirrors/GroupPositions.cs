@@ -7,24 +7,39 @@ namespace FastLog.Operations.Mirrors;
 internal sealed record GroupPositions(
     GroupListing Group, IReadOnlyDictionary<TopicAndPartition, OffsetAndMetadata> Offsets)
 {
-    private const string ShareType = "share";
+    public const string ShareType = "share";
 
     public string Id => Group.GroupId;
 
     public bool IsShare => Group.Type == ShareType;
 
-    /// <summary>Reads them; with <paramref name="isStable"/> only when no open transaction holds newer ones.</summary>
+    /// <summary>The partitions that a share group knows, and has no start offset in yet.</summary>
+    public IReadOnlyList<TopicAndPartition> Unbegun { get; private init; } = [];
+
+    /// <summary>Reads them.</summary>
     public static async Task<GroupPositions> ReadAsync(
-        AdminClient admin, GroupListing group, bool isStable, CancellationToken cancellationToken)
+        AdminClient admin, GroupListing group, CancellationToken cancellationToken)
     {
         var id = group.GroupId;
-        var offsets = group.Type == ShareType
-            ? (await admin.ListShareGroupOffsetsAsync(id, cancellationToken).ConfigureAwait(false))
-                .ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value.StartOffset))
-            : isStable ? await admin.ListStableGroupOffsetsAsync(id, cancellationToken).ConfigureAwait(false)
-            : (await admin.ListGroupOffsetsAsync([id], cancellationToken).ConfigureAwait(false))[id];
-        return new GroupPositions(group, offsets);
+        if (group.Type != ShareType)
+        {
+            return new(group, (await admin.ListGroupOffsetsAsync([id], cancellationToken).ConfigureAwait(false))[id]);
+        }
+
+        var begun = (await admin.ListSharePartitionsAsync(id, cancellationToken).ConfigureAwait(false))
+            .ToLookup(pair => pair.Value.StartOffset >= 0);
+        var starts = begun[true].ToDictionary(pair => pair.Key, pair => new OffsetAndMetadata(pair.Value.StartOffset));
+        return new(group, starts) { Unbegun = [.. begun[false].Select(pair => pair.Key)] };
     }
+
+    /// <summary>Only those in some topics.</summary>
+    public GroupPositions In(Func<string, bool> isWanted) =>
+        this with { Offsets = Offsets.Where(pair => isWanted(pair.Key.Topic)).ToDictionary() };
+
+    /// <summary>Takes these offsets from a group without members.</summary>
+    public Task DeleteAsync(AdminClient admin, CancellationToken cancellationToken) => IsShare
+        ? admin.DeleteShareGroupOffsetsAsync(Id, Offsets.Keys.Select(one => one.Topic).ToHashSet(), cancellationToken)
+        : admin.DeleteGroupOffsetsAsync(Id, [.. Offsets.Keys], cancellationToken);
 
     public OffsetAndMetadata? Find(TopicAndPartition partition) =>
         Offsets.TryGetValue(partition, out var offset) ? offset : null;

@@ -8,22 +8,35 @@ namespace FastLog.Operations.Mirrors;
 /// <param name="Problems">Why those of some groups could not be copied.</param>
 /// <param name="Moved">The groups that got other offsets.</param>
 /// <param name="Kept">The groups that keep other offsets than at the source, because they have read here.</param>
-internal sealed record GroupOutcome(List<string> Problems, List<string> Moved, List<string> Kept);
+/// <param name="Notes">The <see cref="GroupNote"/>s that have changed; null for one that goes.</param>
+internal sealed record GroupOutcome(
+    List<string> Problems,
+    ConcurrentBag<string> Moved,
+    ConcurrentBag<string> Kept,
+    ConcurrentDictionary<string, GroupNote?> Notes);
 
 /// <summary>Lets the offsets of groups follow the source, whether or not they have members there.</summary>
 /// <param name="link">The clusters.</param>
 /// <param name="isCopying">Whether a topic is still copied. It is asked right before each commit.</param>
 internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
 {
+    /// <summary>The state of a group that the source does not list.</summary>
+    public const string Unlisted = "Unlisted";
+
+    // Half of what the controller allows: a switch must find room for its own.
+    private const int NotesMax = 50_000;
+
     // What each group had at the source when it was last copied.
     private readonly ConcurrentDictionary<string, GroupPositions> _before = [];
+
+    // By the name of their note: the offsets that the source lacked at the last look.
+    private HashSet<string> _lacking = [];
 
     /// <summary>The offsets that all groups of a cluster have in some topics, sorted by group.</summary>
     public static async Task<(List<GroupPositions> Groups, List<string> Problems)> ReadAsync(
         AdminClient admin,
         IEnumerable<GroupListing> groups,
         HashSet<string> topics,
-        bool isStable,
         CancellationToken cancellationToken)
     {
         ConcurrentBag<GroupPositions> found = [];
@@ -32,8 +45,8 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
 
         async Task ReadOneAsync(GroupListing group)
         {
-            var all = await GroupPositions.ReadAsync(admin, group, isStable, cancellationToken).ConfigureAwait(false);
-            found.Add(new(group, all.Offsets.Where(pair => topics.Contains(pair.Key.Topic)).ToDictionary()));
+            var all = await GroupPositions.ReadAsync(admin, group, cancellationToken).ConfigureAwait(false);
+            found.Add(all.In(topics.Contains));
         }
     }
 
@@ -47,7 +60,7 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
     {
         var listed = await admin.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         var (groups, problems) = await ReadAsync(
-            admin, listed, [.. ends.Keys.Select(partition => partition.Topic)], isStable: false, cancellationToken)
+            admin, listed, [.. ends.Keys.Select(partition => partition.Topic)], cancellationToken)
             .ConfigureAwait(false);
         problems.AddRange(await MirrorLink.ForEachAsync(groups, MoveAsync, cancellationToken).ConfigureAwait(false));
         return problems;
@@ -71,109 +84,83 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         }
     }
 
-    /// <summary>Copies the offsets of all groups once, notes who is held back, and returns the problems.</summary>
+    /// <summary>The source's groups, and those that were copied and that it does not list. They may be deleted, but a
+    /// list also lacks the groups of a coordinator that is down.</summary>
+    public async Task<List<GroupListing>> ListAsync(MirrorDescription mirror, CancellationToken cancellationToken)
+    {
+        var listed = await link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var unlisted = MirrorNotes.Groups.Of(mirror).Keys.Select(name => name.Split('/', 2)[^1])
+            .Except(listed.Select(group => group.GroupId)).ToHashSet();
+        var here = unlisted.Count > 0
+            ? await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
+            : [];
+        var others = here.Where(group => unlisted.Contains(group.GroupId));
+        return [.. listed, .. others.Select(group => group with { State = Unlisted })];
+    }
+
+    /// <summary>Copies the offsets of all groups once, keeps the notes on them, and returns the problems.</summary>
     public async Task<List<string>> FollowAsync(MirrorView view, CancellationToken cancellationToken)
     {
-        var listed = view.Settings.Groups
-            ? await link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
-            : [];
+        var listed = view.Settings.Groups ? await ListAsync(view.Mirror, cancellationToken).ConfigureAwait(false) : [];
         if (listed.Count == 0)
         {
             return [];
         }
 
-        var topics = view.Mirror.Topics.Where(topic => topic.IsCopying && view.HasSource(topic));
-        var (groups, problems) = await ReadAsync(
-            link.Source, listed, [.. topics.Select(topic => topic.Name)], isStable: false, cancellationToken)
-            .ConfigureAwait(false);
+        var topics = view.Mirror.Topics.Where(topic => topic.IsCopying && view.HasSource(topic))
+            .Select(topic => topic.Name).ToHashSet();
+        var (groups, problems) = await ReadAsync(link.Source, listed, topics, cancellationToken).ConfigureAwait(false);
 
         // The ends are asked for after the offsets, or every busy group would seem to be ahead of the copy.
         var mirror = await link.Here.DescribeMirrorAsync(link.Name, cancellationToken).ConfigureAwait(false);
         var ends = EndsOf(mirror);
-        var outcome = await CopyAsync(groups, mirror, cancellationToken).ConfigureAwait(false);
+        var outcome = await CopyAsync(groups, topics, view with { Mirror = mirror }, cancellationToken)
+            .ConfigureAwait(false);
         var noted = MirrorNotes.HeldBack.Of(mirror);
         var notes = groups
-            .SelectMany(group => group.Offsets.GroupBy(pair => $"{pair.Key.Topic}/{group.Id}"))
+            .SelectMany(group => group.Offsets.GroupBy(pair => GroupNote.NameOf(pair.Key.Topic, group.Id)))
             .Where(read => read.All(pair => ends.ContainsKey(pair.Key)))
             .Select(read => (read.Key, IsHeld: read.Any(pair => pair.Value.Offset > ends[pair.Key])))
             .Where(read => read.IsHeld != noted.ContainsKey(read.Key) && isCopying(read.Key.Split('/')[0]))
-            .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null));
-        await link.NoteAsync(notes, cancellationToken).ConfigureAwait(false);
+            .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null))
+            .Concat(outcome.Notes.Select(note => MirrorNotes.Groups.Set(note.Key, note.Value?.ToString())))
+            .ToLookup(note => mirror.Notes.ContainsKey(note.Key));
+        await link.NoteAsync([.. notes[true], .. notes[false].Take(NotesMax - mirror.Notes.Count)], cancellationToken)
+            .ConfigureAwait(false);
         return [.. problems, .. outcome.Problems];
     }
 
-    /// <summary>Commits here what groups have at the source.</summary>
+    /// <summary>Gives groups here what they have at the source in some topics.</summary>
     public async Task<GroupOutcome> CopyAsync(
-        List<GroupPositions> groups, MirrorDescription mirror, CancellationToken cancellationToken)
+        List<GroupPositions> groups, HashSet<string> topics, MirrorView view, CancellationToken cancellationToken)
     {
         foreach (var gone in _before.Keys.Except(groups.Select(group => group.Id)))
         {
             _before.TryRemove(gone, out _);
         }
 
-        var ends = EndsOf(mirror);
-        var known = (await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
-            .ToDictionary(group => group.GroupId);
-        ConcurrentBag<string> moved = [], kept = [];
-        var problems = await MirrorLink
-            .ForEachAsync(groups.Where(group => group.Offsets.Count > 0), CopyOneAsync, cancellationToken)
-            .ConfigureAwait(false);
-        return new GroupOutcome(problems, [.. moved], [.. kept.Order(StringComparer.Ordinal)]);
+        var known = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var look = new Look(
+            EndsOf(view.Mirror), known.ToDictionary(group => group.GroupId), MirrorNotes.Groups.Of(view.Mirror));
+        look.Outcome.Problems.AddRange(await MirrorLink.ForEachAsync(
+            groups.Where(group => group.Offsets.Count > 0),
+            group => CopyAsync(group, look, cancellationToken),
+            cancellationToken).ConfigureAwait(false));
 
-        async Task CopyOneAsync(GroupPositions source)
-        {
-            var here = await ReadAgainAsync(link.Here, source).ConfigureAwait(false);
-            var commit = Plan(source, here);
-            if (commit.Offsets.Any(pair => pair.Value.Offset < here.Find(pair.Key)?.Offset))
-            {
-                // A promotion may have copied newer offsets since these were read.
-                var newest = await ReadAgainAsync(link.Source, source).ConfigureAwait(false);
-                var offsets = newest.Offsets.IntersectBy(source.Offsets.Keys, pair => pair.Key).ToDictionary();
-                source = source with { Offsets = offsets };
-                commit = Plan(source, here);
-            }
-
-            var isWritten = await commit.TryWriteAsync(link.Here, cancellationToken).ConfigureAwait(false);
-            var copied = source.Offsets.Where(pair => ends.ContainsKey(pair.Key))
-                .UnionBy(_before.GetValueOrDefault(source.Id)?.Offsets.AsEnumerable() ?? [], pair => pair.Key);
-            _before[source.Id] = source with { Offsets = copied.ToDictionary() };
-            if (isWritten && commit.Offsets.Count > 0)
-            {
-                moved.Add(source.Id);
-            }
-            else if (source.Offsets.Any(pair => pair.Value.Offset != here.Find(pair.Key)?.Offset))
-            {
-                kept.Add(source.Id);
-            }
-        }
-
-        Task<GroupPositions> ReadAgainAsync(AdminClient admin, GroupPositions group) =>
-            GroupPositions.ReadAsync(admin, group.Group, isStable: false, cancellationToken);
-
-        GroupPositions Plan(GroupPositions source, GroupPositions here)
-        {
-            var before = _before.GetValueOrDefault(source.Id);
-            var hasRunHere = known.GetValueOrDefault(source.Id) is { ProtocolType.Length: > 0 };
-            Dictionary<TopicAndPartition, OffsetAndMetadata> offsets = [];
-            foreach (var (partition, offset) in source.Offsets)
-            {
-                if (ends.TryGetValue(partition, out var end) && isCopying(partition.Topic) && OffsetRules.Next(
-                    offset, before?.Find(partition)?.Offset, here.Find(partition), end, hasRunHere) is { } next)
-                {
-                    offsets[partition] = next;
-                }
-            }
-
-            foreach (var added in OffsetRules.UnseenPartitions(source, here, ends.Keys))
-            {
-                if (isCopying(added.Topic))
-                {
-                    offsets[added] = new OffsetAndMetadata(0);
-                }
-            }
-
-            return source with { Offsets = offsets };
-        }
+        // Offsets also go with their topic, and then these are the only ones. The next look shows whether it is there.
+        var followed = view.Followed.Select(topic => topic.Name).Where(topics.Contains).ToHashSet();
+        var read = groups.ToDictionary(group => group.Id, GroupNote.DigestsOf);
+        var lacking = (
+            from name in look.Notes.Keys
+            let parts = name.Split('/', 2)
+            where followed.Contains(parts[0]) && read.GetValueOrDefault(parts[^1])?.ContainsKey(parts[0]) == false
+            select (Name: name, Topic: parts[0], Group: parts[^1])).ToList();
+        var sure = lacking.Where(one => _lacking.Contains(one.Name)).ToLookup(one => one.Group, one => one.Topic);
+        _lacking = [.. lacking.Select(one => one.Name)];
+        look.Outcome.Problems.AddRange(await MirrorLink
+            .ForEachAsync(sure, gone => ForgetAsync(gone.Key, [.. gone], look, cancellationToken), cancellationToken)
+            .ConfigureAwait(false));
+        return look.Outcome;
     }
 
     // Only a partition that copies is known to have the source's records at the source's offsets.
@@ -181,4 +168,107 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         .SelectMany(topic => topic.Partitions)
         .Where(partition => partition is { State: MirrorState.Mirroring, EndOffset: not null })
         .ToDictionary(partition => partition.Partition, partition => partition.EndOffset!.Value);
+
+    private async Task CopyAsync(GroupPositions source, Look look, CancellationToken cancellationToken)
+    {
+        var before = _before.GetValueOrDefault(source.Id);
+        var here = await GroupPositions.ReadAsync(link.Here, source.Group, cancellationToken).ConfigureAwait(false);
+        var commit = Plan(source, before, here, look);
+        if (commit.Offsets.Any(pair => pair.Value.Offset < here.Find(pair.Key)?.Offset))
+        {
+            // A promotion may have copied newer offsets since these were read.
+            var newest =
+                await GroupPositions.ReadAsync(link.Source, source.Group, cancellationToken).ConfigureAwait(false);
+            var offsets = newest.Offsets.IntersectBy(source.Offsets.Keys, pair => pair.Key).ToDictionary();
+            source = source with { Offsets = offsets };
+            commit = Plan(source, before, here, look);
+        }
+
+        var isWritten = await commit.TryWriteAsync(link.Here, cancellationToken).ConfigureAwait(false);
+        var copied = source.Offsets.Where(pair => look.Ends.ContainsKey(pair.Key))
+            .UnionBy(before?.Offsets.AsEnumerable() ?? [], pair => pair.Key);
+        _before[source.Id] = source with { Offsets = copied.ToDictionary() };
+        if (isWritten && commit.Offsets.Count > 0)
+        {
+            look.Outcome.Moved.Add(source.Id);
+        }
+        else if (source.Offsets.Any(pair => pair.Value.Offset != here.Find(pair.Key)?.Offset))
+        {
+            look.Outcome.Kept.Add(source.Id);
+        }
+
+        var digests = GroupNote.DigestsOf(source);
+        foreach (var topic in source.Offsets.GroupBy(pair => pair.Key.Topic)
+            .Where(topic => topic.All(pair => look.Ends.ContainsKey(pair.Key))))
+        {
+            var isBusy = topic.Any(pair => before?.Find(pair.Key) is { } old && old.Offset != pair.Value.Offset);
+            var readsHere = !isWritten || look.HasMembers(source.Id)
+                || topic.Any(pair => (commit.Find(pair.Key) ?? here.Find(pair.Key))?.Offset > pair.Value.Offset);
+            var note = look.NoteOf(topic.Key, source.Id)
+                .Next(digests[topic.Key], isBusy, source.IsShare || look.HasRun(source.Id), readsHere);
+            look.Note(topic.Key, source.Id, note);
+        }
+    }
+
+    private GroupPositions Plan(GroupPositions source, GroupPositions? before, GroupPositions here, Look look)
+    {
+        var hasMoved = GroupNote.DigestsOf(source).ToDictionary(
+            topic => topic.Key,
+            topic => !look.NoteOf(topic.Key, source.Id).LivesAtSource(topic.Value, look.HasRun(source.Id)));
+        var offsets = OffsetRules.UnseenPartitions(source, here, look.Ends.Keys)
+            .ToDictionary(added => added, _ => new OffsetAndMetadata(0));
+        foreach (var (one, offset) in source.Offsets)
+        {
+            if (look.Ends.TryGetValue(one, out var end) && OffsetRules.Next(
+                offset, before?.Find(one)?.Offset, here.Find(one), end, hasMoved[one.Topic]) is { } next)
+            {
+                offsets[one] = next;
+            }
+        }
+
+        return (source with { Offsets = offsets }).In(isCopying);
+    }
+
+    private async Task ForgetAsync(string id, List<string> topics, Look look, CancellationToken cancellationToken)
+    {
+        if (look.Known.TryGetValue(id, out var group) && !look.HasMembers(id))
+        {
+            var here = await GroupPositions.ReadAsync(link.Here, group, cancellationToken).ConfigureAwait(false);
+            var digests = GroupNote.DigestsOf(here);
+            var copies = here.In(topic => topics.Contains(topic) && isCopying(topic)
+                && look.NoteOf(topic, id).IsMereCopy(digests[topic], look.HasRun(id)));
+            if (copies.Offsets.Count > 0)
+            {
+                await copies.DeleteAsync(link.Here, cancellationToken).ConfigureAwait(false);
+                look.Outcome.Moved.Add(id);
+            }
+        }
+
+        topics.ForEach(topic => look.Note(topic, id, null));
+    }
+
+    /// <summary>This cluster as one round of copying sees it, and what comes of that round.</summary>
+    private sealed record Look(
+        Dictionary<TopicAndPartition, long> Ends,
+        Dictionary<string, GroupListing> Known,
+        Dictionary<string, string> Notes)
+    {
+        public GroupOutcome Outcome { get; } = new([], [], [], []);
+
+        public bool HasRun(string group) => Known.GetValueOrDefault(group) is { ProtocolType.Length: > 0 };
+
+        public bool HasMembers(string group) => Known.GetValueOrDefault(group) is { State: not "Empty" };
+
+        public GroupNote NoteOf(string topic, string group) =>
+            GroupNote.Parse(Notes.GetValueOrDefault(GroupNote.NameOf(topic, group)));
+
+        public void Note(string topic, string group, GroupNote? note)
+        {
+            var name = GroupNote.NameOf(topic, group);
+            if (Notes.GetValueOrDefault(name) != note?.ToString())
+            {
+                Outcome.Notes[name] = note;
+            }
+        }
+    }
 }

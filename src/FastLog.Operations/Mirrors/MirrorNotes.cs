@@ -18,6 +18,12 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>As TOPIC/GROUP: the group has read more of the topic at the source than the copy has.</summary>
     public static MirrorNotes HeldBack { get; } = new("held.");
 
+    /// <summary>As TOPIC/GROUP: the <see cref="GroupNote"/> of offsets that were copied.</summary>
+    internal static MirrorNotes Groups { get; } = new("group.");
+
+    /// <summary>By topic: it could not be cut after a drill. It is copied again once it is deleted here.</summary>
+    internal static MirrorNotes Drilled { get; } = new("drilled.");
+
     /// <summary>The ACLs that the mirror created, which are the only ones that it deletes.</summary>
     public static MirrorNotes Acls { get; } = new("acl.");
 

@@ -78,6 +78,7 @@ public sealed class MirrorPlan
         }
 
         await plan.FindGroupsAsync(cancellationToken).ConfigureAwait(false);
+        await plan.WarnOfRestartsAsync(cancellationToken).ConfigureAwait(false);
         return plan;
     }
 
@@ -108,20 +109,17 @@ public sealed class MirrorPlan
             throw new KafkaException(ErrorCode.InvalidRequest, problem);
         }
 
-        // The sync brings configs later than records, which the topic's earlier retention would delete meanwhile.
-        foreach (var topic in _copies.Where(copy => copy.CutOffsets is not null).Select(copy => copy.Topic))
-        {
-            await _link.Here.IncrementalAlterConfigsAsync(
-                ConfigResourceType.Topic, topic.Name, TopicRules.RetentionOf(topic), false, cancellationToken)
-                .ConfigureAwait(false);
-        }
-
         Warnings.AddRange(
             await new TopicSync(_link).AddAsync(_copies, _settings, cancellationToken).ConfigureAwait(false));
         var unswitched = _copies.Select(copy => copy.Topic.Name).Concat(_toBeDeleted)
-            .Select(name => MirrorNotes.Switched.Set(name, null));
+            .Select(name => MirrorNotes.Switched.Set(name, null))
+            .Concat(_copies.Select(copy => MirrorNotes.Drilled.Set(copy.Topic.Name, null)))
+            .Concat(_toBeDeleted.Select(name => MirrorNotes.Drilled.Set(name, MirrorSwitch.Failover)));
         await _link.NoteAsync(unswitched, cancellationToken).ConfigureAwait(false);
     }
+
+    private static Dictionary<string, string> SwitchesOf(MirrorDescription mirror) =>
+        MirrorNotes.Switched.Of(mirror).UnionBy(MirrorNotes.Drilled.Of(mirror), note => note.Key).ToDictionary();
 
     private static IEnumerable<TopicAndPartition> PartitionsOf(TopicMetadata topic) =>
         topic.Partitions.Select(partition => new TopicAndPartition(topic.Name, partition.Index));
@@ -147,8 +145,7 @@ public sealed class MirrorPlan
             .Where(topic => wanted.ContainsKey(topic.Name)).ToList();
         var ours = await MirroredAsync(here).ConfigureAwait(false);
         var switches = _change.Action == MirrorAction.Update
-            ? MirrorNotes.Switched.Of(
-                await here.DescribeMirrorAsync(_link.Name, cancellationToken).ConfigureAwait(false))
+            ? SwitchesOf(await here.DescribeMirrorAsync(_link.Name, cancellationToken).ConfigureAwait(false))
             : [];
         var theirs = existing.Count > 0 ? await MirroredAsync(source).ConfigureAwait(false) : [];
         _ends = await AskEndsAsync(existing.SelectMany(PartitionsOf), IsolationLevel.ReadUncommitted, cancellationToken)
@@ -206,8 +203,9 @@ public sealed class MirrorPlan
 
     private async Task PlanTopicsAsync(List<TopicMetadata> topics, CancellationToken cancellationToken)
     {
+        var cuts = _takenOver.ToDictionary(topic => topic.Key, topic => topic.Value.Offsets);
         var (copies, problems) =
-            await new TopicSync(_link).PlanAsync(topics, _settings, cancellationToken).ConfigureAwait(false);
+            await new TopicSync(_link).PlanAsync(topics, _settings, cuts, cancellationToken).ConfigureAwait(false);
         Warnings.AddRange(problems.Select(problem => $"configs will not follow: {problem}"));
         var survey = new OffsetSurvey(_link.Source, topics.SelectMany(PartitionsOf));
         var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
@@ -220,7 +218,7 @@ public sealed class MirrorPlan
                     ends[one] - Math.Max(starts[one], exists ? old.Offsets.ElementAtOrDefault(one.Partition) : 0))
                 : null;
             var replicas = exists ? old.Replicas : copy.Topic.ReplicationFactor;
-            _copies.Add(copy with { CutOffsets = old.Offsets });
+            _copies.Add(copy);
             Topics.Add(new(topic.Name, topic.Partitions.Count, replicas, records, exists ? old.Cut : null));
         }
 
@@ -246,6 +244,23 @@ public sealed class MirrorPlan
         }
     }
 
+    // The source's groups move on with the copy. Nobody moves the others.
+    private async Task WarnOfRestartsAsync(CancellationToken cancellationToken)
+    {
+        var emptied = _commonEnds.Keys
+            .Where(one => _commonEnds[one] == 0 && _ends[one] > 0 && _takenOver.ContainsKey(one.Topic)).ToHashSet();
+        var listed = emptied.Count > 0
+            ? await _link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
+            : [];
+        var (own, _) = await GroupSync
+            .ReadAsync(_link.Here, listed.ExceptBy(Groups, one => one.GroupId), [.. _takenOver.Keys], cancellationToken)
+            .ConfigureAwait(false);
+        Warnings.AddRange(own.SelectMany(
+            group => group.Offsets.Where(pair => pair.Value.Offset > 0 && emptied.Contains(pair.Key)),
+            (group, pair) => $"group {group.Id} goes back from offset {pair.Value.Offset} to the start of {pair.Key}, "
+                + "which is copied again"));
+    }
+
     private async Task FindGroupsAsync(CancellationToken cancellationToken)
     {
         try
@@ -254,7 +269,7 @@ public sealed class MirrorPlan
                 ? await _link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
                 : [];
             var (groups, problems) = await GroupSync.ReadAsync(
-                _link.Source, listed, [.. Topics.Select(topic => topic.Name)], isStable: false, cancellationToken)
+                _link.Source, listed, [.. Topics.Select(topic => topic.Name)], cancellationToken)
                 .ConfigureAwait(false);
             _groups.AddRange(groups.Where(group => group.Offsets.Count > 0));
             Warnings.AddRange(problems.Select(problem => $"offsets will not follow: {problem}"));

@@ -56,6 +56,8 @@ public sealed class MirrorSync
 
         async Task<List<string>> StartPartsAsync()
         {
+            // A part gets a view that is newer than all that it has read in its last turn.
+            var idle = Parts.Where(part => turns[part.Key].IsCompleted).ToList();
             MirrorView view;
             try
             {
@@ -69,7 +71,7 @@ public sealed class MirrorSync
 
             settings = view.Settings;
             var rests = view.Mirror.IsPaused || MirrorStatus.IsSwitched(view.Mirror);
-            foreach (var (name, part) in Parts.Where(part => !rests && turns[part.Key].IsCompleted))
+            foreach (var (name, part) in rests ? [] : idle)
             {
                 turns[name] = TakeTurnAsync(name, () => part(view, cancellationToken), cancellationToken);
             }

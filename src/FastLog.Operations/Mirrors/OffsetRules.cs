@@ -10,9 +10,9 @@ internal static class OffsetRules
     /// <param name="before">What it had there at the look before, if there was one.</param>
     /// <param name="here">What it has here.</param>
     /// <param name="endOffset">The end of the copy. Beyond it, the group would skip what a failover appends.</param>
-    /// <param name="hasRunHere">Whether the group has had members here.</param>
+    /// <param name="hasMovedHere">Without such a look: whether its note says that it has moved here.</param>
     public static OffsetAndMetadata? Next(
-        OffsetAndMetadata source, long? before, OffsetAndMetadata? here, long endOffset, bool hasRunHere)
+        OffsetAndMetadata source, long? before, OffsetAndMetadata? here, long endOffset, bool hasMovedHere)
     {
         // The source's leader epochs mean nothing here.
         var wanted = new OffsetAndMetadata(Math.Min(source.Offset, endOffset), Metadata: source.Metadata);
@@ -22,7 +22,7 @@ internal static class OffsetRules
         }
 
         // A group that is further here was either reset at the source, or has moved here and read on.
-        var livesAtSource = before is null ? !hasRunHere : before != source.Offset;
+        var livesAtSource = before is null ? !hasMovedHere : before != source.Offset;
         var differs = known.Offset > source.Offset
             || (known.Offset == wanted.Offset && known.Metadata != wanted.Metadata);
         return livesAtSource && differs ? wanted : null;
@@ -34,7 +34,7 @@ internal static class OffsetRules
         GroupPositions source, GroupPositions here, IEnumerable<TopicAndPartition> copied)
     {
         var topics = source.Offsets.Keys.Select(partition => partition.Topic).ToHashSet();
-        return (source.IsShare ? copied : []).Where(
+        return (source.IsShare ? copied.Except(source.Unbegun) : []).Where(
             one => topics.Contains(one.Topic) && source.Find(one) is null && here.Find(one) is not { Offset: >= 0 });
     }
 }

@@ -21,6 +21,7 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
     private readonly List<string> _warnings = [];
     private Dictionary<TopicAndPartition, long> _sourceEnds = [];
     private Dictionary<string, GroupPositions> _sourceGroups = [];
+    private bool _hasBeenClear;
 
     /// <summary>For how long no record and no offset may have come to the source.</summary>
     public TimeSpan QuietTime { get; init; }
@@ -90,6 +91,7 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             }
 
             wasClear = obstacles.Count == 0;
+            _hasBeenClear |= wasClear;
             progress.Obstacles = wasClear ? [$"the source must rest for {QuietTime.TotalSeconds} s"] : obstacles;
             await Task.Delay(wasClear ? QuietTime : LookPeriod, cancellationToken).ConfigureAwait(false);
         }
@@ -111,8 +113,9 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
 
         if (names.Count == 0)
         {
-            var (absent, _) = await _topics.FindMissingAsync(view, cancellationToken).ConfigureAwait(false);
+            var (absent, taken) = await _topics.FindMissingAsync(view, cancellationToken).ConfigureAwait(false);
             obstacles.AddRange(absent.Select(topic => $"topic {topic.Name} is not copied yet"));
+            obstacles.AddRange(taken.Select(topic => TopicRules.Conflict(topic.Name)));
         }
 
         var ofGroups = view.Settings.Groups
@@ -169,15 +172,24 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
     private async Task<List<string>> CopyGroupsAsync(
         MirrorView view, HashSet<string> topics, CancellationToken cancellationToken)
     {
-        var listed = await link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var (groups, unread) = await GroupSync.ReadAsync(
-            link.Source, listed.ExceptBy(IgnoredGroups, one => one.GroupId), topics, isStable: true, cancellationToken)
-            .ConfigureAwait(false);
+        var listed = await _groups.ListAsync(view.Mirror, cancellationToken).ConfigureAwait(false);
+        listed.RemoveAll(group => IgnoredGroups.Contains(group.GroupId));
         ConcurrentBag<string?> busy = [];
+
+        // A group's first offsets are found only by naming every partition, which is left until all else is clear.
+        // It comes before the reading, so that no commit falls between the two.
+        var partitions = view.Mirror.Topics.Where(topic => topics.Contains(topic.Name))
+            .SelectMany(topic => topic.Partitions, (_, one) => one.Partition).ToList();
+        var unasked = await MirrorLink.ForEachAsync(
+            listed.Where(group => _hasBeenClear && group.Type != GroupPositions.ShareType),
+            FindPendingAsync,
+            cancellationToken).ConfigureAwait(false);
+        var (groups, unread) =
+            await GroupSync.ReadAsync(link.Source, listed, topics, cancellationToken).ConfigureAwait(false);
         var undescribed = await MirrorLink.ForEachAsync(groups, JudgeAsync, cancellationToken).ConfigureAwait(false);
         _sourceGroups = groups.ToDictionary(group => group.Id);
-        var outcome = await _groups.CopyAsync(groups, view.Mirror, cancellationToken).ConfigureAwait(false);
-        _warnings.AddRange(outcome.Kept.Select(group =>
+        var outcome = await _groups.CopyAsync(groups, topics, view, cancellationToken).ConfigureAwait(false);
+        _warnings.AddRange(outcome.Kept.Order(StringComparer.Ordinal).Select(group =>
             $"group {group} keeps other offsets than it has at the source, as it does when it has read here"));
 
         // The groups of a coordinator that is down are missing from the list without an error.
@@ -187,13 +199,27 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         return
         [
             .. busy.OfType<string>().Order(StringComparer.Ordinal),
-            .. unread.Concat(undescribed).Concat(offline).Select(problem => $"at the source, {problem}"),
+            .. unasked.Union(unread).Concat(undescribed).Concat(offline).Select(problem => $"at the source, {problem}"),
             .. outcome.Problems,
             .. outcome.Moved.Select(group => $"the offsets of group {group} are being copied"),
         ];
 
+        async Task FindPendingAsync(GroupListing group)
+        {
+            var id = group.GroupId;
+            if (await link.Source.HasPendingOffsetsAsync(id, partitions, cancellationToken).ConfigureAwait(false))
+            {
+                busy.Add($"an open transaction holds offsets of group {id} at the source");
+            }
+        }
+
         async Task JudgeAsync(GroupPositions group)
         {
+            if (group is { Group.State: GroupSync.Unlisted, Offsets.Count: 0 })
+            {
+                return;
+            }
+
             var described = await link.Source.DescribeGroupAsync(group.Id, cancellationToken).ConfigureAwait(false);
             var hasMoved = group.Offsets.Except(_sourceGroups.GetValueOrDefault(group.Id, group).Offsets).Any();
             busy.Add(PromotionRules.Obstacle(described, group.Offsets.Count > 0, topics)

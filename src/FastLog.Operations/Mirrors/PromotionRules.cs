@@ -17,6 +17,9 @@ internal static class PromotionRules
         !view.HasSource(topic) ? $"the source does not show topic {topic.Name}, or has created it again"
         : view.SourceTopics[topic.Name].Partitions.Count > topic.Partitions.Count
             ? $"topic {topic.Name} has new partitions at the source"
+        : view.SourceTopics[topic.Name].Partitions.Count < topic.Partitions.Count
+            ? $"topic {topic.Name} has more partitions here than at the source: add them there too, or delete the "
+                + "topic here, and it is copied again"
         : null;
 
     /// <summary>Judges by the source's end as it is now and as it was a look before, never by a noted lag.</summary>

@@ -9,7 +9,12 @@ internal static class TopicRules
 {
     private const string MinInSync = "min.insync.replicas";
     private const string SegmentBytes = "segment.bytes";
+    private const string Tiered = "remote.storage.enable";
+    private const string OldTimestampBound = "message.timestamp.difference.max.ms";
     private const int SegmentBytesMin = 1 << 20;
+
+    private static readonly Dictionary<string, string> Endless =
+        new() { ["retention.ms"] = "-1", ["retention.bytes"] = "-1" };
 
     private static readonly string[] TimestampBounds =
         ["message.timestamp.before.max.ms", "message.timestamp.after.max.ms"];
@@ -40,7 +45,7 @@ internal static class TopicRules
             .ToDictionary(entry => entry.Name, entry => entry.Value!);
 
         // Kafka had one bound for both directions until 3.6, and allowed tiny segments until 4.0.
-        if (ValueOf(source, "message.timestamp.difference.max.ms") is { } bound)
+        if (ValueOf(source, OldTimestampBound) is { } bound)
         {
             Array.ForEach(TimestampBounds, name => configs.TryAdd(name, bound));
         }
@@ -53,10 +58,18 @@ internal static class TopicRules
         return WithoutTiersIfCompacted(settings.Configs.UnionBy(configs, config => config.Key).ToDictionary());
     }
 
-    /// <summary>What must change so that a copy has them.</summary>
+    /// <summary>The keys that <see cref="Configs"/> and <see cref="Changes"/> go by.</summary>
+    public static string[] KeysOf(MirrorSettings settings) =>
+        [.. Effective, .. Explicit, OldTimestampBound, Tiered, .. settings.Configs.Keys];
+
+    /// <summary>Whether the source has become compacted, which its tiered copy cannot.</summary>
+    public static bool CannotCompact(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
+        Compacts(wanted.GetValueOrDefault("cleanup.policy")) && ValueOf(here, Tiered) == "true";
+
+    /// <summary>What must change so that a copy has them. One that cannot compact keeps all records.</summary>
     public static List<ConfigChange> Changes(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
     [
-        .. wanted.Where(config => ValueOf(here, config.Key) != config.Value)
+        .. (CannotCompact(wanted, here) ? Endless : wanted).Where(config => ValueOf(here, config.Key) != config.Value)
             .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)),
     ];
 
@@ -110,14 +123,15 @@ internal static class TopicRules
     public static long[] CutsIfCompacted(long[] cuts, long[] ends) =>
         [.. cuts.Zip(ends, (cut, end) => cut == end ? cut : 0)];
 
-    /// <summary>Sets the configs of a new copy that say which records stay.</summary>
-    public static List<ConfigChange> RetentionOf(NewTopic copy) =>
-        Changes(copy.Configs.IntersectBy(Retention, config => config.Key).ToDictionary(), here: []);
+    /// <summary>The configs that a topic gets with its cut: those that say which records stay. The sync brings
+    /// configs later than records, which the topic's earlier retention would delete meanwhile.</summary>
+    public static Dictionary<string, string> RetentionOf(IReadOnlyList<ConfigEntry> source, MirrorSettings settings) =>
+        Configs(source, settings).Concat(Endless).IntersectBy(Retention, config => config.Key).ToDictionary();
 
     /// <summary>Why a topic of the source is not copied.</summary>
     public static string Conflict(string topic) =>
         $"topic {topic} is not copied, because it exists here: leave it out with --exclude, "
-        + "or delete it here if you do not need its records";
+        + "or delete it here if you do not need its records, after stopping the clients that would create it again";
 
     public static bool IsCompacted(IReadOnlyList<ConfigEntry> configs) => Compacts(ValueOf(configs, "cleanup.policy"));
 
@@ -129,9 +143,7 @@ internal static class TopicRules
     {
         var configs = Configs(source, settings);
         configs.TryAdd("cleanup.policy", topic == InternalTopics.Schemas ? "compact" : "delete");
-        configs.TryAdd("retention.ms", "-1");
-        configs.TryAdd("retention.bytes", "-1");
-        return WithoutTiersIfCompacted(configs);
+        return WithoutTiersIfCompacted(configs.UnionBy(Endless, config => config.Key).ToDictionary());
     }
 
     // One setting covers all topics of a mirror, and compacted ones cannot be tiered.
@@ -139,7 +151,7 @@ internal static class TopicRules
     {
         if (Compacts(configs.GetValueOrDefault("cleanup.policy")))
         {
-            configs.Remove("remote.storage.enable");
+            configs.Remove(Tiered);
         }
 
         return configs;

@@ -25,7 +25,7 @@ internal sealed class TopicSync(MirrorLink link)
         var (absent, taken) = await FindMissingAsync(view, cancellationToken).ConfigureAwait(false);
         if (absent.Count > 0)
         {
-            var (copies, _) = await PlanAsync(absent, view.Settings, cancellationToken).ConfigureAwait(false);
+            var (copies, _) = await PlanAsync(absent, view.Settings, [], cancellationToken).ConfigureAwait(false);
             problems.AddRange(await AddAsync(copies, view.Settings, cancellationToken).ConfigureAwait(false));
         }
 
@@ -62,26 +62,46 @@ internal sealed class TopicSync(MirrorLink link)
     }
 
     /// <summary>Copies the configs of some topics, and returns the problems.</summary>
-    public Task<List<string>> CopyConfigsAsync(
-        IEnumerable<MirroredTopic> topics, MirrorSettings settings, CancellationToken cancellationToken) =>
-        MirrorLink.ForEachAsync(
-            topics.Select(topic => topic.Name),
-            async name =>
-            {
-                var there = await ConfigsAsync(link.Source, name, cancellationToken).ConfigureAwait(false);
-                var here = await ConfigsAsync(link.Here, name, cancellationToken).ConfigureAwait(false);
-                if (TopicRules.Changes(TopicRules.Configs(there, settings), here) is { Count: > 0 } changes)
-                {
-                    await link.Here
-                        .IncrementalAlterConfigsAsync(ConfigResourceType.Topic, name, changes, false, cancellationToken)
-                        .ConfigureAwait(false);
-                }
-            },
-            cancellationToken);
+    public async Task<List<string>> CopyConfigsAsync(
+        IEnumerable<MirroredTopic> topics, MirrorSettings settings, CancellationToken cancellationToken)
+    {
+        var (names, keys) = (topics.Select(topic => topic.Name).ToList(), TopicRules.KeysOf(settings));
+        var theirs = await link.Source.DescribeTopicConfigsAsync(names, keys, cancellationToken).ConfigureAwait(false);
+        var ours = await link.Here.DescribeTopicConfigsAsync(names, keys, cancellationToken).ConfigureAwait(false);
+        return await MirrorLink.ForEachAsync(names, CopyAsync, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The copies of some topics, also of those whose configs cannot be read.</summary>
+        async Task CopyAsync(string name)
+        {
+            // Asked for alone, a topic that was left out says why.
+            var there = theirs.GetValueOrDefault(name)
+                ?? await ConfigsAsync(link.Source, name, cancellationToken).ConfigureAwait(false);
+            var here = ours.GetValueOrDefault(name)
+                ?? await ConfigsAsync(link.Here, name, cancellationToken).ConfigureAwait(false);
+            var wanted = TopicRules.Configs(there, settings);
+            if (TopicRules.Changes(wanted, here) is { Count: > 0 } changes)
+            {
+                await link.Here
+                    .IncrementalAlterConfigsAsync(ConfigResourceType.Topic, name, changes, false, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+
+            if (TopicRules.CannotCompact(wanted, here))
+            {
+                throw new KafkaException(
+                    ErrorCode.InvalidConfig,
+                    $"topic {name} is compacted at the source and tiered here, so it keeps all records: "
+                    + "delete it here, and it is copied again");
+            }
+        }
+    }
+
+    /// <summary>The copies of some topics, also of those whose configs cannot be read. Those that exist here have
+    /// offsets to be cut at.</summary>
     public async Task<(List<NewMirroredTopic> Copies, List<string> Problems)> PlanAsync(
-        List<TopicMetadata> topics, MirrorSettings settings, CancellationToken cancellationToken)
+        List<TopicMetadata> topics,
+        MirrorSettings settings,
+        Dictionary<string, long[]> cuts,
+        CancellationToken cancellationToken)
     {
         var brokers = await link.Here.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
         ConcurrentDictionary<string, IReadOnlyList<ConfigEntry>> configs = [];
@@ -91,7 +111,15 @@ internal sealed class TopicSync(MirrorLink link)
                 configs[name] = await ConfigsAsync(link.Source, name, cancellationToken).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false);
         var copies = topics.ConvertAll(topic =>
-            TopicRules.CopyOf(topic, configs.GetValueOrDefault(topic.Name, []), settings, brokers.Count));
+        {
+            var source = configs.GetValueOrDefault(topic.Name, []);
+            return cuts.TryGetValue(topic.Name, out var offsets)
+                ? new(new(topic.Name, offsets.Length) { Configs = TopicRules.RetentionOf(source, settings) }, topic.Id)
+                {
+                    CutOffsets = offsets,
+                }
+                : TopicRules.CopyOf(topic, source, settings, brokers.Count);
+        });
         return (copies, problems);
     }
 

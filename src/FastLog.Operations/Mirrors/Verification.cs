@@ -94,6 +94,11 @@ public sealed class Verification(MirrorLink link)
         var stableEnds =
             await AskAsync(link.Source, StartPosition.Latest, IsolationLevel.ReadCommitted).ConfigureAwait(false);
         var sourceEnds = await AskAsync(link.Source, StartPosition.Latest).ConfigureAwait(false);
+
+        // In this order: a copy that has all that the source had must have ended the transactions that had ended there.
+        var laterEnds = await AskAsync(link.Here, StartPosition.Latest).ConfigureAwait(false);
+        var decided =
+            await AskAsync(link.Here, StartPosition.Latest, IsolationLevel.ReadCommitted).ConfigureAwait(false);
         return copies.ConvertAll(copy =>
         {
             var one = copy.Partition;
@@ -112,6 +117,8 @@ public sealed class Verification(MirrorLink link)
                 Behind = Math.Max(0, sourceEnds[one] - end),
                 Failure = copy.State == MirrorState.Failed ? copy.Problem
                     : copied > sourceEnds[one] ? $"the copy ends at offset {copied}, the source at {sourceEnds[one]}"
+                    : copy.SwitchOffset is null && laterEnds[one] >= sourceEnds[one] && decided[one] < stableEnds[one]
+                        ? $"the copy lacks the end of the transaction at offset {decided[one]}"
                     : null,
                 Warning = copy.SwitchOffset < sourceEnds[one]
                     ? $"the source has records after the switch, from offset {copy.SwitchOffset} on"

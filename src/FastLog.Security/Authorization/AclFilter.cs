@@ -32,6 +32,22 @@ public sealed record AclFilter
         || PatternType == AclPatternType.Unknown || Operation == AclOperation.Unknown
         || Permission == AclPermissionType.Unknown;
 
+    /// <summary>The filter that means one ACL and no other.</summary>
+    public static AclFilter Exactly(AclBinding acl)
+    {
+        ArgumentNullException.ThrowIfNull(acl);
+        return new()
+        {
+            ResourceType = acl.ResourceType,
+            ResourceName = acl.ResourceName,
+            PatternType = acl.PatternType,
+            Principal = acl.Principal,
+            Host = acl.Host,
+            Operation = acl.Operation,
+            Permission = acl.Permission,
+        };
+    }
+
     /// <summary>Whether an ACL is meant.</summary>
     public bool Matches(AclBinding acl)
     {

@@ -146,6 +146,33 @@ public sealed class MirrorRulesTests
     }
 
     [Fact]
+    public void A_tiered_copy_of_a_topic_that_becomes_compacted_keeps_all_records()
+    {
+        var changes = TopicRules.Changes(
+            new() { ["cleanup.policy"] = "compact", ["retention.ms"] = "5" },
+            [new("remote.storage.enable", "true", ConfigSource.DynamicTopic, false, false)]);
+        Assert.Equal(["retention.ms=-1", "retention.bytes=-1"], changes.Select(one => $"{one.Name}={one.Value}"));
+    }
+
+    [Fact]
+    public void A_topic_that_is_taken_over_keeps_its_cleanup_policy_if_the_source_tells_none() =>
+        Assert.DoesNotContain("cleanup.policy", TopicRules.RetentionOf([], new()).Keys);
+
+    [Theory]
+    [InlineData(null, 1, false, false)]
+    [InlineData("Busy 0", 1, true, true)]
+    [InlineData("Resting 1", 1, false, true)]
+    [InlineData("Resting 1", 2, true, false)]
+    [InlineData("Moved 1", 1, false, false)]
+    [InlineData("Moved 1", 2, true, false)]
+    public void A_note_says_whose_the_offsets_of_a_group_are_that_has_run_here(
+        string? text, uint digest, bool livesAtSource, bool isMereCopy)
+    {
+        var note = GroupNote.Parse(text);
+        Assert.Equal((livesAtSource, isMereCopy), (note.LivesAtSource(digest, true), note.IsMereCopy(digest, true)));
+    }
+
+    [Fact]
     public void A_loop_is_refused_and_a_topic_that_was_created_again_is_not_reversed()
     {
         var topic = new TopicMetadata("t", Guid.NewGuid(), false, [new(0, 1, 0, [1], [1], [])]);

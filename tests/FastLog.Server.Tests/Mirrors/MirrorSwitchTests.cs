@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using FastLog.Client;
 using FastLog.Operations.Mirrors;
 using FastLog.Protocol;
+using FastLog.Records;
 using FastLog.Server.Tests.Commands;
 
 namespace FastLog.Server.Tests.Mirrors;
@@ -169,6 +170,66 @@ public sealed class MirrorSwitchTests : TwoSites
     }
 
     [Fact]
+    public async Task A_topic_that_has_grown_in_a_drill_is_reversed_once_the_source_has_grown_too()
+    {
+        await StartMirroringAsync();
+        await Here.FailOverAsync();
+        await Here.Admin.CreatePartitionsAsync("t", 2);
+        await Here.MirrorAsync(Source, reverses: true);
+        await Source.Admin.CreatePartitionsAsync("t", 2);
+
+        Assert.Equal([new("t", 2, 1, 0, 1)], (await Here.MirrorAsync(Source, reverses: true)).Topics);
+    }
+
+    [Fact]
+    public async Task A_topic_whose_cut_is_refused_keeps_its_groups()
+    {
+        await StartMirroringAsync();
+        await Here.FailOverAsync();
+        await Here.CommitAsync(4);
+        var refused = Site.Quick with { Configs = new Dictionary<string, string> { ["cleanup.policy"] = "neither" } };
+
+        var plan = await Here.MirrorAsync(Source, reverses: true, refused);
+
+        Assert.Contains("cleanup.policy", Assert.Single(plan.Warnings));
+        Assert.Equal(4, await Here.CommittedAsync());
+    }
+
+    [Fact]
+    public async Task A_promotion_waits_for_a_topic_whose_name_is_taken_here()
+    {
+        await StartMirroringAsync();
+        await Here.Admin.CreateTopicAsync(new("taken"));
+        await Source.WriteAsync(1, "taken");
+
+        var promoting = await PromoteUntilAsync(TopicRules.Conflict("taken"));
+        await Here.Admin.DeleteTopicAsync("taken");
+
+        Assert.Contains(new("taken", 0, 1, 0), (await promoting).Partitions);
+    }
+
+    [Fact]
+    public async Task A_promotion_waits_for_a_damaged_copy()
+    {
+        await StartMirroringAsync();
+        await Here.Node.DisposeAsync();
+        var segment = Directory.GetFiles(Path.Combine(Here.Folder, "data", "t-0"), "*.log").Single();
+        var bytes = await File.ReadAllBytesAsync(segment);
+        bytes[RecordBatchHeader.SizeInBytes] ^= 1;
+        await File.WriteAllBytesAsync(segment, bytes);
+        await Here.StartAsync();
+        await new Executable(Here.Folder).RunAsync($"fastlog cluster verify -b {Here.Address}");
+
+        using var stop = new CancellationTokenSource();
+        var progress = new SwitchProgress();
+        var promoting = new Promotion(Here.LinkTo(Source), [], progress).RunAsync(stop.Token);
+
+        await Wait.UntilAsync(() => progress.Obstacles.Any(text => text.StartsWith("t-0 is damaged here")));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => promoting);
+    }
+
+    [Fact]
     public async Task The_commands_take_a_secured_source_from_a_first_look_to_the_switch()
     {
         const string Login = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -200,6 +261,10 @@ public sealed class MirrorSwitchTests : TwoSites
         await ExpectAsync("mirror promote m --source-config login --wait 1", 1, "nothing was switched");
         await ExpectAsync("mirror promote m --source-config login --quiet-seconds 0", 0, @"\nt +0 +3 +0\n");
         await ExpectAsync("mirror delete m", 0, "deleted mirror m");
+        await Here.Node.DisposeAsync();
+        var dump = await shell.SucceedAsync($"fastlog log dump data/__cluster_metadata-0/{0:D20}.log --records");
+        Assert.Contains("(hidden)", dump);
+        Assert.DoesNotContain("sesame", dump);
 
         async Task ExpectAsync(string line, int exitCode, string pattern)
         {

@@ -178,15 +178,47 @@ public sealed class MirrorSyncTests : TwoSites
     }
 
     [Fact]
+    public async Task ACLs_follow_for_the_topics_that_are_copied_whatever_the_patterns_choose()
+    {
+        string[] secured = [Authorizer, "super.users=User:ANONYMOUS"];
+        await StartMirroringAsync(secured, secured);
+        await Here.WriteAsync(1, "own");
+        await Here.LinkTo(Source).NoteAsync([(Site.Quick with { Topics = "own" }).ToNote()], Wait.Timeout());
+
+        await Source.Admin.CreateAclsAsync([Acl("User:there") with { ResourceName = "own" }, Acl("User:there")]);
+
+        await Wait.UntilAsync(async () => (await Here.Admin.DescribeAclsAsync(new())).Count > 0);
+        Assert.Equal([Acl("User:there")], await Here.Admin.DescribeAclsAsync(new()));
+    }
+
+    [Fact]
     public async Task A_silent_source_does_not_delay_a_shutdown()
     {
         await StartMirroringAsync();
         var isAsked = false;
-        Source.Relay.Hold((_, client) => isAsked |= client == "fastlog-mirror-sync");
+        Source.Relay.Hold((_, client) => client == "patient" && (isAsked = true));
+
+        // No timeout ends its requests before the test has failed.
+        var patient = new ClientOptions
+        {
+            BootstrapServers = Source.Relay.Address,
+            ClientId = "patient",
+            RequestTimeoutMs = 600_000,
+            ApiTimeoutMs = 600_000,
+        };
+        using var stop = new CancellationTokenSource();
+        var syncing = SyncAsync();
         await Wait.UntilAsync(() => isAsked);
 
-        // Its requests would time out after 10 s.
-        await Here.Node.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(9));
+        await stop.CancelAsync();
+        await syncing.WaitAsync(Wait.Limit);
+
+        async Task SyncAsync()
+        {
+            await using var source = new AdminClient(patient);
+            await new MirrorSync(new(Site.MirrorName, Here.Admin, source), _ => true, (_, _) => Task.CompletedTask)
+                .RunAsync(TimeProvider.System, stop.Token);
+        }
     }
 
     private static AclBinding Acl(string principal, AclOperation operation = AclOperation.Read) =>

@@ -52,14 +52,15 @@ internal sealed class Site : IAsyncDisposable
 
     public MirrorLink LinkTo(Site source) => new(MirrorName, Admin, source._fromAfar);
 
-    public async Task<MirrorPlan> MirrorAsync(Site source, bool reverses = false)
+    public async Task<MirrorPlan> MirrorAsync(Site source, bool reverses = false, MirrorSettings? settings = null)
     {
+        settings ??= Quick;
         var change = new MirrorChange(Node.Server.Image.Mirrors.Count == 0 ? MirrorAction.Create : MirrorAction.Update)
         {
             BootstrapServers = source.Relay.Address,
-            Notes = [Quick.ToNote()],
+            Notes = [settings.ToNote()],
         };
-        var plan = await MirrorPlan.MakeAsync(LinkTo(source), Quick, change, reverses, Wait.Timeout());
+        var plan = await MirrorPlan.MakeAsync(LinkTo(source), settings, change, reverses, Wait.Timeout());
         await plan.CarryOutAsync(Wait.Timeout());
         return plan;
     }
@@ -108,6 +109,12 @@ internal sealed class Site : IAsyncDisposable
 
     public Task UntilCommittedAsync(long offset, string topic = "t") =>
         Wait.UntilAsync(async () => await CommittedAsync(topic) == offset, $"the group is at {offset}");
+
+    public Task StartQueueAtAsync(long offset) =>
+        Admin.AlterShareGroupOffsetsAsync("queue", new Dictionary<TopicAndPartition, long> { [T0] = offset });
+
+    public async Task<long> QueueStartAsync() =>
+        (await Admin.ListShareGroupOffsetsAsync("queue")).TryGetValue(T0, out var start) ? start.StartOffset : -1;
 
     public Task SetAsync(string key, string value, string topic = "t") =>
         Admin.IncrementalAlterConfigsAsync(ConfigResourceType.Topic, topic, [new(key, ConfigChangeKind.Set, value)]);

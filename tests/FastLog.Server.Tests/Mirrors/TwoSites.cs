@@ -33,6 +33,15 @@ public abstract class TwoSites : IAsyncLifetime
     internal Task<SwitchReport> PromoteAsync(SwitchProgress? progress = null) =>
         new Promotion(Here.LinkTo(Source), [], progress ?? new()).RunAsync(Wait.Timeout());
 
+    /// <summary>Begins a promotion, and returns it while it waits for something.</summary>
+    internal async Task<Task<SwitchReport>> PromoteUntilAsync(string obstacle)
+    {
+        var progress = new SwitchProgress();
+        var promoting = PromoteAsync(progress);
+        await Wait.UntilAsync(() => progress.Obstacles.Any(text => text.StartsWith(obstacle)), obstacle);
+        return promoting;
+    }
+
     internal static async Task AssertEqualAsync(MirrorLink link, long recordsCount)
     {
         var partitions = await new Verification(link).RunAsync([], Wait.Timeout());

@@ -1,3 +1,4 @@
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -172,6 +173,7 @@ internal sealed class BatchDump(LogDumpOptions options, DumpOutput output)
     private static bool HoldsSecret(IMetadataRecord record) => record switch
     {
         UserScramCredentialRecord => true,
+        MirrorRecord mirror => mirror.Properties.Any(property => !MirrorImage.MayShow(property.Name)),
         // A key that nobody knows may be a secret of a plugin of Kafka's.
         ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker } config =>
             !BrokerConfigDefinitions.TryGet(config.Name, out var definition) || definition.IsSensitive,

@@ -64,7 +64,8 @@ internal static class CreateMirrorCommand
     {
         try
         {
-            return (await new AclSync(link).ReadAsync(settings, cancellationToken).ConfigureAwait(false)).Source.Count;
+            var acls = await new AclSync(link).ReadAsync(settings.Selects, cancellationToken).ConfigureAwait(false);
+            return acls.Source.Count;
         }
         catch (KafkaException e)
         {
