@@ -71,7 +71,7 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
     private void WriteAll(
         SafeFileHandle file, long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, ReadOnlySpan<byte> tail)
     {
-        _pins ??= new MemoryHandle[Libc.IovMax];
+        _pins ??= new MemoryHandle[16];
         SequencePosition next = payload.Start;
         fixed (byte* headStart = head, tailStart = tail)
         {
@@ -106,7 +106,9 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
             {
                 if (segment.IsEmpty)
                     continue;
-                _pins![pinned] = segment.Pin();
+                if (pinned == _pins!.Length)
+                    Array.Resize(ref _pins, 4 * pinned);
+                _pins[pinned] = segment.Pin();
                 vectors[count++] = new Libc.IoVector { Base = _pins[pinned++].Pointer, Length = (nuint)segment.Length };
                 total += segment.Length;
             }

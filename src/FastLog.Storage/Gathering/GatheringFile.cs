@@ -15,7 +15,8 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     private const int BlockBytes = IFile.BlockBytes;
     private const int ReserveBytesMin = 256 * 1024;
     private const int ReserveBytesMax = 16 * 1024 * 1024;
-    private const int ReservedWritesCount = 16;
+    private const int ReservedWritesMin = 3;
+    private const int ReservedWritesMax = 16;
     private const int BacklogBytesMax = 1024 * 1024;
     private const int TrickleBytesMax = 16 * 1024;
 
@@ -69,7 +70,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             lock (_writing)
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
-                if (!TryReserve(position, sizeInBytes + AheadBytes(sizeInBytes + backlogBytes)))
+                if (!TryReserve(position, sizeInBytes + AheadBytes(position, sizeInBytes + backlogBytes)))
                 {
                     return false;
                 }
@@ -177,8 +178,11 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         file.Dispose();
     }
 
-    private static long AheadBytes(long writeBytes) =>
-        Math.Clamp(ReservedWritesCount * writeBytes, ReserveBytesMin, ReserveBytesMax);
+    // In proportion to the file, or many small logs would reserve far more than they hold.
+    private static long AheadBytes(long position, long writeBytes) => Math.Clamp(
+        Math.Clamp(position / 4, ReservedWritesMin * writeBytes, ReservedWritesMax * writeBytes),
+        ReserveBytesMin,
+        ReserveBytesMax);
 
     private void WriteOutExactly()
     {
@@ -202,7 +206,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             }
 
             // Here and early: an append that has to reserve waits for the write that is under way.
-            if (AheadBytes(end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
+            if (AheadBytes(end, end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
             {
                 TryReserve(end, aheadBytes);
             }
