@@ -37,6 +37,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private bool _otherIsFree = true;
     private bool _isGuarded;
     private volatile bool _isSyncOwed;
+    private bool _isSummaryDue;
 
     // A new generation must begin first: the sequences of a refused write would be missed like damaged entries.
     private bool _isInterrupted;
@@ -99,6 +100,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             {
                 if (!TryMakeRoom(SizeOf(flushes)))
                     return false;
+                WriteDueSummary();
                 WriteAll(flushes);
             }
             catch (DiskException failure) when (failure.IsOutOfSpace)
@@ -158,10 +160,11 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     /// <summary>
     /// Notes in the header's block how far the journal is synced. Nothing else says that of the last round, or survives
-    /// the loss of the last blocks. It needs no sync, and does not wait for a round.
+    /// the loss of the last blocks. It needs no sync, and while a round runs it is left to the next.
     /// </summary>
     public void Summarize()
     {
+        _isSummaryDue = true;
         if (!_lock.TryEnter())
         {
             return;
@@ -169,10 +172,9 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
         try
         {
-            if (_file is not null && _isGuarded && !_isSyncOwed && _summarizedSequence != _ledger.Sequence)
+            if (!_isSyncOwed)
             {
-                SyncedFile().Write(JournalHeader.ReceiptPosition, _ledger.Summary());
-                _summarizedSequence = _ledger.Sequence;
+                WriteDueSummary();
             }
         }
         finally
@@ -221,6 +223,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         foreach (ref readonly PendingFlush flush in flushes)
             size += JournalEntry.SizeOf(JournalEntry.NameBytesMax, flush.SizeInBytes);
         return size;
+    }
+
+    private void WriteDueSummary()
+    {
+        var isDue = Interlocked.Exchange(ref _isSummaryDue, false);
+        if (isDue && _file is not null && _isGuarded && _summarizedSequence != _ledger.Sequence)
+        {
+            SyncedFile().Write(JournalHeader.ReceiptPosition, _ledger.Summary());
+            _summarizedSequence = _ledger.Sequence;
+        }
     }
 
     private bool TryMakeRoom(long sizeBytes)

@@ -244,22 +244,22 @@ internal sealed class GroupCommitFlusher
 
             runner.IsAwake = true;
             (lane.Waiting, lane.WaitingBytes, runner.Flushing) = (runner.Flushing, 0, lane.Waiting);
+            StartClock(runner);
         }
 
-        runner.StartedAt = _time.GetTimestamp();
-        var metrics = Metrics;
-        var started = metrics?.Begin() ?? 0;
         _home.SyncNames();
         if (runner.Round.Commit(runner.Flushing) is > 0 and var logsCount)
         {
-            metrics?.Record(started, logsCount, runner.Round.LastRoundBytes);
+            Metrics?.Record(runner.MeasuredFrom, logsCount, runner.Round.LastRoundBytes);
             runner.BackoffStartedAt = _backoffMs > 0 ? runner.StartedAt : null;
         }
 
-        runner.StartedAt = 0;
         EndRound(runner).Wake();
         return true;
     }
+
+    private void StartClock(Runner runner) =>
+        (runner.StartedAt, runner.MeasuredFrom) = (_time.GetTimestamp(), Metrics?.Begin() ?? 0);
 
     private Sleepers EndRound(Runner runner)
     {
@@ -275,6 +275,16 @@ internal sealed class GroupCommitFlusher
                 }
             }
 
+            // A round that began early has waited for this one, which would make the disk look twice as slow.
+            foreach (var other in runner.Lane.Runners)
+            {
+                if (other.StartedAt > runner.StartedAt)
+                {
+                    StartClock(other);
+                }
+            }
+
+            runner.StartedAt = 0;
             runner.Flushing.Clear();
             if (_logs.Count == 0)
             {
@@ -340,6 +350,8 @@ internal sealed class GroupCommitFlusher
         public bool IsAwake { get; set; }
 
         public long? BackoffStartedAt { get; set; }
+
+        public long MeasuredFrom { get; set; }
 
         public long StartedAt
         {

@@ -130,9 +130,9 @@ public sealed class ConcurrentSyncTests
         var writesCount = 0;
         disk.OnWritten = (path, _) => Interlocked.Add(ref writesCount, path == journalPath ? 1 : 0);
 
-        directory.WriteBehind();
         Array.ForEach(logs[1..], log => Append(log, TestBatches.Make(1, new string('v', ValueBytes))));
         await Wait.UntilAsync(() => logs[1].JournaledSequence > 0);
+        directory.WriteBehind();
         Assert.Equal((0, 1), (writesCount, logs.Sum(log => log.DurableEndOffset)));
         disk.Fault = (call, _) => fails && call == "fdatasync" ? DiskException.InputOutputError : 0;
         Assert.True(sync.SignalAndWait(60_000));
@@ -142,6 +142,42 @@ public sealed class ConcurrentSyncTests
         Assert.Equal(fails, writesCount == 0);
         Assert.Equal(fails ? 1 : logs.Length + 1, logs.Sum(log => log.DurableEndOffset));
         disk.Fault = null;
+        await AssertDurableSurvives(disk, logs, survival: 0);
+    }
+
+    [Fact]
+    public void A_summary_that_meets_a_sync_is_written_by_the_next_round()
+    {
+        var stand = new LogStand();
+        byte[] HeaderAfterRound()
+        {
+            Append(stand.Log, Small);
+            stand.Flush();
+            return stand.Simulation!.ReadAll(stand.JournalPath)[..JournalHeader.BlockBytes];
+        }
+
+        var before = HeaderAfterRound();
+        stand.Simulation!.OnSyncing = _ => stand.Directory.WriteBehind();
+
+        Assert.Equal(before, HeaderAfterRound());
+        Assert.NotEqual(before, HeaderAfterRound());
+    }
+
+    [Fact]
+    public async Task Rounds_that_overlap_with_cuts_and_changes_of_the_half_lose_nothing()
+    {
+        var disk = new SimulatedFileSystem(1);
+        var (directory, logs) = Open(disk, logsCount: 60, journalBytes: 16 << 20);
+        var medium = TestBatches.Make(1, new string('v', 60_000));
+        for (var round = 0; round < 8; round++)
+        {
+            Array.ForEach(logs, log => Append(log, medium));
+            logs[round * 7].TruncateTo(round / 2);
+            directory.Flusher.WaitUntilIdle();
+        }
+
+        directory.StopFlusher();
+        Assert.All(logs, log => Assert.Equal(log.LogEndOffset, log.DurableEndOffset));
         await AssertDurableSurvives(disk, logs, survival: 0);
     }
 
