@@ -44,6 +44,29 @@ public sealed class ReplayLoadTests
     }
 
     [Fact]
+    public async Task Idempotent_producers_store_every_batch_and_each_group_reads_it()
+    {
+        await using var broker = await LoadedBroker.StartAsync();
+        var target = broker.Target(5);
+        var settings = new ReplaySettings
+        {
+            ConnectionsCount = 2,
+            RequestPartitionsMax = 2,
+            BatchRecords = 10,
+            IsIdempotent = true,
+            GroupsCount = 3,
+        };
+
+        var result = await RunAsync(target, settings, recordsCount: 2_000, warmupRecordsCount: 500);
+
+        Assert.Equal((2_000, 6_000), (result.RecordsCount, result.Consumed!.RecordsCount));
+        Assert.Equal(3 * result.BytesCount, result.Consumed.BytesCount);
+        Assert.Equal(Enumerable.Repeat(500L, 5), await EndOffsetsAsync(target));
+        await using var admin = new AdminClient(target.Client);
+        Assert.Equal(2, (await admin.DescribeProducersAsync([new(target.Topic, 0)])).Count);
+    }
+
+    [Fact]
     public async Task Each_partition_is_written_and_read_at_its_leader()
     {
         using var scratch = new ScratchDirectory(isInMemory: true);

@@ -8,6 +8,7 @@ namespace FastLog.Load.Commands;
 public static class ReplayCommand
 {
     private const int ConnectionsMax = 10_000;
+    private const int GroupsMax = 100;
 
     // Every partition's copy of the batch stays in memory.
     private const long EncodedBytesMax = 1L << 30;
@@ -35,6 +36,9 @@ public static class ReplayCommand
             defaults.RequestPartitionsMax);
         var batchRecords = command.Positive("--batch-records", "Records per batch.", defaults.BatchRecords);
         var recordSize = command.Positive("--record-size-bytes", "The size of each value.", defaults.RecordSizeBytes);
+        var idempotent = command.Value("--idempotent", "Make each connection an idempotent producer.", false);
+        var groups = command.NotNegative(
+            "--groups", "Read each new record this many times, each over four connections per leader.", 0);
         var payload = command.Payload();
         var compression = command.Compression();
         LoadOptions load = new(command, partitionsDefault: 1, hasFlushMessages: true);
@@ -48,6 +52,8 @@ public static class ReplayCommand
                 RequestPartitionsMax = parsed.GetValue(requestPartitions),
                 BatchRecords = parsed.GetValue(batchRecords),
                 RecordSizeBytes = parsed.GetValue(recordSize),
+                IsIdempotent = parsed.GetValue(idempotent),
+                GroupsCount = parsed.GetValue(groups),
                 Payload = parsed.GetValue(payload),
                 Compression = parsed.GetValue(compression),
             };
@@ -64,6 +70,9 @@ public static class ReplayCommand
     {
         var batchBytes = settings.BatchRecords * ((double)settings.RecordSizeBytes + RecordOverheadBytesMax);
         return settings.ConnectionsCount > ConnectionsMax ? $"--connections can be at most {ConnectionsMax}"
+            : settings.GroupsCount > GroupsMax ? $"--groups can be at most {GroupsMax}"
+            : settings.FetchBytesMax is not null && (settings.IsIdempotent || settings.GroupsCount > 0)
+                ? "--fetch-bytes produces nothing, so it takes neither --idempotent nor --groups"
             : settings.RecordSizeBytes > RecordSizes.BytesMax
                 ? $"--record-size-bytes can be at most {RecordSizes.BytesMax}"
             : batchBytes * partitionsCount > EncodedBytesMax

@@ -8,7 +8,9 @@ using FastLog.Protocol;
 namespace FastLog.Load.Replay;
 
 /// <summary>One socket to a leader: sends its requests and checks the responses. No call waits.</summary>
-internal sealed partial class ReplayConnection(ReplayLeader leader, IReplayedApi api, ReplayTally tally) : IDisposable
+internal sealed partial class ReplayConnection(
+    ReplayLeader leader, Func<ReplayedRequest> next, IResponseCheck api, ReplayTally tally, int inFlightMax)
+    : IDisposable
 {
     private const int DropBytes = 0x20;
     private const int DontWait = 0x40;
@@ -44,7 +46,7 @@ internal sealed partial class ReplayConnection(ReplayLeader leader, IReplayedApi
     }
 
     /// <summary>Sends until the socket is full, enough requests are in flight, or the quota is used.</summary>
-    public void Send(int inFlightMax)
+    public void Send()
     {
         do
         {
@@ -55,7 +57,7 @@ internal sealed partial class ReplayConnection(ReplayLeader leader, IReplayedApi
                     return;
                 }
 
-                var request = leader.Next();
+                var request = next();
                 tally.OnSent(request);
                 _inFlight.Enqueue((request, MonotonicClock.NowNs));
                 _unsent = request.Frame;

@@ -5,7 +5,8 @@ using FastLog.Protocol;
 namespace FastLog.Load.Replay;
 
 /// <summary>A broker and the requests for the partitions that it leads. Its connections take them in turn.</summary>
-internal sealed class ReplayLeader(BrokerEndpoint endpoint, IReadOnlyList<ReplayedRequest> requests)
+internal sealed class ReplayLeader(
+    BrokerEndpoint endpoint, PartitionExtent[] partitions, IReadOnlyList<ReplayedRequest> requests)
 {
     private const int NewTopicTriesMax = 100;
     private const int NewTopicPauseMs = 100;
@@ -13,6 +14,8 @@ internal sealed class ReplayLeader(BrokerEndpoint endpoint, IReadOnlyList<Replay
     private int _next;
 
     public BrokerEndpoint Endpoint => endpoint;
+
+    public IReadOnlyList<PartitionExtent> Partitions => partitions;
 
     /// <summary>Waits until every partition of the topic is served, and encodes the requests for its leaders.</summary>
     /// <returns>The leaders that have something to be asked, and how many partitions the topic has.</returns>
@@ -57,11 +60,12 @@ internal sealed class ReplayLeader(BrokerEndpoint endpoint, IReadOnlyList<Replay
         {
             var broker = brokers.FirstOrDefault(one => one.NodeId == led.Key) ?? throw new KafkaException(
                 ErrorCode.LeaderNotAvailable, $"{topic}-{led.First()} has no leader");
-            var requests = api.Encode([.. led.Select(index =>
-                new PartitionExtent(index, starts[new(topic, index)].Offset, ends[new(topic, index)].Offset))]);
+            PartitionExtent[] extents = [.. led.Select(index =>
+                new PartitionExtent(index, starts[new(topic, index)].Offset, ends[new(topic, index)].Offset))];
+            var requests = api.Encode(extents);
             if (requests.Count > 0)
             {
-                leaders.Add(new ReplayLeader(broker.Endpoint, requests));
+                leaders.Add(new ReplayLeader(broker.Endpoint, extents, requests));
             }
         }
 

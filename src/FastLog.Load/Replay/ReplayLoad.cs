@@ -13,6 +13,8 @@ namespace FastLog.Load.Replay;
 /// <remarks>Nothing is retried: the first error ends the load, a change of leader too.</remarks>
 public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadExtent extent)
 {
+    private const int ReadersPerLeader = 4;
+
     /// <summary>Runs it; ends early, with what was done until then, when it is cancelled.</summary>
     /// <exception cref="LoadFailedException">A request failed, or there is nothing to fetch.</exception>
     /// <exception cref="KafkaException">The broker cannot be reached, or refuses the topic.</exception>
@@ -36,11 +38,27 @@ public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadE
             throw new LoadFailedException($"topic {target.Topic} has no records to fetch: produce some first");
         }
 
-        using var loop = new ReplayLoop(leaders, api, settings);
+        var count = Math.Max(settings.ConnectionsCount, leaders.Count);
+        var (tally, isFetch) = (new ReplayTally(count), settings.FetchBytesMax is not null);
+        var senders = new List<(ReplayLeader Leader, Func<ReplayedRequest> Next)>();
+        foreach (var leader in Enumerable.Range(0, count).Select(index => leaders[index % leaders.Count]))
+        {
+            senders.Add((leader, settings.IsIdempotent && api is ReplayedProduce produce
+                ? (await ReplayedProducer.CreateAsync(target, leader, produce, cancellationToken).ConfigureAwait(false))
+                    .Next
+                : leader.Next));
+        }
+
+        var readers = ReadersOf(leaders).ToList();
+        var tail = new ReplayTally(readers.Count) { IsAtTail = true };
+        var connections = senders
+            .Select(one => new ReplayConnection(one.Leader, one.Next, api, tally, settings.InFlightMax))
+            .Concat(readers.Select(one => new ReplayConnection(one.Leader, one.Reader.Next, one.Reader, tail, 1)));
+        using var loop = new ReplayLoop(connections, tally, tail, settings.GroupsCount);
         using var stop = new LoadStop(cancellationToken);
-        var (tally, isFetch) = (loop.Tally, settings.FetchBytesMax is not null);
+        var consumed = isFetch ? tally : readers.Count > 0 ? tail : null;
         await Task.Run(loop.Connect, cancellationToken).ConfigureAwait(false);
-        var result = await new LoadMeter(LoadKind.Replay, target, isFetch ? null : tally, isFetch ? tally : null, stop)
+        var result = await new LoadMeter(LoadKind.Replay, target, isFetch ? null : tally, consumed, stop)
             .RunAsync(extent, ReplayAsync).ConfigureAwait(false);
         return result with
         {
@@ -54,4 +72,10 @@ public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadE
         Task ReplayAsync(LoadQuota quota) => Task.Factory.StartNew(
             () => loop.Run(quota, stop.Token), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
+
+    private IEnumerable<(ReplayLeader Leader, TailReader Reader)> ReadersOf(IReadOnlyList<ReplayLeader> leaders) =>
+        from number in Enumerable.Range(0, settings.GroupsCount)
+        from leader in leaders
+        from some in leader.Partitions.Index().GroupBy(one => one.Index % ReadersPerLeader, one => one.Item)
+        select (leader, new TailReader(target.Topic, some));
 }

@@ -4,28 +4,20 @@ using FastLog.Load.Measuring;
 namespace FastLog.Load.Replay;
 
 /// <summary>Keeps the requests of all connections in flight, on the calling thread.</summary>
-internal sealed class ReplayLoop : IDisposable
+/// <param name="connections">Those of the load, and of the readers at the tail.</param>
+/// <param name="tally">What the load has moved.</param>
+/// <param name="tail">What those readers have read.</param>
+/// <param name="groupsCount">How often they read each record.</param>
+internal sealed class ReplayLoop(
+    IEnumerable<ReplayConnection> connections, ReplayTally tally, ReplayTally tail, int groupsCount) : IDisposable
 {
     private const int StopCheckMs = 100;
     private const int SilenceSecondsMax = 60;
 
     private readonly SocketPoller _poller = new();
-    private readonly ReplayConnection[] _connections;
-    private readonly int _inFlightMax;
+    private readonly ReplayConnection[] _connections = [.. connections];
 
-    public ReplayLoop(IReadOnlyList<ReplayLeader> leaders, IReplayedApi api, ReplaySettings settings)
-    {
-        var count = Math.Max(settings.ConnectionsCount, leaders.Count);
-        Tally = new ReplayTally(count);
-        _inFlightMax = settings.InFlightMax;
-        _connections =
-        [
-            .. Enumerable.Range(0, count)
-                .Select(index => new ReplayConnection(leaders[index % leaders.Count], api, Tally)),
-        ];
-    }
-
-    public ReplayTally Tally { get; }
+    private long UnreadCount => (groupsCount * tally.RecordsCount) - tail.RecordsCount;
 
     /// <exception cref="LoadFailedException">A leader cannot be reached.</exception>
     public void Connect()
@@ -41,14 +33,14 @@ internal sealed class ReplayLoop : IDisposable
     /// <exception cref="LoadFailedException">A request failed.</exception>
     public void Run(LoadQuota quota, CancellationToken stopping)
     {
-        Tally.Quota = quota;
+        tally.Quota = quota;
         for (var number = 0; number < _connections.Length; number++)
         {
             Send(number);
         }
 
-        var heardAtNs = MonotonicClock.NowNs;
-        while (Tally.InFlightCount > 0 && !stopping.IsCancellationRequested)
+        var beganAtNs = MonotonicClock.NowNs;
+        while ((tally.InFlightCount > 0 || UnreadCount > 0) && !stopping.IsCancellationRequested)
         {
             var readyCount = _poller.Wait(StopCheckMs);
             for (var index = 0; index < readyCount; index++)
@@ -62,14 +54,12 @@ internal sealed class ReplayLoop : IDisposable
                 Send(number);
             }
 
-            if (readyCount > 0)
+            var movedAtNs = Math.Max(beganAtNs, Math.Max(tally.LastAtNs, tail.LastAtNs));
+            if (MonotonicClock.NowNs - movedAtNs > SilenceSecondsMax * 1e9)
             {
-                heardAtNs = MonotonicClock.NowNs;
-            }
-            else if (MonotonicClock.NowNs - heardAtNs > SilenceSecondsMax * 1e9)
-            {
-                throw new LoadFailedException(
-                    $"{Tally.InFlightCount} requests got no response within {SilenceSecondsMax} seconds");
+                throw new LoadFailedException(tally.InFlightCount > 0
+                    ? $"{tally.InFlightCount} requests got no response within {SilenceSecondsMax} seconds"
+                    : $"{UnreadCount} records did not reach their readers within {SilenceSecondsMax} seconds");
             }
         }
     }
@@ -84,7 +74,7 @@ internal sealed class ReplayLoop : IDisposable
     {
         var connection = _connections[number];
         var wasBlocked = connection.IsBlocked;
-        connection.Send(_inFlightMax);
+        connection.Send();
         if (connection.IsBlocked != wasBlocked)
         {
             _poller.WatchSending(connection.Socket, number, connection.IsBlocked);

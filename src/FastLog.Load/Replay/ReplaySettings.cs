@@ -18,6 +18,12 @@ public sealed record ReplaySettings
     /// <summary>The most partitions in a produce request. Each gets one batch.</summary>
     public int RequestPartitionsMax { get; init; } = 1;
 
+    /// <summary>Whether each connection is an idempotent producer.</summary>
+    public bool IsIdempotent { get; init; }
+
+    /// <summary>Sets of readers at the tail, each of which reads every record that is produced.</summary>
+    public int GroupsCount { get; init; }
+
     /// <summary>Records in a batch.</summary>
     public int BatchRecords { get; init; } = 140;
 

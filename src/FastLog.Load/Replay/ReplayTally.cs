@@ -12,8 +12,11 @@ internal sealed class ReplayTally(int connectionsCount) : MeasuredFlow(connectio
     public LoadQuota Quota { get; set; }
 
     /// <summary>Whether the quota allows another request. A fetch's records are known only from its response.</summary>
-    public bool IsOpen =>
-        Math.Max(_sentRecordsCount, RecordsCount) < Quota.RecordsCount && MonotonicClock.NowNs < Quota.UntilNs;
+    public bool IsOpen => IsAtTail
+        || (Math.Max(_sentRecordsCount, RecordsCount) < Quota.RecordsCount && MonotonicClock.NowNs < Quota.UntilNs);
+
+    /// <summary>Whether its fetches wait for news, so that their duration says nothing about the broker.</summary>
+    public bool IsAtTail { get; init; }
 
     public int InFlightCount { get; private set; }
 
@@ -29,8 +32,15 @@ internal sealed class ReplayTally(int connectionsCount) : MeasuredFlow(connectio
     {
         InFlightCount--;
         AnsweredCount++;
-        Add(moved.RecordsCount, moved.BytesCount, moved.BatchesCount);
-        Latency.Record(MonotonicClock.NowNs - sentAtNs);
+        if (moved.BytesCount > 0)
+        {
+            Add(moved.RecordsCount, moved.BytesCount, moved.BatchesCount);
+        }
+
+        if (!IsAtTail)
+        {
+            Latency.Record(MonotonicClock.NowNs - sentAtNs);
+        }
     }
 
     public override void BeginAnew()

@@ -44,13 +44,13 @@ internal sealed class ReplayedFetch(string topic, int bytesMax) : IReplayedApi
     {
         // FetchResponse.Decode wants the records too, so the fields before them are read here.
         response.Skip(sizeof(int)); // ThrottleTimeMs
-        ThrowIfFailed(response.ReadErrorCode(), partition: null);
+        ThrowIfFailed(response.ReadErrorCode(), topic, partition: null);
         response.Skip(sizeof(int)); // SessionId
         RequireOne(response.ReadInt32());
         response.Skip(response.ReadInt16()); // Topic
         RequireOne(response.ReadInt32());
         var partition = response.ReadInt32();
-        ThrowIfFailed(response.ReadErrorCode(), partition);
+        ThrowIfFailed(response.ReadErrorCode(), topic, partition);
         response.Skip(3 * sizeof(long)); // HighWatermark, LastStableOffset, LogStartOffset
         response.Skip(Math.Max(0, response.ReadInt32()) * 2L * sizeof(long)); // AbortedTransactions
         response.Skip(sizeof(int)); // PreferredReadReplica
@@ -79,7 +79,7 @@ internal sealed class ReplayedFetch(string topic, int bytesMax) : IReplayedApi
         }
     }
 
-    private void ThrowIfFailed(ErrorCode error, int? partition)
+    public static void ThrowIfFailed(ErrorCode error, string topic, int? partition)
     {
         if (error != ErrorCode.None)
         {

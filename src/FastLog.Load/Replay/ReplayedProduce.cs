@@ -6,8 +6,8 @@ using FastLog.Records;
 
 namespace FastLog.Load.Replay;
 
-/// <summary>Sends the same batch to every partition, with acks=all. The batch has no producer id, because a broker
-/// would store an idempotent batch only once.</summary>
+/// <summary>Sends the same batch to every partition, with acks=all. It has no producer id, unless a
+/// <see cref="ReplayedProducer"/> gives it one.</summary>
 internal sealed class ReplayedProduce(string topic, ReplaySettings settings) : IReplayedApi
 {
     // Kafka has served it since 2.4. It allows zstd, and its errors come with a message.
@@ -17,6 +17,8 @@ internal sealed class ReplayedProduce(string topic, ReplaySettings settings) : I
 
     private readonly ReadOnlyMemory<byte> _batch = BuildBatch(settings);
     private readonly ProduceResponse _response = new();
+
+    public ReadOnlyMemory<byte> Batch => _batch;
 
     public int CheckedBytesMax => 16 * 1024 * 1024;
 

@@ -8,7 +8,7 @@ namespace FastLog.Load.Replay;
 /// <param name="Frame">Its size, header and body.</param>
 /// <param name="CorrelationId">What its response begins with.</param>
 /// <param name="RecordsCount">The records that it carries.</param>
-internal sealed record ReplayedRequest(byte[] Frame, int CorrelationId, long RecordsCount)
+internal sealed record ReplayedRequest(ReadOnlyMemory<byte> Frame, int CorrelationId, long RecordsCount)
 {
     private const string ClientId = "fastlog-replay";
 

@@ -83,7 +83,7 @@ internal static class OwnCommandLine
         // Twice what can be in flight, so that requests are full.
         var bufferBytes = 2L * requestBytes * load.InFlightMax * load.ProducersCount * load.ReplicasCount;
         return $"--spread sticky --batch-size-bytes {batchBytes} --request-size-bytes {requestBytes} "
-            + $"--buffer-memory-bytes {bufferBytes} --consumers 4 --groups {traffic.GroupsCount} "
+            + $"--buffer-memory-bytes {bufferBytes} --consumers 4 "
             + (load.Rate is null ? "--closed-loop" : "");
     }
 
@@ -92,5 +92,6 @@ internal static class OwnCommandLine
             ? $"--fetch-bytes {replay.FetchBytesMax}"
             : $"{Records(load)} --batch-records {replay.BatchRecords} "
                 + $"--request-partitions {replay.RequestPartitionsMax} "
+                + $"--idempotent {replay.IsIdempotent} --groups {replay.GroupsCount} "
                 + $"--payload {replay.Payload} --compression {replay.Compression}".ToLowerInvariant());
 }
