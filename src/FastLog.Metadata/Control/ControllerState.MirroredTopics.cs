@@ -1,5 +1,3 @@
-using FastLog.Configs;
-using FastLog.Metadata.Configs;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
