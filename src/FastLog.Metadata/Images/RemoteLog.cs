@@ -100,9 +100,10 @@ public sealed record RemoteLog(RemoteFolder Folder)
     }
 
     /// <summary>The log without what lies below an offset, which may be beyond its end.</summary>
-    /// <param name="offset">The new start.</param>
-    /// <param name="deletedEpoch">The leader epoch of the record before it.</param>
-    public RemoteLog StartAt(long offset, int deletedEpoch = -1)
+    public RemoteLog StartAt(long offset) => StartAt(offset, deletedEpoch: -1);
+
+    /// <summary>The same, where the leader epoch of the record before that offset is known.</summary>
+    internal RemoteLog StartAt(long offset, int deletedEpoch)
     {
         if (offset <= StartOffset)
         {

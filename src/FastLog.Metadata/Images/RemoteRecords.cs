@@ -21,8 +21,7 @@ public static class RemoteRecords
         int partition,
         long startOffset,
         IEnumerable<RemoteSegment> segments,
-        IEnumerable<EpochEntry> epochs,
-        int deletedEpoch = -1)
+        IEnumerable<EpochEntry> epochs)
     {
         var record = new RemoteLogRecord
         {
@@ -30,7 +29,6 @@ public static class RemoteRecords
             FolderId = folder.Id,
             PartitionIndex = partition,
             StartOffset = startOffset,
-            DeletedEpoch = deletedEpoch,
         };
         foreach (var segment in segments)
         {
@@ -61,12 +59,19 @@ public static class RemoteRecords
         return record;
     }
 
+    /// <summary>Has a record say which leader epoch the offset before its start belongs to.</summary>
+    public static RemoteLogRecord WithDeletedEpoch(this RemoteLogRecord record, int epoch)
+    {
+        record.DeletedEpoch = epoch;
+        return record;
+    }
+
     /// <summary>The records that make a partition's remote log again.</summary>
     public static IEnumerable<RemoteLogRecord> Of(Guid topicId, int partition, RemoteLog log) => log.Segments
         .Chunk(SegmentsPerRecordMax)
         .DefaultIfEmpty([])
-        .Select((run, index) =>
-            Of(topicId, log.Folder, partition, log.StartOffset, run, index == 0 ? log.Epochs : [], log.DeletedEpoch));
+        .Select((run, index) => Of(topicId, log.Folder, partition, log.StartOffset, run, index == 0 ? log.Epochs : [])
+            .WithDeletedEpoch(log.DeletedEpoch));
 
     /// <summary>What a snapshot says of tiered storage, behind its topics.</summary>
     internal static IEnumerable<IMetadataRecord> Of(MetadataImage image)

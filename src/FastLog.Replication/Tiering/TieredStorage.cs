@@ -202,9 +202,8 @@ public sealed class TieredStorage : IAsyncDisposable
     internal Task RaiseStartAsync(
         Partition partition, int leaderEpoch, RemoteFolder folder, long offset, CancellationToken cancellation) =>
         RecordAsync(
-            RemoteRecords.Of(
-                partition.Replica.TopicId, folder, partition.Index, offset, [], [],
-                deletedEpoch: partition.Replica.EpochOf(offset - 1)),
+            RemoteRecords.Of(partition.Replica.TopicId, folder, partition.Index, offset, [], [])
+                .WithDeletedEpoch(partition.Replica.EpochOf(offset - 1)),
             leaderEpoch,
             () => partition.Replica.Remote is not { } remote || remote.Folder != folder || remote.StartOffset >= offset
                 || partition.Failure != ErrorCode.None,
