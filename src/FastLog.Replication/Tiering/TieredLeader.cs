@@ -95,7 +95,8 @@ internal sealed class TieredLeader
             && StartAfterRetention(remote, _partition.Log.Ranges.From(remote.EndOffset, ExpiredBeforeMs)) is var start
             && start > remote.StartOffset)
         {
-            await _led.AppendAsync([], [], start).ConfigureAwait(false);
+            await _tiering.RaiseStartAsync(_partition, _led.LeaderEpoch, remote.Folder, start, _led.End)
+                .ConfigureAwait(false);
             _tiering.Logger.LogInformation(
                 "{Partition}: retention has deleted the offsets below {Start}", _partition, start);
         }

@@ -133,7 +133,9 @@ public sealed class TieredReplicaTests : TieredTests
         Start(2);
         Controller.Elect("t", 2);
         await WriteHistoryAsync(3);
-        await ReplicaOn(2).Leading!.DeleteRecordsAsync(deletedCount);
+        Configure("retention.bytes", deletedCount > 0 ? "0" : "-1");
+        await Wait.UntilAsync(() => Remote.StartOffset == deletedCount);
+        Configure("retention.bytes", "-1");
         await StopAsync(2);
         Start(1);
         ElectUnclean(1);
