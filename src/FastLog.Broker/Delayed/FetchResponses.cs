@@ -4,6 +4,7 @@ using FastLog.Broker.Topics;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using Microsoft.Extensions.ObjectPool;
 
 namespace FastLog.Broker.Delayed;
 
@@ -18,12 +19,12 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
     // Clients of earlier versions do not know KAFKA_STORAGE_ERROR.
     private const short StorageErrorVersionMin = 6;
 
-    private readonly OperationPool<FetchResponse> _messages = new(_ => new FetchResponse());
+    private readonly ObjectPool<FetchResponse> _messages = ObjectPools.Of(() => new FetchResponse(), keptMax: 1024);
 
     /// <summary>Encodes and completes the answer. The reads' leases pass to the response.</summary>
     public void Send(in RequestContext context, in FetchContext session, FetchReads reads, bool isFollower)
     {
-        var response = _messages.Rent();
+        var response = _messages.Get();
         response.Reset();
         if (context.Quotas?.TryFetch(context, reads.RecordsBytes) is > 0 and var waitMs)
         {

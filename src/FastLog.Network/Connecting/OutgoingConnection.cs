@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using FastLog.Network.Transport;
 using FastLog.Platform;
+using Microsoft.Extensions.ObjectPool;
 
 namespace FastLog.Network;
 
@@ -19,7 +20,6 @@ namespace FastLog.Network;
 public sealed partial class OutgoingConnection : IAsyncDisposable
 {
     private readonly OutgoingConnectionOptions _options;
-    private readonly PinnedBlockPool _pool;
     private readonly TimeProvider _time;
     private readonly TransportLayer _transport;
     private readonly TransportPipeReader _reader;
@@ -27,8 +27,8 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
     private readonly GatheredSend _gathered;
     private readonly RequestQueue _queue;
     private readonly WakeSignal _senderWake = new(continuesOnPool: false);
-    private readonly ObjectStack<PendingRequest> _freeRequests = new(capacity: 4096);
-    private readonly ObjectStack<FrameOutput> _freeFrames = new(capacity: 4096);
+    private readonly ObjectPool<PendingRequest> _freeRequests;
+    private readonly ObjectPool<FrameOutput> _freeFrames;
     private readonly List<FrameOutput> _batch = [];
     private readonly List<PendingRequest> _batchOneWay = [];
     private readonly ITimer? _timeouts;
@@ -38,13 +38,14 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
         TransportLayer transport, PinnedBlockPool pool, OutgoingConnectionOptions options, TimeProvider time)
     {
         _transport = transport;
-        _pool = pool;
         _options = options;
         _time = time;
         _reader = new TransportPipeReader(transport, pool);
         _output = new TransportSendBuffer(transport, pool);
         _gathered = new GatheredSend(transport, _output);
         _queue = new RequestQueue(options);
+        _freeFrames = ObjectPools.Of(() => new FrameOutput(pool), keptMax: 4096);
+        _freeRequests = ObjectPools.Of(NewRequest, keptMax: 4096);
         _loops = Task.WhenAll(SendLoopAsync(), NodeEnvironment.Current.Run(ReadLoopAsync));
         if (options.RequestTimeoutMs > 0)
         {
@@ -130,14 +131,14 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
     }
 
     /// <summary>An empty frame to encode a request into; ends in a send or in <see cref="ReturnFrame"/>.</summary>
-    public FrameOutput RentFrame() => _freeFrames.TryPop(out FrameOutput? frame) ? frame : new FrameOutput(_pool);
+    public FrameOutput RentFrame() => _freeFrames.Get();
 
     /// <summary>Drops a frame that is not sent after all.</summary>
     public void ReturnFrame(FrameOutput frame)
     {
         ArgumentNullException.ThrowIfNull(frame);
         frame.Clear();
-        _freeFrames.Push(frame);
+        _freeFrames.Return(frame);
     }
 
     /// <summary>Sends a request and waits for its response.</summary>
@@ -179,13 +180,13 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
         await _loops.ConfigureAwait(false);
     }
 
+    private PendingRequest NewRequest() => new(_freeRequests, _options.ContinuesOnReadLoop);
+
     private PendingRequest Prepare(int correlationId, FrameOutput frame, bool expectsResponse)
     {
         ArgumentNullException.ThrowIfNull(frame);
         frame.Seal();
-        PendingRequest request = _freeRequests.TryPop(out PendingRequest? free)
-            ? free
-            : new PendingRequest(_freeRequests, _options.ContinuesOnReadLoop);
+        PendingRequest request = _freeRequests.Get();
         request.Frame = frame;
         request.CorrelationId = correlationId;
         request.ExpectsResponse = expectsResponse;
@@ -200,7 +201,7 @@ public sealed partial class OutgoingConnection : IAsyncDisposable
         {
             ReturnFrame(request.Frame!);
             request.Frame = null;
-            _freeRequests.Push(request);
+            _freeRequests.Return(request);
         }
         else if (startSending)
         {

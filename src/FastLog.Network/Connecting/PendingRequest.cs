@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using Microsoft.Extensions.ObjectPool;
 
 namespace FastLog.Network;
 
@@ -6,10 +7,10 @@ namespace FastLog.Network;
 /// </summary>
 internal sealed class PendingRequest : IValueTaskSource<ResponseFrame?>, IValueTaskSource
 {
-    private readonly ObjectStack<PendingRequest> _free;
+    private readonly ObjectPool<PendingRequest> _free;
     private ManualResetValueTaskSourceCore<ResponseFrame?> _core;
 
-    public PendingRequest(ObjectStack<PendingRequest> free, bool continuesOnReadLoop)
+    public PendingRequest(ObjectPool<PendingRequest> free, bool continuesOnReadLoop)
     {
         _free = free;
         _core.RunContinuationsAsynchronously = !continuesOnReadLoop;
@@ -42,7 +43,7 @@ internal sealed class PendingRequest : IValueTaskSource<ResponseFrame?>, IValueT
         finally
         {
             _core.Reset();
-            _free.Push(this);
+            _free.Return(this);
         }
     }
 

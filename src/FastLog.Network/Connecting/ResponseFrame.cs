@@ -1,5 +1,6 @@
 using System.Buffers;
 using FastLog.Records;
+using Microsoft.Extensions.ObjectPool;
 
 namespace FastLog.Network;
 
@@ -9,7 +10,7 @@ namespace FastLog.Network;
 /// <remarks>Pooled. Dispose it once, soon: even a short response keeps its whole block from being reused.</remarks>
 public sealed class ResponseFrame : IDisposable
 {
-    private static readonly ObjectStack<ResponseFrame> Free = new(capacity: 4096);
+    private static readonly ObjectPool<ResponseFrame> Free = ObjectPools.Of(() => new ResponseFrame(), keptMax: 4096);
 
     private readonly List<BlockSegment> _segments = [];
     private ReadOnlySequence<byte> _payload;
@@ -41,14 +42,14 @@ public sealed class ResponseFrame : IDisposable
         }
 
         _used = 0;
-        Free.Push(this);
+        Free.Return(this);
     }
 
     /// <summary>A frame over the blocks of a reader, which may go on and release them.</summary>
     /// <param name="frame">A part of what <see cref="TransportPipeReader"/> returned.</param>
     internal static ResponseFrame Retain(in ReadOnlySequence<byte> frame)
     {
-        ResponseFrame response = Free.TryPop(out ResponseFrame? free) ? free : new ResponseFrame();
+        ResponseFrame response = Free.Get();
         Invariant.Check(Interlocked.Exchange(ref response._isRented, 1) == 0, "a free response frame was in use");
         response.Share(frame);
         return response;

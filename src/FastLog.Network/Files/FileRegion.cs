@@ -1,5 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Records;
+using Microsoft.Extensions.ObjectPool;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Network;
@@ -13,7 +14,7 @@ namespace FastLog.Network;
 /// </remarks>
 public sealed class FileRegion : IExternalRecords, IDisposable
 {
-    private static readonly ObjectStack<FileRegion> Free = new(capacity: 1024);
+    private static readonly ObjectPool<FileRegion> Free = ObjectPools.Of(() => new FileRegion(), keptMax: 1024);
     private static long _outstanding;
 
     private IDisposable? _lease;
@@ -66,7 +67,7 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfNegative(sizeInBytes);
-        FileRegion region = Free.TryPop(out FileRegion? free) ? free : new FileRegion();
+        FileRegion region = Free.Get();
         Invariant.Check(Interlocked.Exchange(ref region._isRented, 1) == 0, "a free file region was in use");
         region._handle = handle;
         region.Offset = offset;
@@ -95,7 +96,7 @@ public sealed class FileRegion : IExternalRecords, IDisposable
         _lease = null;
         _handle = null;
         Interlocked.Decrement(ref _outstanding);
-        Free.Push(this);
+        Free.Return(this);
         lease?.Dispose();
     }
 }

@@ -1,5 +1,6 @@
 using FastLog.Network.Transport;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.ObjectPool;
 
 namespace FastLog.Network;
 
@@ -7,7 +8,9 @@ namespace FastLog.Network;
 internal sealed class ServingContext(
     NetworkOptions options, IRequestProcessor processor, PinnedBlockPool pool, TimeProvider time, ILogger logger)
 {
-    private readonly ObjectStack<PendingResponse> _freeResponses = new(capacity: 8192);
+    private readonly ObjectPool<PendingResponse> _freeResponses =
+        ObjectPools.Of(() => new PendingResponse(pool), keptMax: 8192);
+
     private NetworkMetrics? _metrics;
 
     public NetworkOptions Options => options;
@@ -42,8 +45,7 @@ internal sealed class ServingContext(
         set => Volatile.Write(ref _metrics, value);
     }
 
-    public PendingResponse RentResponse() =>
-        _freeResponses.TryPop(out PendingResponse? response) ? response : new PendingResponse(pool);
+    public PendingResponse RentResponse() => _freeResponses.Get();
 
     /// <summary>Clears a response and keeps it, unless somebody may still hold on to it.</summary>
     public void Recycle(PendingResponse response)
@@ -55,6 +57,6 @@ internal sealed class ServingContext(
         }
 
         response.Reset();
-        _freeResponses.Push(response);
+        _freeResponses.Return(response);
     }
 }

@@ -20,7 +20,6 @@ public sealed class FetchOperationTests : IAsyncLifetime
 
     private TestBroker _broker = null!;
     private TestClient _producer = null!;
-    private int _created;
 
     public async Task InitializeAsync()
     {
@@ -52,7 +51,7 @@ public sealed class FetchOperationTests : IAsyncLifetime
         Wait.Until(() => !host.Connections.Any());
         wheel.Advance(20_000);
 
-        Wait.Until(() => operations.Count == 1);
+        Wait.Until(() => operations.RentedCount == 0);
         Assert.Equal((0, 0, 0), (WaitersOf(0), WaitersOf(1), wheel.Count));
     }
 
@@ -73,7 +72,7 @@ public sealed class FetchOperationTests : IAsyncLifetime
         wheel.Advance(5_300);
 
         client.Receive();
-        Wait.Until(() => operations.Count == 1);
+        Wait.Until(() => operations.RentedCount == 0);
     }
 
     [Fact]
@@ -91,7 +90,7 @@ public sealed class FetchOperationTests : IAsyncLifetime
         client.SendOnly(DelayedHost.Frame(client));
 
         Assert.True(client.IsClosedByBroker());
-        Wait.Until(() => operations.Count == 1);
+        Wait.Until(() => operations.RentedCount == 0);
         Assert.Equal(0, FileRegion.Outstanding);
         Assert.Equal("a", Assert.Single(FetchedRecord.AllOf(_producer.FetchOne("t", 0).Records)).Value);
     }
@@ -118,7 +117,7 @@ public sealed class FetchOperationTests : IAsyncLifetime
         await producer;
         Assert.True(answered.Sum(seen => seen.WithRecords) > 0, $"seed {seed}: no fetch had records");
         Assert.True(answered.Sum(seen => seen.Empty) > 0, $"seed {seed}: no fetch was empty");
-        Wait.Until(() => operations.Count == Volatile.Read(ref _created));
+        Wait.Until(() => operations.RentedCount == 0);
         Assert.Equal((0, 0, 0), (WaitersOf(0), WaitersOf(1), wheel.Count));
         Wait.Until(() => FileRegion.Outstanding == 0);
     }
@@ -163,11 +162,7 @@ public sealed class FetchOperationTests : IAsyncLifetime
     private OperationPool<FetchOperation> Operations(TimerWheel wheel)
     {
         var responses = new FetchResponses();
-        return new(pool =>
-        {
-            Interlocked.Increment(ref _created);
-            return new FetchOperation(pool, wheel, _broker.Server.Replicas, responses);
-        });
+        return new(pool => new FetchOperation(pool, wheel, _broker.Server.Replicas, responses));
     }
 
     private void StartAny(RequestContext context, OperationPool<FetchOperation> operations, Random random)

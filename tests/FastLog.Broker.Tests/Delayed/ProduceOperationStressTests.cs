@@ -25,12 +25,7 @@ public sealed class ProduceOperationStressTests
         using var replicated = new TestPartition(1, 2);
         TestPartition[] partitions = [alone, replicated];
         using var wheel = new TimerWheel(TimeProvider.System);
-        var created = 0;
-        OperationPool<ProduceOperation> operations = new(pool =>
-        {
-            Interlocked.Increment(ref created);
-            return new ProduceOperation(pool, wheel);
-        });
+        OperationPool<ProduceOperation> operations = new(pool => new ProduceOperation(pool, wheel));
         var random = new ThreadLocal<Random>(() => new Random(seed));
         await using var host = new DelayedHost(context => Start(context, operations, partitions, random.Value!));
         wheel.Run();
@@ -44,7 +39,7 @@ public sealed class ProduceOperationStressTests
         await Task.WhenAll(flushers);
         Assert.True(outcomes.Sum(seen => seen.Reached) > 0, $"seed {seed}: nothing was reached");
         Assert.True(outcomes.Sum(seen => seen.TimedOut) > 0, $"seed {seed}: nothing timed out");
-        Wait.Until(() => operations.Count == Volatile.Read(ref created));
+        Wait.Until(() => operations.RentedCount == 0);
         Assert.Equal(0, wheel.Count);
         Assert.All(partitions, partition => Assert.Equal(
             (0, 0), (partition.Partition.DurableWaitersCount, partition.Partition.HighWatermarkWaitersCount)));

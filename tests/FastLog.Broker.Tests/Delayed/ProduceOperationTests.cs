@@ -210,7 +210,7 @@ public sealed class ProduceOperationTests : IDisposable
 
     private void AssertNothingLeft()
     {
-        Wait.Until(() => _operations.Count == 1);
+        Wait.Until(() => _operations.RentedCount == 0);
         Assert.Equal(0, _wheel.Count);
         foreach (var partition in new[] { _one.Partition, _other.Partition, _replicated.Partition })
         {
