@@ -15,6 +15,7 @@ namespace FastLog.Broker.Delayed;
 /// <param name="RackId">The consumer's rack; null for a version that cannot be sent to another replica.</param>
 /// <param name="MayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
 /// <param name="Access">Knows what the fetcher may read; null when everybody may read everything.</param>
+/// <param name="SendsFromFiles">Whether records can leave without being read to memory.</param>
 internal readonly record struct FetchLimits(
     int MinBytes,
     int MaxBytes,
@@ -25,7 +26,8 @@ internal readonly record struct FetchLimits(
     long FollowerEpoch = -1,
     string? RackId = null,
     Func<bool>? MayBeReplaced = null,
-    AccessControl? Access = null)
+    AccessControl? Access = null,
+    bool SendsFromFiles = true)
 {
     /// <summary>A replica copies the log and needs every batch, also those without records.</summary>
     public bool IsFollower => FollowerId >= 0;

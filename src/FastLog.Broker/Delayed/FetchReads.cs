@@ -279,7 +279,9 @@ internal sealed class FetchReads
         }
 
         bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
-        read.Records = partition.Read(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch);
+        read.Records = limits.SendsFromFiles
+            ? partition.Read(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch)
+            : partition.ReadToMemory(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch);
         read.UpperBound = read.Records.EndOffset;
         read.AwaitedDownload = read.Records.AwaitedDownload;
         read.Error = read.Records.Error;

@@ -45,6 +45,9 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     /// <summary>The descriptor has the bytes before this offset. The others are still in the memory of their writer.</summary>
     internal long InFileEnd { get; private set; }
 
+    /// <summary>All of its bytes, or none.</summary>
+    internal ReadOnlyMemory<byte> Memory { get; private set; }
+
     /// <summary>Whether an output owns the region: it was written, and is released with the response.</summary>
     public bool IsWritten { get; internal set; }
 
@@ -62,6 +65,14 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     /// <summary>Takes a region that is in no file: all of it is read through its lease.</summary>
     public static FileRegion OfMemory(long offset, int sizeInBytes, IDisposable lease, UnwrittenReader read) =>
         Take(handle: null, offset, sizeInBytes, lease).WithUnwritten(0, read);
+
+    /// <summary>Takes a region that is sent from where it lies in memory, which its lease keeps.</summary>
+    public static FileRegion OfMemory(ReadOnlyMemory<byte> bytes, IDisposable lease)
+    {
+        var region = Take(handle: null, offset: 0, bytes.Length, lease);
+        region.Memory = bytes;
+        return region;
+    }
 
     private static FileRegion Take(SafeFileHandle? handle, long offset, int sizeInBytes, IDisposable? lease)
     {
@@ -95,6 +106,7 @@ public sealed class FileRegion : IExternalRecords, IDisposable
         IDisposable? lease = _lease;
         _lease = null;
         _handle = null;
+        Memory = default;
         Interlocked.Decrement(ref _outstanding);
         Free.Return(this);
         lease?.Dispose();

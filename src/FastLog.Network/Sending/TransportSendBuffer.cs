@@ -161,24 +161,30 @@ public sealed class TransportSendBuffer
         for (var i = 0; i < frame.PartsCount; i++)
         {
             var part = frame.PartAt(i);
-            if (part.Region is { } region)
+            var bytes = part.Region?.Memory ?? part.Bytes;
+            if (part.Region is { Memory.IsEmpty: true } region)
             {
                 await _transport.SendRegionAsync(this, region).ConfigureAwait(false);
             }
-            else if (part.Bytes.Length >= DirectBytesMin)
+            else if (bytes.Length >= DirectBytesMin)
             {
                 await FlushAsync().ConfigureAwait(false);
-                await SendAsync(part.Bytes).ConfigureAwait(false);
+                if (part.Region is not null && !MayStayFor(bytes.Length))
+                {
+                    await Hop;
+                }
+
+                await SendAsync(bytes).ConfigureAwait(false);
             }
             else
             {
-                if (part.Bytes.Length > Space.Length)
+                if (bytes.Length > Space.Length)
                 {
                     await FlushAsync().ConfigureAwait(false);
                 }
 
-                part.Bytes.Span.CopyTo(Space.Span);
-                Advance(part.Bytes.Length);
+                bytes.Span.CopyTo(Space.Span);
+                Advance(bytes.Length);
             }
         }
     }

@@ -60,6 +60,9 @@ public sealed class Connection
     /// </summary>
     public X509Certificate2? PeerCertificate => _transport.PeerCertificate;
 
+    /// <summary>Whether the kernel can send from files here. Over TLS their bytes pass through memory.</summary>
+    public bool SendsFromFiles => _transport is PlaintextTransportLayer;
+
     /// <summary>The processor's own state of this connection.</summary>
     public object? State { get; set; }
 

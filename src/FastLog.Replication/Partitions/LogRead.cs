@@ -14,8 +14,9 @@ public readonly struct LogRead
 {
     private readonly ReadResult _found;
     private readonly AbortedTransaction[]? _aborted;
-    private readonly DownloadedChunk? _chunk;
-    private readonly bool _isSentFromChunk;
+    private readonly ReadOnlyMemory<byte> _memory;
+    private readonly IDisposable? _memoryLease;
+    private readonly bool _isSentFromMemory;
     private readonly ErrorCode _refusal;
 
     internal LogRead(in ReadResult found, long endOffset, AbortedTransaction[]? aborted = null) =>
@@ -25,9 +26,17 @@ public readonly struct LogRead
         : this(
             new ReadResult { Position = read.Position, SizeInBytes = read.SizeInBytes, NextOffset = read.NextOffset },
             endOffset,
-            read.Aborted?.ToArray()) => (_chunk, _isSentFromChunk) = (read.Chunk, isSentFromChunk);
+            read.Aborted?.ToArray())
+    {
+        _memory = read.Chunk?.Bytes.Slice((int)_found.Position, SizeInBytes) ?? default;
+        (_memoryLease, _isSentFromMemory) = (read.Chunk, isSentFromChunk);
+    }
 
     internal LogRead(ErrorCode refusal, long endOffset) => (_refusal, EndOffset) = (refusal, endOffset);
+
+    private LogRead(in LogRead read, ReadOnlyMemory<byte> memory, IDisposable lease)
+        : this(read._found with { Lease = null }, read.EndOffset, read._aborted) =>
+        (_memory, _memoryLease, _isSentFromMemory) = (memory, lease, true);
 
     internal bool IsDamaged => _found.Status == ReadStatus.Corrupt;
 
@@ -71,9 +80,9 @@ public readonly struct LogRead
             return RecordsField.Empty;
         }
 
-        if (_isSentFromChunk)
+        if (_isSentFromMemory)
         {
-            return new RecordsField(FileRegion.OfMemory(_found.Position, SizeInBytes, _chunk!, ReadChunk));
+            return new RecordsField(FileRegion.OfMemory(_memory, _memoryLease!));
         }
 
         if (_found.Lease?.File.Handle is { } handle)
@@ -93,17 +102,25 @@ public readonly struct LogRead
     /// <exception cref="IOException">The disk failed, or a cut took the bytes away meanwhile.</exception>
     public void CopyTo(Span<byte> destination)
     {
-        using var chunk = _chunk;
-        chunk?.Bytes.Span.Slice((int)_found.Position, SizeInBytes).CopyTo(destination);
+        using var lease = _memoryLease;
+        _memory.Span.CopyTo(destination);
         _found.ReadInto(destination);
     }
 
     /// <summary>Ends the lease on batches that are not wanted after all.</summary>
-    public void Release() => ((IDisposable?)_chunk ?? _found.Lease)?.Dispose();
+    public void Release() => (_memoryLease ?? _found.Lease)?.Dispose();
 
-    private static int ReadChunk(IDisposable chunk, long position, Span<byte> buffer)
+    /// <summary>The same batches from memory, if it has them. Takes that memory over in either case.</summary>
+    internal LogRead From(CheckedBytes kept)
     {
-        ((DownloadedChunk)chunk).Bytes.Span.Slice((int)position, buffer.Length).CopyTo(buffer);
-        return buffer.Length;
+        var memory = kept.Of(_found);
+        if (memory.IsEmpty)
+        {
+            kept.Dispose();
+            return this;
+        }
+
+        Release();
+        return new LogRead(this, memory, kept);
     }
 }

@@ -36,6 +36,17 @@ public sealed partial class Partition
             : read;
     }
 
+    /// <summary>A <see cref="Read"/> for a connection that cannot send from files: old batches are read once, for
+    /// their check and their send.</summary>
+    public LogRead ReadToMemory(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
+    {
+        var kept = MayReadFromDisk(offset, bytesMax, isolation)
+            ? Log.Load(offset, bytesMax, EndOffsetFor(isolation), atLeastOneBatch)
+            : null;
+        var read = Read(offset, bytesMax, isolation, atLeastOneBatch);
+        return kept is null ? read : read.From(kept);
+    }
+
     /// <summary>Whether <see cref="Read"/> may have to wait for this broker's disk.</summary>
     public bool MayReadFromDisk(long offset, int bytesMax, ReadIsolation isolation) =>
         offset < EndOffsetFor(isolation) && Log.MayReadFromDisk(offset, bytesMax);

@@ -48,8 +48,28 @@ public sealed partial class PartitionLog
         return !segments[index].IsReady || !SegmentReader.IsAtHand(ViewOf(segments, index), offset, maxBytes);
     }
 
+    /// <summary>Checks what a <see cref="Read"/> is about to find, and keeps it: for who would read it again.</summary>
+    public CheckedBytes Load(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch)
+    {
+        var segments = Segments;
+        var kept = new CheckedBytes(this, segments);
+        if (IsUsable && offset >= segments[0].BaseOffset)
+        {
+            var limit = Math.Min(upperBoundOffset, segments[^1].NextOffset);
+            if (TryRead(segments, offset, maxBytes, limit, atLeastOneBatch, out var found, kept) != ReadStatus.Ok)
+            {
+                kept.Dispose();
+            }
+
+            found.Lease?.Dispose();
+        }
+
+        return kept;
+    }
+
     private ReadStatus TryRead(
-        LogSegment[] segments, long offset, int maxBytes, long limit, bool atLeastOneBatch, out ReadResult result)
+        LogSegment[] segments, long offset, int maxBytes, long limit, bool atLeastOneBatch, out ReadResult result,
+        CheckedBytes? kept = null)
     {
         result = ReadResult.Empty(ReadStatus.Ok, offset);
         if (offset >= limit || (maxBytes <= 0 && !atLeastOneBatch))
@@ -69,8 +89,9 @@ public sealed partial class PartitionLog
             try
             {
                 MakeReady(segment);
+                var view = ViewOf(segments, i) with { Kept = kept };
                 ReadStatus status = SegmentReader.TryFind(
-                    ViewOf(segments, i), offset, maxBytes, limit, atLeastOneBatch, out SegmentRegion region);
+                    view, offset, maxBytes, limit, atLeastOneBatch, out SegmentRegion region);
                 if (status == ReadStatus.Corrupt && IsUncutSince(segments))
                     Damage.ReportBatch(segment, region.Position, offset);
                 if (status != ReadStatus.Ok || region.SizeInBytes == 0)

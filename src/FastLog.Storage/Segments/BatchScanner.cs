@@ -46,6 +46,9 @@ internal ref struct BatchScanner
         return start == 0 || scanner.IsAtBatchOf(offset) ? scanner : new BatchScanner(file, window, 0, end);
     }
 
+    /// <summary>A part of the file that need not be read again.</summary>
+    public CheckedBytes? Loaded { get; init; }
+
     /// <summary>The header of the batch at <see cref="Position"/>.</summary>
     public RecordBatchHeader Header { get; private set; }
 
@@ -143,6 +146,11 @@ internal ref struct BatchScanner
 
     private ReadOnlySpan<byte> WindowAt(long position, int bytesMin = RecordBatchHeader.SizeInBytes)
     {
+        if (Loaded is not null && Loaded.From(position) is var loaded && loaded.Length >= bytesMin)
+        {
+            return loaded;
+        }
+
         long inside = position - _windowStart;
         if (_windowLength == 0 || inside < 0 || inside + bytesMin > _windowLength)
         {

@@ -26,7 +26,10 @@ internal ref struct CheckedBatches : IDisposable
     {
         _view = view;
         _window = ArrayPool<byte>.Shared.Rent(WindowBytes);
-        _scanner = new BatchScanner(file ?? view.Segment.Log.File, _window, position, view.SizeInBytes);
+        _scanner = new BatchScanner(file ?? view.Segment.Log.File, _window, position, view.SizeInBytes)
+        {
+            Loaded = view.Kept,
+        };
     }
 
     public readonly RecordBatchHeader Header => _scanner.Header;

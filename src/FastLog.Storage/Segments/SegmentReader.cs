@@ -37,9 +37,11 @@ internal static class SegmentReader
         long after = nextOffset;
         bool isKnown = (limit >= nextOffset || TryLocate(view, limit, out end, out after))
             && (end - start <= Math.Max(maxBytes, 0) || TryShorten(segment, start, maxBytes, atLeastOneBatch, ref end, ref after));
+        view.Kept?.Load(segment.Log, start, end);
         // The batch behind the run counts too: its header said where the run ends and the next read begins.
         if (!isKnown || !CheckedRun.IsSound(view, start, Math.Max(start, end)))
         {
+            view.Kept?.Dispose();
             CheckedRun run = CheckedRun.Find(view, start, maxBytes, limit, atLeastOneBatch);
             (end, after) = (run.End, run.NextOffset);
             if (run.IsDamaged && end == start)

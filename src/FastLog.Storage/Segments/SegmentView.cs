@@ -20,6 +20,9 @@ internal readonly struct SegmentView
 
     public long NowMs { get; }
 
+    /// <summary>Where a read keeps the bytes that it checks; null for nowhere.</summary>
+    public CheckedBytes? Kept { get; init; }
+
     public long NextOffset { get; init; }
 
     public int SizeInBytes { get; init; }
