@@ -40,7 +40,7 @@ internal sealed class SessionPartition : IOffsetWaiter
         }
 
         _watched = partition;
-        if (partition.TryWaitForRecords(this, isolation, Request.FetchOffset))
+        if (partition.TryWatch(this, isolation, Request.FetchOffset))
         {
             return true;
         }

@@ -60,6 +60,13 @@ public sealed partial class Partition
         _ => TryWaitForHighWatermark(w, endOffset + 1),
     };
 
+    /// <summary>Waits like <see cref="TryWaitForRecords"/>, but a consumer is called just before the high watermark
+    /// moves. So until its call, nobody has been told that there are more records.</summary>
+    public bool TryWatch(IOffsetWaiter w, ReadIsolation isolation, long endOffset) =>
+        isolation == ReadIsolation.Follower && Followers is { } followers
+            ? followers.TryWaitForLogEnd(w, endOffset + 1)
+            : _watchers.TryAdd(w, endOffset + 1);
+
     /// <summary>Finds the first record at or after a time, or answers one of <see cref="OffsetQueries"/>.</summary>
     /// <returns>None, or why the log cannot tell. A record that the reader does not see yet is not found.</returns>
     public ErrorCode FindOffset(long timestampMs, ReadIsolation isolation, out TimestampedOffset found)

@@ -20,6 +20,7 @@ public sealed partial class Partition : ILogListener
     private readonly OffsetWaiters _durableWaiters;
     private readonly OffsetWaiters _highWatermarkWaiters;
     private readonly OffsetWaiters _lastStableWaiters;
+    private readonly OffsetWaiters _watchers;
     private readonly ILogger _logger;
 
     private int _leaderEpoch;
@@ -59,6 +60,7 @@ public sealed partial class Partition : ILogListener
         _durableWaiters = new OffsetWaiters(this);
         _highWatermarkWaiters = new OffsetWaiters(this);
         _lastStableWaiters = new OffsetWaiters(this);
+        _watchers = new OffsetWaiters(this);
     }
 
     /// <summary>This broker's copy.</summary>
@@ -133,7 +135,7 @@ public sealed partial class Partition : ILogListener
     public void CountFetched(int sizeInBytes) => Interlocked.Add(ref _fetchedBytes, sizeInBytes);
 
     /// <summary>How many wait for the high watermark; for metrics and tests.</summary>
-    public int HighWatermarkWaitersCount => _highWatermarkWaiters.Count;
+    public int HighWatermarkWaitersCount => _highWatermarkWaiters.Count + _watchers.Count;
 
     /// <summary>How many wait for the last stable offset; for metrics and tests.</summary>
     public int LastStableWaitersCount => _lastStableWaiters.Count;
@@ -177,7 +179,7 @@ public sealed partial class Partition : ILogListener
     /// <returns>How many of its registrations were taken out: so many calls will not come any more. A request that
     /// names the partition twice is registered twice.</returns>
     public int RemoveWaiter(IOffsetWaiter w) =>
-        _durableWaiters.Remove(w) + _highWatermarkWaiters.Remove(w) + _lastStableWaiters.Remove(w)
+        _durableWaiters.Remove(w) + _highWatermarkWaiters.Remove(w) + _lastStableWaiters.Remove(w) + _watchers.Remove(w)
         + (Followers?.RemoveWaiter(w) ?? 0) + (Volatile.Read(ref _downloads)?.Waiters.Remove(w) ?? 0);
 
     /// <inheritdoc/>
@@ -244,6 +246,15 @@ public sealed partial class Partition : ILogListener
     /// <summary>More of the log is committed; an offset below what is known changes nothing.</summary>
     internal void AdvanceHighWatermark(long highWatermark)
     {
+        if (highWatermark > HighWatermark)
+        {
+            // Without the lock a second thread would leave the calls to the first, and go on before they are made.
+            lock (_watchers)
+            {
+                _watchers.Advance(highWatermark);
+            }
+        }
+
         // News may come out of order; the offsets move before those who wait for them are called.
         Raise(ref _highWatermark, highWatermark);
         var lastStable = Log.LastStableOffset(HighWatermark);
@@ -257,6 +268,7 @@ public sealed partial class Partition : ILogListener
     {
         var first = Interlocked.CompareExchange(ref _failure, (short)error, (short)ErrorCode.None);
         var reason = first == (short)ErrorCode.None ? error : (ErrorCode)(short)first;
+        _watchers.Fail(reason);
         _durableWaiters.Fail(reason);
         _highWatermarkWaiters.Fail(reason);
         _lastStableWaiters.Fail(reason);

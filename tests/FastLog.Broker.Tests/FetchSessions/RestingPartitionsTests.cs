@@ -2,7 +2,9 @@ using FastLog.Broker.Delayed;
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Tests.Handlers;
 using FastLog.Broker.Tests.Harness;
+using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Tests.FetchSessions;
 
@@ -90,6 +92,22 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
         Wait.Until(() => WaitersOf(1) + WaitersOf(2) == 0);
     }
 
+    [Fact]
+    public async Task A_partition_is_awake_before_anybody_hears_of_its_record()
+    {
+        Open();
+        var seen = new TaskCompletionSource<int[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var first = new Waiter(() => seen.SetResult(Fetch()));
+        Session.Forget(_topic, Guid.Empty, 0);
+        Broker.Server.Replicas.Find(_topic, 0)!.TryWaitForRecords(first, ReadIsolation.ReadUncommitted, 0);
+        Ask(0, offset: 0);
+        Fetch();
+
+        Produce(0);
+
+        Assert.Equal(0, Assert.Single(await seen.Task));
+    }
+
     private void Open(int followerId = -1)
     {
         _topic = NewTopic(partitions: 3);
@@ -100,7 +118,6 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
         Assert.Equal([0, 1, 2], Fetch());
     }
 
-    // The session waited first, so it is told before the producer.
     private void Produce(int partition) => Client.Produce(_topic, TestBatch.Of("news"), partition: partition);
 
     private void Ask(int partition, long offset) =>
@@ -118,4 +135,11 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
     }
 
     private int WaitersOf(int partition) => Broker.Server.Replicas.Find(_topic, partition)!.HighWatermarkWaitersCount;
+
+    private sealed class Waiter(Action called) : IOffsetWaiter
+    {
+        public void OnOffsetReached(Partition p) => called();
+
+        public void OnPartitionFailed(Partition p, ErrorCode error) => called();
+    }
 }
