@@ -266,7 +266,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         var goingOn = ConfigureAwaitOptions.None;
         if (_window.SyncToReport is { } sync && await Task.WhenAny(answer, sync).ConfigureAwait(false) == sync)
         {
-            _reporter.Send(_request, _session.IsSynced() ? SyncReport.Synced : SyncReport.Partly);
+            _reporter.Send(_request, _session.IsSynced() ? SyncReport.Synced : SyncReport.Partly, _context.NowMs);
             // This is the flusher's thread, which is not to append an answer that has come meanwhile.
             goingOn = ConfigureAwaitOptions.ForceYielding;
         }
@@ -318,6 +318,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private void Apply(List<IFollower> outOfRange)
     {
         var barrier = new CommitBarrier(_context.Background);
+        var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail;
         using var together = OneCommit.Begin();
         foreach (var topic in _response.Responses)
         {
@@ -343,12 +344,13 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                     }
 
                     barrier.Add(follower.Partition, follower.Replica.Log.LogEndOffset);
+                    // A replica with a fault is not fetched ahead for, so no report would tell of it.
+                    canReport = canReport && _context.Ailments.Find(follower.Replica.Image, _context.NodeId) is null;
                 }
             }
         }
 
-        var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail && _reporter.GetReady(_context.NowMs);
-        _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport);
+        _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport && _reporter.GetReady(_context.NowMs));
     }
 
     private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)

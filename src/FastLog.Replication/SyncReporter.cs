@@ -9,11 +9,13 @@ internal sealed class SyncReporter(int leaderId, ILeaderConnector connector, ILo
     : IAsyncDisposable
 {
     private const int ConnectPauseMs = 1_000;
+    private const int LateAnswerMs = 100;
 
     private Task _earlier = Task.CompletedTask;
     private Task _last = Task.CompletedTask;
     private volatile ILeaderConnection? _connection;
     private long _connectAtMs = long.MinValue;
+    private long _sentMs;
 
     /// <summary>Whether a report would leave soon. Without a connection, this begins to make one.</summary>
     public bool GetReady(long nowMs)
@@ -24,12 +26,14 @@ internal sealed class SyncReporter(int leaderId, ILeaderConnector connector, ILo
             Enqueue(ConnectAsync);
         }
 
-        return _connection is { IsOpen: true } && _earlier.IsCompleted;
+        return _connection is { IsOpen: true } && _earlier.IsCompleted
+            && (_last.IsCompleted || nowMs - _sentMs < LateAnswerMs);
     }
 
     /// <summary>Reports on a fetch; only after <see cref="GetReady"/> has agreed.</summary>
-    public void Send(FetchRequest fetch, SyncReport news)
+    public void Send(FetchRequest fetch, SyncReport news, long nowMs)
     {
+        _sentMs = nowMs;
         var report = new FetchRequest
         {
             ReplicaId = fetch.ReplicaId,

@@ -114,6 +114,7 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         var follower = await GetRecordsAtTailAsync(takesReports: true);
         var next = await _leader.NextFetchAsync();
         Assert.Equal((20, 10, _context.Options.FetchWaitMsMax), (next.Offset, next.DurableOffset, next.WaitMsMax));
+        Assert.False(follower.HasSynced(new FetchAsk(Epoch, 20, Epoch, 0, DurableOffset: 10)));
         Assert.False(_leader.Report.Task.IsCompleted);
 
         if (isStopped)
@@ -138,6 +139,19 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         var next = await _leader.NextFetchAsync();
 
         Assert.Equal((20, -1), (next.Offset, next.DurableOffset));
+    }
+
+    [Fact]
+    public async Task A_replica_with_a_fault_does_not_count_on_reports()
+    {
+        _context.Ailments = new Ailments([new(2, AilmentKind.SlowDisk)]);
+        _leader.ConnectionsLeft = 2;
+        await GetRecordsAtTailAsync(takesReports: true);
+
+        _maySync.SetResult();
+        await _leader.NextFetchAsync();
+
+        Assert.Equal(1, _leader.ConnectionsLeft);
     }
 
     private async Task<FollowerReplica> GetRecordsAtTailAsync(bool takesReports)

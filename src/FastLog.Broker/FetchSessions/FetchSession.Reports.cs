@@ -21,7 +21,7 @@ internal sealed partial class FetchSession
     /// <summary>The leaders have heard what a follower's fetch says of its disk.</summary>
     public void OnLeadersTold(FetchReads reads, in FetchLimits limits, ReplicaRegistry replicas)
     {
-        if (reads == _reads)
+        if (reads == _reads && reads.All is [{ IsForbidden: false }, ..])
         {
             _told = limits;
             ApplyReport(replicas);

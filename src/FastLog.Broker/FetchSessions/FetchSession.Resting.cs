@@ -66,7 +66,8 @@ internal sealed partial class FetchSession
     public void RestIfIdle(FetchReads reads, in PartitionRead read)
     {
         var (known, offset) = (read.InSession!, read.Target.FetchOffset);
-        var isIdle = read.Error == ErrorCode.None && offset == read.UpperBound && offset == read.HighWatermark;
+        var isIdle = read.Error == ErrorCode.None && offset == read.UpperBound && offset == read.HighWatermark
+            && read.Target.DurableOffset < 0;
         if (isIdle && reads == _reads && !_isClosed && known.Node.List == _ready && known.Request == read.Target
             && known.TryWatch(read.Partition!, Privileged ? ReadIsolation.Follower : ReadIsolation.ReadUncommitted))
         {
