@@ -73,6 +73,7 @@ internal sealed partial class BrokerConfigReader
         FetchBytesMax = Int("replica.fetch.response.max.bytes"),
         PooledBytesMax = MemoryDefaults.PooledBytesFor(QueuedRequestBytesMax()),
         FetchersCount = Math.Max(1, Int("num.replica.fetchers")),
+        FetchAheadBytesMin = Int("replica.fetch.ahead.min.bytes"),
         FetchBytesMin = Int("replica.fetch.min.bytes"),
         FetchWaitMsMax = Int("replica.fetch.wait.max.ms"),
         FetchBackoffMs = Int("replica.fetch.backoff.ms"),

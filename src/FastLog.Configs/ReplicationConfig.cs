@@ -46,6 +46,9 @@ public sealed record ReplicationConfig
     /// <summary>How many bytes of free blocks are kept for the next responses of leaders.</summary>
     public long PooledBytesMax { get; init; } = 67_108_864;
 
+    /// <summary><c>replica.fetch.ahead.min.bytes</c>: the least answer whose sync is reported apart.</summary>
+    public int FetchAheadBytesMin { get; init; } = 65_536;
+
     /// <summary><c>replica.fetch.min.bytes</c>: bytes that a leader waits for before it answers.</summary>
     public int FetchBytesMin { get; init; } = 1;
 

@@ -318,6 +318,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private void Apply(List<IFollower> outOfRange)
     {
         var barrier = new CommitBarrier(_context.Background);
+        var bytesBefore = _fetchedBytes;
         var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail;
         using var together = OneCommit.Begin();
         foreach (var topic in _response.Responses)
@@ -350,6 +351,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             }
         }
 
+        canReport &= _fetchedBytes - bytesBefore >= _context.Options.FetchAheadBytesMin;
         _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport && _reporter.GetReady(_context.NowMs));
     }
 

@@ -58,6 +58,7 @@ public sealed class ConfigDefinitionTests
             "mirror.fetch.max.bytes",
             "mirror.num.fetchers",
             "num.sync.threads.per.data.dir",
+            "replica.fetch.ahead.min.bytes",
             "schema.registry.listeners",
         ];
         Assert.Equal(own, BrokerConfigDefinitions.All.Select(definition => definition.Name).Intersect(own));

@@ -25,6 +25,7 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     private readonly PartitionLog _log;
     private readonly ReplicationContext _context;
     private readonly IReadOnlyList<ReplicaFetcher> _lanes;
+    private ReplicationConfig _options = new() { FetchAheadBytesMin = 0 };
 
     public ReplicaFetcherTests()
     {
@@ -32,7 +33,7 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         _directory = LogDirectory.Open("/data", options, _files, new ManualClock(), NullLogger.Instance);
         _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
         _context = new ReplicationContext(
-            nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, _clock);
+            nodeId: 2, () => 1, () => _options, _ => default, isrChanges: null!, _clock);
         _lanes = ReplicaFetcher.Start(leaderId: 1, _context, _leader, NullLogger.Instance);
     }
 
@@ -141,10 +142,13 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         Assert.Equal((20, -1), (next.Offset, next.DurableOffset));
     }
 
-    [Fact]
-    public async Task A_replica_with_a_fault_does_not_count_on_reports()
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 65_536)]
+    public async Task Neither_a_replica_with_a_fault_nor_a_short_answer_leads_to_reports(bool hasFault, int bytesMin)
     {
-        _context.Ailments = new Ailments([new(2, AilmentKind.SlowDisk)]);
+        _options = new() { FetchAheadBytesMin = bytesMin };
+        _context.Ailments = hasFault ? new Ailments([new(2, AilmentKind.SlowDisk)]) : Ailments.None;
         _leader.ConnectionsLeft = 2;
         await GetRecordsAtTailAsync(takesReports: true);
 

@@ -13,7 +13,7 @@ namespace FastLog.Broker.Tests.Replication;
 public sealed class ReplicationTests : IAsyncLifetime
 {
     private static readonly ReplicationConfig Quick =
-        new() { LagMsMax = 1_000, FetchWaitMsMax = 100, FetchBackoffMs = 50 };
+        new() { LagMsMax = 1_000, FetchWaitMsMax = 100, FetchBackoffMs = 50, FetchAheadBytesMin = 0 };
 
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
     private readonly TestController _controller = new();
