@@ -46,9 +46,11 @@ public sealed class AclSync(MirrorLink link)
         if (added.Exists(acl => !Follows(acl, mirrored.Contains)))
         {
             // The source's users get no rights on a topic of this cluster that only has the same name.
+            // Denials follow, because wildcards do.
             var own = (await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
                 .Select(topic => topic.Name).Except(mirrored).ToHashSet();
-            added.RemoveAll(acl => TopicOf(acl) is { } topic && own.Contains(topic));
+            added.RemoveAll(
+                acl => acl.Permission == AclPermissionType.Allow && TopicOf(acl) is { } topic && own.Contains(topic));
         }
 
         foreach (var some in added.Chunk(CreationsAtOnceMax))

@@ -12,13 +12,13 @@ internal readonly record struct GroupNote(GroupNote.Seen Kind, uint Digest = 0)
 {
     public enum Seen
     {
-        /// <summary>It has never had members here.</summary>
+        /// <summary>It has never had members here, and commits at the source.</summary>
         Copied,
 
         /// <summary>It has run here before, and commits at the source.</summary>
         Busy,
 
-        /// <summary>It has run here before, and rests.</summary>
+        /// <summary>It rests on both sides.</summary>
         Resting,
 
         /// <summary>It has run here since it last committed at the source.</summary>
@@ -42,9 +42,8 @@ internal readonly record struct GroupNote(GroupNote.Seen Kind, uint Digest = 0)
     public bool LivesAtSource(uint source, bool hasRunHere) =>
         Kind == Seen.Copied ? !hasRunHere : Kind == Seen.Busy || Digest != source;
 
-    /// <summary>Whether the offsets here are still the mirror's, and so go when the source's do.</summary>
-    public bool IsMereCopy(uint here, bool hasRunHere) =>
-        Kind == Seen.Copied ? !hasRunHere : Kind == Seen.Busy || (Kind == Seen.Resting && Digest == here);
+    /// <summary>Whether the offsets here are known to be the mirror's, and so go when the source's do.</summary>
+    public bool IsMereCopy(uint here) => Kind == Seen.Resting && Digest == here;
 
     /// <summary>The note after a look.</summary>
     /// <param name="source">The digest at the source.</param>
@@ -54,8 +53,7 @@ internal readonly record struct GroupNote(GroupNote.Seen Kind, uint Digest = 0)
     public GroupNote Next(uint source, bool isBusy, bool hasRunHere, bool readsHere) =>
         isBusy ? new(hasRunHere ? Seen.Busy : Seen.Copied)
         : readsHere || (Kind == Seen.Moved && Digest == source) ? new(Seen.Moved, source)
-        : hasRunHere ? new(Seen.Resting, source)
-        : default(GroupNote);
+        : new(Seen.Resting, source);
 
     public override string ToString() => $"{Kind} {Digest}";
 }

@@ -122,11 +122,13 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             .Where(read => read.All(pair => ends.ContainsKey(pair.Key)))
             .Select(read => (read.Key, IsHeld: read.Any(pair => pair.Value.Offset > ends[pair.Key])))
             .Where(read => read.IsHeld != noted.ContainsKey(read.Key) && isCopying(read.Key.Split('/')[0]))
-            .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null))
-            .Concat(outcome.Notes.Select(note => MirrorNotes.Groups.Set(note.Key, note.Value?.ToString())))
+            .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null));
+        var ended = MirrorNotes.Groups.Of(mirror).Keys.Where(name => !isCopying(name.Split('/')[0]))
+            .Select(name => MirrorNotes.Groups.Set(name, null));
+        var known = outcome.Notes.Select(note => MirrorNotes.Groups.Set(note.Key, note.Value?.ToString()))
             .ToLookup(note => mirror.Notes.ContainsKey(note.Key));
-        await link.NoteAsync([.. notes[true], .. notes[false].Take(NotesMax - mirror.Notes.Count)], cancellationToken)
-            .ConfigureAwait(false);
+        var added = known[false].Take(NotesMax - mirror.Notes.Count);
+        await link.NoteAsync([.. notes, .. known[true], .. added, .. ended], cancellationToken).ConfigureAwait(false);
         return [.. problems, .. outcome.Problems];
     }
 
@@ -236,7 +238,7 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             var here = await GroupPositions.ReadAsync(link.Here, group, cancellationToken).ConfigureAwait(false);
             var digests = GroupNote.DigestsOf(here);
             var copies = here.In(topic => topics.Contains(topic) && isCopying(topic)
-                && look.NoteOf(topic, id).IsMereCopy(digests[topic], look.HasRun(id)));
+                && look.NoteOf(topic, id).IsMereCopy(digests[topic]));
             if (copies.Offsets.Count > 0)
             {
                 await copies.DeleteAsync(link.Here, cancellationToken).ConfigureAwait(false);

@@ -13,7 +13,7 @@ public sealed class MirrorGroupTests : TwoSites
         await StartMirroringAsync();
         await Source.StartQueueAtAsync(3);
         await Source.CommitAsync(1);
-        await UntilNotedAsync("g", GroupNote.Seen.Copied);
+        await UntilNotedAsync("g", GroupNote.Seen.Resting);
         await Here.CommitAsync(3);
         await UntilNotedAsync("g", GroupNote.Seen.Moved);
         await UntilNotedAsync("queue", GroupNote.Seen.Resting);

@@ -160,7 +160,7 @@ public sealed class MirrorRulesTests
 
     [Theory]
     [InlineData(null, 1, false, false)]
-    [InlineData("Busy 0", 1, true, true)]
+    [InlineData("Busy 0", 1, true, false)]
     [InlineData("Resting 1", 1, false, true)]
     [InlineData("Resting 1", 2, true, false)]
     [InlineData("Moved 1", 1, false, false)]
@@ -169,7 +169,7 @@ public sealed class MirrorRulesTests
         string? text, uint digest, bool livesAtSource, bool isMereCopy)
     {
         var note = GroupNote.Parse(text);
-        Assert.Equal((livesAtSource, isMereCopy), (note.LivesAtSource(digest, true), note.IsMereCopy(digest, true)));
+        Assert.Equal((livesAtSource, isMereCopy), (note.LivesAtSource(digest, true), note.IsMereCopy(digest)));
     }
 
     [Fact]

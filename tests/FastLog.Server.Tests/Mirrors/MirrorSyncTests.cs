@@ -185,10 +185,12 @@ public sealed class MirrorSyncTests : TwoSites
         await Here.WriteAsync(1, "own");
         await Here.LinkTo(Source).NoteAsync([(Site.Quick with { Topics = "own" }).ToNote()], Wait.Timeout());
 
-        await Source.Admin.CreateAclsAsync([Acl("User:there") with { ResourceName = "own" }, Acl("User:there")]);
+        var grant = Acl("User:there") with { ResourceName = "own" };
+        HashSet<AclBinding> following = [grant with { Permission = AclPermissionType.Deny }, Acl("User:there")];
+        await Source.Admin.CreateAclsAsync([grant, .. following]);
 
-        await Wait.UntilAsync(async () => (await Here.Admin.DescribeAclsAsync(new())).Count > 0);
-        Assert.Equal([Acl("User:there")], await Here.Admin.DescribeAclsAsync(new()));
+        await Wait.UntilAsync(async () => (await Here.Admin.DescribeAclsAsync(new())).Count > 1);
+        Assert.Equal(following, (await Here.Admin.DescribeAclsAsync(new())).ToHashSet());
     }
 
     [Fact]
