@@ -45,6 +45,13 @@ internal sealed class LogDirectories
         List<string> forPartitions = config.IsBroker ? [.. config.LogDirs.Select(FullPath)] : [];
         List<string> paths = [.. forPartitions.Prepend(metadata).Distinct()];
         CheckFormats(paths, files);
+        if (config.IsController && paths.Find(path => HasMetadataLog(path, files)) is { } other && other != metadata)
+        {
+            // With a new, empty log it would forget its votes, or all topics.
+            throw new IOException(
+                $"the metadata log is in {other}, and not in {metadata}: set metadata.log.dir={other}");
+        }
+
         StoredFeatures.Check(metadata, config.Quorum.IsOfOne, files);
         var found = FindClusterId(paths, files);
         var directories = new LogDirectories(config.ClusterId ?? found ?? ChooseClusterId(config, metadata));
@@ -101,6 +108,19 @@ internal sealed class LogDirectories
             {
                 // Said where it is opened.
             }
+        }
+    }
+
+    private static bool HasMetadataLog(string path, IFileSystem files)
+    {
+        try
+        {
+            return files.DirectoryExists(Path.Combine(path, MetadataLog.Partition.ToString()));
+        }
+        catch (DiskException)
+        {
+            // Said where it is opened.
+            return false;
         }
     }
 

@@ -127,6 +127,19 @@ public sealed class DirectoryFailureTests : IDisposable
     }
 
     [Fact]
+    public async Task Directories_that_have_changed_places_begin_no_second_metadata_log()
+    {
+        await (await StartWithTopic()).Stop();
+
+        var refusal = await Assert.ThrowsAsync<IOException>(new TestNode(_files, "/b", "/a").Start);
+
+        Assert.EndsWith("set metadata.log.dir=/a", refusal.Message, StringComparison.Ordinal);
+        var test = await new TestNode(_files, "/b", "/a") { Properties = ["metadata.log.dir=/a"] }.Start();
+        Assert.True(await test.Produce("t", 0));
+        await test.Stop();
+    }
+
+    [Fact]
     public async Task Without_any_directory_for_partitions_a_start_names_the_damaged_file()
     {
         var test = await new TestNode(_files, "/b") { Properties = ["metadata.log.dir=/a"] }.Start();
