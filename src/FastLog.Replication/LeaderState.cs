@@ -302,8 +302,9 @@ internal sealed class LeaderState
     }
 
     // A failover takes an in-sync replica without a fault, but a leader in the minority cannot tell who has one.
+    // A follower that stays in sync because it may only have paused can lead as soon as it is back.
     private bool MayTakeOver(int id) =>
-        _isr.IsInMaximal(id) && (Lease.IsInMinority || Ailments.Find(_image, id) is null);
+        _isr.IsInMaximal(id) && (Lease.IsInMinority || Ailments.Find(_image, id) is null or { IsBrief: true });
 
     private bool IsInDoubt(long nowMs)
     {

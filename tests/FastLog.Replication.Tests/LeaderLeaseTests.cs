@@ -66,6 +66,18 @@ public sealed class LeaderLeaseTests
     }
 
     [Fact]
+    public void A_follower_that_may_only_have_paused_is_waited_for_until_it_steps_back()
+    {
+        _leader.Follow(Whole with { PartitionEpoch = 1, Isr = [1, 2] }, _end, nowMs: 0);
+        _leader.Ailments = new Ailments([new(2, AilmentKind.SlowDisk) { IsBrief = true }]);
+        Assert.False(Write(nowMs: 1_300));
+
+        _leader.Follow(Whole with { PartitionEpoch = 2, Isr = [1] }, _end, nowMs: 1_400);
+
+        Assert.Equal(1, Acknowledged);
+    }
+
+    [Fact]
     public void A_leader_that_nobody_replaces_goes_on_without_dead_followers()
     {
         Assert.False(Write(nowMs: 1_000));
