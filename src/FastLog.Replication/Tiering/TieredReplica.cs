@@ -36,7 +36,10 @@ internal sealed class TieredReplica : IDisposable
     public TieredReplica(TieredStorage tiering, Replica replica, RemoteFolder folder, TieredReplica? before)
     {
         (_tiering, _replica, _folder, _end) = (tiering, replica, folder, _ended.Token);
-        (_leading, _leaderEpoch) = (replica.Leading, replica.Image.LeaderEpoch);
+        _leading = replica.Leading;
+
+        // The image changes before the role does, and a deposed leader must not upload in its successor's epoch.
+        _leaderEpoch = _leading?.LeaderEpoch ?? replica.Image.LeaderEpoch;
         _seenEndOffset = before?._folder == folder ? Volatile.Read(ref before._seenEndOffset) : 0;
         _seenLeaderEpoch = before?._folder == folder ? before._seenLeaderEpoch : -1;
         _givenUp = before?._folder == folder ? before._givenUp : new(concurrencyLevel: 1, capacity: 0);
