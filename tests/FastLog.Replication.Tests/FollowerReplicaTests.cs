@@ -20,6 +20,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     private readonly LogDirectory _directory;
     private readonly PartitionLog _log;
     private Ailments _ailments = Ailments.None;
+    private ReplicationContext? _context;
     private bool _isCompacted;
 
     public FollowerReplicaTests()
@@ -127,6 +128,27 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         Assert.Equal(
             endOffset == 30 ? [] : [Batches([3, 3, 3]).Length],
             strays.Select(name => _files.FileLength($"/data/{name}/00000000000000000000.log")));
+    }
+
+    [Theory]
+    [InlineData(true, 4, -1, 0)]
+    [InlineData(true, 4, 30, 0)]
+    [InlineData(true, 4, 20, 1)]
+    [InlineData(true, 5, -1, 1)]
+    [InlineData(false, 4, -1, 1)]
+    public async Task What_a_reversed_mirror_copies_anew_is_kept_aside_and_is_no_loss(
+        bool isCompacted, int uncleanEpoch, long switchOffset, long lossesCount)
+    {
+        _isCompacted = isCompacted;
+        await HaveThreeBatchesAsync();
+        var follower = Follow(highWatermark: 30, uncleanEpoch);
+        var topic = new TopicMirror(Guid.NewGuid(), "source", Guid.Empty) { SwitchedCount = switchOffset < 0 ? 0 : 1 };
+        follower.Replica.Mirror = topic.With(0, new() { CutOffset = 30, CutEpoch = 4, SwitchOffset = switchOffset });
+
+        follower.OnLeaderOffsets(leaderStart: 0, leaderEnd: 0);
+
+        Assert.Equal((0L, lossesCount), (_log.LogEndOffset, _context!.UncleanTruncationsCount));
+        Assert.Single(_files.ListDirectories("/data"), name => name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -245,12 +267,12 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         };
 
         // A follower asks for no change of the in-sync replicas.
-        var context = new ReplicationContext(
+        _context = new ReplicationContext(
             nodeId: 2, () => 1, () => new ReplicationConfig(), _ => default, isrChanges: null!, new ManualClock())
         {
             Ailments = _ailments,
         };
         return new FollowerReplica(
-            new Replica("t", _log.TopicId, 0, _log, image, settings, highWatermark), context, NullLogger.Instance);
+            new Replica("t", _log.TopicId, 0, _log, image, settings, highWatermark), _context, NullLogger.Instance);
     }
 }
