@@ -209,6 +209,13 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             found = Walk(segment, size, crcFrom, isTrusted);
         }
 
+        // The quorum checks and repairs the offsets of the metadata log itself.
+        if (isLast && found is { Problem: null, EndsAfterGap: true } && !MayHaveGaps && !partition.IsMetadata
+            && request.RecoveryPoint > segment.BaseOffset && found.NextOffset > request.RecoveryPoint)
+        {
+            found = WalkToMisplacedEnd(segment, size, crcFrom, isTrusted);
+        }
+
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
         // What a truncation has taken was acknowledged, so it must not pass for a torn write.
         bool hasGap = isMarked && !(isLast && segment.Log.File.IsZeroFrom(found.SizeInBytes, size));
@@ -260,6 +267,23 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         return found.Problem is not null && file.HasFailedBetween(found.SizeInBytes, size)
             ? found with { Problem = "the device cannot read the file" }
             : found;
+    }
+
+    // No batch follows the last one to tell against its base offset, but the recovery point can.
+    private SegmentScanResult WalkToMisplacedEnd(LogSegment segment, long size, long crcFrom, bool isTrusted)
+    {
+        var found = WalkAnew(size);
+        return found is { Problem: null, EndsAfterGap: true } && found.EndWithoutGap == request.RecoveryPoint
+            ? WalkAnew(found.LastPosition) with { Problem = "the base offset of the last batch is wrong" }
+            : found;
+
+        SegmentScanResult WalkAnew(long end)
+        {
+            segment.Index.Clear();
+            segment.TimeIndex.Clear();
+            _epochs.TruncateFromEnd(Math.Max(crcFrom, segment.BaseOffset));
+            return Walk(segment, end, crcFrom, isTrusted);
+        }
     }
 
     // Damage in promised records that has sound batches behind it. The next walk passes over it.

@@ -27,6 +27,12 @@ internal readonly record struct SegmentScanResult(
 {
     /// <summary>The real end of the last batch, if its neighbours show that its base offset is wrong; else 0.</summary>
     public long MisplacedEnd { get; init; }
+
+    /// <summary>Where the last sound batch begins in the file.</summary>
+    public long LastPosition { get; init; }
+
+    /// <summary>The offset after that batch, if it followed the one walked before it without a gap.</summary>
+    public long EndWithoutGap { get; init; }
 }
 
 /// <summary>
@@ -89,6 +95,7 @@ internal static class SegmentScan
         bool endsAfterGap = false;
         long gapStart = 0;
         long endWithoutGap = 0;
+        long lastPosition = 0;
         EpochEntry? witness = null;
         var holes = Array.FindAll(segment.Holes, hole => hole.HasRemains && hole.EndPosition < end);
         for (var expected = start; scanner.MoveNext(holes); expected = scanner.NextPosition)
@@ -134,6 +141,7 @@ internal static class SegmentScan
             lastEpoch = header.PartitionLeaderEpoch;
             endsAfterGap = header.BaseOffset > (scanner.Position > start || start == 0 ? nextOffset : lastIndexed);
             gapStart = nextOffset;
+            lastPosition = scanner.Position;
             endWithoutGap = nextOffset + header.LastOffsetDelta + 1;
             if (isFresh && checkedFrom < 0)
                 checkedFrom = scanner.Position;
@@ -151,7 +159,11 @@ internal static class SegmentScan
 
         SegmentScanResult EndAt(long position) =>
             new(nextOffset, position, position - start, checkedFrom < 0 ? position : checkedFrom, problem, lastEpoch,
-                isOutOfOrder, endsAfterGap, witness);
+                isOutOfOrder, endsAfterGap, witness)
+            {
+                LastPosition = lastPosition,
+                EndWithoutGap = endWithoutGap,
+            };
     }
 
     // No CRC covers an epoch. One that differs between two equal ones would take their start out of the table.

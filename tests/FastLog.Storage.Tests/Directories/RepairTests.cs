@@ -166,6 +166,21 @@ public sealed class RepairTests
         Assert.InRange(_stand.Log.Damage.Offset!.Value, 4, 5);
     }
 
+    [Fact]
+    public async Task A_last_batch_that_a_flip_has_moved_beyond_the_recovery_point_is_a_short_end()
+    {
+        await _stand.Directory.DisposeAsync();
+        Disk.FlipBit(Segment(4), BatchBytes + 6, 3);
+
+        Assert.Equal(new LogRemains(2, 5, 6), Assert.Throws<LogCorruptException>(_stand.Start).Remains);
+        Disk.Kill();
+        Assert.Equal(new LogRemains(2, 5, 6), Assert.Throws<LogCorruptException>(_stand.Start).Remains);
+
+        var log = _stand.Directory.OpenWhatIsLeft(LogStand.Partition, LogStand.TopicId, _stand.Config);
+        Assert.Equal(5, log.LogEndOffset);
+        Assert.Equal(5, LogStand.ReadAll(log).Count);
+    }
+
     [Theory]
     [InlineData("orders-0", -1)]
     [InlineData(OffsetCheckpointFile.RecoveryPoint, -1)]
