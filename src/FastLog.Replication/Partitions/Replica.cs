@@ -75,7 +75,11 @@ public sealed partial class Replica
     internal PartitionLog Log { get; }
 
     /// <summary>The high watermark that was noted before the start, if the log ends before it; else -1.</summary>
-    internal long LostEndOffset => _storedHighWatermark > Log.LogEndOffset ? _storedHighWatermark : -1;
+    internal long LostEndOffset =>
+        Math.Max(_storedHighWatermark, HighWatermarkBeforeRepair) is var noted && noted > Log.LogEndOffset ? noted : -1;
+
+    /// <summary>What was noted as committed of an unsynced log that was lost and is fetched again; else 0.</summary>
+    internal long HighWatermarkBeforeRepair { get; set; }
 
     /// <summary>Where the topic is copied from, or was; null unless a mirror has had it.</summary>
     internal TopicMirror? Mirror
@@ -112,6 +116,7 @@ public sealed partial class Replica
     internal void CutTo(long offset)
     {
         Log.TruncateTo(offset);
+        HighWatermarkBeforeRepair = 0;
         _storedHighWatermark = Math.Min(_storedHighWatermark, Log.LogEndOffset);
     }
 

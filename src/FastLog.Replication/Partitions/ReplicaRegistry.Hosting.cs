@@ -32,7 +32,12 @@ public sealed partial class ReplicaRegistry
         {
             var (topic, index) = (replica.Topic, replica.Index);
             var image = replica.Image;
-            if ((OpenUnlessLost(replica) ?? TryRepair(replica)) is not { } log)
+            var opened = OpenUnlessLost(replica);
+
+            // A repair lowers the checkpoint, and the leader that it counts on may have lost its unsynced end too.
+            var isRefetchedUnsynced = opened is null && image.Leader != _nodeId && replica.Config.FlushMessages > 1;
+            var beforeRepair = isRefetchedUnsynced ? _store.HighWatermarkOf(replica.Partition) : 0;
+            if ((opened ?? TryRepair(replica)) is not { } log)
             {
                 return null;
             }
@@ -42,6 +47,7 @@ public sealed partial class ReplicaRegistry
             {
                 Tiering = Tiering,
                 Mirror = topic.Mirror,
+                HighWatermarkBeforeRepair = beforeRepair,
             };
             hosted.Update(topic.Remote?.LogOf(index));
 

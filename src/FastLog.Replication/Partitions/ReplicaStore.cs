@@ -248,7 +248,9 @@ internal sealed class ReplicaStore(
     {
         lock (_lock)
         {
-            return _homes.TryGetValue(partition, out var home) ? home.CheckpointedHighWatermark(partition) : 0;
+            return _homes.TryGetValue(partition, out var home) ? home.CheckpointedHighWatermark(partition)
+                : _missing.TryGetValue(partition, out var missing) ? missing.Directory.HighWatermarkOfAbsent(partition)
+                : 0;
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         HighWatermarks.Load(hasFolder);
         CleanedOffsets.Load(hasFolder);
         TombstoneOffsets.Load(hasFolder);
-        StoredLogs.Load(RecoveryPoints.Absent.Union(HighWatermarks.Absent).Where(log => !log.IsMetadata));
+        StoredLogs.Load(RecoveryPoints.Absent.Keys.Union(HighWatermarks.Absent.Keys).Where(log => !log.IsMetadata));
         // A clean stop removes the guard first, so a marker beside it is from another time.
         WasCleanShutdown = CleanShutdown.Exists && !new JournalGuard(resources.Files, path).Exists;
         // After a clean stop the recovery points say as much, and another broker may have cut the logs.

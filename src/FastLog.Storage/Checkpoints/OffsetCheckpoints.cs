@@ -29,7 +29,7 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
     public bool WasWhole { get; private set; }
 
     /// <summary>The logs that the start did not find, although their offsets were above 0.</summary>
-    public List<TopicPartition> Absent { get; private set; } = [];
+    public Dictionary<TopicPartition, long> Absent { get; private set; } = [];
 
     /// <summary>Whether anything is told of any log.</summary>
     public bool IsEmpty
@@ -50,7 +50,7 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
         lock (_lock)
         {
             _offsets = ReadOrReplace(isNew);
-            Absent = [.. _offsets.Keys.Where(partition => _offsets[partition] > 0 && !isKept(partition))];
+            Absent = _offsets.Where(entry => entry.Value > 0 && !isKept(entry.Key)).ToDictionary();
             Drop([.. _offsets.Keys.Where(partition => !isKept(partition))]);
             WasWhole &= _dropped.Count == 0;
         }

@@ -22,6 +22,10 @@ public sealed partial class LogDirectory
     /// <summary>The logs that have had records here, whether their folders are there or not.</summary>
     public List<ExistingPartition> StoredPartitions() => Checkpoints.StoredLogs.All;
 
+    /// <summary>The high watermark that the start found noted for a log without a folder; 0 for none.</summary>
+    public long HighWatermarkOfAbsent(TopicPartition partition) =>
+        Checkpoints.HighWatermarks.Absent.GetValueOrDefault(partition);
+
     /// <summary>Such a log is not missed: it was deleted, lies elsewhere, or is made anew.</summary>
     public void ForgetStored(TopicPartition partition) => Checkpoints.StoredLogs.Forget(partition);
 

@@ -181,6 +181,18 @@ public sealed class RepairTests
         Assert.Equal(5, LogStand.ReadAll(log).Count);
     }
 
+    [Fact]
+    public void The_high_watermark_of_a_lost_folder_is_known_but_not_given_to_a_new_log()
+    {
+        Disk.Kill();
+        Disk.Lose("/data/orders-0");
+
+        _stand.Start();
+
+        Assert.Equal(6, _stand.Directory.HighWatermarkOfAbsent(LogStand.Partition));
+        Assert.Equal(0, _stand.Directory.CheckpointedHighWatermark(LogStand.Partition));
+    }
+
     [Theory]
     [InlineData("orders-0", -1)]
     [InlineData(OffsetCheckpointFile.RecoveryPoint, -1)]
