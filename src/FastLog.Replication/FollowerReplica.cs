@@ -417,48 +417,10 @@ internal sealed class FollowerReplica : IFollower, ILogListener
                 return;
             }
 
-            ReportCut(offset, highWatermark, folder);
+            CommittedCut.Report(Replica, _context, _logger, offset, highWatermark, folder);
         }
 
         Cut(offset, static (log, offset) => log.TruncateTo(offset));
-    }
-
-    /// <summary>
-    /// Whether the records below an offset come from a mirror's source again. A replica that had compacted beyond the
-    /// cut of a takeover starts empty, and may lead others that had not.
-    /// </summary>
-    private bool IsMirroredAnew(long endOffset) =>
-        Replica.Settings.IsCompacted
-        && Replica.Mirror is { } topic
-        && topic.Find(Replica.Index) is { } mirror
-        && mirror.CutEpoch == Replica.Image.UncleanEpoch
-        && Log.EpochOf(endOffset - 1) < mirror.CutEpoch
-        && (topic.IsCopying || endOffset <= mirror.SwitchOffset);
-
-    private void ReportCut(long offset, long highWatermark, string folder)
-    {
-        if (IsMirroredAnew(highWatermark))
-        {
-            _logger.LogWarning(
-                ClusterEvents.Of("mirror-cut"),
-                "{Partition}: its leader takes the offsets from {Offset} to {HighWatermark} from the mirror's source "
-                + "again. This replica's copy of them is kept in {Folder}",
-                this,
-                offset,
-                highWatermark,
-                folder);
-            return;
-        }
-
-        _context.CountUncleanTruncation();
-        _logger.LogError(
-            ClusterEvents.Of("records-lost"),
-            "{Partition}: an unclean election loses the committed offsets from {Offset} to {HighWatermark}. "
-            + "This replica's copy of them is kept in {Folder}",
-            this,
-            offset,
-            highWatermark,
-            folder);
     }
 
     private void Refuse(long offset, long highWatermark)

@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Recovery;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -13,7 +14,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
 {
     private readonly LeaderEpochCache _epochs = new();
     private readonly List<LogSegment> _segments = [];
-    private readonly HashSet<long> _unindexed = [];
+    private readonly TransactionIndexCheck _transactions = new(store.Logger);
     private Dictionary<long, SegmentList.Entry> _listed = [];
     private long _scannedBytes;
     private long _cutBytes;
@@ -120,7 +121,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             && names.Contains(SegmentNames.Of(baseOffset, SegmentNames.TimeIndex));
         // A roll syncs the log file; the indexes' last entries are synced by the flush after it, which moves the point on.
         bool areIndexesSynced = hasIndexes && (request.IsClean || limit < request.RecoveryPoint);
-        LookAtTransactions(segment, limit, areIndexesSynced, names);
+        _isChanged |= _transactions.ResetIfUnsound(segment, limit, areIndexesSynced, names, _listed);
         if (isTrusted && ((areIndexesSynced && !isLast) || size == 0))
         {
             // Nothing of it is opened before somebody wants to read it, or write to it.
@@ -142,46 +143,6 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
 
     // Up to the next segment's base, unless a replica of a compacted log has a gap there wider than a segment can be.
     private static long EndOf(LogSegment segment, long limit) => Math.Min(limit, segment.BaseOffset + 1L + int.MaxValue);
-
-    // Its entries are no more to be trusted than the other indexes. Filled again when the producers are replayed.
-    private void LookAtTransactions(LogSegment segment, long limit, bool isTrusted, HashSet<string> names)
-    {
-        bool exists = names.Contains(SegmentNames.Of(segment.BaseOffset, SegmentNames.TransactionIndex));
-        using SegmentFile held = segment.Log.Acquire();
-        bool isSound = isTrusted && (!exists || IsSound(segment, limit));
-        if (isSound && (!_listed.TryGetValue(segment.BaseOffset, out SegmentList.Entry listed) || listed.TransactionsChecksum == segment.Transactions.Checksum))
-            return;
-        if (isTrusted)
-            store.Logger.LogWarning(
-                "Rebuilding the transaction index of {Log}: it does not match the log", segment.Log.File.Path);
-        if (exists)
-            segment.Transactions.Reset();
-        _unindexed.Add(segment.BaseOffset);
-        _isChanged |= exists;
-    }
-
-    private static bool IsSound(LogSegment segment, long limit)
-    {
-        try
-        {
-            return segment.Transactions.IsSound(segment.BaseOffset, limit);
-        }
-        catch (DiskException refusal) when (refusal.IsRefused)
-        {
-            return false;
-        }
-    }
-
-    private void FlushTransactions()
-    {
-        foreach (LogSegment segment in _segments)
-        {
-            if (!_unindexed.Contains(segment.BaseOffset))
-                continue;
-            using SegmentFile held = segment.Log.Acquire();
-            segment.Transactions.Flush();
-        }
-    }
 
     private bool Scan(LogSegment segment, long limit, long size, bool isTrusted)
     {
@@ -428,9 +389,9 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
         var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady);
-        var producers = replay.Rebuild(_unindexed);
+        var producers = replay.Rebuild(_transactions.Unindexed);
         _scannedBytes += replay.WalkedBytes;
-        FlushTransactions();
+        _transactions.Flush(_segments);
         if (_isChanged)
             store.SyncDirectory();
         foreach (LogSegment segment in segments)

@@ -1,0 +1,48 @@
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace FastLog.Replication;
+
+/// <summary>Tells the operator that a follower has set committed records aside, and whether they are lost.</summary>
+internal static class CommittedCut
+{
+    public static void Report(
+        Replica replica, ReplicationContext context, ILogger logger, long offset, long highWatermark, string folder)
+    {
+        if (IsMirroredAnew(replica, highWatermark))
+        {
+            logger.LogWarning(
+                ClusterEvents.Of("mirror-cut"),
+                "{Partition}: its leader takes the offsets from {Offset} to {HighWatermark} from the mirror's source "
+                + "again. This replica's copy of them is kept in {Folder}",
+                replica,
+                offset,
+                highWatermark,
+                folder);
+            return;
+        }
+
+        context.CountUncleanTruncation();
+        logger.LogError(
+            ClusterEvents.Of("records-lost"),
+            "{Partition}: an unclean election loses the committed offsets from {Offset} to {HighWatermark}. "
+            + "This replica's copy of them is kept in {Folder}",
+            replica,
+            offset,
+            highWatermark,
+            folder);
+    }
+
+    /// <summary>
+    /// Whether the records below an offset come from a mirror's source again. A replica that had compacted beyond the
+    /// cut of a takeover starts empty, and may lead others that had not.
+    /// </summary>
+    private static bool IsMirroredAnew(Replica replica, long endOffset) =>
+        replica.Settings.IsCompacted
+        && replica.Mirror is { } topic
+        && topic.Find(replica.Index) is { } mirror
+        && mirror.CutEpoch == replica.Image.UncleanEpoch
+        && replica.Log.EpochOf(endOffset - 1) < mirror.CutEpoch
+        && (topic.IsCopying || endOffset <= mirror.SwitchOffset);
+}
