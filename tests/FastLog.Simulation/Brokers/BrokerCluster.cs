@@ -76,6 +76,8 @@ internal sealed class BrokerCluster
 
     public SyncedRecordsCheck Synced { get; } = new();
 
+    public LeavingReplicas Leaving { get; } = new();
+
     public IReadOnlyList<SimulatedClient> Clients => _clients;
 
     public IReadOnlyList<NodeMachine> Nodes { get; }
@@ -135,9 +137,10 @@ internal sealed class BrokerCluster
     public IEnumerable<PartitionImage> PartitionsOn(int brokerId) =>
         Image.Topics.SelectMany(topic => topic.Partitions.ToArray()).Where(found => found.HasReplica(brokerId));
 
-    /// <summary>Whether each partition of a broker has another replica that serves and is in sync.</summary>
-    public bool CanDoWithout(int brokerId) =>
-        PartitionsOn(brokerId).All(partition => partition.Isr.Any(id => id != brokerId && Brokers[id - 1].IsServing));
+    /// <summary>Whether each partition of a broker has another replica that serves and stays in sync.</summary>
+    public bool CanDoWithout(int brokerId) => Image.Topics.All(topic => Enumerable.Range(0, topic.Partitions.Length)
+        .Where(index => topic.Partitions[index].HasReplica(brokerId))
+        .All(index => Leaving.Staying(topic, index).Any(id => id != brokerId && Brokers[id - 1].IsServing)));
 
     /// <summary>A node knows that metadata is committed.</summary>
     public void OnCommitted(MetadataImage image)

@@ -141,6 +141,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         {
             cluster.Mistake.OnDone(this);
             cluster.Synced.Look(node.Replicas);
+            cluster.Leaving.Look(node.Replicas);
             cluster.Disks?.Look(this);
             cluster.Tiers?.Look(this);
         }
