@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -274,6 +275,12 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         using (await answer.ConfigureAwait(goingOn))
         {
             _session.OnResponse(_response);
+            if (!NodeEnvironment.Current.IsOnPool && MayRoll())
+            {
+                // A roll syncs, and this thread watches the sockets of others too.
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            }
+
             Apply(outOfRange);
         }
 
@@ -313,6 +320,23 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         {
             request.ReplicaId = _context.NodeId;
         }
+    }
+
+    private bool MayRoll()
+    {
+        foreach (var topic in _response.Responses)
+        {
+            foreach (var data in topic.Partitions)
+            {
+                if (_session.Find(topic.TopicId, data.PartitionIndex) is var (follower, _)
+                    && follower.Partition.MayRollFor(data.Records.Bytes))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     private void Apply(List<IFollower> outOfRange)

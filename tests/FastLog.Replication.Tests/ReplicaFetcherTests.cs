@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using FastLog.Configs;
 using FastLog.Metadata.Configs;
@@ -158,6 +159,31 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         Assert.Equal(1, _leader.ConnectionsLeft);
     }
 
+    [Fact]
+    public async Task A_busy_log_does_not_roll_on_the_thread_that_reads_the_socket()
+    {
+        var follower = Follow(_log);
+        while (_directory.AppendBufferUsedBytes == 0)
+        {
+            Assert.Equal(AppendError.None, _log.Append(NextRecords().Bytes, AppendOrigin.Replication, -1).Error);
+        }
+
+        await Wait.UntilAsync(() => _log.DurableEndOffset == _log.LogEndOffset);
+        _log.Config = new LogConfig { SegmentBytes = (int)_log.SizeInBytes };
+        _lanes[(int)FetchLane.CatchUp].Add(follower);
+        var fetch = await _leader.NextFetchAsync();
+        Fill(fetch, highWatermark: 0);
+        var socket = new Thread(fetch.Answered.SetResult);
+        var syncers = new ConcurrentBag<Thread>();
+        _files.OnSyncing = _ => syncers.Add(Thread.CurrentThread);
+
+        socket.Start();
+        await Wait.UntilAsync(() => _log.SegmentCount == 2);
+
+        Assert.NotEmpty(syncers);
+        Assert.DoesNotContain(socket, syncers);
+    }
+
     private async Task<FollowerReplica> GetRecordsAtTailAsync(bool takesReports)
     {
         var follower = Follow(_log);
@@ -204,14 +230,19 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
                 _maySync.Task.Wait();
             }
         };
+        Fill(fetch, highWatermark);
+
+        // On a thread of the pool the fetcher goes on at once, and so has planned its next step when this returns.
+        await Task.Run(fetch.Answered.SetResult);
+    }
+
+    private void Fill(Fetch fetch, long highWatermark)
+    {
         var topic = fetch.Response.Responses.Add();
         topic.TopicId = _log.TopicId;
         var partition = topic.Partitions.Add();
         partition.HighWatermark = highWatermark;
         partition.Records = NextRecords();
-
-        // On a thread of the pool the fetcher goes on at once, and so has planned its next step when this returns.
-        await Task.Run(fetch.Answered.SetResult);
     }
 
     private sealed record Fetch(long Offset, long DurableOffset, int WaitMsMax, FetchResponse Response)

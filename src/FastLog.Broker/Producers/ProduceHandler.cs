@@ -79,9 +79,7 @@ internal sealed partial class ProduceHandler(
         {
             foreach (var data in topic.PartitionData)
             {
-                if (replicas.Find(topic.Name, data.Index) is { } partition
-                    && RecordBatchHeader.TryRead(data.Records.Bytes, out var header)
-                    && partition.MayRollFor(header))
+                if (replicas.Find(topic.Name, data.Index)?.MayRollFor(data.Records.Bytes) == true)
                 {
                     return true;
                 }

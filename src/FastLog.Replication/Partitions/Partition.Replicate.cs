@@ -103,7 +103,7 @@ public sealed partial class Partition
     public bool LacksBatchBefore(in RecordBatchHeader batch) => Log.LacksBatchBefore(batch);
 
     /// <inheritdoc cref="PartitionLog.MayRollFor"/>
-    public bool MayRollFor(in RecordBatchHeader batch) => Log.MayRollFor(batch);
+    public bool MayRollFor(in ReadOnlySequence<byte> records) => Log.MayRollFor(records);
 
     /// <summary>Whether this broker began to lead within some time, and another one may have led before.</summary>
     public bool HasTakenOver(int withinMs) =>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -9,13 +10,14 @@ public sealed partial class PartitionLog
     private volatile bool _isRolling;
 
     /// <summary>
-    /// Whether a busy log would make the append of a batch wait for a roll, which syncs. It only tells which thread
+    /// Whether a busy log would make the append of batches wait for a roll, which syncs. It only tells which thread
     /// should append, so it may be wrong. It takes no lock.
     /// </summary>
-    public bool MayRollFor(in RecordBatchHeader batch) =>
+    public bool MayRollFor(in ReadOnlySequence<byte> records) =>
         _isRolling
         || (_isGathering
-            && new RollRule(batch.TotalSizeInBytes, LogEndOffset, batch.MaxTimestamp, NowMs)
+            && RecordBatchHeader.TryRead(records, out var first)
+            && new RollRule(records.Length, LogEndOffset, first.MaxTimestamp, NowMs)
                 .IsFullOrOld(Segments[^1], Partition, Config));
 
     /// <summary>Starts a new segment unless the active one is empty.</summary>

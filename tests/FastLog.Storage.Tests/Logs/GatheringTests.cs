@@ -156,10 +156,9 @@ public sealed class GatheringTests(ITestOutputHelper output)
     {
         var stand = new LogStand(config: new LogConfig { SegmentBytes = 1_000 }, options: AtOnce);
         var batch = TestBatches.Make(1);
-        RecordBatchHeader.TryRead(batch, out var header);
         while (stand.Log.SegmentCount < 4)
         {
-            var expectedCount = stand.Log.SegmentCount + (stand.Log.MayRollFor(header) ? 1 : 0);
+            var expectedCount = stand.Log.SegmentCount + (stand.Log.MayRollFor(new(batch)) ? 1 : 0);
             stand.MustAppend(batch);
             Assert.Equal(expectedCount, stand.Log.SegmentCount);
         }
