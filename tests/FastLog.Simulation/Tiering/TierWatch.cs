@@ -59,6 +59,7 @@ internal sealed class TierWatch
             (partition.EndOffsetMax, partition.InheritedEnd) = (before.EndOffsetMax, before.Remote!.EndOffset);
             partition.Ledger.AllowStart(before.Ledger.StartMax);
             var start = before.Remote.StartOffset;
+            partition.Expired = before.Recorded.FindAll(segment => segment.EndOffset <= start);
             partition.UnmarkedStart = Store.Find(before.Names.OfStart(start)) is null ? start : null;
             foreach (var record in before.Remote.Segments.SelectMany(segment => RecordsOf(before, segment)))
             {
@@ -209,8 +210,10 @@ internal sealed class TierWatch
     {
         var ledger = partition.Ledger;
         _world.History.Note($"{ledger.Name} has {remote.StartOffset} to {remote.EndOffset} in the store");
-        foreach (var segment in remote.Segments.Skip(remote.IndexOf(endBefore)))
+        foreach (var segment in remote.Segments.Skip(remote.IndexOf(endBefore)).Except(partition.Expired))
         {
+            partition.Recorded.Add(segment);
+
             // The lost cluster may have deleted expired records while the store refused the mark of their end.
             if (segment.IsGap && segment.EndOffset <= partition.UnmarkedStart)
             {
@@ -306,6 +309,11 @@ internal sealed class TierWatch
     {
         /// <summary>What the metadata log says, whoever knows it yet.</summary>
         public RemoteLog? Remote { get; set; }
+
+        public List<RemoteSegment> Recorded { get; } = [];
+
+        /// <summary>What the lost cluster recorded and let go. A copy of its log may commit that once more.</summary>
+        public List<RemoteSegment> Expired { get; set; } = [];
 
         public int UncleanEpoch { get; set; } = -1;
 
