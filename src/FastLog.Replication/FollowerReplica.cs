@@ -12,13 +12,14 @@ namespace FastLog.Replication;
 /// One partition that this broker follows in one leader epoch: does with its log what <see cref="FollowerState"/>
 /// decides.
 /// <para>Whoever fetches for it holds its gate while the log is written, and <see cref="Stop"/> takes the gate too:
-/// once it has returned nothing of the old leader reaches the log any more.</para>
+/// once it has returned no record of the old leader reaches the log any more.</para>
 /// </summary>
 internal sealed class FollowerReplica : IFollower, ILogListener
 {
     // Nobody reads here until this broker leads, and then consumers that are little behind find records in memory.
     private const int CachedTailBytes = 16 * 1024 * 1024;
     private const int SlowDiskPauseMs = 100;
+    private const int DeletionLookMs = 20;
 
     private readonly Lock _gate = new();
     private readonly ReplicationContext _context;
@@ -26,6 +27,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     private readonly ILogger _logger;
     private Partition _partition;
     private ReplicaFetcher? _fetcher;
+    private Task _deletion = Task.CompletedTask;
     private long _leaderHighWatermark = -1;
     private long _leaderLogStart = -1;
     private long _doubtedOffset = -1;
@@ -133,9 +135,9 @@ internal sealed class FollowerReplica : IFollower, ILogListener
 
             if (_leaderLogStart > start && _leaderLogStart <= Math.Min(end, durableEnd))
             {
-                // What the leader deleted goes here too.
-                Guarded(() => Log.AdvanceLogStart(_leaderLogStart));
-                start = Log.LogStartOffset;
+                // What the leader deleted goes here too. That takes several syncs, which the fetcher does not wait for.
+                _deletion = _deletion.IsCompleted ? DeleteAsync(Log.DeferLogStart(_leaderLogStart)) : _deletion;
+                retryAtMs = Math.Min(retryAtMs, nowMs + DeletionLookMs);
             }
 
             var isCleanedOffsetWanted = Replica.Settings.IsCompacted
@@ -462,6 +464,14 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
     }
 
+    private Task DeleteAsync(Action delete) => _context.DeleteInTurn(() =>
+    {
+        if (!Volatile.Read(ref _isStopped))
+        {
+            Guarded(delete);
+        }
+    });
+
     private void Guarded(Action change)
     {
         try
@@ -472,7 +482,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         {
             // A directory that failed says so itself; a full one may have room again later.
             _logger.LogDebug(failure, "{Partition}: its log cannot be changed", this);
-            _state.BackOff(_context.NowMs);
+            BackOff();
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
@@ -196,7 +197,6 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         var nowMs = _context.NowMs;
         var options = _context.Options;
-        var isOverQuota = _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs);
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _session.Begin(_request);
         foreach (var follower in _followers)
@@ -213,7 +213,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
             // Not for one that changes over: this fetch could reach the leader last, and take back a sync's news.
             var isAhead = _window.IsAhead && lane == _lane;
-            if (isOverQuota && follower.IsThrottled)
+            if (follower.IsThrottled
+                && _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs))
             {
                 retryAtMs = Math.Min(retryAtMs, nowMs + ThrottledPauseMs);
             }
@@ -275,10 +276,9 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         using (await answer.ConfigureAwait(goingOn))
         {
             _session.OnResponse(_response);
-            if (!NodeEnvironment.Current.IsOnPool && MayRoll())
+            if (!NodeEnvironment.Current.IsOnPool && MayRollOrCut())
             {
-                // A roll syncs, and this thread watches the sockets of others too.
-                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                await LeaveSocketThread();
             }
 
             Apply(outOfRange);
@@ -322,14 +322,18 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
     }
 
-    private bool MayRoll()
+    // A roll or a cut syncs, and the thread that read the answer watches the sockets of others too.
+    private static ConfiguredTaskAwaitable LeaveSocketThread() =>
+        Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+    private bool MayRollOrCut()
     {
         foreach (var topic in _response.Responses)
         {
             foreach (var data in topic.Partitions)
             {
                 if (_session.Find(topic.TopicId, data.PartitionIndex) is var (follower, _)
-                    && follower.Partition.MayRollFor(data.Records.Bytes))
+                    && (data.DivergingEpoch.EndOffset >= 0 || follower.Partition.MayRollFor(data.Records.Bytes)))
                 {
                     return true;
                 }
@@ -383,6 +387,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     {
         var ends = await AskOffsetsAsync(connection, followers, _ => OffsetQueries.Latest).ConfigureAwait(false);
         var starts = await AskOffsetsAsync(connection, followers, one => one.StartQuery).ConfigureAwait(false);
+        await LeaveSocketThread();
         foreach (var follower in followers)
         {
             var partition = follower.Replica.Log.Partition;

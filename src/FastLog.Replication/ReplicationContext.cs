@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Control;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Security.Quotas;
 
@@ -23,6 +24,8 @@ internal sealed class ReplicationContext(
     BackgroundWork? background = null)
 {
     private readonly long _startTimestamp = time.GetTimestamp();
+    private readonly Lock _deletionsLock = new();
+    private Task _lastDeletion = Task.CompletedTask;
     private long _uncleanTruncationsCount;
     private volatile Ailments _ailments = Ailments.None;
     private volatile bool _isInMinority;
@@ -83,4 +86,13 @@ internal sealed class ReplicationContext(
     public void CountUncleanTruncation() => Interlocked.Increment(ref _uncleanTruncationsCount);
 
     public void ReportSoon() => ReportsChanged?.Invoke();
+
+    /// <summary>Deletes records of a follower after those of the others, so that one thread waits for disks.</summary>
+    public Task DeleteInTurn(Action delete)
+    {
+        lock (_deletionsLock)
+        {
+            return _lastDeletion = NodeEnvironment.Current.RunAfter(_lastDeletion, _ => delete());
+        }
+    }
 }

@@ -184,6 +184,47 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         Assert.DoesNotContain(socket, syncers);
     }
 
+    [Fact]
+    public async Task A_follower_fetches_and_appends_while_the_leaders_start_is_written_to_its_disk()
+    {
+        var follower = Follow(_log);
+        follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { LogStartOffset = 5, Records = NextRecords() });
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
+        var isWriting = false;
+        _files.OnSyncing = path =>
+        {
+            if (path.Contains("log-start-offset", StringComparison.Ordinal))
+            {
+                Volatile.Write(ref isWriting, true);
+                _maySync.Task.Wait();
+            }
+        };
+
+        _lanes[(int)FetchLane.CatchUp].Add(follower);
+        var fetch = await _leader.NextFetchAsync();
+        await Wait.UntilAsync(() => Volatile.Read(ref isWriting));
+        Fill(fetch, highWatermark: 100);
+        _ = Task.Run(fetch.Answered.SetResult);
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 20);
+
+        Assert.Equal(0, _log.LogStartOffset);
+        _maySync.SetResult();
+        await Wait.UntilAsync(() => _log.LogStartOffset == 5);
+    }
+
+    [Fact]
+    public void A_start_that_was_put_off_deletes_no_records_that_came_after_a_cut()
+    {
+        _log.Append(NextRecords().Bytes, AppendOrigin.Replication, -1);
+        var advance = _log.DeferLogStart(5);
+        _log.TruncateTo(0);
+        _log.Append(NextRecords().Bytes, AppendOrigin.Replication, -1);
+
+        advance();
+
+        Assert.Equal((0, 10), (_log.LogStartOffset, _log.LogEndOffset));
+    }
+
     private async Task<FollowerReplica> GetRecordsAtTailAsync(bool takesReports)
     {
         var follower = Follow(_log);

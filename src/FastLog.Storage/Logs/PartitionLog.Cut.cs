@@ -51,7 +51,16 @@ public sealed partial class PartitionLog
     /// <exception cref="ArgumentOutOfRangeException">OFFSET_OUT_OF_RANGE: beyond the log's end.</exception>
     /// <exception cref="LogUnavailableException">KAFKA_STORAGE_ERROR.</exception>
     /// <exception cref="DiskException">The directory failed and is offline.</exception>
-    public void AdvanceLogStart(long offset) => RunLocked(() =>
+    public void AdvanceLogStart(long offset) => RunBesideAppends(() => RaiseStart(offset));
+
+    /// <summary>Gives an <see cref="AdvanceLogStart"/> for later, which does nothing once the log was cut.</summary>
+    public Action DeferLogStart(long offset)
+    {
+        var cutsCount = CutsCount;
+        return () => RunBesideAppends(() => RaiseStart(cutsCount == CutsCount ? offset : LogStartOffset));
+    }
+
+    private void RaiseStart(long offset)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(offset, LogEndOffset);
         if (offset <= LogStartOffset)
@@ -60,13 +69,26 @@ public sealed partial class PartitionLog
         {
             // Later records may stand in for the deleted ones, as snapshots do: a power cut must not take both.
             _store.SyncDirectory();
-            SyncSegments(_segments, RecoveryPoint, LogEndOffset);
+            SyncSegments(Segments, RecoveryPoint, LogEndOffset);
         }
 
-        KeepProducers(_segments.FloorIndex(offset));
+        var removedCount = Segments.FloorIndex(offset);
+        KeepProducers(removedCount);
         PersistLogStart(offset);
-        StartAt(offset);
-    });
+        lock (_lock)
+        {
+            if (_segments.FloorIndex(offset) > removedCount)
+            {
+                // The log has rolled at its new start meanwhile.
+                KeepProducers(removedCount + 1);
+            }
+
+            StartAt(offset);
+        }
+
+        // Retention takes no lock of the log to write its start, and may have written the old one meanwhile.
+        _home.Checkpoints?.LogStarts.RaiseAll([new(Partition, offset)]);
+    }
 
     /// <summary>Returns once a crash cannot bring back a start below the offset.</summary>
     internal void PersistLogStart(long offset) => _home.Checkpoints?.LogStarts.Set(Partition, offset);

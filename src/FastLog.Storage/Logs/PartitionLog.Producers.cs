@@ -132,6 +132,7 @@ public sealed partial class PartitionLog
 
     // Once their records are gone, only the snapshot tells who wrote them: without it a batch that is sent again
     // after a power cut would be stored twice. So it is durable before the new start is.
+    // The caller holds the shape lock; appends need not wait for the syncs.
     private void KeepProducers(int removedCount)
     {
         if (removedCount <= 0 || _producers.Count == 0)
@@ -139,10 +140,13 @@ public sealed partial class PartitionLog
             return;
         }
 
-        var startOffset = _segments[removedCount].BaseOffset;
+        var startOffset = Segments[removedCount].BaseOffset;
         if (ReadProducerSnapshot(startOffset) is null)
         {
-            WriteProducerSnapshot(_store, startOffset, producers: _producers.Before(startOffset));
+            lock (_lock)
+            {
+                WriteProducerSnapshot(_store, startOffset, producers: _producers.Before(startOffset));
+            }
         }
 
         var snapshot = _store.PathOf(startOffset, SegmentNames.Snapshot);

@@ -65,13 +65,15 @@ public sealed partial class PartitionLog
         if (!MayHaveOldSegments(highWatermark))
             return null;
         RetentionPlan? plan = null;
-        RunLocked(() =>
+        RunBesideAppends(() =>
         {
-            int count = CountOldSegments(highWatermark);
-            if (count == 0)
-                return;
-            if (count == _segments.Length && !TryRollAway())
-                count--;
+            int count;
+            lock (_lock)
+            {
+                count = CountOldSegments(highWatermark);
+                if (count == _segments.Length && !TryRollAway())
+                    count--;
+            }
             if (count == 0)
                 return;
             KeepProducers(count);

@@ -183,24 +183,38 @@ public sealed partial class PartitionLog
 
     // Runs what touches the disk under the log's locks. A failure takes the directory offline once the locks are free.
     // A full disk does not: an action takes the space it needs before it changes anything, so the caller may try again.
-    internal void RunLocked(Action action)
+    internal void RunLocked(Action action) => RunBesideAppends(() =>
+    {
+        lock (_lock)
+        {
+            ThrowIfUnusable();
+            action();
+        }
+    });
+
+    /// <summary>Like <see cref="RunLocked"/>, but appends and rolls go on. Nobody cuts, moves or closes.</summary>
+    private void RunBesideAppends(Action action)
     {
         try
         {
             lock (_shapeLock)
             {
-                lock (_lock)
-                {
-                    if (!IsUsable)
-                        throw new LogUnavailableException(Partition);
-                    action();
-                }
+                ThrowIfUnusable();
+                action();
             }
         }
         catch (DiskException failure) when (!failure.IsOutOfSpace)
         {
             _home.Fail(failure);
             throw;
+        }
+    }
+
+    private void ThrowIfUnusable()
+    {
+        if (!IsUsable)
+        {
+            throw new LogUnavailableException(Partition);
         }
     }
 }
