@@ -135,9 +135,16 @@ internal sealed class FollowerReplica : IFollower, ILogListener
 
             if (_leaderLogStart > start && _leaderLogStart <= Math.Min(end, durableEnd))
             {
-                // What the leader deleted goes here too. That takes several syncs, which the fetcher does not wait for.
-                _deletion = _deletion.IsCompleted ? DeleteAsync(Log.DeferLogStart(_leaderLogStart)) : _deletion;
+                // DeleteRecords waits for the fetch that tells of the new start, so this one is a short one.
+                _deletion = _deletion.IsCompleted
+                    ? _context.Deletions.DeleteBeforeAsync(this, _leaderLogStart, _logger)
+                    : _deletion;
                 retryAtMs = Math.Min(retryAtMs, nowMs + DeletionLookMs);
+                if (!_isInSync)
+                {
+                    // DeleteRecords may not have waited for this replica, which must not be elected with the records.
+                    return null;
+                }
             }
 
             var isCleanedOffsetWanted = Replica.Settings.IsCompacted
@@ -464,14 +471,6 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
     }
 
-    private Task DeleteAsync(Action delete) => _context.DeleteInTurn(() =>
-    {
-        if (!Volatile.Read(ref _isStopped))
-        {
-            Guarded(delete);
-        }
-    });
-
     private void Guarded(Action change)
     {
         try
@@ -482,7 +481,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         {
             // A directory that failed says so itself; a full one may have room again later.
             _logger.LogDebug(failure, "{Partition}: its log cannot be changed", this);
-            BackOff();
+            _state.BackOff(_context.NowMs);
         }
     }
 }

@@ -1,6 +1,5 @@
 using FastLog.Configs;
 using FastLog.Metadata.Control;
-using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Security.Quotas;
 
@@ -24,8 +23,6 @@ internal sealed class ReplicationContext(
     BackgroundWork? background = null)
 {
     private readonly long _startTimestamp = time.GetTimestamp();
-    private readonly Lock _deletionsLock = new();
-    private Task _lastDeletion = Task.CompletedTask;
     private long _uncleanTruncationsCount;
     private volatile Ailments _ailments = Ailments.None;
     private volatile bool _isInMinority;
@@ -47,6 +44,8 @@ internal sealed class ReplicationContext(
 
     /// <summary>What throttled followers here fetched.</summary>
     public SampledRate FollowerQuota { get; } = new(options().QuotaWindowsCount, options().QuotaWindowMs);
+
+    public FollowerDeletions Deletions { get; } = new();
 
     public Func<int, BrokerStanding> StandingOf { get; } = standingOf;
 
@@ -86,13 +85,4 @@ internal sealed class ReplicationContext(
     public void CountUncleanTruncation() => Interlocked.Increment(ref _uncleanTruncationsCount);
 
     public void ReportSoon() => ReportsChanged?.Invoke();
-
-    /// <summary>Deletes records of a follower after those of the others, so that one thread waits for disks.</summary>
-    public Task DeleteInTurn(Action delete)
-    {
-        lock (_deletionsLock)
-        {
-            return _lastDeletion = NodeEnvironment.Current.RunAfter(_lastDeletion, _ => delete());
-        }
-    }
 }

@@ -187,7 +187,7 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     [Fact]
     public async Task A_follower_fetches_and_appends_while_the_leaders_start_is_written_to_its_disk()
     {
-        var follower = Follow(_log);
+        var follower = Follow(_log, isInSync: true);
         follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { LogStartOffset = 5, Records = NextRecords() });
         await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
         var isWriting = false;
@@ -200,7 +200,7 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
             }
         };
 
-        _lanes[(int)FetchLane.CatchUp].Add(follower);
+        _lanes[(int)follower.LaneAt(nowMs: 0)].Add(follower);
         var fetch = await _leader.NextFetchAsync();
         await Wait.UntilAsync(() => Volatile.Read(ref isWriting));
         Fill(fetch, highWatermark: 100);
@@ -210,6 +210,30 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         Assert.Equal(0, _log.LogStartOffset);
         _maySync.SetResult();
         await Wait.UntilAsync(() => _log.LogStartOffset == 5);
+    }
+
+    [Fact]
+    public async Task A_follower_outside_the_isr_deletes_before_it_fetches()
+    {
+        var (follower, retryAtMs) = (Follow(_log), long.MaxValue);
+        follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { LogStartOffset = 5, Records = NextRecords() });
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
+
+        Assert.Null(follower.Next(nowMs: 0, ref retryAtMs));
+        await Wait.UntilAsync(() => _log.LogStartOffset == 5);
+
+        Assert.Equal(5, follower.Next(nowMs: 0, ref retryAtMs)?.LogStartOffset);
+    }
+
+    [Fact]
+    public void A_leaders_start_does_not_lower_the_one_that_retention_has_just_written()
+    {
+        _log.Append(NextRecords().Bytes, AppendOrigin.Replication, -1);
+        Assert.True(_directory.Checkpoints.TryWriteLogStarts([(_log, 8)]));
+
+        _log.AdvanceLogStart(5);
+
+        Assert.Equal(8, _directory.Checkpoints.LogStarts[_log.Partition]);
     }
 
     [Fact]
@@ -239,12 +263,12 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
 
     private RecordsField NextRecords() => new(TestBatches.Stored(TestBatches.Make(10), _log.LogEndOffset, Epoch));
 
-    private FollowerReplica Follow(PartitionLog log)
+    private FollowerReplica Follow(PartitionLog log, bool isInSync = false)
     {
         var image = new PartitionImage
         {
             Replicas = [1, 2],
-            Isr = [1],
+            Isr = isInSync ? [1, 2] : [1],
             Leader = 1,
             LeaderEpoch = Epoch,
             PartitionEpoch = 0,

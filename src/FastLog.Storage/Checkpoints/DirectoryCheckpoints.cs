@@ -82,12 +82,16 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         JournaledEnds.Drop([.. open.Where(log => RecoveryPoints[log] >= JournaledEnds[log])]);
     }
 
+    /// <summary>Lowers none: retention and DeleteRecords may both have written a start that the log lacks.</summary>
+    public void WriteLogStarts(IEnumerable<(PartitionLog Log, long Offset)> starts) => LogStarts.SetAll(starts.Select(
+        one => Entry(one.Log, Math.Max(LogStarts[one.Log.Partition], Math.Max(one.Offset, one.Log.LogStartOffset)))));
+
     /// <summary>False when not even the reserve had room. The names of the segments tell the starts then.</summary>
     public bool TryWriteLogStarts(IEnumerable<(PartitionLog Log, long Offset)> starts)
     {
         try
         {
-            LogStarts.SetAll(starts.Select(one => Entry(one.Log, Math.Max(one.Offset, one.Log.LogStartOffset))));
+            WriteLogStarts(starts);
             return true;
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)

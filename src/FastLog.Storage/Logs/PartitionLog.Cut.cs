@@ -74,7 +74,7 @@ public sealed partial class PartitionLog
 
         var removedCount = Segments.FloorIndex(offset);
         KeepProducers(removedCount);
-        PersistLogStart(offset);
+        _home.Checkpoints?.WriteLogStarts([(this, offset)]);
         lock (_lock)
         {
             if (_segments.FloorIndex(offset) > removedCount)
@@ -85,9 +85,6 @@ public sealed partial class PartitionLog
 
             StartAt(offset);
         }
-
-        // Retention takes no lock of the log to write its start, and may have written the old one meanwhile.
-        _home.Checkpoints?.LogStarts.RaiseAll([new(Partition, offset)]);
     }
 
     /// <summary>Returns once a crash cannot bring back a start below the offset.</summary>

@@ -6,9 +6,9 @@ namespace FastLog.Storage;
 /// One partition's log.
 /// <para>Lifecycle: made by <see cref="LogDirectory.CreateOrOpen"/>, recovered and synced when it comes out; closed with
 /// the directory or deleted through it. After either, appends and reads answer StorageError.</para>
-/// <para>Concurrency: appends, cuts and moves of the log's start take the log's own lock, one after the other. Reads take
+/// <para>Concurrency: appends and cuts take the log's own lock, one after the other. Reads take
 /// none: they see an array of segments and each segment's tail, both replaced as a whole. Whatever takes segments away
-/// holds the shape lock around that, so that compaction can swap files without holding up appends.</para>
+/// holds the shape lock around that, so that compaction can swap files, and a new start be synced, beside appends.</para>
 /// <para>Durability: records are readable at once (the caller bounds reads by its high watermark), but durable only below
 /// <see cref="DurableEndOffset"/>, which the directory's flusher moves.</para>
 /// </summary>
