@@ -8,7 +8,7 @@ namespace FastLog.Storage;
 /// the directory or deleted through it. After either, appends and reads answer StorageError.</para>
 /// <para>Concurrency: appends and cuts take the log's own lock, one after the other. Reads take
 /// none: they see an array of segments and each segment's tail, both replaced as a whole. Whatever takes segments away
-/// holds the shape lock around that, so that compaction can swap files, and a new start be synced, beside appends.</para>
+/// holds the shape lock around that, so that files are swapped and new starts synced beside appends.</para>
 /// <para>Durability: records are readable at once (the caller bounds reads by its high watermark), but durable only below
 /// <see cref="DurableEndOffset"/>, which the directory's flusher moves.</para>
 /// </summary>
