@@ -55,6 +55,12 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
             _byName.Add(key, known = new SessionPartition(this));
         }
 
+        if (Privileged && known.Request.CurrentLeaderEpoch != target.CurrentLeaderEpoch)
+        {
+            // A follower drops the answers of an epoch that is over.
+            known.HighWatermark = -1;
+        }
+
         known.Request = target;
         if (known.Node.List != _ready)
         {
@@ -80,7 +86,8 @@ internal sealed partial class FetchSession(int id, bool usesTopicIds, bool privi
     {
         var changed = news.HasRecords || news.Error != ErrorCode.None || news.IsSentElsewhere
             || known.HighWatermark != news.HighWatermark || known.LogStartOffset != news.LogStartOffset;
-        known.HighWatermark = news.Error == ErrorCode.None ? news.HighWatermark : -1;
+        // A follower takes no high watermark from an answer that makes it cut its log, so it is told again.
+        known.HighWatermark = news.Error == ErrorCode.None && !news.IsSentElsewhere ? news.HighWatermark : -1;
         known.LogStartOffset = news.LogStartOffset;
         if (news.HasRecords && known.Node.List == _ready)
         {

@@ -22,6 +22,24 @@ public sealed class FetchContextTests
         Assert.Equal([0, 1], PartitionsOf(context.Session));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public void A_follower_hears_the_high_watermark_again_after_a_cut_or_in_a_new_epoch(bool diverges, int nextEpoch)
+    {
+        var session = new FetchSession(id: 1, usesTopicIds: false, privileged: true);
+        var target = new FetchTarget("a", Guid.Empty, 0, 45, 1_000, CurrentLeaderEpoch: 1, LastFetchedEpoch: 0);
+        var news = new PartitionNews(ErrorCode.None, HasRecords: false, IsSentElsewhere: false, 45, LogStartOffset: 0);
+        session.Upsert(target);
+        var known = Assert.Single(session.Ready);
+        session.Report(known, news with { IsSentElsewhere = diverges });
+
+        session.Upsert(target with { CurrentLeaderEpoch = nextEpoch });
+
+        Assert.True(session.Report(known, news));
+        Assert.False(session.Report(known, news));
+    }
+
     [Fact]
     public void Epoch_minus_1_is_a_full_fetch_that_closes_the_session_named()
     {
