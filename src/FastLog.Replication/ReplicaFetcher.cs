@@ -346,7 +346,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private void Apply(List<IFollower> outOfRange)
     {
         var barrier = new CommitBarrier(_context.Background);
-        var bytesBefore = _fetchedBytes;
+        var (bytesBefore, appendsCount) = (_fetchedBytes, 0L);
         var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail;
         using var together = OneCommit.Begin();
         foreach (var topic in _response.Responses)
@@ -372,6 +372,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                         _context.FollowerQuota.Add(data.Records.SizeInBytes, _context.NowMs);
                     }
 
+                    appendsCount++;
                     barrier.Add(follower.Partition, follower.Replica.Log.LogEndOffset);
                     // A replica with a fault is not fetched ahead for, so no report would tell of it.
                     canReport = canReport && _context.Ailments.Find(follower.Replica.Image, _context.NodeId) is null;
@@ -379,7 +380,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             }
         }
 
-        canReport &= _fetchedBytes - bytesBefore >= _context.Options.FetchAheadBytesMin;
+        // Fetching ahead makes more rounds, and each costs something for every partition in it.
+        canReport &= (_fetchedBytes - bytesBefore) / Math.Max(1, appendsCount) >= _context.Options.FetchAheadBytesMin;
         _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport && _reporter.GetReady(_context.NowMs));
     }
 
