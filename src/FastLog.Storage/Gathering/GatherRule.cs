@@ -9,7 +9,7 @@ internal enum Readers
     /// <summary>All keep up: they stay in the tail cache.</summary>
     AtTail,
 
-    /// <summary>Somebody came too late for the tail cache: the page cache gets them too.</summary>
+    /// <summary>A consumer came too late for the tail cache, or is yet to come: the page cache gets them too.</summary>
     Behind,
 }
 
@@ -22,14 +22,22 @@ internal struct GatherRule()
     private const int BusyBytesPerMs = 4;
     private const int IdleMsMin = 5_000;
 
+    // One that returns may have a backlog, which its first reads show.
+    private const int ConsumedMsMin = 1_000;
+
     private long _appendedMs = long.MinValue / 2;
     private long _dueMs = long.MinValue;
+    private long? _consumedSinceMs = long.MinValue / 2;
     private int _closeAppendsCount;
     private Sighting _read = new();
+    private Sighting _consumer = new();
     private Sighting _miss = new();
 
     /// <summary>For any thread.</summary>
     public void NoteRead() => _read.Note();
+
+    /// <summary>For any thread: the reader is a consumer.</summary>
+    public void NoteConsumer() => _consumer.Note();
 
     /// <summary>For any thread: a read wants bytes that have left the tail cache.</summary>
     public void NoteMiss() => _miss.Note();
@@ -37,8 +45,7 @@ internal struct GatherRule()
     /// <summary>Counts an append; true when the log is busy.</summary>
     public bool Gathers(long nowMs, long sizeInBytes, LogDirectoryOptions options, out Readers readers)
     {
-        var isRead = _read.AgeMs(nowMs) <= options.UnreadMsMin;
-        readers = _miss.AgeMs(nowMs) <= options.UnreadMsMin ? Readers.Behind : isRead ? Readers.AtTail : Readers.None;
+        readers = ReadersAt(nowMs, options.UnreadMsMin);
 
         // Once a log is busy, a pause does not end that: each change of the way costs a write.
         var isBusy = _closeAppendsCount >= options.BusyAppendsMin;
@@ -63,6 +70,16 @@ internal struct GatherRule()
 
         _closeAppendsCount = 0;
         return true;
+    }
+
+    private Readers ReadersAt(long nowMs, int unreadMsMin)
+    {
+        var (isRead, isConsumed) = (_read.AgeMs(nowMs) <= unreadMsMin, _consumer.AgeMs(nowMs) <= IdleMsMin);
+        _consumedSinceMs = isRead && !isConsumed ? null : _consumedSinceMs ?? nowMs;
+        return _miss.AgeMs(nowMs) <= unreadMsMin ? Readers.Behind
+            : !isRead ? Readers.None
+            : nowMs - _consumedSinceMs >= ConsumedMsMin ? Readers.AtTail
+            : Readers.Behind;
     }
 
     // Readers look at no clock: the next append notes the time.

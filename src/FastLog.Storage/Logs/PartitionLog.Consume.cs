@@ -19,6 +19,7 @@ public sealed partial class PartitionLog
     /// <param name="atLeastOneBatch">Return the first batch even if it is larger.</param>
     public ReadResult ReadRecords(long offset, int maxBytes, long upperBoundOffset, bool atLeastOneBatch)
     {
+        _gatherRule.NoteConsumer();
         var read = Read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
         if (!MayHaveGaps)
         {

@@ -90,6 +90,18 @@ public sealed class TailCacheTests
     }
 
     [Fact]
+    public void What_only_followers_have_read_waits_for_consumers_in_the_page_cache()
+    {
+        var log = _stand.Logs[1];
+        log.Read(0, 1, long.MaxValue, atLeastOneBatch: true);
+
+        Commit(log);
+        PassSeconds(5);
+
+        Assert.Equal((true, false), (_stand.Log.MayReadFromDisk(0, 1), log.MayReadFromDisk(0, 1)));
+    }
+
+    [Fact]
     public void Index_entries_are_not_written_by_appends_either()
     {
         _stand.Log.Config = new LogConfig { IndexIntervalBytes = 0 };
@@ -105,7 +117,7 @@ public sealed class TailCacheTests
         Assert.Equal(2_000 * 8, _stand.Files.FileLength(_stand.LogPath(0, SegmentNames.Index)));
     }
 
-    private ReadResult Read(long offset) => _stand.Log.Read(offset, 1, long.MaxValue, atLeastOneBatch: true);
+    private ReadResult Read(long offset) => _stand.Log.ReadRecords(offset, 1, long.MaxValue, atLeastOneBatch: true);
 
     private void Commit(PartitionLog log)
     {
