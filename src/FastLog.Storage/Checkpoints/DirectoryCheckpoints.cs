@@ -65,6 +65,8 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     public void WriteHighWatermarks(List<(PartitionLog Log, long Offset)> marks)
     {
         var logs = marks.ConvertAll(mark => mark.Log);
+        // Beside an older list, a start takes the offset of a lost folder for that of a deleted log.
+        StoredLogs.TryRestore();
         HighWatermarks.SetAll(marks.Select(mark => Entry(mark.Log, Math.Min(mark.Offset, mark.Log.UncutEnd))));
         RaiseTombstoneOffsets(logs);
         WriteStored(logs.FindAll(log => log.DurableEndOffset > 0));
@@ -75,7 +77,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         // Without that list, a start takes the point of a deleted log for a sign of a lost folder.
         if (points.Exists(point => point.Offset > 0 && !point.Log.Partition.IsMetadata))
         {
-            StoredLogs.TryAdd([]);
+            StoredLogs.TryRestore();
         }
 
         RecoveryPoints.SetAll(points.Select(one => Entry(one.Log, Math.Min(one.Offset, one.Log.RecoveryPoint))));

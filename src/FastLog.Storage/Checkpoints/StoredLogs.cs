@@ -107,6 +107,16 @@ internal sealed class StoredLogs(IFileSystem files, string directory, ILogger lo
         }
     }
 
+    /// <summary>Writes the file again if it has changed on the disk.</summary>
+    public void TryRestore()
+    {
+        lock (_lock)
+        {
+            _isChanged |= _topicIds.Except(_file.ReadOrEmpty()).Any();
+            TryAdd([]);
+        }
+    }
+
     /// <summary>A log has had records. The file says so after the next <see cref="TryAdd"/>.</summary>
     public void Note(TopicPartition partition, Guid topicId)
     {
