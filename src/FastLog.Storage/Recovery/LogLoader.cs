@@ -172,7 +172,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
 
         // The quorum checks and repairs the offsets of the metadata log itself.
         if (isLast && found is { Problem: null, EndsAfterGap: true } && !MayHaveGaps && !partition.IsMetadata
-            && request.RecoveryPoint > segment.BaseOffset && found.NextOffset > request.RecoveryPoint)
+            && found.NextOffset > request.PromisedEnd)
         {
             found = WalkToMisplacedEnd(segment, size, crcFrom, isTrusted);
         }
@@ -230,13 +230,18 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             : found;
     }
 
-    // No batch follows the last one to tell against its base offset, but the recovery point can.
+    // No batch follows the last one to tell against its base offset. But a replica notes a gap before it copies one,
+    // so a gap that no checkpoint confirms is damage. The batch was written whole, and may have been acknowledged.
     private SegmentScanResult WalkToMisplacedEnd(LogSegment segment, long size, long crcFrom, bool isTrusted)
     {
         var found = WalkAnew(size);
-        return found is { Problem: null, EndsAfterGap: true } && found.EndWithoutGap == request.RecoveryPoint
-            ? WalkAnew(found.LastPosition) with { Problem = "the base offset of the last batch is wrong" }
-            : found;
+        if (found is not { Problem: null, EndsAfterGap: true })
+        {
+            return found;
+        }
+
+        request = request with { HighWatermark = Math.Max(request.HighWatermark, found.EndWithoutGap) };
+        return WalkAnew(found.LastPosition) with { Problem = "the base offset of the last batch is wrong" };
 
         SegmentScanResult WalkAnew(long end)
         {

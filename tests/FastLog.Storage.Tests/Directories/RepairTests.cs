@@ -153,12 +153,32 @@ public sealed class RepairTests
     }
 
     [Theory]
+    [InlineData(0)]
     [InlineData(6)]
-    [InlineData(14)]
-    public void A_wrong_base_offset_or_epoch_in_the_last_batch_is_damage_though_no_CRC_covers_it(int position)
+    public void A_last_batch_that_a_flip_has_moved_around_a_crash_is_a_short_end(long highWatermark)
+    {
+        _stand.Directory.CheckpointHighWatermarks([new(LogStand.Partition, highWatermark)]);
+        Disk.Kill();
+        Disk.FlipBit(Segment(4), BatchBytes + 6, 0);
+
+        Assert.Equal(new LogRemains(2, 5, 6), Assert.Throws<LogCorruptException>(_stand.Start).Remains);
+    }
+
+    [Fact]
+    public void A_list_of_stored_logs_that_went_back_in_time_is_written_again()
+    {
+        Disk.WriteAll($"/data/{StoredLogs.Name}", "0\n0\n"u8);
+
+        _stand.Directory.CheckpointHighWatermarks([new(LogStand.Partition, 6)]);
+
+        Assert.Equal(LogStand.TopicId, new StoredLogsFile(Disk, "/data").Read()[LogStand.Partition]);
+    }
+
+    [Fact]
+    public void A_wrong_epoch_in_the_last_batch_is_damage_though_no_CRC_covers_it()
     {
         Disk.Kill();
-        Disk.FlipBit(Segment(4), BatchBytes + position, 0);
+        Disk.FlipBit(Segment(4), BatchBytes + 14, 0);
 
         _stand.Start();
         _stand.Log.Scrub.CheckEpochs(leaderEpoch: 2);

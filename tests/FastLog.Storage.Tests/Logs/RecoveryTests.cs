@@ -75,12 +75,18 @@ public sealed class RecoveryTests
             bent[position] ^= 0xC0;
             stand.Simulation!.Kill();
             stand.Simulation.WriteAll(stand.LogPath(0, SegmentNames.Log), bent);
+            if (position - lastStart is > 4 and < RecordBatchHeader.BatchLengthOffset)
+            {
+                // The base offset has risen, and still fits the segment.
+                Assert.Equal(4, Assert.Throws<LogCorruptException>(stand.Start).Remains?.EndOffset);
+                continue;
+            }
+
             stand.Start();
             bool isEpoch = position - lastStart is >= RecordBatchHeader.PartitionLeaderEpochOffset and < RecordBatchHeader.MagicOffset;
-            bool isLowOffset = position - lastStart is > 3 and < RecordBatchHeader.BatchLengthOffset;
             // The CRC covers it, and it is neither the last offset nor the count of records.
             var keepsExtent = position - lastStart is (>= 17 and < 23) or (>= 27 and < 57) or >= 61;
-            if (!isEpoch && !isLowOffset)
+            if (!isEpoch)
                 Assert.Equal(
                     keepsExtent ? (6, 1) : (4, 0), (stand.Log.LogEndOffset, stand.Log.Repair.FindDamage().Count));
             else
