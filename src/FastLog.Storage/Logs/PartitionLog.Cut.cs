@@ -72,23 +72,28 @@ public sealed partial class PartitionLog
             SyncSegments(Segments, RecoveryPoint, LogEndOffset);
         }
 
-        var removedCount = Segments.FloorIndex(offset);
-        KeepProducers(removedCount);
-        _home.Checkpoints?.WriteLogStarts([(this, offset)]);
         lock (_lock)
         {
-            if (_segments.FloorIndex(offset) > removedCount)
+            // After a later roll at the start, a power cut could take the snapshot and leave no batch to replay.
+            if (offset == LogEndOffset && _producers.Count > 0 && _segments[^1].SizeInBytes > 0)
             {
-                // The log has rolled at its new start meanwhile.
-                KeepProducers(removedCount + 1);
+                TryRollAway();
             }
+        }
 
+        KeepProducers(Segments.FloorIndex(offset));
+        RaiseNotedStart(offset);
+        lock (_lock)
+        {
             StartAt(offset);
         }
     }
 
     /// <summary>Returns once a crash cannot bring back a start below the offset.</summary>
-    internal void PersistLogStart(long offset) => _home.Checkpoints?.LogStarts.Set(Partition, offset);
+    internal void RaiseNotedStart(long offset) => _home.Checkpoints?.WriteLogStarts([(this, offset)]);
+
+    /// <summary>The same after a cut, which may also lower the start.</summary>
+    private void PersistLogStart(long offset) => _home.Checkpoints?.LogStarts.Set(Partition, offset);
 
     /// <summary>Moves the log's start, which the caller makes durable, and removes whole segments below it.</summary>
     /// <returns>How many segments went.</returns>

@@ -31,7 +31,7 @@ public sealed partial class PartitionLog
     {
         if (FindOldSegments(highWatermark) is not { } plan)
             return 0;
-        RunLocked(() => PersistLogStart(Math.Max(plan.LogStartOffset, LogStartOffset)));
+        RunLocked(() => RaiseNotedStart(plan.LogStartOffset));
         return RemoveOldSegments(plan, isRemembered: true);
     }
 

@@ -176,7 +176,7 @@ public sealed class PartitionRepair
     public void AcceptDoubted() => _log.RunLocked(() =>
     {
         Store.List.Delete();
-        _log.PersistLogStart(_log.LogStartOffset);
+        _log.RaiseNotedStart(_log.LogStartOffset);
         Damage.EndDoubt();
     });
 

@@ -30,6 +30,21 @@ public sealed class ProducerReplayTests
     }
 
     [Fact]
+    public void A_log_that_rolls_after_all_its_records_were_deleted_keeps_its_producers()
+    {
+        LogStand stand = new();
+        stand.MustAppend(Batch(0));
+        stand.Flush();
+        stand.Log.AdvanceLogStart(1);
+        stand.Log.Roll();
+        stand.Files.SyncDirectory(stand.Log.DirectoryPath);
+
+        stand.CutPower(survival: 0);
+
+        Assert.True(stand.Append(Batch(0)).IsDuplicate);
+    }
+
+    [Fact]
     public void A_log_that_starts_behind_an_upload_knows_its_producers_although_the_snapshot_was_lost()
     {
         LogStand leader = WithoutSnapshotBehindOneBatch();
