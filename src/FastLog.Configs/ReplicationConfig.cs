@@ -46,7 +46,7 @@ public sealed record ReplicationConfig
     /// <summary>How many bytes of free blocks are kept for the next responses of leaders.</summary>
     public long PooledBytesMax { get; init; } = 67_108_864;
 
-    /// <summary><c>replica.fetch.ahead.min.bytes</c>: the least for each partition to report a sync apart.</summary>
+    /// <summary><c>replica.fetch.ahead.min.bytes</c>: the least mean per partition to report a sync apart.</summary>
     public int FetchAheadBytesMin { get; init; } = 65_536;
 
     /// <summary><c>replica.fetch.min.bytes</c>: bytes that a leader waits for before it answers.</summary>

@@ -140,7 +140,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
                     ? _context.Deletions.DeleteBeforeAsync(this, _leaderLogStart, _logger)
                     : _deletion;
                 retryAtMs = Math.Min(retryAtMs, nowMs + DeletionLookMs);
-                if (!_isInSync)
+                if (!_isInSync && end >= _leaderHighWatermark)
                 {
                     // DeleteRecords may not have waited for this replica, which must not be elected with the records.
                     return null;

@@ -28,6 +28,7 @@ internal sealed class LeaderState
     private readonly long _startedMs;
     private PartitionImage _image;
     private long _durableEnd;
+    private long _deletedEnd = -1;
     private long _formerSinceMs;
     private long _aloneEnd;
     private int _handoverEpoch = -1;
@@ -129,7 +130,8 @@ internal sealed class LeaderState
         FollowReplicas(image.Replicas);
         if (isNewEpoch)
         {
-            EpochStartOffset = logEndOffset;
+            // A mirror may have cut the log below its start.
+            (EpochStartOffset, _deletedEnd) = (logEndOffset, -1);
             GiveTime(nowMs);
         }
 
@@ -257,6 +259,7 @@ internal sealed class LeaderState
 
     /// <summary>The lowest start of the logs of all that are alive; -1 before one of them has told its own.</summary>
     /// <param name="logStartOffset">Where this broker's log starts.</param>
+    /// <remarks>DeleteRecords answers with it, so from now on no follower joins that has records below it.</remarks>
     public long LowWatermark(long logStartOffset)
     {
         foreach (var (id, follower) in _followers)
@@ -267,6 +270,7 @@ internal sealed class LeaderState
             }
         }
 
+        _deletedEnd = Math.Max(_deletedEnd, logStartOffset);
         return logStartOffset;
     }
 
@@ -409,6 +413,7 @@ internal sealed class LeaderState
     private bool IsEligible(int id, FollowerProgress follower) =>
         _standingOf(id) is { MayBeInSync: true } standing
         && (follower.BrokerEpoch < 0 || follower.BrokerEpoch == standing.Epoch)
+        && follower.LogStartOffset >= _deletedEnd
         && !(Ailments.KeepOut(_image, id) && CanDoWithout(id));
 
     private bool CanDoWithout(int replicaId)

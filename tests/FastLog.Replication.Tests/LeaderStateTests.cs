@@ -344,6 +344,21 @@ public sealed class LeaderStateTests
         Assert.False(leader.IsFollowed(nowMs: 3_301));
     }
 
+    [Fact]
+    public void A_follower_that_was_away_joins_only_without_the_records_that_were_deleted_meanwhile()
+    {
+        var leader = Lead([1], [1, 2]);
+        _brokers[2] = new(200, false);
+        Assert.Equal(4, leader.LowWatermark(logStartOffset: 4));
+        _brokers[2] = new(201, true);
+
+        Fetch(leader, 2, 10);
+        Assert.Null(leader.TryExpand(2));
+
+        leader.OnFetch(new FollowerFetch(2, 201, 10, LogStartOffset: 4), _end, nowMs: 0);
+        Assert.NotNull(leader.TryExpand(2));
+    }
+
     // All is committed, and then the controller takes one of three out of the in-sync replicas.
     private LeaderState LeadWithout(int former)
     {
