@@ -86,7 +86,10 @@ internal sealed partial class FuzzedLog(Random random, LogStand stand, int numbe
         long upperBound = random.NextInt64(offset, Model.EndOffset + 20);
         int maxBytes = random.Next(3) == 0 ? random.Next(4000) : random.Next(300);
         bool atLeastOne = random.Next(2) == 0;
-        ReadResult read = Log.Read(offset, maxBytes, upperBound, atLeastOne);
+        // A log gathers in another way once a consumer reads it. In one with gaps a consumer gets other batches.
+        ReadResult read = Log.MayHaveGaps || offset % 2 == 0
+            ? Log.Read(offset, maxBytes, upperBound, atLeastOne)
+            : Log.ReadRecords(offset, maxBytes, upperBound, atLeastOne);
         if (offset < Model.StartOffset || offset > Model.EndOffset)
         {
             Assert.Equal(ReadStatus.OutOfRange, read.Status);

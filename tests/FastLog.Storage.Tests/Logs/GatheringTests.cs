@@ -111,7 +111,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
     {
         var stand = Busy();
         var writesCount = 0;
-        stand.Log.Read(stand.Log.LogEndOffset, 100, long.MaxValue, atLeastOneBatch: true);
+        stand.Log.ReadRecords(stand.Log.LogEndOffset, 100, long.MaxValue, atLeastOneBatch: true);
         stand.Append();
         stand.Simulation!.OnWritten = (path, _) => writesCount += path == stand.JournalPath ? 0 : 1;
 
@@ -286,6 +286,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
                 {
                     var from = Math.Max(0, offset - random.Next(5));
                     AssertSame(expected[from..], stand.ReadAll(from));
+                    Assert.Equal(expected[from], LogStand.Take(stand.Log.ReadRecords(from, 1, long.MaxValue, true)));
                 }
             }
 
