@@ -36,10 +36,10 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
         {
             _place ??= await FindAsync(topic, partition);
             var brokerId = World.Happens(0.4) ? World.Pick(_place.Replicas) : _place.Leader;
-            var wasGarbled = IsGarbled(brokerId);
+            var askedMs = World.NowMs;
             var response = await AskAsync(brokerId, NewRequest(World, _place, partition, _offset, _lastEpoch));
             if (response is not { Responses: [{ Partitions: [var found] }] }
-                || wasGarbled || IsGarbled(brokerId) || !TryTake(brokerId, found))
+                || Cluster.Disks?.WasGarbledSince(askedMs, brokerId, partition) == true || !TryTake(brokerId, found))
             {
                 _place = null;
                 await PauseAsync(World.Random.Next(10, 200));
@@ -50,8 +50,6 @@ internal sealed class LogReader(SimulatedWorld world, BrokerCluster cluster, int
             }
         }
     }
-
-    private bool IsGarbled(int brokerId) => Cluster.Disks?.IsGarbled(brokerId, partition) == true;
 
     private bool TryTake(int brokerId, FetchResponse.PartitionData found)
     {

@@ -13,6 +13,7 @@ internal sealed class DiskWatch
     private readonly SimulatedWorld _world;
     private readonly BrokerCluster _cluster;
     private readonly List<string> _story = [];
+    private readonly Dictionary<(int BrokerId, int Partition), long> _garbledUntilMs = [];
     private SimulatedFileSystem? _undamaged;
 
     public DiskWatch(SimulatedWorld world, BrokerCluster cluster)
@@ -44,6 +45,10 @@ internal sealed class DiskWatch
     /// written or checked.</summary>
     public bool IsGarbled(int brokerId, int partition) =>
         Damage is { IsInJournal: false } && IsUnderDamage(brokerId, partition);
+
+    /// <summary>Whether that held at any time since: an answer may arrive after its broker has ended.</summary>
+    public bool WasGarbledSince(long timeMs, int brokerId, int partition) =>
+        IsGarbled(brokerId, partition) || _garbledUntilMs.GetValueOrDefault((brokerId, partition), -1) >= timeMs;
 
     /// <summary>Whether segments or the journal were changed under a running broker.</summary>
     public bool IsUnderDamage(int brokerId, int partition) =>
@@ -162,6 +167,15 @@ internal sealed class DiskWatch
 
     private void OnEnded(NodeMachine broker)
     {
+        if (Damage is { IsInJournal: false } damage && damage.Broker == broker && damage.Boot == broker.BootsCount
+            && damage.WasUnderProcess)
+        {
+            foreach (var partition in damage.Hit)
+            {
+                _garbledUntilMs[(broker.Id, partition.Index)] = _world.NowMs;
+            }
+        }
+
         foreach (var partition in Partitions)
         {
             var replica = partition.Replicas[broker.Id - 1];
