@@ -52,7 +52,6 @@ internal sealed class BrokerSessions(long timeoutMs)
             (taken ??= [])[(report.TopicId, report.PartitionIndex)] = new ReplicaReport(
                 report.LeaderEpoch, new LogEnd(report.LastEpoch, report.EndOffset), report.HighWatermark)
             {
-                LostEndOffset = report.LostEndOffset,
                 HandoverEpoch = report.HandoverEpoch,
                 WaitedMs = before is { } last ? last.WaitedMs + session.HeardMs - session.ReportedMs : 0,
             };

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Control;
@@ -43,6 +44,17 @@ public sealed class ControllerApis(Controller controller)
             // First, so that it is not made leader of what lies in them.
             await Controller.DecideAsync((image, _) => State.LoseDirectories(image, request), isAtomic: false)
                 .ConfigureAwait(false);
+        }
+
+        if (request.Replicas.Any(report => report.LostEndOffset >= 0))
+        {
+            // No election may count these logs before it is on record what they lack.
+            var raised = await Controller.DecideAsync(
+                (image, _) => ControllerState.RaiseFloors(image, request), isAtomic: false).ConfigureAwait(false);
+            if (raised.Error != ErrorCode.None)
+            {
+                return new BrokerHeartbeatResponse { ErrorCode = raised.Error };
+            }
         }
 
         var outcome = await Controller.DecideAsync(

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 
 namespace FastLog.Metadata.Control;
@@ -6,6 +7,37 @@ namespace FastLog.Metadata.Control;
 /// <content>What follows from the reports on replicas that come with heartbeats.</content>
 public sealed partial class ControllerState
 {
+    /// <summary>
+    /// Puts on record how far unsynced holders know their logs to have been committed before a crash took their ends.
+    /// Also while a leader is named: it may have crashed too, and the holder forgets this when it starts again.
+    /// </summary>
+    /// <param name="image">The cluster.</param>
+    /// <param name="request">The heartbeat.</param>
+    internal static Decision<ErrorCode> RaiseFloors(MetadataImage image, BrokerHeartbeatRequest request)
+    {
+        if (CheckBroker(image, request.BrokerId, request.BrokerEpoch, out var broker) is { } error)
+        {
+            return new([], error);
+        }
+
+        List<MetadataRecord> records = [];
+        foreach (var report in request.Replicas.DistinctBy(report => (report.TopicId, report.PartitionIndex)))
+        {
+            var index = report.PartitionIndex;
+            if (image.FindTopic(report.TopicId)?.FindPartition(index) is { } partition
+                && report.LeaderEpoch >= partition.UncleanEpoch
+                && partition.Succession.IsFloorRaisedBy(broker.Id, report.LostEndOffset))
+            {
+                var record = new PartitionChangeRecord { TopicId = report.TopicId, PartitionId = index };
+                var floor = new LogEnd(Epoch: -1, report.LostEndOffset);
+                PartitionRecords.SetSuccession(record, partition.Succession with { Floor = floor });
+                records.Add(RecordVersions.Versioned(record));
+            }
+        }
+
+        return new(records, ErrorCode.None);
+    }
+
     /// <summary>
     /// Elects where the reports show a whole replica by now, deposes leaders that a follower refuses, forgets accepted
     /// losses, and fences a leader that did not come back from an outage of all.

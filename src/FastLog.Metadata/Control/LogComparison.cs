@@ -49,15 +49,32 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
     /// </summary>
     /// <param name="holders">The replicas that were given every committed record.</param>
     /// <param name="floor">What a holder has at least, if it is whole.</param>
-    public int? FindBestLeft(int[] holders, LogEnd floor)
+    /// <returns>The replica, and whether it is known to have what was committed up to the floor.</returns>
+    public (int Id, bool ReachesFloor)? FindBestLeft(int[] holders, LogEnd floor)
     {
         if (!HaveReported(holders) || FindLongest(holders.Contains) is not { } longest)
         {
             return null;
         }
 
-        var best = FindBeyond(longest, hasLedAlone: false);
-        return !reportOf(best)!.Value.End.IsBefore(floor) || HaveReported(replicas) ? best : null;
+        var (report, best) = (reportOf, FindBeyond(longest, hasLedAlone: false));
+        if (!EndOf(best).IsBefore(floor))
+        {
+            return (best, true);
+        }
+
+        if (!HaveReported(replicas))
+        {
+            return null;
+        }
+
+        // A log that lost whole epochs cannot be held against those that have them. But only one that ends in the
+        // floor's epoch is sure to have the same records, and not some that were never committed.
+        return FindLongest(id => EndOf(id).Epoch == floor.Epoch && !EndOf(id).IsBefore(floor)) is { } whole
+            ? (whole, true)
+            : (FindLongest(id => id == best || EndOf(id).Offset > EndOf(best).Offset) ?? best, false);
+
+        LogEnd EndOf(int id) => report(id)!.Value.End;
     }
 
     /// <summary>Whether the logs of some replicas are all known.</summary>

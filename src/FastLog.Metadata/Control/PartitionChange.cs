@@ -165,29 +165,20 @@ internal sealed class PartitionChange
             : [];
         _unsynced = Array.FindAll(_former, id => _before.Succession.Unsynced.Contains(id) || IsUnsynced(BrokerOf(id)!));
         _floor = GoesOnAt ?? _floor;
-        foreach (var id in _unsynced.Intersect(_doubted))
-        {
-            // It goes on record, because the replica forgets it when it starts again.
-            if (ReportOf(id) is { } report && report.LostEndOffset > _floor.Offset)
-            {
-                _floor = new LogEnd(Epoch: -1, report.LostEndOffset);
-            }
-        }
     }
 
     private int Elect(PartitionChangeRecord record)
     {
         var clean = FindCleanLeader();
         var bestLeft = clean is null ? FindBestLeft() : null;
-        if (bestLeft is { } best && ReportOf(best) is { } log)
+        if (bestLeft is var (best, reachesFloor) && ReportOf(best) is { } log)
         {
             // A replica that is away may return with more, and gives that up only after an unclean election.
-            var isShort = log.End.IsBefore(_floor);
-            clean = !isShort && Logs.HaveReported(Replicas) ? best : null;
-            Lost = isShort ? LostWith(log).And(_before.Lost) : Lost;
+            clean = reachesFloor && Logs.HaveReported(Replicas) ? best : null;
+            Lost = reachesFloor ? Lost : LostWith(log).And(_before.Lost);
         }
 
-        var leader = clean ?? bestLeft ?? FindUncleanLeader() ?? PartitionImage.NoLeader;
+        var leader = clean ?? bestLeft?.Id ?? FindUncleanLeader() ?? PartitionImage.NoLeader;
         if (leader == _before.Leader)
         {
             // A new leader epoch tells a replica that is taken away from the others.
@@ -229,9 +220,10 @@ internal sealed class PartitionChange
     }
 
     // A damaged holder may have had more than all others, so only an operator goes on without it.
-    private int? FindBestLeft() => _unsynced.Length > 0 ? Logs.FindBestLeft(Holders, _floor) : null;
+    private (int Id, bool ReachesFloor)? FindBestLeft() =>
+        _unsynced.Length > 0 ? Logs.FindBestLeft(Holders, _floor) : null;
 
-    // A log that is long enough but of an older epoch ends in records that were never committed.
+    // A log that is long enough but of another epoch may end in records that were never committed.
     private LostOffsets LostWith(ReplicaReport log) =>
         new(log.End.Offset < _floor.Offset ? log.End.Offset : log.HighWatermark, _floor.Offset);
 
@@ -277,7 +269,11 @@ internal sealed class PartitionChange
     private Succession SuccessionUnder(int leader)
     {
         var isAlone = Replicas.Length > 1 && Isr.Union(_former).Count() == 1;
-        var keepsFloor = isAlone || leader == PartitionImage.NoLeader;
+
+        // Until a crashed holder has caught up or is left behind, the leader may turn out to have crashed with it.
+        var keepsFloor = isAlone
+            || leader == PartitionImage.NoLeader
+            || _former.Intersect(_doubted).Intersect(_unsynced).Any();
         return leader != PartitionImage.NoLeader && !Reports(leader)
             ? Succession.None
             : new Succession(_former, [.. _doubted.Intersect(_former)], keepsFloor ? _floor : LogEnd.None)

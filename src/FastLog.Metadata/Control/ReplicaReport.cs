@@ -8,9 +8,6 @@ namespace FastLog.Metadata.Control;
 /// <param name="HighWatermark">How far it knows the log to be committed.</param>
 internal readonly record struct ReplicaReport(int LeaderEpoch, LogEnd End, long HighWatermark)
 {
-    /// <summary>How far the log was committed before a crash took its end; -1 when it knows of no loss.</summary>
-    public long LostEndOffset { get; init; } = -1;
-
     /// <summary>The partition epoch whose handover a leader is ready for; -1 for none.</summary>
     public int HandoverEpoch { get; init; } = -1;
 

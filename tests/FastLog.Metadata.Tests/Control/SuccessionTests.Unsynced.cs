@@ -86,6 +86,54 @@ public abstract partial class SuccessionTests
         Assert.Null(T.Lost);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_loss_that_is_told_while_a_dead_leader_is_named_stays_on_record(int epochsBehind)
+    {
+        SetFlushMessages(1000);
+        Gone(1);
+        Boot(1);
+        Report(1, end: 5, lostEnd: 10, leaderEpoch: T.LeaderEpoch - epochsBehind);
+        Assert.Equal(2, T.Leader);
+        AllGone();
+
+        Return(1, end: 5);
+        Return(2, end: 6);
+        Return(3, end: 7);
+
+        Assert.Equal((3, new LostOffsets(7, 10)), (T.Leader, T.Lost));
+    }
+
+    [Fact]
+    public void What_a_replica_lost_is_forgotten_when_it_is_in_sync_again()
+    {
+        SetFlushMessages(1000);
+        Gone(1);
+        Return(1, end: 5, lostEnd: 10);
+
+        GoOn(at: 10, 1, 2, 3);
+
+        Assert.Same(Succession.None, T.Succession);
+    }
+
+    [Theory]
+    [InlineData(10, 0, 10)]
+    [InlineData(8, 0, 8)]
+    [InlineData(12, 1, 0)]
+    public void An_emptied_holder_gives_way_to_the_longest_log_and_what_that_may_lack_is_on_record(
+        long end, int lastEpoch, long lostFrom)
+    {
+        SetFlushMessages(1000);
+        LeaveOneAlone();
+
+        Return(1, end: 0, lastEpoch: -1);
+        Return(2, end: 7);
+        Return(3, end, lastEpoch);
+
+        Assert.Equal((3, LostOffsets.Of(lostFrom, 10)), (T.Leader, T.Lost));
+    }
+
     [Fact]
     public void An_acceptance_goes_on_record_even_if_the_controller_has_forgotten_the_loss()
     {

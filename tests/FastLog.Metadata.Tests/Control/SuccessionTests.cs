@@ -416,6 +416,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
         (report.TopicId, report.LeaderEpoch) = (Cluster.Image.FindTopic("t")!.Id, leaderEpoch ?? T.LeaderEpoch);
         (report.LastEpoch, report.EndOffset, report.HighWatermark) = (lastEpoch, end, highWatermark);
         (report.RefusesLeader, report.LostEndOffset, report.AcceptsLoss) = (refuses, lostEnd, acceptsLoss);
+        Cluster.Apply(ControllerState.RaiseFloors(Cluster.Image, request).Records);
         Cluster.Apply(Cluster.State.Heartbeat(Cluster.Image, Sessions, request, End, _nowMs).Records);
         Cluster.Apply(Cluster.State.FollowReports(Cluster.Image, Sessions, request).Records);
     }
