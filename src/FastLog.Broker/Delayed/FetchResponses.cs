@@ -34,7 +34,21 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
         else
         {
             (context.Connection.State as ConnectionState)?.Traffic?.CountFetch(reads, isFollower);
-            if (Fill(response, session, reads, context.Version))
+            bool isLedElsewhere;
+            try
+            {
+                isLedElsewhere = Fill(response, session, reads, context.Version);
+            }
+            catch (IOException failure)
+            {
+                // Records without a descriptor are copied here. A file that fails while it is sent ends the same way.
+                reads.ReleaseLeases();
+                ReleaseUnsent(response);
+                context.Response.CloseConnection($"Fetch failed: {failure.Message}");
+                return;
+            }
+
+            if (isLedElsewhere)
             {
                 hints?.AddTo(response, context);
                 foreach (ref readonly var read in reads.All)

@@ -8,6 +8,8 @@ using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
+using FastLog.Storage;
+using FastLog.Testing.Disk;
 
 namespace FastLog.Broker.Tests.Delayed;
 
@@ -93,6 +95,37 @@ public sealed class FetchOperationTests : IAsyncLifetime
         Wait.Until(() => operations.RentedCount == 0);
         Assert.Equal(0, FileRegion.Outstanding);
         Assert.Equal("a", Assert.Single(FetchedRecord.AllOf(_producer.FetchOne("t", 0).Records)).Value);
+    }
+
+    [Fact]
+    public async Task Records_that_cannot_be_copied_into_a_response_close_its_connection_and_nothing_else()
+    {
+        const string Segment = "/data/t-0/00000000000000000000.log";
+        var disk = new SimulatedFileSystem(seed: 1);
+        await using var broker =
+            await TestBroker.StartAsync(disk, _ => ["log.dirs=/data", "log.append.buffer.bytes=0"]);
+        using var producer = broker.Connect();
+        producer.CreateTopic("t");
+        producer.Produce("t", TestBatch.Of("a"));
+        var reads = new FetchReads();
+        reads.Add(new FetchTarget("t", Guid.Empty, 0, 0, 1 << 20, -1, -1), null);
+        var limits = new FetchLimits(1, 1 << 20, 0, ReadCommitted: false, MayHaveZstd: true);
+        Assert.True(reads.ReadAll(broker.Server.Replicas, limits, mayWaitForDisk: true));
+        disk.Fault = (call, path) => (call, path) is ("pread", Segment) ? DiskException.InputOutputError : 0;
+        var thrown = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var host = new DelayedHost(context => thrown.SetResult(Record.Exception(() =>
+            new FetchResponses().Send(
+                new RequestContext(context.Connection, new(ApiKey.Fetch, Version, 1, "test"), context.Response),
+                new FetchContext(null, false, ErrorCode.None),
+                reads,
+                isFollower: false))));
+        using var client = host.Connect();
+
+        client.SendOnly(DelayedHost.Frame(client));
+
+        Assert.Null(await thrown.Task);
+        Assert.True(client.IsClosedByBroker());
+        disk.Fault = null;
     }
 
     [Theory]
