@@ -39,7 +39,8 @@ internal sealed class NodeMaintenance(
     {
         foreach (var directory in directories)
         {
-            directory.CheckpointHighWatermarks(OfDirectory(directory));
+            directory.CheckpointHighWatermarks(
+                OfDirectory(directory).Where(mark => !replicas.HasUnrecordedLoss(mark.Key)));
         }
     }
 
