@@ -23,7 +23,7 @@ internal sealed class PartitionCopies
     // The lost batches of which a broker can know.
     private readonly HashSet<StoredBatch> _vouched = [];
 
-    // What flips outside the checksum have made of batches.
+    // What flips and torn writes outside the checksum have made of batches.
     private readonly HashSet<StoredBatch> _forged = [];
     private bool _hasWrongStart;
 
@@ -119,7 +119,13 @@ internal sealed class PartitionCopies
     public void OnMemoryLost(NodeMachine broker)
     {
         var replica = Replicas[broker.Id - 1];
-        var gapOffset = replica.Held.Except(Folder.ReadSound(broker.Disk)).Min(batch => (long?)batch.Offset);
+        var found = Folder.ReadSound(broker.Disk);
+
+        // A lost sector that ends within a base offset leaves a sound batch at an offset where it never was.
+        var torn = replica.Batches.Except(found).ToLookup(batch => batch.Content.Crc);
+        _forged.UnionWith(found.Except(replica.Batches)
+            .Where(batch => torn[batch.Content.Crc].Any(written => written.Offset > batch.Offset)));
+        var gapOffset = replica.Held.Except(found).Min(batch => (long?)batch.Offset);
         Harm(replica, [.. replica.Held.Where(batch => batch.Offset >= gapOffset)]);
     }
 
