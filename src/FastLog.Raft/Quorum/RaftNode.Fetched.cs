@@ -17,6 +17,11 @@ public sealed partial class RaftNode
         {
             _snapshot = null;
         }
+        else if (response.Error == ErrorCode.NotLeaderOrFollower)
+        {
+            LoseContact();
+            StandInIfNobodyLeads();
+        }
         else if (response.Error != ErrorCode.None || Role != RaftRole.Follower || response.Epoch != Epoch)
         {
             LoseContact();
@@ -34,6 +39,7 @@ public sealed partial class RaftNode
         {
             _contact = LeaderContact.Heard;
             _oldLeader = null;
+            _leaderlessSinceMs = null;
             _lostElections = 0;
             _nextFetchMs = _nowMs;
             _deadlineMs = _nowMs + _options.FetchTimeoutMs;

@@ -8,6 +8,9 @@ namespace FastLog.Raft.Quorum;
 /// </content>
 public sealed partial class RaftNode
 {
+    // So many fetch and election timeouts are left to the voters to elect one of their own.
+    private const int StandInTimeoutsCount = 4;
+
     private readonly Promises _promised;
 
     // The voters that have told their epochs since the start, and where the logs end of those that have asked.
@@ -18,6 +21,7 @@ public sealed partial class RaftNode
     private int _doubtedEpoch;
     private bool _hasHeardOfHistory;
     private int _surveysCount;
+    private long? _leaderlessSinceMs;
 
     /// <summary>Whether this node has all that it promised.</summary>
     public Standing Standing { get; private set; }
@@ -35,6 +39,11 @@ public sealed partial class RaftNode
         && _log is { Voters: null, End.Offset: 0 }
         && IsVoter
         && _heard.Count <= Voters.Count - Voters.Majority;
+
+    private bool MayStandIn => _options.CanVote
+        && Standing == Standing.Whole
+        && _log.Voters is { } voters
+        && voters.Find(Self.Id) is null;
 
     private Server? NextToSurvey()
     {
@@ -90,6 +99,19 @@ public sealed partial class RaftNode
         return others.Count > 0
             && logEnd >= _promised.Committed
             && others.TrueForAll(id => _logEnds.TryGetValue(id, out var end) && logEnd >= end);
+    }
+
+    // Around a change of voters the longest log may be that of a controller which it does not name: a new voter counts
+    // before it has fetched the record that adds it. It wins by the voters' votes alone, and resigns when they have it.
+    private void StandInIfNobodyLeads()
+    {
+        var patienceMs = StandInTimeoutsCount * ((long)_options.FetchTimeoutMs + _options.ElectionTimeoutMs);
+        _leaderlessSinceMs ??= _nowMs;
+        if (MayStandIn && _nowMs - _leaderlessSinceMs >= patienceMs)
+        {
+            _leaderlessSinceMs = null;
+            BecomeProspective();
+        }
     }
 
     // All that was committed with this node's help is below the high watermark that a leader tells after its start.

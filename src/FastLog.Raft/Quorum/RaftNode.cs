@@ -22,7 +22,8 @@ namespace FastLog.Raft.Quorum;
 /// any of them  to Unattached    a newer epoch is seen without its leader
 ///              to Follower      a newer epoch is seen with its leader
 /// </code>
-/// Observers never stand: they are unattached or followers, and keep asking for the leader while it is silent.
+/// Observers are unattached or followers, and keep asking for the leader while it is silent. A controller among them
+/// stands only to hand on a log that the voters may need.
 /// </summary>
 public sealed partial class RaftNode
 {

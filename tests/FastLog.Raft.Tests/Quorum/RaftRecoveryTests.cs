@@ -128,6 +128,58 @@ public sealed class RaftRecoveryTests
         Assert.Equal(!isRefused, node.Node.LeaderId == 2);
     }
 
+    [Fact]
+    public void A_controller_that_does_not_know_it_was_added_hands_its_log_to_voters_that_elect_nobody()
+    {
+        var node = StartObserver(canVote: true);
+        TellNobodyLeads(node, seconds: 13);
+        foreach (var role in new[] { RaftRole.Prospective, RaftRole.Candidate })
+        {
+            node.Respond(node.Last<RaftRequest.Vote>(to: 1).RequestId, Peers.Grant(node.Node.Epoch));
+            Assert.Equal(role, node.Node.Role);
+            node.Respond(node.Last<RaftRequest.Vote>(to: 3).RequestId, Peers.Grant(node.Node.Epoch));
+        }
+
+        node.Ask(Peers.Fetch(1, epoch: 5, node.Log.End.Offset, lastEpoch: 5));
+        Assert.Equal(RaftRole.Leader, node.Node.Role);
+        node.Ask(Peers.Fetch(3, epoch: 5, node.Log.End.Offset, lastEpoch: 5));
+
+        Assert.Equal(RaftRole.Resigned, node.Node.Role);
+        Assert.Contains(node.Committed, entry => entry.Value == "a");
+        Assert.DoesNotContain(node.Leaders, leader => leader.LeaderId == node.Id);
+    }
+
+    [Theory]
+    [InlineData(true, 12)]
+    [InlineData(false, 60)]
+    public void Such_a_controller_gives_the_voters_time_and_a_broker_never_stands(bool canVote, int seconds)
+    {
+        var node = StartObserver(canVote);
+
+        TellNobodyLeads(node, seconds);
+
+        Assert.Empty(node.Requests.OfType<RaftRequest.Vote>());
+    }
+
+    private static MemoryNode StartObserver(bool canVote)
+    {
+        var log = new MemoryLog();
+        log.Append(new MemoryEntry(4, "voters") { Voters = Peers.Voters(1, 3), KRaftVersion = 1 });
+        log.Append(new MemoryEntry(4, "a"));
+        log.Sync();
+        return new MemoryNode(Peers.Options(2, VoterSet.Empty) with { CanVote = canVote }, log);
+    }
+
+    private static void TellNobodyLeads(MemoryNode node, int seconds)
+    {
+        var answer = new RaftResponse.Fetch(ErrorCode.NotLeaderOrFollower, QuorumState.NoNode, Epoch: 4);
+        for (var i = 0; i < seconds; i++)
+        {
+            node.PassTime(1_000);
+            node.Respond(node.Sent[^1].RequestId, answer);
+        }
+    }
+
     private static MemoryNode Start(Promises promised, MemoryLog? log = null, QuorumState? stored = null) =>
         new(Peers.Options(1, Peers.Voters(1, 2, 3)), log, stored, promised: promised);
 
