@@ -17,6 +17,7 @@ internal sealed class FolderSweeper
     private readonly TieredStorage _tiering;
     private readonly LedFolder _led;
     private readonly Chore _chore;
+    private long _markedStartOffset;
     private long _sweptStartOffset;
     private long _sweptMs;
     private long _doubtedMs;
@@ -43,6 +44,32 @@ internal sealed class FolderSweeper
     public void Look(RemoteLog remote) => _tiering.Sweepers.Offer(
         _chore, remote.StartOffset > Volatile.Read(ref _sweptStartOffset) || IsWholeSweepDue(remote));
 
+    /// <summary>Completes when the store has the mark of this start, or of a later one.</summary>
+    public async Task MarkStartAsync(long startOffset)
+    {
+        if (startOffset <= Volatile.Read(ref _markedStartOffset))
+        {
+            return;
+        }
+
+        try
+        {
+            // Whoever finds the mark deletes records, so it counts as a deletion.
+            await _tiering.Ownership.ConfirmAsync(StoreRequest.Delete, _led.End).ConfigureAwait(false);
+            await _led.Store.PutAsync(_led.Names.OfStart(startOffset), default, _led.End).ConfigureAwait(false);
+            if (startOffset < Volatile.Read(ref _markedStartOffset))
+            {
+                // A sweep has overtaken it.
+                await DeleteAsync([_led.Names.OfStart(startOffset)]).ConfigureAwait(false);
+            }
+        }
+        catch (IOException)
+        {
+            ExpectLeftovers();
+            throw;
+        }
+    }
+
     private bool IsWholeSweepDue(RemoteLog remote)
     {
         var (nowMs, sweptMs) = (_tiering.Context.NowMs, Volatile.Read(ref _sweptMs));
@@ -64,17 +91,11 @@ internal sealed class FolderSweeper
         try
         {
             // First, so that a restore neither brings deleted records back nor uses their offsets again.
-            if (remote.StartOffset > _sweptStartOffset)
-            {
-                // Whoever finds the mark deletes records, so it counts as a deletion.
-                await _tiering.Ownership.ConfirmAsync(StoreRequest.Delete, _led.End).ConfigureAwait(false);
-                await _led.Store.PutAsync(_led.Names.OfStart(remote.StartOffset), default, _led.End)
-                    .ConfigureAwait(false);
-            }
+            await MarkStartAsync(remote.StartOffset).ConfigureAwait(false);
+            Interlocked.Exchange(ref _markedStartOffset, remote.StartOffset);
         }
         catch (IOException)
         {
-            ExpectLeftovers();
             await MakeRoomAsync(remote).ConfigureAwait(false);
             throw;
         }

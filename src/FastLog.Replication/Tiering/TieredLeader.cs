@@ -127,6 +127,13 @@ internal sealed class TieredLeader
         var ranges = Uploadable(_partition.Log.Ranges.From(remote.EndOffset))
             .Take(_upload.BackoffMs > 0 ? 1 : SegmentsAtOnce)
             .ToList();
+
+        // The start may have passed records that were never uploaded. Without its mark they would look lost.
+        if (remote.Segments.IsEmpty && ranges.Count > 0)
+        {
+            await _sweeper.MarkStartAsync(remote.StartOffset).ConfigureAwait(false);
+        }
+
         List<Task<SegmentManifest>> uploads = [.. ranges.Select((range, index) => UploadAsync(
             range, index == 0 && !remote.Segments.IsEmpty ? remote.EndOffset : range.FirstOffset))];
         try

@@ -172,6 +172,24 @@ public sealed class UploadTests : TieredTests
     }
 
     [Fact]
+    public async Task Nothing_is_uploaded_behind_deleted_records_before_the_store_has_the_mark_of_the_start()
+    {
+        Create([1]);
+        Write(4);
+        Store.Refuse(StoreRequest.Put, ObjectNames.Start);
+        Client.DeleteBefore(3);
+        await Wait.UntilAsync(() => Store.Asked(StoreRequest.Put, ObjectNames.Start).Count > 0);
+        Roll();
+        await Wait.UntilAsync(
+            () => Store.Names.Count > 0 || Problem?.StartsWith("Uploading", StringComparison.Ordinal) == true);
+        Assert.Empty(Store.Names);
+
+        Store.Fault = null;
+        await UploadAsync();
+        await NothingIsLeftOverAsync();
+    }
+
+    [Fact]
     public async Task An_upload_that_arrives_after_its_topic_was_deleted_is_deleted_too()
     {
         Options = Options with { GraceMs = 20 };
