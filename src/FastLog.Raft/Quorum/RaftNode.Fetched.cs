@@ -17,7 +17,7 @@ public sealed partial class RaftNode
         {
             _snapshot = null;
         }
-        else if (response.Error == ErrorCode.NotLeaderOrFollower)
+        else if (TellsOfNoLeader(response))
         {
             LoseContact();
             StandInIfNobodyLeads();

@@ -130,12 +130,14 @@ public sealed partial class RaftNode
         }
     }
 
-    private void Answer(long callerId, RaftResponse response, long? readFrom = null, int readBytesMax = 0) =>
-        _outputs.Add(new RaftOutput.Answer(callerId, response with { LeaderEndPoints = KnownLeaderEndPoints })
-        {
-            ReadFrom = readFrom,
-            ReadBytesMax = readBytesMax,
-        });
+    private void Answer(long callerId, RaftResponse response, long? readFrom = null, int readBytesMax = 0)
+    {
+        // A start forgets where a leader listens that is no voter, and Kafka fails on a leader that it cannot find.
+        var told = Role != RaftRole.Leader && KnownLeaderEndPoints.IsEmpty
+            ? response with { LeaderId = QuorumState.NoNode }
+            : response with { LeaderEndPoints = KnownLeaderEndPoints };
+        _outputs.Add(new RaftOutput.Answer(callerId, told) { ReadFrom = readFrom, ReadBytesMax = readBytesMax });
+    }
 
     private void Reply(long callerId, RaftRequest request, ErrorCode error, string? message = null)
     {

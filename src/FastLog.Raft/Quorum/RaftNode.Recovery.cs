@@ -101,6 +101,11 @@ public sealed partial class RaftNode
             && others.TrueForAll(id => _logEnds.TryGetValue(id, out var end) && logEnd >= end);
     }
 
+    // An epoch that this node began, and of which the voters have not heard, gets no leader unless it asks again.
+    private bool TellsOfNoLeader(RaftResponse response) => response.Error == ErrorCode.NotLeaderOrFollower
+        || (response.Error == ErrorCode.UnknownLeaderEpoch
+            && (_state.VotedId, _state.LeaderId) == (Self.Id, QuorumState.NoNode));
+
     // Around a change of voters the longest log may be that of a controller which it does not name: a new voter counts
     // before it has fetched the record that adds it. It wins by the voters' votes alone, and resigns when they have it.
     private void StandInIfNobodyLeads()

@@ -161,18 +161,40 @@ public sealed class RaftRecoveryTests
         Assert.Empty(node.Requests.OfType<RaftRequest.Vote>());
     }
 
-    private static MemoryNode StartObserver(bool canVote)
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(QuorumState.NoNode, false)]
+    public void It_stands_again_when_no_voter_has_heard_of_the_epoch_that_it_began(int votedId, bool stands)
+    {
+        var node = StartObserver(canVote: true, new QuorumState { LeaderEpoch = 5, VotedId = votedId });
+
+        TellNobodyLeads(node, seconds: 13, ErrorCode.UnknownLeaderEpoch);
+
+        Assert.Equal(stands, node.Requests.Any(request => request is RaftRequest.Vote { Epoch: 5 }));
+    }
+
+    [Fact]
+    public void A_voter_names_no_leader_of_which_it_does_not_know_where_it_listens()
+    {
+        var node = Start(Promises.None, stored: new QuorumState { LeaderEpoch = 5, LeaderId = 9 });
+
+        var answer = node.Ask(Peers.Fetch(2, epoch: 4, offset: 0, lastEpoch: 0));
+
+        Assert.Equal((QuorumState.NoNode, 5), (answer.LeaderId, answer.Epoch));
+    }
+
+    private static MemoryNode StartObserver(bool canVote, QuorumState? stored = null)
     {
         var log = new MemoryLog();
         log.Append(new MemoryEntry(4, "voters") { Voters = Peers.Voters(1, 3), KRaftVersion = 1 });
         log.Append(new MemoryEntry(4, "a"));
         log.Sync();
-        return new MemoryNode(Peers.Options(2, VoterSet.Empty) with { CanVote = canVote }, log);
+        return new MemoryNode(Peers.Options(2, VoterSet.Empty) with { CanVote = canVote }, log, stored);
     }
 
-    private static void TellNobodyLeads(MemoryNode node, int seconds)
+    private static void TellNobodyLeads(MemoryNode node, int seconds, ErrorCode error = ErrorCode.NotLeaderOrFollower)
     {
-        var answer = new RaftResponse.Fetch(ErrorCode.NotLeaderOrFollower, QuorumState.NoNode, Epoch: 4);
+        var answer = new RaftResponse.Fetch(error, QuorumState.NoNode, Epoch: 4);
         for (var i = 0; i < seconds; i++)
         {
             node.PassTime(1_000);
