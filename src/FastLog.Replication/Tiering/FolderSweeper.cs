@@ -14,9 +14,13 @@ internal sealed class FolderSweeper
 {
     private const int DeletedAtOnce = 1000;
 
+    // Stores have no common error for being full. After one that passes, objects without a mark would look lost.
+    private const int RefusalsOfFullStore = 3;
+
     private readonly TieredStorage _tiering;
     private readonly LedFolder _led;
     private readonly Chore _chore;
+    private int _refusedMarksCount;
     private long _markedStartOffset;
     private long _sweptStartOffset;
     private long _sweptMs;
@@ -93,10 +97,15 @@ internal sealed class FolderSweeper
             // First, so that a restore neither brings deleted records back nor uses their offsets again.
             await MarkStartAsync(remote.StartOffset).ConfigureAwait(false);
             Interlocked.Exchange(ref _markedStartOffset, remote.StartOffset);
+            _refusedMarksCount = 0;
         }
         catch (IOException)
         {
-            await MakeRoomAsync(remote).ConfigureAwait(false);
+            if (++_refusedMarksCount >= RefusalsOfFullStore)
+            {
+                await MakeRoomAsync(remote).ConfigureAwait(false);
+            }
+
             throw;
         }
 
