@@ -75,6 +75,7 @@ internal sealed class PartitionCopies
 
         if (replica.IsToBeRead && !isGarbled)
         {
+            NoteTorn(replica);
             OnDropped(replica, replica.Read(batch => HasWrongEpoch || !_forged.Contains(batch)), "from its files");
         }
 
@@ -119,13 +120,7 @@ internal sealed class PartitionCopies
     public void OnMemoryLost(NodeMachine broker)
     {
         var replica = Replicas[broker.Id - 1];
-        var found = Folder.ReadSound(broker.Disk);
-
-        // A lost sector that ends within a base offset leaves a sound batch at an offset where it never was.
-        var torn = replica.Batches.Except(found).ToLookup(batch => batch.Content.Crc);
-        _forged.UnionWith(found.Except(replica.Batches)
-            .Where(batch => torn[batch.Content.Crc].Any(written => written.Offset > batch.Offset)));
-        var gapOffset = replica.Held.Except(found).Min(batch => (long?)batch.Offset);
+        var gapOffset = replica.Held.Except(Folder.ReadSound(broker.Disk)).Min(batch => (long?)batch.Offset);
         Harm(replica, [.. replica.Held.Where(batch => batch.Offset >= gapOffset)]);
     }
 
@@ -204,6 +199,15 @@ internal sealed class PartitionCopies
     // Without syncs only holders count: nobody waits for a replica that the leader has gone on without.
     private bool HasCopy(StoredBatch batch) => Replicas.Any(replica => replica.Held.Contains(batch)
         && (_cluster.Plan.IsSynced || Image.Holders.Contains(replica.Broker.Id)));
+
+    // Lost bytes that end within a base offset leave a sound batch at an offset where it never was.
+    private void NoteTorn(StoredReplica replica)
+    {
+        var found = Folder.ReadSound(replica.Broker.Disk);
+        var torn = replica.Batches.Except(found).ToLookup(batch => batch.Content.Crc);
+        _forged.UnionWith(found.Except(replica.Batches).Where(batch => torn[batch.Content.Crc].Any(
+            written => written.Offset > batch.Offset && (batch.Offset == 0 || batch.Offset == (byte)written.Offset))));
+    }
 
     private void Commit(StoredBatch batch)
     {

@@ -29,6 +29,8 @@ internal sealed class RecoveryCheck(SimulatedWorld world, BrokerCluster cluster,
 
         // Scrubbing finds what no reader has met. Reading all disks after each event would take too long.
         // It looks twice, since a replica that was found in doubt just now is given up within a second.
+        // A wrong epoch in an only copy is no flaw that the files show, so scrubbing gets the time to come to it.
+        world.Wait(disks.Partitions.Any(one => one.HasWrongEpoch) ? 2 * cluster.Plan.Replication.ScrubPeriodMs : 0);
         var untilMs = world.NowMs + QuietMsMax;
         for (var wellCount = 0; wellCount < 2;)
         {
