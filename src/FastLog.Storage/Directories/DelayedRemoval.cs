@@ -9,6 +9,11 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class DelayedRemoval : IDisposable
 {
+    // Where freeing space is slow, as with discards, what retention gives up at once would hold up the commits. So a
+    // tick that has taken its time only deletes its share of what must be gone by the deadline.
+    private const int TickMsMax = 50;
+    private const int LateMsMax = 30_000;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -43,11 +48,14 @@ internal sealed class DelayedRemoval : IDisposable
 
     /// <summary>Deletes what is due now.</summary>
     /// <returns>How many files and directories went.</returns>
-    public int RemoveDue()
+    public int RemoveDue() => RemoveDue(countMin: int.MaxValue);
+
+    private int RemoveDue(int countMin)
     {
+        var untilMs = NowMs + TickMsMax;
         int removed = 0;
         bool waits = !HasPending || !_isDiskFull();
-        while (TryTakeDue(waits, out string path))
+        while ((removed < countMin || !waits || NowMs < untilMs) && TryTakeDue(waits, out string path))
         {
             try
             {
@@ -85,11 +93,21 @@ internal sealed class DelayedRemoval : IDisposable
             return;
         try
         {
-            RemoveDue();
+            RemoveDue(CountShareOfTick());
         }
         finally
         {
             Volatile.Write(ref _isAtWork, false);
+        }
+    }
+
+    private int CountShareOfTick()
+    {
+        lock (_lock)
+        {
+            var nowMs = NowMs;
+            return (int)Math.Ceiling(_pending.UnorderedItems.Where(file => file.Priority <= nowMs)
+                .Sum(file => 1 / Math.Max(1, (file.Priority + LateMsMax - nowMs) / Period.TotalMilliseconds)));
         }
     }
 
