@@ -29,7 +29,7 @@ public sealed partial class ControllerState
                 && partition.Succession.IsFloorRaisedBy(broker.Id, report.LostEndOffset))
             {
                 var record = new PartitionChangeRecord { TopicId = report.TopicId, PartitionId = index };
-                var floor = new LogEnd(Epoch: -1, report.LostEndOffset);
+                var floor = partition.Succession.Floor with { Offset = report.LostEndOffset };
                 PartitionRecords.SetSuccession(record, partition.Succession with { Floor = floor });
                 records.Add(RecordVersions.Versioned(record));
             }

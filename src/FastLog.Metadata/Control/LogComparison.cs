@@ -28,7 +28,7 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         if (proofsCount == 0
             || proofsCount + holders.Count(isLost) < Math.Min(2, holders.Length)
             || FindLongest(holders.Contains) is not { } longest
-            || report(longest)!.Value.End.IsBefore(floor))
+            || report(longest)!.Value.End.IsBelow(floor))
         {
             return null;
         }
@@ -58,7 +58,7 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
         }
 
         var (report, best) = (reportOf, FindBeyond(longest, hasLedAlone: false));
-        if (!EndOf(best).IsBefore(floor))
+        if (!EndOf(best).IsBelow(floor))
         {
             return (best, true);
         }
@@ -68,10 +68,10 @@ internal readonly struct LogComparison(int[] replicas, Func<int, ReplicaReport?>
             return null;
         }
 
-        // A log that lost whole epochs cannot be held against those that have them. But only one that ends in the
-        // floor's epoch is sure to have the same records, and not some that were never committed.
-        return FindLongest(id => EndOf(id).Epoch == floor.Epoch && !EndOf(id).IsBefore(floor)) is { } whole
-            ? (whole, true)
+        // A log that lost whole epochs cannot be held against those that have them. But only one that ends at the
+        // floor is taken to have the same records, and not some that were never committed.
+        return FindLongest(id => EndOf(id).Epoch == floor.Epoch && !EndOf(id).IsBelow(floor)) is { } fullest
+            ? (fullest, EndOf(fullest) == floor)
             : (FindLongest(id => id == best || EndOf(id).Offset > EndOf(best).Offset) ?? best, false);
 
         LogEnd EndOf(int id) => report(id)!.Value.End;

@@ -175,7 +175,7 @@ internal sealed class PartitionChange
         {
             // A replica that is away may return with more, and gives that up only after an unclean election.
             clean = reachesFloor && Logs.HaveReported(Replicas) ? best : null;
-            Lost = reachesFloor ? Lost : LostWith(log).And(_before.Lost);
+            Lost = reachesFloor ? Lost : LostWith(best, log).And(_before.Lost);
         }
 
         var leader = clean ?? bestLeft?.Id ?? FindUncleanLeader() ?? PartitionImage.NoLeader;
@@ -223,9 +223,12 @@ internal sealed class PartitionChange
     private (int Id, bool ReachesFloor)? FindBestLeft() =>
         _unsynced.Length > 0 ? Logs.FindBestLeft(Holders, _floor) : null;
 
-    // A log that is long enough but of another epoch may end in records that were never committed.
-    private LostOffsets LostWith(ReplicaReport log) =>
-        new(log.End.Offset < _floor.Offset ? log.End.Offset : log.HighWatermark, _floor.Offset);
+    // A log that is long enough, or was left behind in another epoch, may end in records that were never committed.
+    private LostOffsets LostWith(int id, ReplicaReport log)
+    {
+        var isPrefix = log.End.Offset < _floor.Offset && (Holders.Contains(id) || log.End.Epoch == _floor.Epoch);
+        return new(isPrefix ? log.End.Offset : log.HighWatermark, _floor.Offset);
+    }
 
     private int? FindUncleanLeader()
     {

@@ -12,4 +12,7 @@ public readonly record struct LogEnd(int Epoch, long Offset)
     /// <param name="other">Its end.</param>
     public bool IsBefore(LogEnd other) =>
         Epoch >= 0 && other.Epoch >= 0 && Epoch != other.Epoch ? Epoch < other.Epoch : Offset < other.Offset;
+
+    /// <summary>Whether it falls short of a <see cref="Succession.Floor"/> in its epoch or in its offset.</summary>
+    internal bool IsBelow(LogEnd floor) => IsBefore(floor) || Offset < floor.Offset;
 }

@@ -134,6 +134,26 @@ public abstract partial class SuccessionTests
         Assert.Equal((3, LostOffsets.Of(lostFrom, 10)), (T.Leader, T.Lost));
     }
 
+    [Theory]
+    [InlineData(1, 2, 8, 3, 4)]
+    [InlineData(1, 1, 30, 3, 4)]
+    [InlineData(1, 3, 30, 3, 4)]
+    [InlineData(4, 1, 4, 1, 5)]
+    public void A_raised_floor_keeps_its_epoch_and_a_log_that_may_have_diverged_counts_to_its_high_watermark(
+        int holderEpoch, int otherEpoch, long otherEnd, int leader, long lostFrom)
+    {
+        SetFlushMessages(1000);
+        _lastEpoch = 3;
+        LeaveOneAlone();
+
+        Return(1, end: 5, holderEpoch, lostEnd: 20);
+        Return(2, end: 1);
+        Boot(3);
+        Report(3, otherEnd, otherEpoch, highWatermark: 4);
+
+        Assert.Equal((leader, new LostOffsets(lostFrom, 20)), (T.Leader, T.Lost));
+    }
+
     [Fact]
     public void An_acceptance_goes_on_record_even_if_the_controller_has_forgotten_the_loss()
     {

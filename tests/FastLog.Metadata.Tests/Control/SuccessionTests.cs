@@ -11,6 +11,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
 {
     private int _incarnation;
     private long _nowMs;
+    private int _lastEpoch;
 
     protected SuccessionTests(short eligibleLeaders)
     {
@@ -433,7 +434,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
         topic.TopicId = Cluster.Image.FindTopic("t")!.Id;
         var partition = topic.Partitions.Add();
         (partition.LeaderEpoch, partition.PartitionEpoch) = (T.LeaderEpoch, T.PartitionEpoch);
-        (partition.GoesOnAtEpoch, partition.GoesOnAtOffset) = (0, at);
+        (partition.GoesOnAtEpoch, partition.GoesOnAtOffset) = (_lastEpoch, at);
         partition.NewIsr.AddRange(isr.Length > 0 ? isr : T.Isr);
         var decision = Cluster.State.AlterPartition(Cluster.Image, request, version: 2);
         Assert.Equal(ErrorCode.None, decision.Result.Topics[0].Partitions[0].ErrorCode);

@@ -102,7 +102,8 @@ internal sealed record Outage(
 
     private static LogEnd EndOf(ReplicaTrouble log) => new(log.LastEpoch, log.EndOffset);
 
-    private static bool IsBelowFloor(ReplicaTrouble log) => EndOf(log).IsBefore(new(log.FloorEpoch, log.FloorOffset));
+    private static bool IsBelowFloor(ReplicaTrouble log) =>
+        EndOf(log).IsBefore(new(log.FloorEpoch, log.FloorOffset)) || log.EndOffset < log.FloorOffset;
 
     private ReplicaTrouble? LogOf(int id) => Logs.FirstOrDefault(log => log.BrokerId == id);
 
