@@ -243,7 +243,7 @@ internal sealed class JournalReplay(
             var start = entry.Head.Position;
             // The guard keeps other brokers out, so with it a short segment is a damaged one. Recovery finds the hole.
             var isShort = start > file.Length && (_hasLoss || _isGuarded);
-            if (!isShort && JournaledRange.FindOthersBatch(file, start, data) is { } position)
+            if (!isShort && JournaledRange.FindOthersBatch(file, start, data, _isGuarded) is { } position)
             {
                 YieldToOthers(partition, file, position);
                 break;

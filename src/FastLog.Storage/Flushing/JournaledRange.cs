@@ -14,7 +14,8 @@ internal static class JournaledRange
     /// <param name="file">The segment.</param>
     /// <param name="start">Where the data belongs.</param>
     /// <param name="data">Whole batches.</param>
-    public static long? FindOthersBatch(IFile file, long start, ReadOnlySpan<byte> data)
+    /// <param name="isGuarded">Whether the guard has kept other brokers out.</param>
+    public static long? FindOthersBatch(IFile file, long start, ReadOnlySpan<byte> data, bool isGuarded)
     {
         var length = file.Length;
         // All before the range was there when the journal was written: whoever cut it went on from there.
@@ -34,7 +35,7 @@ internal static class JournaledRange
 
         var batchStart = BatchStartBefore(data, strange);
         RecordBatchHeader.TryRead(data[batchStart..], out var journaled);
-        return IsOthers(salvaged, start + batchStart, length, journaled) ? start + batchStart : null;
+        return IsOthers(salvaged, start + batchStart, length, journaled, isGuarded) ? start + batchStart : null;
     }
 
     /// <summary>Writes the data, also where the device cannot read what lies there.</summary>
@@ -88,15 +89,18 @@ internal static class JournaledRange
 
     // A whole batch that is not the journal's, or one that reaches over the place. Anything else is what a write left
     // that was refused for lack of space, and the journal's batch was written over it.
-    private static bool IsOthers(SalvagedFile file, long position, long length, in RecordBatchHeader journaled)
+    private static bool IsOthers(
+        SalvagedFile file, long position, long length, in RecordBatchHeader journaled, bool isGuarded)
     {
         Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
         BatchScanner scanner = new(file, window, position, length);
         using BatchCrc crc = new(file);
-        // The leader epoch is covered by no CRC: where only that differs, a bit has turned.
+        // No CRC covers the leader epoch and the base offset: where only they differ, a bit has turned. But another
+        // broker may have stored a retry at another offset.
         if (scanner.MoveNext() && crc.IsValid(scanner.Header, position))
         {
-            return scanner.Header.Crc != journaled.Crc || scanner.Header.BaseOffset != journaled.BaseOffset;
+            return scanner.Header.Crc != journaled.Crc
+                || (!isGuarded && scanner.Header.BaseOffset != journaled.BaseOffset);
         }
 
         scanner = new BatchScanner(file, window, 0, length);

@@ -259,6 +259,22 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
+    public void The_journal_corrects_a_flipped_base_offset_in_a_segment()
+    {
+        var (journal, segment) = (Disk.Copy(_stand.RootPath, isSyncedOnly: false), _stand.LogPath(0, SegmentNames.Log));
+        Restart();
+        var whole = Disk.ReadAll(segment);
+        Disk.Kill();
+        Disk.PutBack(_stand.RootPath, journal);
+        Disk.WriteAll(segment, whole);
+        Disk.FlipBit(segment, 6, 2);
+
+        Restart();
+
+        Assert.Equal(whole, Disk.ReadAll(segment));
+    }
+
+    [Fact]
     public void The_journal_shows_that_a_new_segment_or_folder_is_missing()
     {
         Disk.Lose(_stand.LogPath(0, SegmentNames.Log));
