@@ -281,5 +281,13 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
 
     private bool HasCause(string error) => Disk.CapacityBytes < long.MaxValue
         || (HasLostDisk && error.Contains("partition(s) are offline because", StringComparison.Ordinal))
+        || (error.Split(" are damaged in ") is [var records, var folder] && HasCutWrite(records, folder))
         || (cluster.Disks?.ExplainsErrors ?? cluster.Tiers?.HadUncleanElection ?? cluster.Plan.HasRot);
+
+    // No broker can tell a write that a crash has cut within its last bytes from damage.
+    private bool HasCutWrite(string records, string folder) => Disk.ListFiles(folder)
+        .Where(name => Path.GetExtension(name) == ".log")
+        .SelectMany(name => Disks.StoredBatch.Split(Disk.ReadAll($"{folder}/{name}")))
+        .Any(batch => batch.IsCutShort
+            && records.EndsWith($" {batch.Offset} to {batch.NextOffset - 1}", StringComparison.Ordinal));
 }

@@ -18,6 +18,9 @@ internal sealed class StoredBatch(RecordBatchHeader header, ReadOnlyMemory<byte>
 
     public bool IsSound => header.Magic == 2 && new RecordBatchView(bytes.Span).IsCrcValid;
 
+    /// <summary>Whether zeros stand for its last bytes. A whole one ends in text and a single zero.</summary>
+    public bool IsCutShort => !IsSound && bytes.Span is [.., 0, 0];
+
     /// <summary>Whether it only stands for offsets that are lost.</summary>
     public bool IsEmpty => bytes.Length == RecordBatchHeader.SizeInBytes;
 
