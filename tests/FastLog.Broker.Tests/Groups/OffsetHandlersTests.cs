@@ -230,7 +230,7 @@ public sealed class OffsetHandlersTests
     private static bool Answers(TestClient client, string group)
     {
         var fetch = new OffsetFetchRequest { GroupId = group, Topics = null };
-        return client.Send(fetch, 7).ErrorCode != ErrorCode.CoordinatorLoadInProgress;
+        return client.Send(fetch, 7).ErrorCode == ErrorCode.None;
     }
 
     private static List<string> Lines(OffsetFetchResponse.OffsetFetchResponseGroup group) =>

@@ -33,7 +33,7 @@ public sealed class TransactionSettingsTests
 
         await broker.RestartAsync();
         using var later = broker.Connect();
-        Wait.Until(() => Describe(later) != ErrorCode.CoordinatorLoadInProgress);
+        Wait.Until(() => Describe(later) is not (ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress));
         Assert.Equal(ErrorCode.TransactionalIdNotFound, Describe(later));
     }
 
