@@ -79,6 +79,12 @@ internal sealed class PartitionCopies
             OnDropped(replica, replica.Read(batch => HasWrongEpoch || !_forged.Contains(batch)), "from its files");
         }
 
+        if (broker.IsServing && replica.Unreported.Count > 0)
+        {
+            _vouched.UnionWith(replica.Unreported.Where(_lost.Contains));
+            replica.Unreported.Clear();
+        }
+
         if (open is null)
         {
             return;
@@ -98,6 +104,10 @@ internal sealed class PartitionCopies
             OnHidden(replica, [.. replica.Held.Where(batch => batch.Offset < start).OrderBy(batch => batch.Offset)]);
         }
     }
+
+    /// <summary>Damage may take the checkpoint that shows a loss, before a start has got far enough to tell.</summary>
+    public void OnStruck(NodeMachine broker) =>
+        Replicas[broker.Id - 1].Unreported.RemoveAll(batch => batch.Offset >= ReadCheckpointedEnd(broker));
 
     /// <summary>Damage has reached a replica's records.</summary>
     /// <param name="damage">What was done.</param>
@@ -133,9 +143,8 @@ internal sealed class PartitionCopies
             return;
         }
 
-        string[] checkpoints = [OffsetCheckpointFile.RecoveryPoint, OffsetCheckpointFile.HighWatermark];
-        var end = Math.Max(replica.VouchedEnd, checkpoints.Max(name => Folder.ReadCheckpoint(broker.Disk, name)));
-        _vouched.UnionWith(replica.Harmed.Where(batch => batch.Offset < end && _lost.Contains(batch)));
+        var end = Math.Max(replica.VouchedEnd, ReadCheckpointedEnd(broker));
+        replica.Unreported.AddRange(replica.Harmed.Where(batch => batch.Offset < end && _lost.Contains(batch)));
         replica.TornFrom = replica.Harmed.Select(batch => batch.Offset).Where(offset => offset >= end)
             .Append(replica.TornFrom).Min();
         replica.Harmed.Clear();
@@ -195,6 +204,10 @@ internal sealed class PartitionCopies
     public StoredBatch? FindLacking(IEnumerable<StoredBatch> found) => _kept.Concat(_lost)
         .ExceptBy(found.Select(batch => batch.Content), batch => batch.Content)
         .MinBy(batch => batch.Offset);
+
+    private long ReadCheckpointedEnd(NodeMachine broker) => Math.Max(
+        Folder.ReadCheckpoint(broker.Disk, OffsetCheckpointFile.RecoveryPoint),
+        Folder.ReadCheckpoint(broker.Disk, OffsetCheckpointFile.HighWatermark));
 
     // Without syncs only holders count: nobody waits for a replica that the leader has gone on without.
     private bool HasCopy(StoredBatch batch) => Replicas.Any(replica => replica.Held.Contains(batch)

@@ -26,6 +26,9 @@ internal sealed class StoredReplica(NodeMachine broker, PartitionFolder folder)
     /// <summary>What damage and power cuts have taken since the broker last started.</summary>
     public List<StoredBatch> Harmed { get; } = [];
 
+    /// <summary>The lost batches of which its start can know, until the broker serves.</summary>
+    public List<StoredBatch> Unreported { get; } = [];
+
     /// <summary>Up to where the next start can know of records, beside what its checkpoints say.</summary>
     public long VouchedEnd { get; set; }
 
