@@ -140,7 +140,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         if (Config.IsBroker)
         {
             cluster.Mistake.OnDone(this);
-            cluster.Synced.Look(node.Replicas);
+            cluster.Synced.Look(Id, node.Replicas);
             cluster.Leaving.Look(node.Replicas);
             cluster.Disks?.Look(this);
             cluster.Tiers?.Look(this);
