@@ -99,8 +99,7 @@ public sealed partial class Partition
 
     private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {
-        // A copy of a replica may end with records that a later leader has replaced in the store.
-        var mayBeReplaced = Replica.AwaitsStore && ReplicasCount > 1 && offset >= Log.LogStartOffset;
+        var mayBeReplaced = ReplicasCount > 1 && Replica.MayBeReplaced(offset);
         if ((IsLeading && Replica.MayAdopt(offset)) || (mayBeReplaced && isolation != ReadIsolation.Follower))
         {
             return new LogRead(ErrorCode.NotLeaderOrFollower, EndOffsetFor(isolation));

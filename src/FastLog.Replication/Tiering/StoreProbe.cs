@@ -15,6 +15,8 @@ internal sealed class StoreProbe(PartitionLog log)
     private readonly long _logEndOffset = log.LogEndOffset;
     private volatile int _epochMax = log.EpochOf((log.Damage.DoubtedOffset ?? log.LogEndOffset) - 1);
     private long _storeEndOffset = Unknown;
+    private long _markedStart;
+    private int _storeEpochMax;
     private long? _beganMs;
     private volatile bool _isOverdue;
 
@@ -27,10 +29,16 @@ internal sealed class StoreProbe(PartitionLog log)
     /// </summary>
     public int EpochMax => _epochMax;
 
+    /// <summary>Whether a later leader wrote the log's end than any upload, so that none replaces its records.
+    /// </summary>
+    public bool IsLogNewer => IsAnswered && log.LogEndOffset is var end && end > _markedStart
+        && log.EpochOf(Math.Max(end - 1, log.LogStartOffset)) > _storeEpochMax;
+
     /// <summary>Takes in what the store has from the remote log's end on.</summary>
     public void Answer(StoredPartition stored, long recordedEnd)
     {
         _epochMax = Math.Max(_epochMax, stored.LeaderEpochMax);
+        (_markedStart, _storeEpochMax) = (stored.MarkedStart, stored.LeaderEpochMax);
         Volatile.Write(ref _storeEndOffset, Math.Max(stored.EndOffset, recordedEnd));
     }
 
