@@ -114,7 +114,7 @@ public sealed partial class Replica
     /// <summary>A copy of a replica may end with records that a later leader has replaced in the store. A follower is
     /// not told which uploads its leader has left out, so it goes by their epochs.</summary>
     internal bool MayBeReplaced(long offset) => AwaitsStore && offset >= Log.LogStartOffset
-        && (Leading is not null || IsEpochOutdated || offset > Log.LogEndOffset || Probe is { IsLogNewer: false });
+        && (Leading is not null || IsEpochOutdated || Probe?.Spares(offset, _remote?.EndOffset ?? 0) == false);
 
     /// <summary>Lets retention take what lies below an offset, unless the folder that has it was given up.</summary>
     internal void ReleaseUploaded(RemoteFolder folder, long endOffset)

@@ -29,11 +29,6 @@ internal sealed class StoreProbe(PartitionLog log)
     /// </summary>
     public int EpochMax => _epochMax;
 
-    /// <summary>Whether a later leader wrote the log's end than any upload, so that none replaces its records.
-    /// </summary>
-    public bool IsLogNewer => IsAnswered && log.LogEndOffset is var end && end > _markedStart
-        && log.EpochOf(Math.Max(end - 1, log.LogStartOffset)) > _storeEpochMax;
-
     /// <summary>Takes in what the store has from the remote log's end on.</summary>
     public void Answer(StoredPartition stored, long recordedEnd)
     {
@@ -44,6 +39,12 @@ internal sealed class StoreProbe(PartitionLog log)
 
     /// <summary>Whether the store has an offset, or has not had its time to answer yet.</summary>
     public bool MayHold(long offset) => IsAnswered ? offset < StoreEndOffset : !_isOverdue;
+
+    /// <summary>Whether the log has an offset that the store neither deletes nor replaces, because a later leader wrote
+    /// the log's end than any upload that is not recorded.</summary>
+    public bool Spares(long offset, long recordedEnd) =>
+        IsAnswered && offset >= _markedStart && log.LogEndOffset is var end && end >= Math.Max(offset, recordedEnd)
+        && log.EpochOf(Math.Max(end - 1, log.LogStartOffset)) > _storeEpochMax;
 
     /// <summary>Whether a log that ends there has taken records while nobody knew what the store has.</summary>
     public bool WasPassedBy(long endOffset) => _isOverdue && endOffset > _logEndOffset;
