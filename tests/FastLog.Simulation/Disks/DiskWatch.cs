@@ -98,7 +98,7 @@ internal sealed class DiskWatch
         _story.Insert(0, $"[{damage.Kind}] on broker {broker.Id} at {_world.Passed}, {circumstances} "
             + $"({damage.Detail}; {string.Join("; ", states)})");
         _world.History.Note($"DAMAGE {_story[0]}");
-        Array.ForEach(Partitions, partition => partition.OnStruck(broker));
+        Array.ForEach(Partitions, partition => partition.OnStruck(broker, _undamaged));
         foreach (var partition in damage.Hit)
         {
             partition.OnDamaged(damage, _undamaged);

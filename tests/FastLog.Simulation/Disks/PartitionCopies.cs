@@ -106,8 +106,8 @@ internal sealed class PartitionCopies
     }
 
     /// <summary>Damage may take the checkpoint that shows a loss, before a start has got far enough to tell.</summary>
-    public void OnStruck(NodeMachine broker) =>
-        Replicas[broker.Id - 1].Unreported.RemoveAll(batch => batch.Offset >= ReadCheckpointedEnd(broker));
+    public void OnStruck(NodeMachine broker, SimulatedFileSystem before) => Replicas[broker.Id - 1].Unreported
+        .RemoveAll(lost => lost.Offset >= CheckpointedEnd(broker.Disk) && lost.Offset < CheckpointedEnd(before));
 
     /// <summary>Damage has reached a replica's records.</summary>
     /// <param name="damage">What was done.</param>
@@ -143,7 +143,7 @@ internal sealed class PartitionCopies
             return;
         }
 
-        var end = Math.Max(replica.VouchedEnd, ReadCheckpointedEnd(broker));
+        var end = Math.Max(replica.VouchedEnd, CheckpointedEnd(broker.Disk));
         replica.Unreported.AddRange(replica.Harmed.Where(batch => batch.Offset < end && _lost.Contains(batch)));
         replica.TornFrom = replica.Harmed.Select(batch => batch.Offset).Where(offset => offset >= end)
             .Append(replica.TornFrom).Min();
@@ -205,9 +205,9 @@ internal sealed class PartitionCopies
         .ExceptBy(found.Select(batch => batch.Content), batch => batch.Content)
         .MinBy(batch => batch.Offset);
 
-    private long ReadCheckpointedEnd(NodeMachine broker) => Math.Max(
-        Folder.ReadCheckpoint(broker.Disk, OffsetCheckpointFile.RecoveryPoint),
-        Folder.ReadCheckpoint(broker.Disk, OffsetCheckpointFile.HighWatermark));
+    private long CheckpointedEnd(SimulatedFileSystem disk) => Math.Max(
+        Folder.ReadCheckpoint(disk, OffsetCheckpointFile.RecoveryPoint),
+        Folder.ReadCheckpoint(disk, OffsetCheckpointFile.HighWatermark));
 
     // Without syncs only holders count: nobody waits for a replica that the leader has gone on without.
     private bool HasCopy(StoredBatch batch) => Replicas.Any(replica => replica.Held.Contains(batch)
