@@ -1,7 +1,9 @@
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
+using FastLog.Replication.Tiering;
 using FastLog.Tiering.Objects;
+using FastLog.Tiering.Restore;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
@@ -167,6 +169,32 @@ public sealed class TieredReplicaTests : TieredTests
         Store.Fault = null;
         await Wait.UntilAsync(() => ReplicaOn(2).Remote!.EndOffset == 6);
         Assert.Equal(Values(0, 7), ClientOf(2).Consume());
+    }
+
+    [Fact]
+    public async Task An_upload_that_is_not_recorded_spares_only_the_log_of_a_later_leader()
+    {
+        Create([1]);
+        await WriteHistoryAsync(2);
+        await ElectAsync(1);
+        Write(2);
+        var (log, names, uploaded) = (ReplicaOn(1).Log, new ObjectNames(Remote.Folder, 0), Remote.Segments[^1]);
+        var older = uploaded with { FirstOffset = 20, EndOffset = 30 };
+        var ofOlderLeader = names.Of(older, ObjectNames.Manifest);
+        var ofSameLeader = names.Of(older with { LeaderEpoch = log.EpochOf(3) }, ObjectNames.Manifest);
+        var mark = names.Of(uploaded with { Id = Guid.Empty, FirstOffset = 3, EndOffset = 3 }, ObjectNames.Start);
+
+        Assert.Equal([2, 3, 4], Spared(recordedEnd: 2, ofOlderLeader));
+        Assert.Equal([3, 4], Spared(recordedEnd: 2, ofOlderLeader, mark));
+        Assert.Empty(Spared(recordedEnd: 2, ofSameLeader));
+        Assert.Empty(Spared(recordedEnd: 10));
+
+        IEnumerable<int> Spared(long recordedEnd, params string[] listed)
+        {
+            var probe = new StoreProbe(log);
+            probe.Answer(new StoredPartition(names, listed), recordedEnd);
+            return Enumerable.Range(2, 5).Where(offset => probe.Spares(offset, recordedEnd));
+        }
     }
 
     private Task JoinAsync(int id)
