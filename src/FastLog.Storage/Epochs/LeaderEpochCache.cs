@@ -51,6 +51,22 @@ internal sealed class LeaderEpochCache
         }
     }
 
+    /// <summary>If an epoch is the next one after an offset and starts where a hole ends, it starts at that offset.
+    /// </summary>
+    public void MoveStartBack(int epoch, long offset, long holeEndOffset)
+    {
+        lock (_lock)
+        {
+            var next = FloorByOffset(offset) + 1;
+            if (next < _entries.Count && _entries[next] == new EpochEntry(epoch, holeEndOffset))
+            {
+                _entries[next] = new EpochEntry(epoch, offset);
+                _entries.RemoveAll(entry => entry.StartOffset == offset && entry.Epoch < epoch);
+                _isDirty = true;
+            }
+        }
+    }
+
     /// <summary>The log was cut: entries at or beyond the end go.</summary>
     public void TruncateFromEnd(long endOffset)
     {

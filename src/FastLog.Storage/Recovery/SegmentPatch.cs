@@ -60,6 +60,7 @@ public sealed class SegmentPatch
     public long Add(
         long firstOffset, long endOffset, ReadOnlySpan<byte> batches, IEnumerable<AbortedTransaction> aborted)
     {
+        LearnEpochStart(firstOffset, endOffset, batches);
         var next = firstOffset;
         if (!KnowsAll(aborted, firstOffset, endOffset, batches))
         {
@@ -141,6 +142,18 @@ public sealed class SegmentPatch
     private static bool IsAbort(in RecordBatchHeader header, ReadOnlySpan<byte> batch) =>
         header.IsControl
         && EndMarker.Read(header, batch[RecordBatchHeader.SizeInBytes..(int)header.TotalSizeInBytes])?.IsAbort == true;
+
+    // After a crash, an epoch that began within a hole is known only from the first batch behind it. An earlier batch
+    // of that epoch has the same leader, so this log had it too.
+    private void LearnEpochStart(long firstOffset, long endOffset, ReadOnlySpan<byte> batches)
+    {
+        while (BatchScanner.TryReadHeader(batches, batches.Length, out var header)
+            && header.BaseOffset >= firstOffset && header.NextOffset <= endOffset)
+        {
+            _log.Epochs.MoveStartBack(header.PartitionLeaderEpoch, header.BaseOffset, endOffset);
+            batches = batches[(int)header.TotalSizeInBytes..];
+        }
+    }
 
     // Without its entry in this log's index, an aborted transaction would be served as committed. An entry that was
     // lost with its marker comes back with it: in these batches, or when later damage is repaired.
