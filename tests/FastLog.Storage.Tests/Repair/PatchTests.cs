@@ -173,6 +173,23 @@ public sealed class PatchTests
         Assert.Equal([new(2, 0), new(4, 15)], Log.EpochEntries());
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(15)]
+    public void A_patch_tells_where_an_epoch_began_within_a_lost_segment(int epochFrom)
+    {
+        Write(epochFrom, isCheckpointed: false);
+        Disk.DeleteFile(Segment(10));
+        _stand.Kill();
+        Assert.Equal([new(2, 0), new(4, 20)], Log.EpochEntries());
+
+        ScrubAll();
+        Assert.True(Log.Repair.TryApply(PatchOf(Assert.Single(Log.Repair.FindDamage()))));
+
+        Assert.Equal([new(2, 0), new(4, epochFrom)], Log.EpochEntries());
+        Assert.Equal(_whole, _stand.ReadAll());
+    }
+
     [Fact]
     public void A_patch_takes_no_batch_that_the_log_never_had()
     {
@@ -287,7 +304,7 @@ public sealed class PatchTests
         }
     }
 
-    private void Write(int epochFrom = 15)
+    private void Write(int epochFrom = 15, bool isCheckpointed = true)
     {
         _stand = new LogStand(
             config: new LogConfig { IndexIntervalBytes = 200 },
@@ -303,7 +320,11 @@ public sealed class PatchTests
         }
 
         _stand.Flush();
-        _stand.Directory.CheckpointRecoveryPoints();
+        if (isCheckpointed)
+        {
+            _stand.Directory.CheckpointRecoveryPoints();
+        }
+
         _whole = _stand.ReadAll();
         Log.Damage.HasOtherCopies = true;
     }
