@@ -96,19 +96,19 @@ internal sealed class FolderSweeper
         {
             // First, so that a restore neither brings deleted records back nor uses their offsets again.
             await MarkStartAsync(remote.StartOffset).ConfigureAwait(false);
-            Interlocked.Exchange(ref _markedStartOffset, remote.StartOffset);
-            _refusedMarksCount = 0;
         }
         catch (IOException)
         {
-            if (++_refusedMarksCount >= RefusalsOfFullStore)
+            if (!await TryMakeRoomAsync(remote).ConfigureAwait(false))
             {
-                await MakeRoomAsync(remote).ConfigureAwait(false);
+                throw;
             }
 
-            throw;
+            await MarkStartAsync(remote.StartOffset).ConfigureAwait(false);
         }
 
+        Interlocked.Exchange(ref _markedStartOffset, remote.StartOffset);
+        _refusedMarksCount = 0;
         var stored = await _led.ListAsync(isWhole ? long.MaxValue : remote.StartOffset).ConfigureAwait(false);
         var oldMarks = stored.Marks.Where(mark => mark.Name.FirstOffset <= remote.StartOffset)
             .SelectMany(mark => mark.Objects).Except([_led.Names.OfStart(remote.StartOffset)]);
@@ -129,11 +129,20 @@ internal sealed class FolderSweeper
     }
 
     // A full store takes no mark. Until it does, the manifests stay and tell a restore which offsets were used.
-    private async Task MakeRoomAsync(RemoteLog remote)
+    private async Task<bool> TryMakeRoomAsync(RemoteLog remote)
     {
+        // A store that cannot list either is down, and not full. Its count begins again.
+        (var refusedCount, _refusedMarksCount) = (_refusedMarksCount + 1, 0);
         var unwanted = Unwanted(remote, await _led.ListAsync(remote.StartOffset).ConfigureAwait(false));
+        _refusedMarksCount = refusedCount;
+        if (refusedCount < RefusalsOfFullStore)
+        {
+            return false;
+        }
+
         await DeleteAsync(unwanted.Where(name => !name.EndsWith(ObjectNames.Manifest, StringComparison.Ordinal)))
             .ConfigureAwait(false);
+        return true;
     }
 
     private async Task DeleteDuplicatesAsync(RemoteLog remote, StoredPartition stored)
