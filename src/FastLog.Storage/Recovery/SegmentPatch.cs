@@ -144,15 +144,21 @@ public sealed class SegmentPatch
         && EndMarker.Read(header, batch[RecordBatchHeader.SizeInBytes..(int)header.TotalSizeInBytes])?.IsAbort == true;
 
     // After a crash, an epoch that began within a hole is known only from the first batch behind it. An earlier batch
-    // of that epoch has the same leader, so this log had it too.
+    // of that epoch has the same leader, so this log had it too. No CRC covers an epoch, so later batches must agree.
     private void LearnEpochStart(long firstOffset, long endOffset, ReadOnlySpan<byte> batches)
     {
+        var last = new EpochEntry(RecordBatchHeader.NoPartitionLeaderEpoch, firstOffset);
         while (BatchScanner.TryReadHeader(batches, batches.Length, out var header)
             && header.BaseOffset >= firstOffset && header.NextOffset <= endOffset)
         {
-            _log.Epochs.MoveStartBack(header.PartitionLeaderEpoch, header.BaseOffset, endOffset);
+            last = header.PartitionLeaderEpoch == last.Epoch
+                ? last
+                : new EpochEntry(header.PartitionLeaderEpoch, header.BaseOffset);
+            firstOffset = header.NextOffset;
             batches = batches[(int)header.TotalSizeInBytes..];
         }
+
+        _log.Epochs.MoveStartBack(last.Epoch, last.StartOffset, endOffset);
     }
 
     // Without its entry in this log's index, an aborted transaction would be served as committed. An entry that was

@@ -191,6 +191,15 @@ public sealed class PatchTests
     }
 
     [Fact]
+    public void A_wrong_epoch_within_a_copy_moves_no_start()
+    {
+        byte[] batches = [.. _whole[11], .. TestBatches.Stored([.. _whole[12]], 12, leaderEpoch: 4), .. _whole[13]];
+
+        Assert.Equal(12, new SegmentPatch(Log, 10).Add(11, 15, batches, []));
+        Assert.Equal([new(2, 0), new(4, 15)], Log.EpochEntries());
+    }
+
+    [Fact]
     public void A_patch_takes_no_batch_that_the_log_never_had()
     {
         var patch = new SegmentPatch(Log, 10);
