@@ -2,7 +2,7 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// Which leader epoch each offset belongs to: entries rise in both fields. A pure table; the log writes it to
-/// leader-epoch-checkpoint before its recovery point passes, and replays the batches beyond it after a crash.
+/// leader-epoch-checkpoint at a roll and before its recovery point passes. A recovery replays the batches beyond that.
 /// Readers and the writer are kept apart by a lock of its own: lookups are rare and short.
 /// </summary>
 internal sealed class LeaderEpochCache
@@ -60,8 +60,20 @@ internal sealed class LeaderEpochCache
             var next = FloorByOffset(offset) + 1;
             if (next < _entries.Count && _entries[next] == new EpochEntry(epoch, holeEndOffset))
             {
-                _entries[next] = new EpochEntry(epoch, offset);
-                _entries.RemoveAll(entry => entry.StartOffset == offset && entry.Epoch < epoch);
+                Insert(new EpochEntry(epoch, offset));
+            }
+        }
+    }
+
+    /// <summary>Adds the start of an epoch whose first batches are lost, if it fits between its neighbours.</summary>
+    public void Insert(EpochEntry lost)
+    {
+        lock (_lock)
+        {
+            if (_entries.TrueForAll(entry => (entry.StartOffset <= lost.StartOffset) == (entry.Epoch < lost.Epoch)))
+            {
+                _entries.RemoveAll(entry => entry.Epoch == lost.Epoch || entry.StartOffset == lost.StartOffset);
+                _entries.Insert(FloorByOffset(lost.StartOffset) + 1, lost);
                 _isDirty = true;
             }
         }

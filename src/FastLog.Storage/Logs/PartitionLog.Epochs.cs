@@ -108,7 +108,25 @@ public sealed partial class PartitionLog
         }
     }
 
-    private void WriteEpochs()
+    // If a sealed segment is lost, only the file tells its records from those that an earlier leader never committed.
+    private void WriteEpochsBeforeRoll()
+    {
+        try
+        {
+            if (LatestEpoch > 0)
+            {
+                WriteEpochs(writing: write => write());
+            }
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            // Retention must still roll, and producers may not use the reserve. The next checkpoint tries again.
+        }
+    }
+
+    private void WriteEpochs() => WriteEpochs(_store.Space.UseReserve);
+
+    private void WriteEpochs(Action<Action> writing)
     {
         if (!_epochs.NeedsWriting(LogEndOffset))
         {
@@ -118,7 +136,7 @@ public sealed partial class PartitionLog
         try
         {
             var epochs = _epochs.TakeForWriting();
-            _store.Space.UseReserve(() => new LeaderEpochFile(_store.Files, _store.Directory).Write(epochs));
+            writing(() => new LeaderEpochFile(_store.Files, _store.Directory).Write(epochs));
         }
         catch (DiskException)
         {

@@ -13,6 +13,8 @@ namespace FastLog.Storage;
 internal sealed class LogLoader(SegmentStore store, TopicPartition partition, LogConfig config, LoadRequest request)
 {
     private readonly LeaderEpochCache _epochs = new();
+    private readonly LeaderEpochCache _storedEpochs = new();
+    private readonly List<(long From, long End)> _unread = [];
     private readonly List<LogSegment> _segments = [];
     private readonly TransactionIndexCheck _transactions = new(store.Logger);
     private Dictionary<long, SegmentList.Entry> _listed = [];
@@ -61,7 +63,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
 
     private SegmentInventory FindSegments(HashSet<string> names)
     {
-        var inventory = new SegmentInventory(store, names, _epochs);
+        var inventory = new SegmentInventory(store, names, _storedEpochs);
         inventory.DropObsolete(request.NotedStart ?? request.LogStartOffset);
         if (request.NotedStart == request.LogStartOffset)
         {
@@ -96,6 +98,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         }
         foreach (EpochEntry entry in entries)
         {
+            _storedEpochs.Assign(entry.Epoch, entry.StartOffset);
             // What lies beyond the recovery point tells its epochs itself, and the file may be older than a cut.
             if (request.IsClean || entry.StartOffset < request.RecoveryPoint)
                 _epochs.Assign(entry.Epoch, entry.StartOffset);
@@ -177,6 +180,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             found = WalkToMisplacedEnd(segment, size, crcFrom, isTrusted);
         }
 
+        _unread.AddRange(segment.Holes.Select(hole => (hole.Range.FirstOffset, hole.Range.EndOffset)));
+        _unread.Add((found.NextOffset, limit));
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
         // What a truncation has taken was acknowledged, so it must not pass for a torn write.
         bool hasGap = isMarked && !(isLast && segment.Log.File.IsZeroFrom(found.SizeInBytes, size));
@@ -386,6 +391,15 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             StartEmptyAt(request.LogStartOffset);
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
+        // Only the file knows of epochs that began in records which are gone.
+        foreach (var entry in _storedEpochs.ToArray().Where(entry => entry.StartOffset < end))
+        {
+            if (_unread.Exists(range => range.From <= entry.StartOffset && entry.StartOffset < range.End))
+            {
+                _epochs.Insert(entry);
+            }
+        }
+
         _epochs.TruncateFromEnd(end);
         if (end > start && (!AreEpochsSound(start, end) || AreEpochsOutdated(start)))
             RebuildEpochs(start);

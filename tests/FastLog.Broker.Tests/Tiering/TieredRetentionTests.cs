@@ -108,6 +108,30 @@ public sealed class TieredRetentionTests : TieredTests
     }
 
     [Fact]
+    public async Task A_store_that_was_down_gets_its_mark_before_objects_are_deleted()
+    {
+        Create([1]);
+        await WriteHistoryAsync(2, 2);
+        var (putsCount, putsAtDeletion) = (0, 0);
+
+        // The store is back right after it has failed the third mark.
+        Store.Fault = (kind, _, _) =>
+        {
+            if (kind == StoreRequest.Put ? Interlocked.Increment(ref putsCount) <= 3 : putsCount is 1 or 2)
+            {
+                throw new IOException("Connection refused");
+            }
+
+            Interlocked.CompareExchange(ref putsAtDeletion, kind == StoreRequest.Delete ? putsCount : 0, 0);
+            return Task.CompletedTask;
+        };
+        Client.DeleteBefore(2);
+
+        await Wait.UntilAsync(() => putsAtDeletion > 0);
+        Assert.InRange(putsAtDeletion, 4, int.MaxValue);
+    }
+
+    [Fact]
     public async Task A_damaged_segment_makes_way_for_its_copy_in_the_store()
     {
         Create([1]);

@@ -176,9 +176,34 @@ public sealed class PatchTests
     [Theory]
     [InlineData(10)]
     [InlineData(15)]
-    public void A_patch_tells_where_an_epoch_began_within_a_lost_segment(int epochFrom)
+    public void A_lost_segment_takes_no_records_that_the_leader_before_never_committed(int epochFrom)
     {
         Write(epochFrom, isCheckpointed: false);
+        Disk.DeleteFile(Segment(10));
+        _stand.Kill();
+        byte[] diverged = [.. Enumerable.Range(10, 10).SelectMany(at => TestBatches.Stored([.. _whole[at]], at, 2))];
+
+        Assert.Equal(new(2, epochFrom), Log.EndOffsetForEpoch(2));
+        Assert.Equal(epochFrom, new SegmentPatch(Log, 0).Add(10, 20, diverged, []));
+    }
+
+    [Fact]
+    public void A_lost_first_segment_keeps_its_epochs_without_a_checkpoint()
+    {
+        Write(epochFrom: 5, isCheckpointed: false);
+        Disk.DeleteFile(Segment(0));
+        _stand.Kill();
+
+        Assert.Equal([new(2, 0), new(4, 5)], Log.EpochEntries());
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(15)]
+    public void A_patch_tells_where_an_epoch_began_when_the_table_is_lost_too(int epochFrom)
+    {
+        Write(epochFrom, isCheckpointed: false);
+        Disk.DeleteFile(Path.Combine(Log.DirectoryPath, LeaderEpochFile.Name));
         Disk.DeleteFile(Segment(10));
         _stand.Kill();
         Assert.Equal([new(2, 0), new(4, 20)], Log.EpochEntries());
