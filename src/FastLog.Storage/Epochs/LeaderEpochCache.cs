@@ -2,7 +2,7 @@ namespace FastLog.Storage;
 
 /// <summary>
 /// Which leader epoch each offset belongs to: entries rise in both fields. A pure table; the log writes it to
-/// leader-epoch-checkpoint at a roll and before its recovery point passes. A recovery replays the batches beyond that.
+/// leader-epoch-checkpoint at rolls and cuts, and before its recovery point passes. Recovery replays later batches.
 /// Readers and the writer are kept apart by a lock of its own: lookups are rare and short.
 /// </summary>
 internal sealed class LeaderEpochCache
@@ -10,6 +10,7 @@ internal sealed class LeaderEpochCache
     private readonly Lock _lock = new();
     private readonly List<EpochEntry> _entries = [];
     private bool _isDirty;
+    private bool _hasStartMoved;
 
     // Entries from here on are new. While no record lies behind them they can be forgotten: a leader assigns its epoch
     // anew, and a broker that starts with many idle logs has no table to write for any of them.
@@ -19,7 +20,16 @@ internal sealed class LeaderEpochCache
     public bool NeedsWriting(long logEndOffset)
     {
         lock (_lock)
-            return _isDirty || _unstoredFrom < logEndOffset;
+            return _isDirty || _hasStartMoved || _unstoredFrom < logEndOffset;
+    }
+
+    /// <summary>Whether the file has an epoch that is gone, or lacks one that may have followed another.</summary>
+    public bool IsFileMisleading(long logEndOffset)
+    {
+        lock (_lock)
+        {
+            return _isDirty || (_unstoredFrom < logEndOffset && LatestEpoch > 0);
+        }
     }
 
     /// <summary>-1 when no epoch is known.</summary>
@@ -100,7 +110,7 @@ internal sealed class LeaderEpochCache
             EpochEntry inForce = _entries[floor];
             _entries.RemoveRange(0, floor);
             _entries[0] = inForce with { StartOffset = startOffset };
-            _isDirty = true;
+            _hasStartMoved = true;
         }
     }
 
@@ -172,7 +182,7 @@ internal sealed class LeaderEpochCache
             _isDirty = true;
     }
 
-    private void SetStored() => (_isDirty, _unstoredFrom) = (false, long.MaxValue);
+    private void SetStored() => (_isDirty, _hasStartMoved, _unstoredFrom) = (false, false, long.MaxValue);
 
     private void RemoveLast()
     {

@@ -242,6 +242,7 @@ public sealed partial class PartitionLog
     {
         _unflushedRecords = 0;
         _epochs.TruncateFromEnd(LogEndOffset);
+        WriteEpochsIfMisleading();
         _producers = ReplayProducers();
         _store.SyncDirectory();
         _home.SyncNames();

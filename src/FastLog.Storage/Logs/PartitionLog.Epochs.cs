@@ -108,19 +108,19 @@ public sealed partial class PartitionLog
         }
     }
 
-    // If a sealed segment is lost, only the file tells its records from those that an earlier leader never committed.
-    private void WriteEpochsBeforeRoll()
+    // If records are lost, only the file tells them from those that an earlier leader never committed.
+    private void WriteEpochsIfMisleading()
     {
         try
         {
-            if (LatestEpoch > 0)
+            if (_epochs.IsFileMisleading(LogEndOffset))
             {
                 WriteEpochs(writing: write => write());
             }
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
         {
-            // Retention must still roll, and producers may not use the reserve. The next checkpoint tries again.
+            // Rolls and cuts must go on, and producers may not use the reserve. The next checkpoint tries again.
         }
     }
 

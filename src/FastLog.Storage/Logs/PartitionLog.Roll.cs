@@ -69,7 +69,7 @@ public sealed partial class PartitionLog
         active.Appender.Trim();
         active.Appender.SyncRecords();
         active.Appender.StoreIndexes();
-        WriteEpochsBeforeRoll();
+        WriteEpochsIfMisleading();
         LogSegment next = _store.Create(baseOffset, config.Preallocate ? config.SegmentBytes : 0);
         WriteProducerSnapshot(_store, baseOffset);
         Volatile.Write(ref _segments, [.. _segments, next]);

@@ -107,6 +107,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         }
         if (request.IsClean || (request.IsSynced && !_isChanged))
             _epochs.MarkStored();
+        else if (_storedEpochs.LatestEpoch > Math.Max(0, _epochs.LatestEpoch))
+            _epochs.MarkDirty();
     }
 
     /// <summary>False when the segment was cut: nothing behind it belongs to the log any more.</summary>
@@ -391,10 +393,11 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             StartEmptyAt(request.LogStartOffset);
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
-        // Only the file knows of epochs that began in records which are gone.
+        // Only the file knows of epochs that began in lost records. The batch behind those may show it to be outdated.
         foreach (var entry in _storedEpochs.ToArray().Where(entry => entry.StartOffset < end))
         {
-            if (_unread.Exists(range => range.From <= entry.StartOffset && entry.StartOffset < range.End))
+            if (_unread.Exists(range => range.From <= entry.StartOffset && entry.StartOffset < range.End
+                && (range.End >= end || entry.Epoch <= _epochs.EpochOf(range.End))))
             {
                 _epochs.Insert(entry);
             }

@@ -187,6 +187,33 @@ public sealed class PatchTests
         Assert.Equal(epochFrom, new SegmentPatch(Log, 0).Add(10, 20, diverged, []));
     }
 
+    [Theory]
+    [InlineData(false, 20)]
+    [InlineData(true, 25)]
+    public void An_epoch_that_was_cut_off_does_not_come_back_in_a_hole(bool isFileOutdated, int nextEpochFrom)
+    {
+        Write();
+        var file = new LeaderEpochFile(Disk, Log.DirectoryPath);
+        var outdated = file.Read();
+        Log.TruncateTo(15);
+        Assert.Equal([new(2, 0)], file.Read());
+        for (var offset = 15; offset < 30; offset++)
+        {
+            _stand.MustAppend(TestBatches.Make(1), leaderEpoch: offset < nextEpochFrom ? 2 : 5);
+            if (offset == 19)
+            {
+                Log.Roll();
+            }
+        }
+
+        _stand.Flush();
+        file.Write(isFileOutdated ? outdated : file.Read());
+        Disk.Shorten(Segment(10), 5 * BatchBytes);
+        _stand.Kill();
+
+        Assert.Equal([new(2, 0), new(5, nextEpochFrom)], Log.EpochEntries());
+    }
+
     [Fact]
     public void A_lost_first_segment_keeps_its_epochs_without_a_checkpoint()
     {
