@@ -42,7 +42,8 @@ internal sealed class JournalRound(ILogHome home, CommitJournal? journal) : Comm
         using var answer = FollowUp.Offer();
         foreach (ref readonly var flush in Flushes)
         {
-            if (hadRoom)
+            // A roll holds its log's lock while it syncs, and the other logs would wait for that.
+            if (hadRoom && !flush.Log.IsRolling)
             {
                 flush.Log.CompleteFlush(flush, isInFile: false);
             }

@@ -62,7 +62,12 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
     /// <summary>Appends in memory; false when there is no memory or no space for it.</summary>
     public bool TryGather(
-        long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers)
+        long position,
+        ReadOnlySpan<byte> head,
+        in ReadOnlySequence<byte> payload,
+        TailCache cache,
+        Readers readers,
+        long segmentBytes)
     {
         var sizeInBytes = head.Length + payload.Length;
         if (position + sizeInBytes > Volatile.Read(ref _reservedEnd))
@@ -70,7 +75,10 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             lock (_writing)
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
-                if (!TryReserve(position, sizeInBytes + AheadBytes(position, sizeInBytes + backlogBytes)))
+                // A roll that has blocks to give back waits for the device once more.
+                var fillableBytes = Math.Max(0, segmentBytes - position - (2 * sizeInBytes));
+                var aheadBytes = Math.Min(fillableBytes, AheadBytes(position, sizeInBytes + backlogBytes));
+                if (!TryReserve(position, sizeInBytes + aheadBytes))
                 {
                     return false;
                 }

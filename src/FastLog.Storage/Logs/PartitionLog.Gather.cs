@@ -55,7 +55,7 @@ public sealed partial class PartitionLog
             && _gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options, out var readers))
         {
             _isGathering = true;
-            if (active.Appender.TryGather(head, payload, cache, readers))
+            if (active.Appender.TryGather(head, payload, cache, readers, config.SegmentBytes))
             {
                 return active.SizeInBytes;
             }

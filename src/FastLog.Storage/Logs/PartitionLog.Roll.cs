@@ -9,6 +9,8 @@ public sealed partial class PartitionLog
     private bool _directoryIsDirty;
     private volatile bool _isRolling;
 
+    internal bool IsRolling => _isRolling;
+
     /// <summary>
     /// Whether a busy log would make the append of batches wait for a roll, which syncs. It only tells which thread
     /// should append, so it may be wrong. It takes no lock.

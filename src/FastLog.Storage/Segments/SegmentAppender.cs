@@ -71,10 +71,10 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
     /// <summary>Like <see cref="Write"/>, but to memory; false when there is no room for that.</summary>
     public bool TryGather(
-        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers)
+        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers, long segmentBytes)
     {
         segment.Index.IsGathering = segment.TimeIndex.IsGathering = true;
-        return file.TryGather(Tail.SizeInBytes, head, payload, cache, readers);
+        return file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, segmentBytes);
     }
 
     /// <summary>Writes the index entries that gathered appends have left in memory, if they are many.</summary>

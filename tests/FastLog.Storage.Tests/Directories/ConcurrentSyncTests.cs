@@ -146,6 +146,34 @@ public sealed class ConcurrentSyncTests
     }
 
     [Fact]
+    public async Task The_journal_answers_the_other_logs_while_one_of_its_round_rolls()
+    {
+        var disk = new SimulatedFileSystem(1);
+        var (directory, logs) = Open(disk, journalBytes: 1 << 20);
+        Append(logs[0], Small);
+        directory.Flusher.WaitUntilIdle();
+        using var sync = new Barrier(2);
+        disk.OnSyncing = _ => Assert.True(sync.SignalAndWait(60_000) && sync.SignalAndWait(60_000));
+        directory.HoldCommits();
+        Array.ForEach(logs[..2], log => Append(log, Small));
+        directory.ReleaseCommits();
+        Assert.True(sync.SignalAndWait(60_000));
+        disk.OnSyncing = _ =>
+        {
+            disk.OnSyncing = null;
+            Assert.True(sync.SignalAndWait(60_000));
+            Assert.True(SpinWait.SpinUntil(() => logs[1].DurableEndOffset == 1, 60_000));
+        };
+
+        logs[0].Roll();
+
+        directory.Flusher.WaitUntilIdle();
+        Assert.Equal(2, logs[0].DurableEndOffset);
+        directory.StopFlusher();
+        await AssertDurableSurvives(disk, logs, survival: 0);
+    }
+
+    [Fact]
     public void A_summary_that_meets_a_sync_is_written_by_the_next_round()
     {
         var stand = new LogStand();

@@ -152,6 +152,20 @@ public sealed class GatheringTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_full_segment_has_no_reserved_blocks_to_give_back()
+    {
+        var stand = new LogStand(config: new LogConfig { SegmentBytes = 400_000 }, options: AtOnce);
+        var batch = TestBatches.Make(1, new string('v', 16_000));
+        var bytesBefore = stand.Simulation!.UsedBytes();
+        while (!stand.Log.MayRollFor(new(batch)))
+        {
+            stand.MustAppend(batch);
+        }
+
+        Assert.InRange(stand.Simulation.UsedBytes() - bytesBefore - stand.Log.SizeInBytes, 0, IFile.BlockBytes - 1);
+    }
+
+    [Fact]
     public void A_busy_log_tells_which_append_will_roll()
     {
         var stand = new LogStand(config: new LogConfig { SegmentBytes = 1_000 }, options: AtOnce);
