@@ -28,6 +28,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     private volatile bool _wasWrittenOut;
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
+    private long _expectedLength;
     private long _directEnd;
 
     public string Path => file.Path;
@@ -75,10 +76,8 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             lock (_writing)
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
-                // A roll that has blocks to give back waits for the device once more.
-                var fillableBytes = Math.Max(0, segmentBytes - position - (2 * sizeInBytes));
-                var aheadBytes = Math.Min(fillableBytes, AheadBytes(position, sizeInBytes + backlogBytes));
-                if (!TryReserve(position, sizeInBytes + aheadBytes))
+                _expectedLength = segmentBytes - sizeInBytes;
+                if (!TryReserve(position, sizeInBytes, AheadBytes(position, sizeInBytes + backlogBytes)))
                 {
                     return false;
                 }
@@ -216,7 +215,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
             // Here and early: an append that has to reserve waits for the write that is under way.
             if (AheadBytes(end, end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
             {
-                TryReserve(end, aheadBytes);
+                TryReserve(end, neededBytes: 0, aheadBytes);
             }
 
             // So little is not worth a request to the device. Syncs keep to the page cache too: after a direct write
@@ -267,9 +266,12 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         file.WriteDirect(start, gathered.Slice(start, end - restBytes), last);
     }
 
-    private bool TryReserve(long position, long sizeInBytes)
+    private bool TryReserve(long position, long neededBytes, long aheadBytes)
     {
         var start = Math.Max(position, _reservedEnd);
+
+        // A roll that has blocks to give back waits for the device once more.
+        var sizeInBytes = Math.Clamp(_expectedLength - position, neededBytes, neededBytes + aheadBytes);
         var end = (position + sizeInBytes + BlockBytes - 1) / BlockBytes * BlockBytes;
         if (end <= start)
         {

@@ -160,6 +160,7 @@ public sealed class GatheringTests(ITestOutputHelper output)
         while (!stand.Log.MayRollFor(new(batch)))
         {
             stand.MustAppend(batch);
+            stand.Directory.WriteBehind();
         }
 
         Assert.InRange(stand.Simulation.UsedBytes() - bytesBefore - stand.Log.SizeInBytes, 0, IFile.BlockBytes - 1);
