@@ -30,10 +30,13 @@ public sealed partial class PartitionLog
     public long LastStableOffset(long highWatermark)
     {
         // A transaction is counted before the high watermark passes it: if none is counted now, none lies below.
-        if (_producers.Undecided.IsEmpty)
+        if (_producers.Undecided is { IsEmpty: true } undecided && highWatermark >= undecided.KnownFrom)
             return highWatermark;
         lock (_lock)
-            return Math.Min(Math.Max(_producers.Undecided.LastStableOffset(highWatermark), LogStartOffset), highWatermark);
+        {
+            var stable = Math.Min(_producers.Undecided.LastStableOffset(highWatermark), StableByIndex(highWatermark));
+            return Math.Min(Math.Max(stable, LogStartOffset), highWatermark);
+        }
     }
 
     /// <summary>
@@ -143,6 +146,22 @@ public sealed partial class PartitionLog
             found.Clear();
             segments = Segments;
             i = segments.FloorIndex(fromOffset) - 1;
+        }
+    }
+
+    // A snapshot forgets ended transactions. But an abort that is not committed may be cut off, with its entry in the
+    // index, and the records would pass for committed. A commit that is cut off is only written again.
+    private long StableByIndex(long highWatermark)
+    {
+        try
+        {
+            return highWatermark < _producers.Undecided.KnownFrom && highWatermark > LogStartOffset
+                ? AbortedBetween(highWatermark, highWatermark).Min(one => (long?)one.FirstOffset) ?? highWatermark
+                : highWatermark;
+        }
+        catch (LogUnavailableException)
+        {
+            return LogStartOffset;
         }
     }
 

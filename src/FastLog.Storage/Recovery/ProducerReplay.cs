@@ -49,6 +49,7 @@ internal sealed class ProducerReplay(
         var from = Walk(end, end, (segment, start) => segment.BaseOffset >= start
             && (unindexed.Contains(segment.BaseOffset) || (UnreplayedOffset is null && IsExactFrom(start))));
         var (table, unreplayed) = (_table, UnreplayedOffset);
+        table.Undecided.KnownFrom = from;
 
         // What the newest snapshot knows may be more than the batches before it still tell: two walks, not one.
         var older = Array.FindAll(segments, one => one.BaseOffset < from && unindexed.Contains(one.BaseOffset));

@@ -17,6 +17,9 @@ internal sealed class UndecidedTransactions
     /// <summary>First offset of the oldest open transaction; <see cref="ProducerState.NoTransaction"/> when none is open.</summary>
     public long FirstOpenOffset => _open.Count == 0 ? ProducerState.NoTransaction : _open.Min;
 
+    /// <summary>Markers below this offset are not counted, because they lie before a snapshot.</summary>
+    public long KnownFrom { get; set; }
+
     public void Open(long firstOffset)
     {
         _open.Add(firstOffset);

@@ -22,6 +22,37 @@ public sealed class TransactionTests
         return aborted;
     }
 
+    [Theory]
+    [InlineData("stop")]
+    [InlineData("kill")]
+    [InlineData("cut")]
+    public async Task An_abort_that_is_not_committed_holds_readers_back_behind_a_snapshot_too(string occasion)
+    {
+        var stand = new LogStand();
+        stand.MustAppend(TestBatches.Make(3));
+        AppendData(stand, First);
+        AppendMarker(stand, First, committed: false);
+        stand.Log.Roll();
+        stand.Append();
+        stand.Flush();
+        switch (occasion)
+        {
+            case "stop":
+                await stand.Directory.DisposeAsync();
+                stand.Start();
+                break;
+            case "kill":
+                stand.Kill();
+                break;
+            default:
+                stand.Log.TruncateTo(6);
+                break;
+        }
+
+        Assert.Equal(3, stand.Log.LastStableOffset(5));
+        Assert.Equal(6, stand.Log.LastStableOffset(6));
+    }
+
     [Fact]
     public void The_last_stable_offset_is_the_first_undecided_transaction_or_the_high_watermark()
     {
