@@ -20,6 +20,11 @@ internal readonly record struct LoadRequest(
 
     /// <summary>A log that ends below <see cref="PromisedEnd"/> is opened all the same.</summary>
     public bool AcceptsShortEnd { get; init; }
+
+    /// <summary>Unlike Kafka's, our roll syncs the segment that it seals, so no crash can have torn one.</summary>
+    public LoadRequest WithSegments(List<long> baseOffsets) => NotedStart is not null && baseOffsets.Count > 1
+        ? this with { HighWatermark = Math.Max(HighWatermark, baseOffsets[^1]) }
+        : this;
 }
 
 /// <summary>A log as it was found and put right; everything in it is synced.</summary>

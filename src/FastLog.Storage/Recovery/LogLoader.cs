@@ -48,6 +48,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             _listed = store.List.Read(request.CleanedOffset);
         var inventory = FindSegments(names);
         var bases = inventory.Bases;
+        request = partition.IsMetadata ? request : request.WithSegments(bases);
         for (int i = 0; i < bases.Count; i++)
         {
             long limit = i + 1 < bases.Count ? bases[i + 1] : long.MaxValue;

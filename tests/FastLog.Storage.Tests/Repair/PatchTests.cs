@@ -215,6 +215,18 @@ public sealed class PatchTests
     }
 
     [Fact]
+    public void A_sealed_segment_that_ends_within_a_batch_is_no_torn_write()
+    {
+        Write(isCheckpointed: false);
+        Disk.Shorten(Segment(10), (4 * BatchBytes) + 30);
+        _stand.Kill();
+
+        Assert.Equal(30, Log.LogEndOffset);
+        Assert.True(Log.Repair.TryApply(PatchOf(Assert.Single(Log.Repair.FindDamage()))));
+        Assert.Equal(_whole, _stand.ReadAll());
+    }
+
+    [Fact]
     public void A_lost_first_segment_keeps_its_epochs_without_a_checkpoint()
     {
         Write(epochFrom: 5, isCheckpointed: false);
