@@ -7,9 +7,35 @@ namespace FastLog.Replication;
 /// <summary>Tells the operator that a follower has set committed records aside, and whether they are lost.</summary>
 internal static class CommittedCut
 {
+    /// <summary>
+    /// Whether a log that diverges is to be doubted rather than its leader: it has less than it promised, and the
+    /// leader has committed all its offsets. A folder from a backup may end in records that were never committed.
+    /// </summary>
+    public static bool IsOfOlderCopy(PartitionLog log, long leaderHighWatermark) =>
+        log.Damage.IsShort && log.LogEndOffset <= leaderHighWatermark;
+
     public static void Report(
-        Replica replica, ReplicationContext context, ILogger logger, long offset, long highWatermark, string folder)
+        Replica replica,
+        ReplicationContext context,
+        ILogger logger,
+        (long From, long End) offsets,
+        string folder,
+        bool isOlderCopy)
     {
+        var (offset, highWatermark) = offsets;
+        if (isOlderCopy && replica.Log.EpochOf(highWatermark - 1) >= replica.Image.UncleanEpoch)
+        {
+            logger.LogError(
+                ClusterEvents.Of("replica-damaged"),
+                "{Partition}: this short replica differs from its leader at the offsets from {Offset} to {End}, as a "
+                + "folder from a backup may. It follows the leader, and keeps its own records in {Folder}",
+                replica,
+                offset,
+                highWatermark,
+                folder);
+            return;
+        }
+
         if (IsMirroredAnew(replica, highWatermark))
         {
             logger.LogWarning(

@@ -202,12 +202,14 @@ internal sealed class FollowerReplica : IFollower, ILogListener
             {
                 Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
                 _leaderLogStart = data.LogStartOffset;
+                Log.Damage.IsShort = false;
             }
 
             if (step.Kind == FollowerStepKind.Truncate)
             {
                 // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
-                Truncate(step.Offset, Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset);
+                var lacksFrom = Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset;
+                Truncate(step.Offset, lacksFrom, CommittedCut.IsOfOlderCopy(Log, data.HighWatermark));
             }
             else
             {
@@ -400,7 +402,8 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
     /// <param name="offset">Where to cut.</param>
     /// <param name="leaderLacksFrom">From where on the leader has other records, or none.</param>
-    private void Truncate(long offset, long leaderLacksFrom)
+    /// <param name="isOlderCopy">The high watermark was noted for other records than these.</param>
+    private void Truncate(long offset, long leaderLacksFrom, bool isOlderCopy = false)
     {
         var highWatermark = Partition.HighWatermark;
         if (Math.Max(leaderLacksFrom, Log.LogStartOffset) < highWatermark)
@@ -413,7 +416,8 @@ internal sealed class FollowerReplica : IFollower, ILogListener
             }
 
             var image = Replica.Image;
-            if (Log.EpochOf(highWatermark - 1) >= image.UncleanEpoch && !Replica.Settings.IsUncleanElectionEnabled)
+            if (Log.EpochOf(highWatermark - 1) >= image.UncleanEpoch && !Replica.Settings.IsUncleanElectionEnabled
+                && !isOlderCopy)
             {
                 Refuse(offset, highWatermark);
                 return;
@@ -426,7 +430,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
                 return;
             }
 
-            CommittedCut.Report(Replica, _context, _logger, offset, highWatermark, folder);
+            CommittedCut.Report(Replica, _context, _logger, (offset, highWatermark), folder, isOlderCopy);
         }
 
         Cut(offset, static (log, offset) => log.TruncateTo(offset));

@@ -43,6 +43,9 @@ public sealed class LogDamage
         set => _hasOtherCopies = value;
     }
 
+    /// <summary>It was opened with less than it had promised, and has not led or matched a leader since.</summary>
+    public bool IsShort { get; set; }
+
     /// <summary>Whether the other replicas were asked and lack damaged records too, so that nobody should wait for
     /// them.</summary>
     public bool IsBeyondRepair
