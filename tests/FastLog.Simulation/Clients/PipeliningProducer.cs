@@ -46,7 +46,9 @@ internal sealed class PipeliningProducer(
     {
         List<Task<ProduceResponse?>> inFlight = [];
         var count = World.Random.Next(2, InFlightMax + 1);
-        while (inFlight.Count < count && !inFlight.Exists(sent => sent is { IsCompleted: true, Result: null }))
+
+        // No client goes on over a new connection before it knows what became of its batches on the old one.
+        while (inFlight.Count == 0 || (inFlight.Count < count && IsConnectedTo(brokerId)))
         {
             inFlight.Add(AskAsync(brokerId, NewRequest(topicId, AcknowledgedCount + inFlight.Count), TopicIdVersion));
             await PauseAsync(World.Random.Next(LingerMsMax));

@@ -21,6 +21,17 @@ internal static class CommittedReads
                 throw new SimulationFailure($"{partition} cannot be read from {offset}: {read.Error}");
             }
 
+            if (read.SizeInBytes == 0)
+            {
+                if (!partition.Settings.IsCompacted || partition.LastStableOffset == partition.Log.LogEndOffset)
+                {
+                    throw new SimulationFailure($"{partition} has no batch from {offset} to its last stable offset");
+                }
+
+                // A high watermark from an old checkpoint may lie in a gap that compaction has left since.
+                yield break;
+            }
+
             var bytes = new byte[read.SizeInBytes];
             read.CopyTo(bytes);
             var aborted = read.Aborted.ToArray().Select(one => (one.ProducerId, one.FirstOffset));
