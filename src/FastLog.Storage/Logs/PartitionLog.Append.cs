@@ -148,6 +148,9 @@ public sealed partial class PartitionLog
             return AppendResult.Failed(AppendError.StorageError, "The log is closed or its directory is offline.");
         if (admission.BatchesCount == 0)
             return Appended(LogEndOffset, LogEndOffset - 1, -1);
+        // An epoch in which this broker led and wrote nothing must not claim a gap that compaction left at the leader.
+        if (origin == AppendOrigin.Replication && admission.First.BaseOffset > LogEndOffset)
+            _epochs.TruncateFromEnd(LogEndOffset);
         if (origin == AppendOrigin.Replication)
             return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, config, nowMs);
         if (leaderEpoch < _fencedBelowEpoch)

@@ -188,7 +188,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
         // What a truncation has taken was acknowledged, so it must not pass for a torn write.
         bool hasGap = isMarked && !(isLast && segment.Log.File.IsZeroFrom(found.SizeInBytes, size));
-        if (!isWhole && (hasGap || IsDurableAt(found.NextOffset)))
+        if (!isWhole && (hasGap || IsDurableAt(Math.Min(found.NextOffset, limit - 1))))
         {
             if (!isLast)
             {
