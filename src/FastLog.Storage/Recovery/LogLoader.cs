@@ -12,18 +12,13 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class LogLoader(SegmentStore store, TopicPartition partition, LogConfig config, LoadRequest request)
 {
-    private readonly LeaderEpochCache _epochs = new();
-    private readonly LeaderEpochCache _storedEpochs = new();
-    private readonly List<(long From, long End)> _unread = [];
+    private readonly EpochRecovery _epochs = new(store, partition);
     private readonly List<LogSegment> _segments = [];
     private readonly TransactionIndexCheck _transactions = new(store.Logger);
     private Dictionary<long, SegmentList.Entry> _listed = [];
     private long _scannedBytes;
     private long _cutBytes;
     private bool _isChanged;
-    private bool _isEpochFileSound;
-    private SegmentScanResult _lastScan;
-    private EpochEntry? _witness;
 
     private bool MayHaveGaps => config.IsCompacted || request.CleanedOffset > 0;
 
@@ -43,7 +38,8 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     private LoadedLog LoadAll()
     {
         HashSet<string> names = LeftoverFiles.PutRight(store, out _isChanged);
-        LoadEpochs(names);
+        if (names.Contains(LeaderEpochFile.Name))
+            _epochs.Load(request, ref _isChanged);
         if (names.Contains(SegmentList.Name))
             _listed = store.List.Read(request.CleanedOffset);
         var inventory = FindSegments(names);
@@ -64,7 +60,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
 
     private SegmentInventory FindSegments(HashSet<string> names)
     {
-        var inventory = new SegmentInventory(store, names, _storedEpochs);
+        var inventory = new SegmentInventory(store, names, _epochs.Stored);
         inventory.DropObsolete(request.NotedStart ?? request.LogStartOffset);
         if (request.NotedStart == request.LogStartOffset)
         {
@@ -77,39 +73,6 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             : _listed);
         _isChanged |= inventory.IsChanged;
         return inventory;
-    }
-
-    private void LoadEpochs(HashSet<string> names)
-    {
-        if (!names.Contains(LeaderEpochFile.Name))
-            return;
-        if (!new LeaderEpochFile(store.Files, store.Directory).TryRead(out var entries, out var damage))
-        {
-            store.Logger.LogWarning("{Problem}. It is rebuilt from the log", damage.Message);
-            _epochs.MarkDirty();
-            _isChanged = true;
-            return;
-        }
-        _isEpochFileSound = entries.Zip(entries.Skip(1)).All(pair => pair.First.Epoch < pair.Second.Epoch && pair.First.StartOffset <= pair.Second.StartOffset);
-        if (!_isEpochFileSound)
-        {
-            store.Logger.LogWarning(
-                "The leader epochs of {Partition} are out of order. They are rebuilt from the log", partition);
-            return;
-        }
-        foreach (EpochEntry entry in entries)
-        {
-            _storedEpochs.Assign(entry.Epoch, entry.StartOffset);
-            // What lies beyond the recovery point tells its epochs itself, and the file may be older than a cut.
-            if (request.IsClean || entry.StartOffset < request.RecoveryPoint)
-                _epochs.Assign(entry.Epoch, entry.StartOffset);
-            else
-                _isChanged = true;
-        }
-        if (request.IsClean || (request.IsSynced && !_isChanged))
-            _epochs.MarkStored();
-        else if (_storedEpochs.LatestEpoch > Math.Max(0, _epochs.LatestEpoch))
-            _epochs.MarkDirty();
     }
 
     /// <summary>False when the segment was cut: nothing behind it belongs to the log any more.</summary>
@@ -172,7 +135,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             && (isMarked || found.IsOutOfOrder || IsDurableAt(found.NextOffset))
             && TryFindHoles(segment, limit, size, isMarked))
         {
-            _epochs.TruncateFromEnd(Math.Max(crcFrom, segment.BaseOffset));
+            _epochs.Table.TruncateFromEnd(Math.Max(crcFrom, segment.BaseOffset));
             found = Walk(segment, size, crcFrom, isTrusted);
         }
 
@@ -183,8 +146,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             found = WalkToMisplacedEnd(segment, size, crcFrom, isTrusted);
         }
 
-        _unread.AddRange(segment.Holes.Select(hole => (hole.Range.FirstOffset, hole.Range.EndOffset)));
-        _unread.Add((found.NextOffset, limit));
+        _epochs.NoteUnread(segment, found.NextOffset, limit);
         bool isWhole = found.Problem is null && found.NextOffset <= limit;
         // What a truncation has taken was acknowledged, so it must not pass for a torn write.
         bool hasGap = isMarked && !(isLast && segment.Log.File.IsZeroFrom(found.SizeInBytes, size));
@@ -204,9 +166,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         // No CRC covers a batch's epoch and base offset. A wrong one would make this log look longer than a whole one.
         if (found.IsOutOfOrder || (found.EndsAfterGap && isLast && !MayHaveGaps))
             segment.MarkDamaged();
-        if (found.SizeInBytes > 0)
-            _lastScan = found;
-        _witness = found.Witness ?? _witness;
+        _epochs.NoteScan(found);
         segment.SoundFrom = (int)(segment.IsDamaged ? found.SizeInBytes : found.CheckedFrom);
         segment.IsReady = true;
         segment.Appender.StoreIndexes();
@@ -255,7 +215,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         {
             segment.Index.Clear();
             segment.TimeIndex.Clear();
-            _epochs.TruncateFromEnd(Math.Max(crcFrom, segment.BaseOffset));
+            _epochs.Table.TruncateFromEnd(Math.Max(crcFrom, segment.BaseOffset));
             return Walk(segment, end, crcFrom, isTrusted);
         }
     }
@@ -321,7 +281,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     }
 
     private LogRemains RemainsTo(long end) =>
-        new(_epochs.EpochOf(end - 1), end, request.PromisedEnd < long.MaxValue ? request.PromisedEnd : -1);
+        new(_epochs.Table.EpochOf(end - 1), end, request.PromisedEnd < long.MaxValue ? request.PromisedEnd : -1);
 
     private bool IsDurableAt(long offset) => request.IsClean || offset < request.PromisedEnd;
 
@@ -394,20 +354,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             StartEmptyAt(request.LogStartOffset);
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
-        // Only the file knows of epochs that began in lost records. The batch behind those may show it to be outdated.
-        foreach (var entry in _storedEpochs.ToArray().Where(entry => entry.StartOffset < end))
-        {
-            if (_unread.Exists(range => range.From <= entry.StartOffset && entry.StartOffset < range.End
-                && (range.End >= end || entry.Epoch <= _epochs.EpochOf(range.End))))
-            {
-                _epochs.Insert(entry);
-            }
-        }
-
-        _epochs.TruncateFromEnd(end);
-        if (end > start && (!AreEpochsSound(start, end) || AreEpochsOutdated(start)))
-            RebuildEpochs(start);
-        _epochs.TruncateFromStart(start);
+        _epochs.Finish(_segments, start, MayHaveGaps);
         LogSegment[] segments = [.. _segments];
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
@@ -430,7 +377,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         return new LoadedLog
         {
             Segments = segments,
-            Epochs = _epochs,
+            Epochs = _epochs.Table,
             Producers = producers,
             UnreplayedOffset = replay.UnreplayedOffset,
             LogStartOffset = start,
@@ -439,45 +386,6 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
             ScannedBytes = _scannedBytes,
             CutBytes = _cutBytes,
         };
-    }
-
-    // Replicas find out by epochs where their logs part, so a table that is lost or wrong would cut or mix them.
-    private bool AreEpochsSound(long start, long end) =>
-        _lastScan.NextOffset == end && _lastScan.SizeInBytes > 0
-            ? _lastScan.LastEpoch < 0 || (_epochs.EpochOf(end - 1) == _lastScan.LastEpoch && (_epochs.EpochOf(start) >= 0 || _isEpochFileSound))
-            : _isEpochFileSound;
-
-    // A table from an older copy of the folder lacks epochs, and the scan takes them to begin at the recovery point.
-    private bool AreEpochsOutdated(long start) =>
-        _witness is { } batch && batch.StartOffset >= start && _epochs.EpochOf(batch.StartOffset) != batch.Epoch;
-
-    private void RebuildEpochs(long start)
-    {
-        EpochEntry[] before = _epochs.ToArray();
-        _epochs.TruncateFromEnd(0);
-        Span<byte> window = stackalloc byte[BatchScanner.WindowBytes];
-        foreach (LogSegment segment in _segments)
-        {
-            using SegmentFile held = segment.Log.Acquire();
-            var file = new SalvagedFile(segment.Log.File, segment.SizeInBytes);
-            BatchScanner scanner = new(file, window, 0, segment.SizeInBytes);
-            while (scanner.MoveNext(segment.Holes))
-            {
-                // What compaction took from before may be of earlier epochs, whose holders would be told to cut it.
-                var isFromStart = _epochs.LatestEpoch < 0 && !MayHaveGaps;
-                long from = isFromStart ? Math.Min(start, scanner.Header.BaseOffset) : scanner.Header.BaseOffset;
-                _epochs.Assign(scanner.Header.PartitionLeaderEpoch, from);
-            }
-        }
-        new LeaderEpochFile(store.Files, store.Directory).Write(_epochs.TakeForWriting());
-        if (_isEpochFileSound && !before.SequenceEqual(_epochs.ToArray()))
-        {
-            // No checksum covers either, so nobody knows which of the two is right.
-            store.Logger.LogWarning(
-                "The leader epochs of {Partition} do not match its last batches. They are rebuilt from the log",
-                partition);
-            _segments.FindLast(segment => segment.SizeInBytes > 0)?.MarkDamaged();
-        }
     }
 
     private void MakeReady(LogSegment segment) =>

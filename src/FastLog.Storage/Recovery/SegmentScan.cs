@@ -1,4 +1,5 @@
 using FastLog.Records;
+using FastLog.Storage.Recovery;
 
 namespace FastLog.Storage;
 
@@ -54,7 +55,7 @@ internal static class SegmentScan
         long end,
         int indexIntervalBytes,
         long crcFromOffset,
-        LeaderEpochCache? epochs,
+        EpochRecovery? epochs,
         long promisedEnd = 0,
         IReadableFile? file = null)
     {
@@ -74,7 +75,7 @@ internal static class SegmentScan
         long end,
         int indexIntervalBytes,
         long crcFromOffset,
-        LeaderEpochCache? epochs,
+        EpochRecovery? epochs,
         long promisedEnd)
     {
         (long lastIndexed, int indexPosition) =
@@ -105,8 +106,8 @@ internal static class SegmentScan
             if (scanner.Position > expected)
             {
                 // An epoch that began within the hole cannot be learned from the batches.
-                isOutOfOrder |= isFresh && epochs?.LatestEpoch >= 0
-                    && epochs.LatestEpoch != header.PartitionLeaderEpoch;
+                isOutOfOrder |= isFresh && epochs?.Table.LatestEpoch >= 0
+                    && epochs.Table.LatestEpoch != header.PartitionLeaderEpoch;
                 nextOffset = header.BaseOffset;
                 segment.Appender.BytesSinceIndexEntry = int.MaxValue;
             }
@@ -145,11 +146,8 @@ internal static class SegmentScan
             endWithoutGap = nextOffset + header.LastOffsetDelta + 1;
             if (isFresh && checkedFrom < 0)
                 checkedFrom = scanner.Position;
-            if (isFresh && epochs is not null && !IsOutvoted(header, epochs.LatestEpoch, ref scanner))
-            {
-                epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
-            }
-
+            if (isFresh)
+                epochs?.Learn(ref scanner);
             segment.Appender.Account(header, (int)scanner.Position, indexIntervalBytes, indexesFit: header.LastOffset > lastIndexed);
             nextOffset = header.NextOffset;
         }
@@ -165,12 +163,6 @@ internal static class SegmentScan
                 EndWithoutGap = endWithoutGap,
             };
     }
-
-    // No CRC covers an epoch. One that differs between two equal ones would take their start out of the table.
-    private static bool IsOutvoted(in RecordBatchHeader header, int epochBefore, ref BatchScanner scanner) =>
-        header.PartitionLeaderEpoch != epochBefore
-        && scanner.Peek() is { Magic: RecordBatchHeader.CurrentMagic } after
-        && (after.PartitionLeaderEpoch, after.BaseOffset) == (epochBefore, header.NextOffset);
 
     private static string? FindProblem(in RecordBatchHeader header, long baseOffset, long offsetMin)
     {

@@ -226,6 +226,35 @@ public sealed class PatchTests
         Assert.Equal(_whole, _stand.ReadAll());
     }
 
+    [Theory]
+    [InlineData(19)]
+    [InlineData(20)]
+    public void A_flipped_bit_at_a_roll_without_a_checkpoint_is_replaced_and_costs_no_segment(int offset)
+    {
+        for (var bit = 0; bit < 8 * BatchBytes; bit++)
+        {
+            Write(isCheckpointed: false);
+            Flip(offset, bit / 8, bit % 8);
+            _stand.Kill();
+            Log.Damage.HasOtherCopies = true;
+
+            Assert.Equal((bit, 30), (bit, Log.LogEndOffset));
+            ScrubAll();
+            Assert.True(Log.Repair.FindDamage().All(range => Log.Repair.TryApply(PatchOf(range))), $"bit {bit}");
+            Assert.True(_whole.SelectMany(b => b).SequenceEqual(_stand.ReadAll().SelectMany(b => b)), $"bit {bit}");
+        }
+    }
+
+    [Fact]
+    public void Zeros_behind_a_sealed_segment_cost_no_later_one()
+    {
+        Write(isCheckpointed: false);
+        Disk.WriteAll(Segment(10), [.. _whole[10..20].SelectMany(batch => batch), .. new byte[100]]);
+        _stand.Kill();
+
+        Assert.Equal(_whole, _stand.ReadAll());
+    }
+
     [Fact]
     public void A_lost_first_segment_keeps_its_epochs_without_a_checkpoint()
     {
@@ -312,12 +341,14 @@ public sealed class PatchTests
         }
     }
 
-    [Fact]
-    public void An_epoch_in_which_this_broker_led_and_wrote_nothing_moves_no_other()
+    [Theory]
+    [InlineData(30)]
+    [InlineData(32)]
+    public void An_epoch_in_which_this_broker_led_and_wrote_nothing_moves_no_other(long offset)
     {
         Log.BeginEpoch(5);
 
-        _stand.MustAppend(TestBatches.Stored(TestBatches.Make(), 30, 4), AppendOrigin.Replication, leaderEpoch: -1);
+        _stand.MustAppend(TestBatches.Stored(TestBatches.Make(), offset, 4), AppendOrigin.Replication, leaderEpoch: -1);
 
         Assert.Equal([new(2, 0), new(4, 15)], Log.EpochEntries());
     }
