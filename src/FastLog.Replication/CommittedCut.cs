@@ -28,7 +28,8 @@ internal static class CommittedCut
             logger.LogError(
                 ClusterEvents.Of("replica-damaged"),
                 "{Partition}: this short replica differs from its leader at the offsets from {Offset} to {End}, as a "
-                + "folder from a backup may. It follows the leader, and keeps its own records in {Folder}",
+                + "folder from a backup may. It follows the leader, and keeps its own records in {Folder}. "
+                + "If nobody restored this folder, they were acknowledged and the leader has lost them",
                 replica,
                 offset,
                 highWatermark,

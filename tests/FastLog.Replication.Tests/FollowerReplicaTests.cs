@@ -131,6 +131,40 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true, 30, 10)]
+    [InlineData(true, 29, 30)]
+    [InlineData(false, 30, 30)]
+    public async Task Only_a_short_log_gives_way_to_a_leader_that_has_committed_all_its_offsets(
+        bool isShort, long leaderHighWatermark, long endOffset)
+    {
+        await HaveThreeBatchesAsync();
+        _log.Damage.IsShort = isShort;
+        var follower = Follow(highWatermark: 50);
+        var diverging = new FetchResponse.PartitionData { HighWatermark = leaderHighWatermark };
+        (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
+
+        Answer(follower, diverging);
+
+        Assert.Equal((endOffset, endOffset == 30), (_log.LogEndOffset, follower.RefusesLeader));
+        Assert.Equal(
+            endOffset < 30,
+            _files.ListDirectories("/data").Any(name => name.EndsWith("-stray", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_short_log_is_in_doubt_until_it_has_matched_its_leader()
+    {
+        await HaveThreeBatchesAsync();
+        _log.Damage.IsShort = true;
+        var follower = Follow(highWatermark: 50);
+        Assert.True(follower.Partition.IsInDoubt);
+
+        Answer(follower, new() { HighWatermark = 50 });
+
+        Assert.False(follower.Partition.IsInDoubt);
+    }
+
+    [Theory]
     [InlineData(true, 4, -1, 0)]
     [InlineData(true, 4, 30, 0)]
     [InlineData(true, 4, 20, 1)]

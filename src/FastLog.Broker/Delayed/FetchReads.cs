@@ -222,6 +222,7 @@ internal sealed class FetchReads
             : read.Partition is null ? WhyMissing(target, replicas)
             : read.Refusal != ErrorCode.None ? read.Refusal
             : read.Partition.TurnedAway == TurnedAway.Everybody && !limits.IsFollower ? ErrorCode.NotLeaderOrFollower
+            : read.Partition.IsInDoubt ? ErrorCode.NotLeaderOrFollower
             : read.Partition.CheckLeaderEpoch(target.CurrentLeaderEpoch);
         read.HighWatermark = -1;
         read.LastStableOffset = -1;

@@ -26,6 +26,12 @@ public sealed partial class Partition
     /// <summary>Who is answered with NOT_LEADER_OR_FOLLOWER for now, so that he looks for another leader.</summary>
     public TurnedAway TurnedAway => _turnedAway;
 
+    /// <summary>
+    /// Whether this follower's high watermark may have been noted for other records, as in a folder from a backup.
+    /// Neither consumers nor compaction may rely on it until the log has matched its leader's.
+    /// </summary>
+    public bool IsInDoubt => Replica.Leading != this && Log.Damage.IsShort;
+
     /// <summary>Whether this broker leads, as far as its metadata tells.</summary>
     public bool IsLeading => Replica.Leading == this;
 

@@ -131,7 +131,8 @@ public sealed partial class ReplicaRegistry
     /// <summary>How far a log is committed and its transactions are decided: compaction goes no further. Null for a log that
     /// is not served here.</summary>
     internal long? LastStableOffsetOf(PartitionLog log) =>
-        FindReadable(log.Partition.Topic, log.Partition.Partition) is { } partition && ReferenceEquals(partition.Log, log)
+        FindReadable(log.Partition.Topic, log.Partition.Partition) is { IsInDoubt: false } partition
+        && ReferenceEquals(partition.Log, log)
             ? partition.LastStableOffset
             : null;
 
