@@ -7,13 +7,6 @@ namespace FastLog.Replication;
 /// <summary>Tells the operator that a follower has set committed records aside, and whether they are lost.</summary>
 internal static class CommittedCut
 {
-    /// <summary>
-    /// Whether a log that diverges is to be doubted rather than its leader: it has less than it promised, and the
-    /// leader has committed all its offsets. A folder from a backup may end in records that were never committed.
-    /// </summary>
-    public static bool IsOfOlderCopy(PartitionLog log, long leaderHighWatermark) =>
-        log.Damage.IsShort && log.LogEndOffset <= leaderHighWatermark;
-
     public static void Report(
         Replica replica,
         ReplicationContext context,
@@ -27,7 +20,7 @@ internal static class CommittedCut
         {
             logger.LogError(
                 ClusterEvents.Of("replica-damaged"),
-                "{Partition}: this short replica differs from its leader at the offsets from {Offset} to {End}, as a "
+                "{Partition}: this replica differs from its leader at the offsets from {Offset} to {End}, as a "
                 + "folder from a backup may. It follows the leader, and keeps its own records in {Folder}. "
                 + "If nobody restored this folder, they were acknowledged and the leader has lost them",
                 replica,

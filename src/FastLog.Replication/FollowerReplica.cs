@@ -202,14 +202,14 @@ internal sealed class FollowerReplica : IFollower, ILogListener
             {
                 Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
                 _leaderLogStart = data.LogStartOffset;
-                Log.Damage.IsShort = false;
+                Log.Damage.IsOlderCopy = false;
             }
 
             if (step.Kind == FollowerStepKind.Truncate)
             {
                 // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
                 var lacksFrom = Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset;
-                Truncate(step.Offset, lacksFrom, CommittedCut.IsOfOlderCopy(Log, data.HighWatermark));
+                Truncate(step.Offset, lacksFrom, Log.Damage.IsOlderCopy && step.Offset < data.HighWatermark);
             }
             else
             {
@@ -402,7 +402,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
     /// <param name="offset">Where to cut.</param>
     /// <param name="leaderLacksFrom">From where on the leader has other records, or none.</param>
-    /// <param name="isOlderCopy">The high watermark was noted for other records than these.</param>
+    /// <param name="isOlderCopy">The log may be from a backup, and the leader has committed other records.</param>
     private void Truncate(long offset, long leaderLacksFrom, bool isOlderCopy = false)
     {
         var highWatermark = Partition.HighWatermark;

@@ -131,14 +131,14 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, 30, 10)]
-    [InlineData(true, 29, 30)]
+    [InlineData(true, 11, 10)]
+    [InlineData(true, 10, 30)]
     [InlineData(false, 30, 30)]
-    public async Task Only_a_short_log_gives_way_to_a_leader_that_has_committed_all_its_offsets(
-        bool isShort, long leaderHighWatermark, long endOffset)
+    public async Task Only_an_older_copy_gives_way_to_a_leader_that_has_committed_other_records(
+        bool isOlderCopy, long leaderHighWatermark, long endOffset)
     {
         await HaveThreeBatchesAsync();
-        _log.Damage.IsShort = isShort;
+        _log.Damage.IsOlderCopy = isOlderCopy;
         var follower = Follow(highWatermark: 50);
         var diverging = new FetchResponse.PartitionData { HighWatermark = leaderHighWatermark };
         (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
@@ -152,10 +152,10 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_short_log_is_in_doubt_until_it_has_matched_its_leader()
+    public async Task An_older_copy_is_in_doubt_until_it_has_matched_its_leader()
     {
         await HaveThreeBatchesAsync();
-        _log.Damage.IsShort = true;
+        _log.Damage.IsOlderCopy = true;
         var follower = Follow(highWatermark: 50);
         Assert.True(follower.Partition.IsInDoubt);
 

@@ -30,7 +30,7 @@ public sealed partial class Partition
     /// Whether this follower's high watermark may have been noted for other records, as in a folder from a backup.
     /// Neither consumers nor compaction may rely on it until the log has matched its leader's.
     /// </summary>
-    public bool IsInDoubt => Replica.Leading != this && Log.Damage.IsShort;
+    public bool IsInDoubt => Replica.Leading != this && Log.Damage.IsOlderCopy;
 
     /// <summary>Whether this broker leads, as far as its metadata tells.</summary>
     public bool IsLeading => Replica.Leading == this;

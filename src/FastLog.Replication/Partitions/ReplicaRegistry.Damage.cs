@@ -139,6 +139,13 @@ public sealed partial class ReplicaRegistry
                 return null;
             }
 
+            if (log.Damage.IsOlderCopy && HasOtherHolder(image))
+            {
+                var remains = new LogRemains(log.EpochOf(log.LogEndOffset - 1), log.LogEndOffset, PromisedEnd: -1);
+                Lose(partition, "its log lacks a leader epoch that it had committed, as a backup may", remains);
+                return null;
+            }
+
             // Readers need to know where the holes end, and which transactions they leave undecided.
             log.Repair.FindDamage();
             return log;

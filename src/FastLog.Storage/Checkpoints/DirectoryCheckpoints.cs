@@ -22,14 +22,18 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     /// <summary>How far each log reached by the commit journal that was replayed last.</summary>
     public OffsetCheckpoints JournaledEnds { get; } = new(resources, path, OffsetCheckpointFile.JournaledEnd);
 
+    public CommittedEpochs CommittedEpochs { get; } = new(resources, path);
+
     public StoredLogs StoredLogs { get; } = new(resources.Files, path, resources.Logger);
 
     public CleanShutdownFile CleanShutdown { get; } = new(resources.Files, path);
 
     public bool WasCleanShutdown { get; private set; }
 
-    private List<OffsetCheckpoints> All =>
-        [RecoveryPoints, LogStarts, HighWatermarks, CleanedOffsets, TombstoneOffsets, JournaledEnds];
+    private List<OffsetCheckpoints> Ends =>
+        [RecoveryPoints, HighWatermarks, CleanedOffsets, TombstoneOffsets, JournaledEnds];
+
+    private List<OffsetCheckpoints> All => [.. Ends, LogStarts, CommittedEpochs.File];
 
     /// <summary>Reads all files, and drops the offsets of logs that have no folder.</summary>
     public void Load(Func<TopicPartition, bool> hasFolder)
@@ -39,6 +43,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         HighWatermarks.Load(hasFolder);
         CleanedOffsets.Load(hasFolder);
         TombstoneOffsets.Load(hasFolder);
+        CommittedEpochs.File.Load(hasFolder);
         StoredLogs.Load(RecoveryPoints.Absent.Keys.Union(HighWatermarks.Absent.Keys).Where(log => !log.IsMetadata));
         // A clean stop removes the guard first, so a marker beside it is from another time.
         WasCleanShutdown = CleanShutdown.Exists && !new JournalGuard(resources.Files, path).Exists;
@@ -67,6 +72,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         var logs = marks.ConvertAll(mark => mark.Log);
         // Beside an older list, a start takes the offset of a lost folder for that of a deleted log.
         StoredLogs.TryRestore();
+        CommittedEpochs.Note(marks);
         HighWatermarks.SetAll(marks.Select(mark => Entry(mark.Log, Math.Min(mark.Offset, mark.Log.UncutEnd))));
         RaiseTombstoneOffsets(logs);
         WriteStored(logs.FindAll(log => log.DurableEndOffset > 0));
@@ -135,7 +141,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
 
     /// <summary>Returns once no crash can bring back a checkpoint beyond a log's new end, except its start.</summary>
     public void Lower(TopicPartition partition, long endOffset) =>
-        All.FindAll(file => file != LogStarts).ForEach(file => file.Lower(partition, endOffset));
+        Ends.ForEach(file => file.Lower(partition, endOffset));
 
     /// <summary>Forgets a log on disk, so that a new one of its name does not start from its offsets.</summary>
     public void Remove(TopicPartition partition) => All.ForEach(file => file.Remove(partition));

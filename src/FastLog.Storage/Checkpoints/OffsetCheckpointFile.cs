@@ -11,6 +11,7 @@ internal sealed class OffsetCheckpointFile(IFileSystem files, string path)
     public const string Cleaner = "cleaner-offset-checkpoint";
     public const string Tombstone = "tombstone-offset-checkpoint";
     public const string JournaledEnd = "journal-offset-checkpoint";
+    public const string CommittedEpoch = "committed-epoch-checkpoint";
     public const string HighWatermark = "replication-offset-checkpoint";
 
     protected override Dictionary<TopicPartition, long> Empty => [];

@@ -58,6 +58,11 @@ public sealed partial class LogDirectory
             while (true)
             {
                 var log = FindOrLoad(partition, topicId, config, acceptsShortEnd: true);
+                if (keepsDoubted)
+                {
+                    Guarded(() => Checkpoints.CommittedEpochs.Lower(log, log.LogEndOffset));
+                }
+
                 if (keepsDoubted || log.Damage.DoubtedOffset is not { } offset)
                 {
                     return log;

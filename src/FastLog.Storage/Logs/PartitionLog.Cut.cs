@@ -188,6 +188,7 @@ public sealed partial class PartitionLog
         Compaction.CutTo(offset);
         Volatile.Write(ref _cutOffset, offset);
         _home.Checkpoints?.Lower(Partition, offset);
+        _home.Checkpoints?.CommittedEpochs.Lower(this, offset);
         _cutsCount++;
         _home.ForgetJournaled(this);
         _offsets.LowerDurableEnd(offset);

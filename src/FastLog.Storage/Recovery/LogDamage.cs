@@ -43,8 +43,8 @@ public sealed class LogDamage
         set => _hasOtherCopies = value;
     }
 
-    /// <summary>It was opened with less than it had promised, and has not led or matched a leader since.</summary>
-    public bool IsShort { get; set; }
+    /// <summary>It was opened without its last committed epoch, and has not led or matched a leader since.</summary>
+    public bool IsOlderCopy { get; set; }
 
     /// <summary>Whether the other replicas were asked and lack damaged records too, so that nobody should wait for
     /// them.</summary>

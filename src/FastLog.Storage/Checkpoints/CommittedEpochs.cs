@@ -1,0 +1,59 @@
+using System.Buffers.Binary;
+using FastLog.Records;
+
+namespace FastLog.Storage;
+
+/// <summary>
+/// The leader epoch of each log's last committed record. A folder from a backup may end in records that were never
+/// committed, and be as long as the log that it replaces. Only its older epoch tells it apart.
+/// </summary>
+internal sealed class CommittedEpochs(DirectoryResources resources, string directory)
+{
+    private const int CrcBits = 32;
+
+    public OffsetCheckpoints File { get; } = new(resources, directory, OffsetCheckpointFile.CommittedEpoch);
+
+    /// <summary>Whether a log that was just opened may have other records than those that were committed.</summary>
+    public bool IsOlderCopy(PartitionLog log, long promisedEnd)
+    {
+        var entry = File[log.Partition];
+        var noted = (int)(entry >> CrcBits);
+        var (committed, last) = (entry == EntryOf(log, noted) ? noted : 0, log.EpochOf(log.LogEndOffset - 1));
+
+        // One leader wrote an epoch, so a short log that ends in the committed one has only committed records.
+        return last >= 0 && (log.LogEndOffset < promisedEnd ? last != committed : last < committed);
+    }
+
+    /// <summary>Writes only when an epoch has changed; on a full disk the next time.</summary>
+    public void Note(List<(PartitionLog Log, long Offset)> highWatermarks)
+    {
+        var trusted = highWatermarks.Where(mark => !mark.Log.Damage.IsOlderCopy);
+
+        // An unclean election may have accepted a copy. Logs that retention has emptied would cost a write each.
+        foreach (var (log, _) in trusted.Where(mark => mark.Log.LogEndOffset > mark.Log.LogStartOffset))
+        {
+            Lower(log, log.LogEndOffset);
+        }
+
+        File.TryCatchUp(
+            from mark in trusted
+            let log = mark.Log
+            let syncedEnd = log.Config.SyncsBeforeAck ? log.UncutEnd : Math.Min(log.UncutEnd, log.RecoveryPoint)
+            let epoch = log.EpochOf(Math.Min(mark.Offset, syncedEnd) - 1)
+            where epoch > 0
+            select KeyValuePair.Create(log.Partition, EntryOf(log, epoch)));
+    }
+
+    /// <summary>Returns once the file asks no more of a log than it has before an offset.</summary>
+    public void Lower(PartitionLog log, long endOffset) =>
+        File.Lower(log.Partition, EntryOf(log, Math.Max(0, log.EpochOf(endOffset - 1))));
+
+    // Kafka and earlier releases leave the file alone when a topic is made anew. The CRC voids such an entry.
+    private static long EntryOf(PartitionLog log, int epoch)
+    {
+        Span<byte> bytes = stackalloc byte[16 + sizeof(int)];
+        log.TopicId.TryWriteBytes(bytes, bigEndian: true, out var idBytes);
+        BinaryPrimitives.WriteInt32BigEndian(bytes[idBytes..], epoch);
+        return ((long)epoch << CrcBits) | Crc32C.Compute(bytes);
+    }
+}
