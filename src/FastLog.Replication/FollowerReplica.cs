@@ -209,7 +209,8 @@ internal sealed class FollowerReplica : IFollower, ILogListener
             {
                 // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
                 var lacksFrom = Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset;
-                Truncate(step.Offset, lacksFrom, Log.Damage.IsOlderCopy && step.Offset < data.HighWatermark);
+                var isOlderCopy = Log.Damage.IsOlderCopy && Partition.HighWatermark <= data.HighWatermark;
+                Truncate(step.Offset, lacksFrom, isOlderCopy);
             }
             else
             {
@@ -402,7 +403,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
     /// <param name="offset">Where to cut.</param>
     /// <param name="leaderLacksFrom">From where on the leader has other records, or none.</param>
-    /// <param name="isOlderCopy">The log may be from a backup, and the leader has committed other records.</param>
+    /// <param name="isOlderCopy">The log may be from a backup, and the leader has committed as far.</param>
     private void Truncate(long offset, long leaderLacksFrom, bool isOlderCopy = false)
     {
         var highWatermark = Partition.HighWatermark;

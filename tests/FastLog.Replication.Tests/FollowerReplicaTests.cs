@@ -131,15 +131,15 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, 11, 10)]
-    [InlineData(true, 10, 30)]
+    [InlineData(true, 20, 10)]
+    [InlineData(true, 19, 30)]
     [InlineData(false, 30, 30)]
-    public async Task Only_an_older_copy_gives_way_to_a_leader_that_has_committed_other_records(
+    public async Task Only_an_older_copy_gives_way_to_a_leader_that_has_committed_as_far(
         bool isOlderCopy, long leaderHighWatermark, long endOffset)
     {
         await HaveThreeBatchesAsync();
         _log.Damage.IsOlderCopy = isOlderCopy;
-        var follower = Follow(highWatermark: 50);
+        var follower = Follow(highWatermark: 20);
         var diverging = new FetchResponse.PartitionData { HighWatermark = leaderHighWatermark };
         (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
 

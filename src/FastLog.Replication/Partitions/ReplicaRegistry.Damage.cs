@@ -139,7 +139,9 @@ public sealed partial class ReplicaRegistry
                 return null;
             }
 
-            if (log.Damage.IsOlderCopy && HasOtherHolder(image))
+            // Damage can make an epoch look older too, and the only holder then serves what it can.
+            if (log.Damage.IsOlderCopy
+                && (HasOtherHolder(image) || (image.Replicas.Length > 1 && CanTellLoss && log.Damage.Offset is null)))
             {
                 var remains = new LogRemains(log.EpochOf(log.LogEndOffset - 1), log.LogEndOffset, PromisedEnd: -1);
                 Lose(partition, "its log lacks a leader epoch that it had committed, as a backup may", remains);

@@ -18,35 +18,36 @@ internal sealed class CommittedEpochs(DirectoryResources resources, string direc
     {
         var entry = File[log.Partition];
         var noted = (int)(entry >> CrcBits);
-        var (committed, last) = (entry == EntryOf(log, noted) ? noted : 0, log.EpochOf(log.LogEndOffset - 1));
+        var (committed, last) = (entry == EntryOf(log, noted) ? noted : -1, log.EpochOf(log.LogEndOffset - 1));
 
         // One leader wrote an epoch, so a short log that ends in the committed one has only committed records.
         return last >= 0 && (log.LogEndOffset < promisedEnd ? last != committed : last < committed);
     }
 
-    /// <summary>Writes only when an epoch has changed; on a full disk the next time.</summary>
+    /// <summary>Writes only when an epoch has changed. Epoch 0 needs no entry, since none is older.</summary>
     public void Note(List<(PartitionLog Log, long Offset)> highWatermarks)
     {
         var trusted = highWatermarks.Where(mark => !mark.Log.Damage.IsOlderCopy);
 
-        // An unclean election may have accepted a copy. Logs that retention has emptied would cost a write each.
-        foreach (var (log, _) in trusted.Where(mark => mark.Log.LogEndOffset > mark.Log.LogStartOffset))
-        {
-            Lower(log, log.LogEndOffset);
-        }
-
+        // A copy that has led or matched a leader is the log now, whatever it lacks.
+        File.Drop(
+            from mark in trusted
+            where File[mark.Log.Partition] > EntryBefore(mark.Log, mark.Log.LogEndOffset)
+            select mark.Log.Partition);
+        File.WriteDropped();
         File.TryCatchUp(
             from mark in trusted
             let log = mark.Log
-            let syncedEnd = log.Config.SyncsBeforeAck ? log.UncutEnd : Math.Min(log.UncutEnd, log.RecoveryPoint)
+            let syncedEnd = Math.Min(log.UncutEnd, log.SyncedEnd)
             let epoch = log.EpochOf(Math.Min(mark.Offset, syncedEnd) - 1)
             where epoch > 0
             select KeyValuePair.Create(log.Partition, EntryOf(log, epoch)));
     }
 
     /// <summary>Returns once the file asks no more of a log than it has before an offset.</summary>
-    public void Lower(PartitionLog log, long endOffset) =>
-        File.Lower(log.Partition, EntryOf(log, Math.Max(0, log.EpochOf(endOffset - 1))));
+    public void Lower(PartitionLog log, long endOffset) => File.Lower(log.Partition, EntryBefore(log, endOffset));
+
+    private static long EntryBefore(PartitionLog log, long end) => EntryOf(log, Math.Max(0, log.EpochOf(end - 1)));
 
     // Kafka and earlier releases leave the file alone when a topic is made anew. The CRC voids such an entry.
     private static long EntryOf(PartitionLog log, int epoch)

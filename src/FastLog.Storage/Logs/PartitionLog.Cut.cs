@@ -12,6 +12,9 @@ public sealed partial class PartitionLog
     /// <summary>The durable end, or where a cut that is under way will leave it: no checkpoint may vouch for more.</summary>
     internal long UncutEnd => Math.Min(Volatile.Read(ref _cutOffset), Math.Max(DurableEndOffset, LogStartOffset));
 
+    /// <summary>What a power cut leaves, also of a log that acknowledges without a sync.</summary>
+    internal long SyncedEnd => _offsets.CommittedEndOffset;
+
     /// <summary>
     /// Removes everything at or beyond an offset; a batch that contains it goes as a whole, so the log may end below the
     /// offset. When it returns, no crash brings anything of it back.
