@@ -62,7 +62,7 @@ internal sealed class Replicator : IAsyncDisposable
             _fetchers.Add(image.Leader, follower);
         }
 
-        if (IsNeededForElection(image))
+        if (IsNeededForElection(replica))
         {
             Context.ReportSoon();
         }
@@ -76,7 +76,7 @@ internal sealed class Replicator : IAsyncDisposable
         foreach (var replica in _replicas.Replicas)
         {
             if (replica.Following is { Partition.Failure: ErrorCode.None } follower
-                && (follower.RefusesLeader || IsNeededForElection(replica.Image)))
+                && (follower.RefusesLeader || IsNeededForElection(replica)))
             {
                 AddReport(heartbeat, replica, follower.LeaderEpoch).RefusesLeader = follower.RefusesLeader;
             }
@@ -183,7 +183,7 @@ internal sealed class Replicator : IAsyncDisposable
         }
     }
 
-    private static BrokerHeartbeatRequest.ReplicaLog AddReport(
+    private BrokerHeartbeatRequest.ReplicaLog AddReport(
         BrokerHeartbeatRequest heartbeat, Replica replica, int leaderEpoch)
     {
         var report = heartbeat.Replicas.Add();
@@ -191,11 +191,13 @@ internal sealed class Replicator : IAsyncDisposable
         report.EndOffset = replica.Log.LogEndOffset;
         report.LastEpoch = replica.EpochOf(report.EndOffset - 1);
         report.HighWatermark = replica.HighWatermark;
-        report.LostEndOffset = replica.LostEndOffset;
+        report.LostEndOffset = replica.TellsLostEnd(Context.NodeId) ? replica.LostEndOffset : -1;
         return report;
     }
 
     // A leader may be named and not have come back from an outage.
-    private bool IsNeededForElection(PartitionImage image) =>
-        image.Leader == PartitionImage.NoLeader || Array.IndexOf(image.Succession.FormerIsr, Context.NodeId) >= 0;
+    private bool IsNeededForElection(Replica replica) =>
+        replica.Image.Leader == PartitionImage.NoLeader
+        || replica.Image.Succession.FormerIsr.Contains(Context.NodeId)
+        || replica.HasUnrecordedLoss(Context.NodeId);
 }

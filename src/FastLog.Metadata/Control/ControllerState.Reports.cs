@@ -8,8 +8,8 @@ namespace FastLog.Metadata.Control;
 public sealed partial class ControllerState
 {
     /// <summary>
-    /// Puts on record how far unsynced holders know their logs to have been committed before a crash took their ends.
-    /// Also while a leader is named: it may have crashed too, and the holder forgets this when it starts again.
+    /// Puts on record how far unsynced replicas know their logs to have been committed before a crash took their ends.
+    /// Also while a leader is named: it may have crashed too, and the replica forgets this when it starts again.
     /// </summary>
     /// <param name="image">The cluster.</param>
     /// <param name="request">The heartbeat.</param>
@@ -26,7 +26,7 @@ public sealed partial class ControllerState
             var index = report.PartitionIndex;
             if (image.FindTopic(report.TopicId)?.FindPartition(index) is { } partition
                 && report.LeaderEpoch >= partition.UncleanEpoch
-                && partition.Succession.IsFloorRaisedBy(broker.Id, report.LostEndOffset))
+                && partition.IsFloorRaisedBy(broker.Id, report.LostEndOffset))
             {
                 var record = new PartitionChangeRecord { TopicId = report.TopicId, PartitionId = index };
                 var floor = partition.Succession.Floor with { Offset = report.LostEndOffset };

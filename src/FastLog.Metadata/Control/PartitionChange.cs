@@ -274,7 +274,9 @@ internal sealed class PartitionChange
         var isAlone = Replicas.Length > 1 && Isr.Union(_former).Count() == 1;
 
         // Until a crashed holder has caught up or is left behind, the leader may turn out to have crashed with it.
+        // So it may until a replica is back that has raised the floor, which has no epoch then.
         var keepsFloor = isAlone
+            || (_floor is { Epoch: < 0, Offset: > 0 } && Isr.Length < Replicas.Length)
             || leader == PartitionImage.NoLeader
             || _former.Intersect(_doubted).Intersect(_unsynced).Any();
         return leader != PartitionImage.NoLeader && !Reports(leader)

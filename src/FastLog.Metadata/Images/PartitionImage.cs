@@ -66,6 +66,16 @@ public sealed record PartitionImage
     internal IEnumerable<int> PossibleLeaders => Holders.Any() ? Holders : LastKnownElr;
 
     /// <summary>
+    /// Whether a replica's word counts that the log was committed so far, and is not on record yet. One that was left
+    /// behind may tell of records that an unclean election has given up since.
+    /// </summary>
+    internal bool IsFloorRaisedBy(int brokerId, long lostEndOffset) =>
+        lostEndOffset > Succession.Floor.Offset
+        && (Holders.Contains(brokerId)
+            ? Succession.Doubted.Contains(brokerId) && Succession.Unsynced.Contains(brokerId)
+            : HasReplica(brokerId) && UncleanEpoch < 0);
+
+    /// <summary>
     /// How many in-sync replicas a commit takes: never more than the replication factor. Kafka's controllers count
     /// added replicas too, and rely on the leader to do so while they name eligible leader replicas.
     /// </summary>

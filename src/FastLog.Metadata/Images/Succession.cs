@@ -24,8 +24,4 @@ public sealed record Succession(int[] FormerIsr, int[] Doubted, LogEnd Floor)
         && Doubted.AsSpan().SequenceEqual(other.Doubted)
         && Unsynced.AsSpan().SequenceEqual(other.Unsynced)
         && Floor == other.Floor;
-
-    /// <summary>Whether a replica's word counts that the log was committed so far, and is not on record yet.</summary>
-    internal bool IsFloorRaisedBy(int brokerId, long lostEndOffset) =>
-        lostEndOffset > Floor.Offset && Doubted.Contains(brokerId) && Unsynced.Contains(brokerId);
 }

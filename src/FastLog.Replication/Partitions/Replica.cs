@@ -112,6 +112,12 @@ public sealed partial class Replica
         Log.Config = config;
     }
 
+    /// <summary>Whether the controller has yet to note <see cref="LostEndOffset"/>.</summary>
+    internal bool HasUnrecordedLoss(int nodeId) => Image.IsFloorRaisedBy(nodeId, LostEndOffset) && TellsLostEnd(nodeId);
+
+    /// <summary>Only unsynced replicas count. The controller checks that for holders, and not for others.</summary>
+    internal bool TellsLostEnd(int nodeId) => Log.Config.FlushMessages > 1 || Image.Holders.Contains(nodeId);
+
     /// <summary>Gives up committed records on purpose, while nobody serves them.</summary>
     internal void CutTo(long offset)
     {

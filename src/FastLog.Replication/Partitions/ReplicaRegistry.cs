@@ -119,8 +119,7 @@ public sealed partial class ReplicaRegistry
 
     /// <summary>Whether only a replica's old checkpoint tells of the committed end that a crash has taken.</summary>
     internal bool HasUnrecordedLoss(TopicPartition partition) =>
-        FindReplica(partition) is { } replica
-        && replica.Image.Succession.IsFloorRaisedBy(_nodeId, replica.LostEndOffset);
+        FindReplica(partition)?.HasUnrecordedLoss(_nodeId) == true;
 
     /// <summary>Whether the newest metadata has a replica in a directory, or has no place for directories.</summary>
     internal bool IsRecordedIn(Replica replica, Guid directoryId) =>

@@ -106,6 +106,32 @@ public abstract partial class SuccessionTests
     }
 
     [Fact]
+    public void A_loss_that_only_a_replica_out_of_sync_knew_of_is_reported()
+    {
+        SetFlushMessages(1000);
+        Gone(3);
+        GoOn(at: 10);
+        Return(3, end: 0, lostEnd: 10);
+        AllGone();
+
+        Return(1, end: 5);
+        Return(2, end: 6);
+        Return(3, end: 0);
+
+        Assert.Equal((2, new LostOffsets(6, 10)), (T.Leader, T.Lost));
+    }
+
+    [Fact]
+    public void A_replica_that_missed_an_unclean_election_raises_no_floor()
+    {
+        CrashUnsyncedWithoutThird(lostEnd: -1);
+
+        Return(3, end: 0, lostEnd: 10);
+
+        Assert.Equal(LogEnd.None, T.Succession.Floor);
+    }
+
+    [Fact]
     public void What_a_replica_lost_is_forgotten_when_it_is_in_sync_again()
     {
         SetFlushMessages(1000);
