@@ -88,7 +88,8 @@ public static class RemoteRules
     public static UploadFate FateOf(StoredSegment upload, RemoteLog remote, StoredPartition stored, int leaderEpoch)
     {
         var name = upload.Name;
-        if (name.EndOffset > remote.EndOffset || name.LeaderEpoch > leaderEpoch || IsRecorded(remote, name))
+        if (name.EndOffset > remote.EndOffset || name.LeaderEpoch > leaderEpoch || IsRecorded(remote, name)
+            || name.FirstOffset > stored.LastOffset)
         {
             return UploadFate.Keep;
         }

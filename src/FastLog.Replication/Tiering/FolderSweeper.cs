@@ -153,6 +153,8 @@ internal sealed class FolderSweeper
             if (!conflicting.ContainsKey(upload.Name)
                 && await stored.IsDuplicateAsync(_led.Store, upload, remote, _led.End).ConfigureAwait(false))
             {
+                // The batches go first. Without their indexes the next sweep could not compare them.
+                await DeleteAsync([upload.Stem + ObjectNames.Log]).ConfigureAwait(false);
                 await DeleteAsync(upload.Objects).ConfigureAwait(false);
             }
             else

@@ -37,6 +37,9 @@ public sealed class StoredPartition
     /// <summary>The marks of starts.</summary>
     public IReadOnlyList<StoredSegment> Marks { get; }
 
+    /// <summary>The listing may have ended among the objects of an upload that begins behind this offset.</summary>
+    public long LastOffset { get; private init; } = long.MaxValue;
+
     /// <summary>The highest start that is marked; 0 for none.</summary>
     public long MarkedStart =>
         Marks.Where(mark => mark.Has(ObjectNames.Start)).Select(mark => mark.Name.FirstOffset).Append(0).Max();
@@ -61,7 +64,7 @@ public sealed class StoredPartition
             after = last;
         }
 
-        return new StoredPartition(names, listed);
+        return new StoredPartition(names, listed) { LastOffset = lastOffset };
     }
 
     /// <summary>What there is of a recorded segment, which may be nothing.</summary>
