@@ -13,20 +13,20 @@ internal sealed class SyncedRecordsCheck
     // The highest there ever was, since a fetch may arrive after its sender has cut its log or lost its disk.
     private readonly Dictionary<(int BrokerId, Guid TopicId, int Index), long> _durableEnds = [];
 
-    // A replica may be removed while its fetch waits for the connection.
-    private readonly Dictionary<(int BrokerId, Guid TopicId, int Index), long> _lastSeenEnds = [];
+    // A replica may be cut or removed while its fetch waits for the connection.
+    private readonly Dictionary<(int BrokerId, Guid TopicId, int Index), long> _seenEnds = [];
 
     /// <summary>A follower sends a fetch.</summary>
     public void OnFetchSent(NodeMachine follower)
     {
         foreach (var replica in follower.Replicas?.Replicas ?? [])
         {
-            _lastSeenEnds[(follower.Id, replica.TopicId, replica.Index)] = replica.Log.DurableEndOffset;
+            See(follower.Id, replica);
         }
 
-        foreach (var (key, end) in _lastSeenEnds.Where(seen => seen.Key.BrokerId == follower.Id))
+        foreach (var (key, end) in _seenEnds.Where(seen => seen.Key.BrokerId == follower.Id))
         {
-            _durableEnds[key] = Math.Max(_durableEnds.GetValueOrDefault(key), end);
+            _durableEnds[key] = end;
         }
     }
 
@@ -35,7 +35,7 @@ internal sealed class SyncedRecordsCheck
     {
         foreach (var replica in broker.Replicas)
         {
-            _lastSeenEnds[(brokerId, replica.TopicId, replica.Index)] = replica.Log.DurableEndOffset;
+            See(brokerId, replica);
             if (replica.Leading?.Followers is not { } followers)
             {
                 continue;
@@ -53,5 +53,11 @@ internal sealed class SyncedRecordsCheck
                 }
             }
         }
+    }
+
+    private void See(int brokerId, Replica replica)
+    {
+        var key = (brokerId, replica.TopicId, replica.Index);
+        _seenEnds[key] = Math.Max(_seenEnds.GetValueOrDefault(key), replica.Log.DurableEndOffset);
     }
 }
