@@ -202,14 +202,15 @@ internal sealed class FollowerReplica : IFollower, ILogListener
             {
                 Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
                 _leaderLogStart = data.LogStartOffset;
-                Log.Damage.IsOlderCopy = false;
+                Log.Damage.Age = CopyAge.Current;
             }
 
             if (step.Kind == FollowerStepKind.Truncate)
             {
                 // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
                 var lacksFrom = Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset;
-                var isOlderCopy = Log.Damage.IsOlderCopy && Partition.HighWatermark <= data.HighWatermark;
+                var isOlderCopy = Log.Damage.Age == CopyAge.Older
+                    || (Log.Damage.Age == CopyAge.MaybeOlder && Partition.HighWatermark <= data.HighWatermark);
                 Truncate(step.Offset, lacksFrom, isOlderCopy);
             }
             else
@@ -292,6 +293,10 @@ internal sealed class FollowerReplica : IFollower, ILogListener
             if (_isInSync && !isInSync)
             {
                 _state.FallBehind();
+            }
+            else if (isInSync && !_isInSync)
+            {
+                Replica.ForgetLostEnd();
             }
 
             _isInSync = isInSync;
@@ -403,7 +408,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
     /// <param name="offset">Where to cut.</param>
     /// <param name="leaderLacksFrom">From where on the leader has other records, or none.</param>
-    /// <param name="isOlderCopy">The log may be from a backup, and the leader has committed as far.</param>
+    /// <param name="isOlderCopy">The log counts as a backup, so its high watermark proves nothing.</param>
     private void Truncate(long offset, long leaderLacksFrom, bool isOlderCopy = false)
     {
         var highWatermark = Partition.HighWatermark;

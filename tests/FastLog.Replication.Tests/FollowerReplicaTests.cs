@@ -131,14 +131,15 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, 20, 10)]
-    [InlineData(true, 19, 30)]
-    [InlineData(false, 30, 30)]
-    public async Task Only_an_older_copy_gives_way_to_a_leader_that_has_committed_as_far(
-        bool isOlderCopy, long leaderHighWatermark, long endOffset)
+    [InlineData(CopyAge.Older, 0, 10)]
+    [InlineData(CopyAge.MaybeOlder, 20, 10)]
+    [InlineData(CopyAge.MaybeOlder, 19, 30)]
+    [InlineData(CopyAge.Current, 30, 30)]
+    public async Task An_older_copy_gives_way_and_a_short_log_only_to_a_leader_that_has_committed_as_far(
+        CopyAge age, long leaderHighWatermark, long endOffset)
     {
         await HaveThreeBatchesAsync();
-        _log.Damage.IsOlderCopy = isOlderCopy;
+        _log.Damage.Age = age;
         var follower = Follow(highWatermark: 20);
         var diverging = new FetchResponse.PartitionData { HighWatermark = leaderHighWatermark };
         (diverging.DivergingEpoch.Epoch, diverging.DivergingEpoch.EndOffset) = (3, 10);
@@ -155,7 +156,7 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
     public async Task An_older_copy_is_in_doubt_until_it_has_matched_its_leader()
     {
         await HaveThreeBatchesAsync();
-        _log.Damage.IsOlderCopy = true;
+        _log.Damage.Age = CopyAge.Older;
         var follower = Follow(highWatermark: 50);
         Assert.True(follower.Partition.IsInDoubt);
 
@@ -270,6 +271,20 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
 
         Assert.Equal(10, _log.LogEndOffset);
         await Wait.UntilAsync(() => sync.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_replica_that_is_in_sync_again_reports_no_lost_end()
+    {
+        await HaveThreeBatchesAsync();
+        var follower = Follow(highWatermark: 50);
+        follower.OnImage();
+        Assert.Equal(50, follower.Replica.LostEndOffset);
+
+        follower.Replica.Update(follower.Replica.Image with { Isr = [1, 2] });
+        follower.OnImage();
+
+        Assert.Equal(-1, follower.Replica.LostEndOffset);
     }
 
     private static byte[] Batches(int[] epochs) =>

@@ -276,7 +276,7 @@ internal sealed class PartitionChange
         // Until a crashed holder has caught up or is left behind, the leader may turn out to have crashed with it.
         // So it may until a replica is back that has raised the floor, which has no epoch then.
         var keepsFloor = isAlone
-            || (_floor is { Epoch: < 0, Offset: > 0 } && Isr.Length < Replicas.Length)
+            || (GoesOnAt is null && _floor is { Epoch: < 0, Offset: > 0 } && Isr.Length < Replicas.Length)
             || leader == PartitionImage.NoLeader
             || _former.Intersect(_doubted).Intersect(_unsynced).Any();
         return leader != PartitionImage.NoLeader && !Reports(leader)

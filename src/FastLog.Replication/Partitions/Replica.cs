@@ -36,7 +36,7 @@ public sealed partial class Replica
         _image = image;
         _settings = settings;
         _storedHighWatermark = highWatermark;
-        log.Damage.HasOtherCopies = image.Replicas.Length > 1 && image.Holders.Count() > 1;
+        Update(image);
     }
 
     /// <summary>Name of the topic.</summary>
@@ -102,6 +102,7 @@ public sealed partial class Replica
     {
         Invariant.Check(image.LeaderEpoch >= Image.LeaderEpoch, "a leader epoch never goes back");
         Volatile.Write(ref _image, image);
+        Log.Damage.HasOtherReplicas = image.Replicas.Length > 1;
         Log.Damage.HasOtherCopies = image.Replicas.Length > 1 && image.Holders.Count() > 1;
     }
 
@@ -122,6 +123,12 @@ public sealed partial class Replica
     internal void CutTo(long offset)
     {
         Log.TruncateTo(offset);
+        ForgetLostEnd();
+    }
+
+    /// <summary>The log lacks nothing any more, whatever high watermark was noted before the start.</summary>
+    internal void ForgetLostEnd()
+    {
         HighWatermarkBeforeRepair = 0;
         _storedHighWatermark = Math.Min(_storedHighWatermark, Log.LogEndOffset);
     }

@@ -14,17 +14,20 @@ internal sealed class CommittedEpochs(DirectoryResources resources, string direc
     public OffsetCheckpoints File { get; } = new(resources, directory, OffsetCheckpointFile.CommittedEpoch);
 
     /// <summary>Whether a log that was just opened may have other records than those that were committed.</summary>
-    public bool IsOlderCopy(PartitionLog log, long promisedEnd)
+    public CopyAge AgeOf(PartitionLog log, long promisedEnd)
     {
         var entry = File[log.Partition];
         var noted = (int)(entry >> CrcBits);
         var (committed, last) = (entry == EntryOf(log, noted) ? noted : -1, log.EpochOf(log.LogEndOffset - 1));
 
         // One leader wrote an epoch, so a short log that ends in the committed one has only committed records.
-        return last >= 0 && (log.LogEndOffset < promisedEnd ? last != committed : last < committed);
+        return last < 0 || last == committed ? CopyAge.Current
+            : last < committed ? CopyAge.Older
+            : log.LogEndOffset < promisedEnd ? CopyAge.MaybeOlder
+            : CopyAge.Current;
     }
 
-    /// <summary>Writes only when an epoch has changed. Epoch 0 needs no entry, since none is older.</summary>
+    /// <summary>Writes only when an epoch has changed.</summary>
     public void Note(List<(PartitionLog Log, long Offset)> highWatermarks)
     {
         var trusted = highWatermarks.Where(mark => !mark.Log.Damage.IsOlderCopy);
@@ -40,7 +43,7 @@ internal sealed class CommittedEpochs(DirectoryResources resources, string direc
             let log = mark.Log
             let syncedEnd = Math.Min(log.UncutEnd, log.SyncedEnd)
             let epoch = log.EpochOf(Math.Min(mark.Offset, syncedEnd) - 1)
-            where epoch > 0
+            where epoch >= 0
             select KeyValuePair.Create(log.Partition, EntryOf(log, epoch)));
     }
 

@@ -131,7 +131,7 @@ public sealed partial class LogDirectory
         }
 
         PartitionLog log = new(this, partition, id, store, config, loaded!);
-        log.Damage.IsOlderCopy = Checkpoints.CommittedEpochs.IsOlderCopy(log, request.PromisedEnd);
+        log.Damage.Age = Checkpoints.CommittedEpochs.AgeOf(log, request.PromisedEnd);
         if (log.LogStartOffset > request.NotedStart)
             log.Damage.ReportLostStart(request.NotedStart.Value, log.LogStartOffset);
         _unopened.TryRemove(partition, out _);

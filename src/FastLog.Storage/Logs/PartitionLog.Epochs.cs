@@ -43,7 +43,7 @@ public sealed partial class PartitionLog
         {
             _epochs.Assign(epoch, LogEndOffset);
             _begunEpoch = epoch;
-            Damage.IsOlderCopy = false;
+            Damage.Age = CopyAge.Current;
             Volatile.Write(ref _epochBegunMs, NowMs);
         }
     }

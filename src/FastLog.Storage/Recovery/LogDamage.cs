@@ -43,8 +43,14 @@ public sealed class LogDamage
         set => _hasOtherCopies = value;
     }
 
+    /// <summary>Whether a repair has anybody to ask. A replica that is out of sync may have the records too.</summary>
+    public bool HasOtherReplicas { get; set; }
+
+    /// <summary>What the start has found out about the folder.</summary>
+    public CopyAge Age { get; set; }
+
     /// <summary>It was opened without its last committed epoch, and has not led or matched a leader since.</summary>
-    public bool IsOlderCopy { get; set; }
+    public bool IsOlderCopy => Age != CopyAge.Current;
 
     /// <summary>Whether the other replicas were asked and lack damaged records too, so that nobody should wait for
     /// them.</summary>
@@ -75,7 +81,7 @@ public sealed class LogDamage
     }
 
     /// <summary>Whether a batch that is sent again might be stored twice, which a repair is about to end.</summary>
-    public bool HoldsProducersBack => UnreplayedOffset is not null && HasOtherCopies && !IsBeyondRepair && !IsStalled;
+    public bool HoldsProducersBack => UnreplayedOffset is not null && HasOtherReplicas && !IsBeyondRepair && !IsStalled;
 
     internal IEnumerable<DamagedRange> Ranges => Segments.SelectMany(entry => entry.Value?.Ranges ?? []);
 

@@ -125,7 +125,7 @@ public sealed class HoleTests
         Disk.FlipBit(Segment(8), (4 * BatchBytes) - 1, 0);
         _stand.Start();
         await _stand.RestartCleanly();
-        Log.Damage.HasOtherCopies = true;
+        Log.Damage.HasOtherReplicas = true;
 
         Assert.Equal(AppendError.StorageError, _stand.Append(Batch(11)).Error);
         RepairAll();
