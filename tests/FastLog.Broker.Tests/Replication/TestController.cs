@@ -139,6 +139,15 @@ internal sealed class TestController : IControllerChannel
         }
     }
 
+    /// <summary>Reads while no change is under way, since brokers act on one before all have heard of it.</summary>
+    public T BetweenChanges<T>(Func<T> read)
+    {
+        lock (_lock)
+        {
+            return read();
+        }
+    }
+
     public Task<TResponse> SendAsync<TResponse>(
         IRequest<TResponse> request, TimeSpan timeout, CancellationToken cancellation = default)
         where TResponse : class, IResponse, new() =>

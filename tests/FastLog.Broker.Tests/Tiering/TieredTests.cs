@@ -38,7 +38,8 @@ public abstract class TieredTests : IAsyncLifetime
         LiveBrokerConfig.Defaults.In(MetadataImage.Empty("")).Tiering with { TaskIntervalMs = 5 };
 
     /// <summary>As all brokers that run have heard of it.</summary>
-    private protected RemoteLog Remote => Recorder.Metadata.Current.FindTopic("t")!.Remote!.LogOf(0);
+    private protected RemoteLog Remote =>
+        Controller.BetweenChanges(() => Recorder.Metadata.Current).FindTopic("t")!.Remote!.LogOf(0);
 
     private protected int LeaderId => Controller["t"].Leader;
 
@@ -77,17 +78,7 @@ public abstract class TieredTests : IAsyncLifetime
 
     /// <summary>Waits until the leader has heard which offsets the store has, or has given that up.</summary>
     private protected void AwaitWritable(int partition = 0) => Assert.True(SpinWait.SpinUntil(
-        () =>
-        {
-            // Between two changes of the metadata, since adopting replaces the partition.
-            var isWritable = false;
-            Controller.Decide(_ =>
-            {
-                isWritable = !ReplicaOn(LeaderId, partition).AwaitsStore;
-                return [];
-            });
-            return isWritable;
-        },
+        () => Controller.BetweenChanges(() => !ReplicaOn(LeaderId, partition).AwaitsStore),
         Wait.Limit));
 
     /// <summary>Waits for a sweep that began after this call, by a leftover that it deletes.</summary>
