@@ -13,6 +13,7 @@ internal sealed class RepairCase
     private volatile IReadOnlyList<DamageReport> _skipped = [];
     private long _retryAtMs;
     private int _backoffMs;
+    private int _leaderEpoch;
 
     /// <summary>The ranges that were logged and counted.</summary>
     public List<DamagedRange> Told { get; } = [];
@@ -27,8 +28,18 @@ internal sealed class RepairCase
     /// <summary>Lost records that an operator has given up.</summary>
     public IReadOnlyList<DamageReport> Skipped => _skipped;
 
-    /// <summary>Whether several tries in a row have brought nothing.</summary>
-    public bool IsStalled => _backoffMs >= StalledBackoffMs;
+    /// <summary>Whether several tries in a row have brought nothing in a leader epoch.</summary>
+    public bool IsStalledIn(int leaderEpoch) => leaderEpoch == _leaderEpoch && _backoffMs >= StalledBackoffMs;
+
+    /// <summary>An election often means that another replica is back, so the tries begin again.</summary>
+    public void NoteLeaderEpoch(int leaderEpoch)
+    {
+        if (leaderEpoch != _leaderEpoch)
+        {
+            _leaderEpoch = leaderEpoch;
+            NoteProgress();
+        }
+    }
 
     /// <summary>A try has brought something, so the next one need not wait.</summary>
     public void NoteProgress()

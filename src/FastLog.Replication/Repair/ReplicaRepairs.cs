@@ -134,6 +134,7 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         foreach (var replica in _replicas.Replicas.Where(replica => replica.Log.Damage.Offset is not null).ToList())
         {
             var known = _cases.GetOrAdd(replica, _ => new RepairCase());
+            known.NoteLeaderEpoch(replica.Image.LeaderEpoch);
             if (known.IsDue(_context.NowMs) || replica.Log.Damage.HasNews)
             {
                 known.BackOff(_context.NowMs);
@@ -298,7 +299,8 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         }
 
         replica.Log.Damage.IsBeyondRepair = lost.Count > 0;
-        replica.Log.Damage.IsStalled = known.IsStalled;
+        // Producers have waited only since this replica leads.
+        replica.Log.Damage.IsStalled = replica.Leading is not null && known.IsStalledIn(replica.Image.LeaderEpoch);
         known.Reports = reports;
     }
 }
