@@ -18,6 +18,7 @@ internal readonly record struct CheckedRun(int End, long NextOffset, bool IsDama
             return true;
         }
 
+        var cachedFrom = view.Segment.Log.CachedFrom;
         var blocksEnd = ((end - 1L) / VerifiedBytes.BlockBytes + 1) * VerifiedBytes.BlockBytes;
         using var batches = new CheckedBatches(view, Math.Max(StartBefore(view, from), start < from ? start : 0));
         while (batches.NextPosition < Math.Min(blocksEnd, size))
@@ -33,6 +34,11 @@ internal readonly record struct CheckedRun(int End, long NextOffset, bool IsDama
         if (isAtEnd && !view.IsSealed)
         {
             verified.AddTail(from, view.NowMs);
+        }
+
+        if (cachedFrom < batches.NextPosition)
+        {
+            verified.NoteCheckedInMemory(batches.NextPosition);
         }
 
         return true;

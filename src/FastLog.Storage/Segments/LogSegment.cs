@@ -87,7 +87,7 @@ internal sealed class LogSegment
         get
         {
             var verified = Volatile.Read(ref _verified) ?? MakeVerified();
-            verified.NoteEvicted((int)Log.UncachedEnd);
+            verified.NoteEvicted((int)Log.EvictedEnd, (int)Log.UncachedEnd);
             return verified;
         }
     }

@@ -3,7 +3,7 @@ namespace FastLog.Storage;
 /// <summary>
 /// Which bytes of a segment may leave without a check: those that were checked or appended within the last
 /// <see cref="TrustMs"/>. The kernel does not tell when it drops a page and reads it from the disk again, but it drops
-/// those last that were just used. Safe for many readers; a race only costs a second check.
+/// those last that were just used. Safe for many readers; a check that races an eviction may stay trusted.
 /// </summary>
 /// <param name="createdMs">When the segment was made or opened.</param>
 /// <param name="soundFrom">What lies at or beyond it was appended or checked since.</param>
@@ -25,8 +25,9 @@ internal sealed class VerifiedBytes(long createdMs, int soundFrom)
     private long _newerMark = Stamp(createdMs, (uint)soundFrom);
     private int _uncachedBelow;
     private int _evictedEnd;
+    private int _checkedInMemoryEnd;
 
-    /// <summary>The bytes below it are known not to be in the page cache.</summary>
+    /// <summary>The bytes below it are not expected in the page cache.</summary>
     public int UncachedBelow => Volatile.Read(ref _uncachedBelow);
 
     /// <summary>From where on the bytes of the newest segment are fresh. Readers note its size here, so that appends
@@ -101,9 +102,21 @@ internal sealed class VerifiedBytes(long createdMs, int soundFrom)
         Volatile.Write(ref _uncachedBelow, Math.Max(_uncachedBelow, end));
     }
 
-    /// <summary>The tail cache has let go of the bytes below a position. Only a new position ends any trust.</summary>
-    public void NoteEvicted(int end)
+    /// <summary>A check has read the tail cache up to a position, which says nothing of the file.</summary>
+    public void NoteCheckedInMemory(int end)
     {
+        for (var seen = 0; seen < end;)
+        {
+            seen = Interlocked.CompareExchange(ref _checkedInMemoryEnd, end, seen);
+        }
+    }
+
+    /// <summary>The tail cache has let go of bytes. Only a new position ends any trust.</summary>
+    /// <param name="evictedEnd">Where they end.</param>
+    /// <param name="uncachedEnd">Where those end that the page cache never got.</param>
+    public void NoteEvicted(int evictedEnd, int uncachedEnd)
+    {
+        var end = Math.Max(uncachedEnd, Math.Min(evictedEnd, Volatile.Read(ref _checkedInMemoryEnd)));
         if (end > Volatile.Read(ref _evictedEnd))
         {
             NoteUncached(end);

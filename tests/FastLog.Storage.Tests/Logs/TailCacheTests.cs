@@ -35,6 +35,31 @@ public sealed class TailCacheTests
         Assert.Equal(ReadStatus.Corrupt, Read(0).Status);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_check_in_memory_does_not_vouch_for_what_went_through_the_page_cache(bool rolls)
+    {
+        var log = _stand.Logs[1];
+        log.Read(0, 1, long.MaxValue, atLeastOneBatch: true);
+        Commit(log);
+        if (rolls)
+        {
+            log.Roll();
+        }
+
+        var segment = log.CurrentSegments[0];
+        _stand.Simulation!.FlipBit(segment.Log.PathOf(SegmentNames.Log), 1_000, 1);
+        segment.Verified.Forget(segment.SizeInBytes);
+        Assert.Equal(TestBatches.Stored(Batch, 0, 0), LogStand.Take(ReadFirst()));
+
+        PassSeconds(5);
+
+        Assert.Equal(ReadStatus.Corrupt, ReadFirst().Status);
+
+        ReadResult ReadFirst() => log.Read(0, 1, long.MaxValue, atLeastOneBatch: true);
+    }
+
     [Fact]
     public void What_replaces_evicted_bytes_after_a_cut_is_checked_once_it_is_evicted_too()
     {
