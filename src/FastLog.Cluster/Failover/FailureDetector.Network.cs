@@ -124,13 +124,16 @@ internal sealed partial class FailureDetector
 
     private bool IsOneWay(Cut cut) => IsFresh(cut.To) && cut.To.FindMissed(cut.From.Id) is null;
 
+    // A broker that has just started was never reached, so only its silence shows a cut. That helps to choose, and
+    // makes nobody step back by itself.
     private List<Cut> FindCuts(long durationMsMin) =>
     [
         .. from source in _peers.Values
            where source.Member.IsServing && IsFresh(source)
            from missed in source.Pulse.Missed
            let target = _peers.GetValueOrDefault(missed.NodeId)
-           where missed.UnreachedMs >= durationMsMin && target is { Member.IsServing: true } && IsAlive(target)
+           where Math.Max(missed.UnreachedMs, missed.SilentMs) >= durationMsMin
+           where target is { Member.IsServing: true } && IsAlive(target)
            select new Cut(source, target, missed.UnreachedMs),
     ];
 

@@ -156,6 +156,36 @@ public sealed class FailureDetectorTests
         Assert.Equal("2 Unreachable", Seen(by: 1));
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(1, 3)]
+    [InlineData(2, 1)]
+    [InlineData(2, 3)]
+    [InlineData(3, 1)]
+    [InlineData(3, 2)]
+    public void A_deaf_broker_is_the_one_that_steps_back_even_while_another_has_just_started(int deaf, int started)
+    {
+        Unfence(started);
+        At(deaf).IsDeaf = true;
+
+        RunUntil(() => Seen(by: started) != "");
+
+        Assert.Equal($"{deaf} Unreachable", Seen(by: started));
+        Run(2_000);
+        Assert.All(_nodes.Where(node => !node.IsDeaf), node => Assert.Equal($"{deaf} Unreachable", Seen(node.Id)));
+    }
+
+    [Fact]
+    public void Brokers_that_have_never_reached_each_other_do_not_step_back_for_that()
+    {
+        Unfence(3);
+        _cuts.UnionWith([(2, 3), (3, 2)]);
+
+        Run(10_000);
+
+        Assert.All(_nodes, node => Assert.Equal("", Seen(node.Id)));
+    }
+
     [Fact]
     public void A_node_that_hears_nobody_knows_that_it_is_cut_off()
     {
@@ -246,12 +276,23 @@ public sealed class FailureDetectorTests
     private void Begin(DetectionTimes times)
     {
         _nodes = [.. Enumerable.Range(1, 3).Select(id => new Node(id, new FailureDetector(id, times)))];
+        Follow(fencedId: null);
+        Run(1_000);
+    }
+
+    // It was heard as a voter, but no pulse has passed between it and other brokers yet.
+    private void Unfence(int id)
+    {
+        Follow(fencedId: id);
+        Follow(fencedId: null);
+    }
+
+    private void Follow(int? fencedId)
+    {
         foreach (var node in _nodes)
         {
-            node.Detector.Follow([.. _nodes.Select(one => new Member(one.Id, IsServing: true, IsVoter: true))]);
+            node.Detector.Follow([.. _nodes.Select(one => new Member(one.Id, one.Id != fencedId, IsVoter: true))]);
         }
-
-        Run(1_000);
     }
 
     private Node At(int id) => _nodes[id - 1];
@@ -288,11 +329,14 @@ public sealed class FailureDetectorTests
             awake.ForEach(node => node.Tick(_ticksCount));
             foreach (var from in awake)
             {
-                foreach (var to in awake.Where(to => to != from && !_cuts.Contains((from.Id, to.Id))))
+                foreach (var to in awake.Where(to => to != from && !to.IsDeaf && !_cuts.Contains((from.Id, to.Id))))
                 {
                     to.Detector.OnPulse(from.Pulse);
-                    from.Detector.OnPulse(to.Pulse, PulseRoute.Broker);
-                    from.Detector.OnPulse(to.Pulse, PulseRoute.Controller);
+                    if (!from.IsDeaf)
+                    {
+                        from.Detector.OnPulse(to.Pulse, PulseRoute.Broker);
+                        from.Detector.OnPulse(to.Pulse, PulseRoute.Controller);
+                    }
                 }
             }
         }
@@ -303,6 +347,8 @@ public sealed class FailureDetectorTests
         public bool IsPaused { get; set; }
 
         public bool IsStalled { get; set; }
+
+        public bool IsDeaf { get; set; }
 
         public int SyncMs { get; set; } = -1;
 
