@@ -111,10 +111,11 @@ public sealed class SteadyStateAllocationTests
         Assert.Equal(5, OffsetRequests.Fetch(client, "g")[("t", 0)]);
     }
 
-    /// <summary>Its clock stands, so that a slow disk does not add heartbeats and checkpoints to a window.</summary>
+    /// <summary>Its clock stands, so that a slow disk does not add heartbeats and checkpoints to a window. Nothing ages
+    /// out of its tail cache then, so that is small enough to stop growing during the warm-up.</summary>
     private static Task<TestBroker> StartAsync(params string[] overrides) => TestBroker.StartAsync(
         new PosixFileSystem(),
-        _ => overrides,
+        _ => [$"log.append.buffer.bytes={16 << 20}", .. overrides],
         new ManualClock { NowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() });
 
     /// <summary>With an authorizer the client has ACLs that allow it just this.</summary>
