@@ -105,13 +105,15 @@ internal sealed partial class FailureDetector
         while (cuts.Exists(cut => cut.DurationMs >= limitMs))
         {
             // The one with most cuts. Else one that was cut off just before, whose connections come back one by one;
-            // one that takes no connections; and not the active controller, from which the other gets no metadata.
+            // one that is deaf; one that takes no connections; and not the active controller, from which the other gets
+            // no metadata.
             var worst = cuts
                 .Where(cut => cut.DurationMs >= limitMs)
                 .SelectMany(cut => new[] { cut.From, cut.To })
                 .MaxBy(peer => (
                     _peers.Values.Count(other => cuts.Exists(cut => cut.Touches(peer) && cut.Touches(other))),
                     peer.Probation.HasAiledLately(_nowMs),
+                    IsDeafBeyond(cuts, peer),
                     cuts.Exists(cut => cut.To == peer && IsOneWay(cut)),
                     peer.Id != controllerId,
                     peer.Id))!;
@@ -122,18 +124,22 @@ internal sealed partial class FailureDetector
         return 2 * chosen.Count <= _members.Count(member => member.IsServing) ? chosen : [];
     }
 
+    // Cuts show only between brokers that have reached each other. A voter is heard even while its broker starts.
+    private bool IsDeafBeyond(List<Cut> cuts, Peer peer) => IsFresh(peer) && _peers.Values.Any(other =>
+        other.Member.IsVoter
+        && IsAlive(other)
+        && (long?)peer.FindMissed(other.Id)?.SilentMs is < 0 or > FreshMsMax
+        && !cuts.Exists(cut => cut.Touches(peer) && cut.Touches(other)));
+
     private bool IsOneWay(Cut cut) => IsFresh(cut.To) && cut.To.FindMissed(cut.From.Id) is null;
 
-    // A broker that has just started was never reached, so only its silence shows a cut. That helps to choose, and
-    // makes nobody step back by itself.
     private List<Cut> FindCuts(long durationMsMin) =>
     [
         .. from source in _peers.Values
            where source.Member.IsServing && IsFresh(source)
            from missed in source.Pulse.Missed
            let target = _peers.GetValueOrDefault(missed.NodeId)
-           where Math.Max(missed.UnreachedMs, missed.SilentMs) >= durationMsMin
-           where target is { Member.IsServing: true } && IsAlive(target)
+           where missed.UnreachedMs >= durationMsMin && target is { Member.IsServing: true } && IsAlive(target)
            select new Cut(source, target, missed.UnreachedMs),
     ];
 

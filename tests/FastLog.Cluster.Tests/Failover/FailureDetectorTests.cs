@@ -157,15 +157,19 @@ public sealed class FailureDetectorTests
     }
 
     [Theory]
-    [InlineData(1, 2)]
-    [InlineData(1, 3)]
-    [InlineData(2, 1)]
-    [InlineData(2, 3)]
-    [InlineData(3, 1)]
-    [InlineData(3, 2)]
-    public void A_deaf_broker_is_the_one_that_steps_back_even_while_another_has_just_started(int deaf, int started)
+    [InlineData(1, 2, false)]
+    [InlineData(1, 3, false)]
+    [InlineData(2, 1, false)]
+    [InlineData(2, 3, false)]
+    [InlineData(3, 1, false)]
+    [InlineData(3, 2, false)]
+    [InlineData(1, 3, true)]
+    [InlineData(2, 1, true)]
+    [InlineData(3, 2, true)]
+    public void A_deaf_broker_steps_back_even_when_another_has_just_started(int deaf, int started, bool isFenced)
     {
-        Unfence(started);
+        Follow(fencedId: started);
+        Follow(isFenced ? started : null);
         At(deaf).IsDeaf = true;
 
         RunUntil(() => Seen(by: started) != "");
@@ -178,7 +182,8 @@ public sealed class FailureDetectorTests
     [Fact]
     public void Brokers_that_have_never_reached_each_other_do_not_step_back_for_that()
     {
-        Unfence(3);
+        Follow(fencedId: 3);
+        Follow(fencedId: null);
         _cuts.UnionWith([(2, 3), (3, 2)]);
 
         Run(10_000);
@@ -280,13 +285,7 @@ public sealed class FailureDetectorTests
         Run(1_000);
     }
 
-    // It was heard as a voter, but no pulse has passed between it and other brokers yet.
-    private void Unfence(int id)
-    {
-        Follow(fencedId: id);
-        Follow(fencedId: null);
-    }
-
+    // A fenced broker and the others forget that they have reached each other.
     private void Follow(int? fencedId)
     {
         foreach (var node in _nodes)
