@@ -287,6 +287,19 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         Assert.Equal(-1, follower.Replica.LostEndOffset);
     }
 
+    [Theory]
+    [InlineData(Epoch, true)]
+    [InlineData(Epoch + 1, false)]
+    public void An_election_gives_a_stalled_repair_a_new_chance(int leaderEpoch, bool isStalled)
+    {
+        var replica = Follow().Replica;
+        _log.Damage.IsStalled = true;
+
+        replica.Update(replica.Image with { LeaderEpoch = leaderEpoch });
+
+        Assert.Equal(isStalled, _log.Damage.IsStalled);
+    }
+
     private static byte[] Batches(int[] epochs) =>
         [.. epochs.SelectMany((epoch, index) => TestBatches.Stored(TestBatches.Make(10), index * 10, epoch))];
 

@@ -101,6 +101,12 @@ public sealed partial class Replica
     internal void Update(PartitionImage image)
     {
         Invariant.Check(image.LeaderEpoch >= Image.LeaderEpoch, "a leader epoch never goes back");
+        if (image.LeaderEpoch != Image.LeaderEpoch)
+        {
+            // A whole copy may be back, and producers retry before the repair has asked for it.
+            Log.Damage.IsStalled = false;
+        }
+
         Volatile.Write(ref _image, image);
         Log.Damage.HasOtherReplicas = image.Replicas.Length > 1;
         Log.Damage.HasOtherCopies = image.Replicas.Length > 1 && image.Holders.Count() > 1;
