@@ -15,7 +15,6 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
     private readonly Dictionary<string, long> _offsets = new(StringComparer.Ordinal);
     private readonly Dictionary<int, long> _startsByEpoch = [];
     private readonly List<(int Epoch, long StoreEnd)> _uncleanElections = [];
-    private readonly List<(long First, long End)> _skipped = [];
 
     public string Name => name;
 
@@ -38,13 +37,6 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
 
     /// <summary>Whether what lies below an offset may be missing although older records are there.</summary>
     public bool MaySkipTo(long offset) => offset <= (WasSwitchedOff ? StartMax : UnmarkedStart);
-
-    /// <summary>An upload begins behind the store's end, as <see cref="MaySkipTo"/> allows.</summary>
-    public void OnSkipped(long first, long end)
-    {
-        HasGap = true;
-        _skipped.Add((first, end));
-    }
 
     public void AllowStart(long offset) => StartMax = Math.Max(StartMax, offset);
 
@@ -133,8 +125,7 @@ internal sealed class PartitionLedger(SimulatedWorld world, string name)
         }
 
         foreach (var kept in Firm()
-            .Where(record => record.Offset >= Math.Min(start, StartMax) && record.Offset >= UnmarkedStart)
-            .Where(record => !_skipped.Exists(gap => gap.First <= record.Offset && record.Offset < gap.End)))
+            .Where(record => record.Offset >= Math.Min(start, StartMax) && record.Offset >= UnmarkedStart))
         {
             if (!records.TryGetValue(kept.Offset, out var found) || found.Value != kept.Value)
             {

@@ -231,11 +231,7 @@ internal sealed class TierWatch
             var indexes = SegmentIndexes.Decode(Read(partition, segment, ObjectNames.Indexes));
             var records = RecordsOf(partition, segment);
             var first = ledger.MaySkipTo(records[0].Offset) ? records[0].Offset : segment.FirstOffset;
-            if (first > segment.FirstOffset)
-            {
-                ledger.OnSkipped(segment.FirstOffset, first);
-            }
-
+            ledger.HasGap |= first > segment.FirstOffset;
             if (described != segment
                 || indexes.Chunks.Sum(chunk => chunk.SizeInBytes) != segment.SizeInBytes
                 || records.Count != segment.EndOffset - first
