@@ -136,6 +136,7 @@ internal abstract class EntryFile
             }
             else
             {
+                ForgetPages();
                 _buffered = 0;
                 _stored = count;
                 _cacheKey = _cache.NewKey();
@@ -168,6 +169,9 @@ internal abstract class EntryFile
 
     /// <summary>Makes stored entries survive a crash.</summary>
     public void FlushData() => _file.FlushData();
+
+    /// <summary>Frees its pages in the cache. It needs no lock: a reader would only read them again.</summary>
+    public void ForgetPages() => _cache.Forget(_cacheKey, (long)_stored * _entrySize);
 
     private void ReadLocked(int index, Span<byte> entry)
     {

@@ -221,6 +221,8 @@ public sealed class SegmentFile : IDisposable
     private void CloseFiles()
     {
         CloseHandles();
+        Index.ForgetPages();
+        TimeIndex.ForgetPages();
         _store.OpenFiles.NoteGone(this);
     }
 
