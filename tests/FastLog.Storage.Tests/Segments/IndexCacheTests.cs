@@ -43,6 +43,30 @@ public sealed class IndexCacheTests
         AssertEveryOffsetIsFound(stand);
     }
 
+    [Fact]
+    public void New_segments_take_the_pages_of_deleted_ones()
+    {
+        var stand = new LogStand(config: new LogConfig { IndexIntervalBytes = 0, FileDeleteDelayMs = 10 });
+        List<long> cachedBytes = [];
+        for (var round = 0; round < 5; round++)
+        {
+            for (var i = 0; i < BatchesCount; i++)
+            {
+                stand.MustAppend(TestBatches.Make(1, "value"));
+            }
+
+            stand.Log.Roll();
+            stand.Flush();
+            Assert.True(stand.Log.CurrentSegments[0].Index.PositionAtOrBefore(stand.Log.LogStartOffset + 100) > 0);
+            stand.Log.AdvanceLogStart(stand.Log.LogEndOffset);
+            stand.Clock.NowMs += 100;
+            stand.Directory.Space.Removal.RemoveDue();
+            cachedBytes.Add(stand.Log.Store.Resources.IndexCache.SizeInBytes);
+        }
+
+        Assert.True(Assert.Single(cachedBytes.Distinct()) > 0);
+    }
+
     private static void Fill(LogStand stand, string value)
     {
         while (stand.Log.LogEndOffset < BatchesCount)
