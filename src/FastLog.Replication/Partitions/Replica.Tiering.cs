@@ -13,14 +13,9 @@ public sealed partial class Replica
     private volatile RemoteLog? _remote;
     private StoreProbe? _probe;
     private long _heldWriteMs = long.MinValue;
-    private bool _hasSeenAllUploads;
 
     /// <summary>What the partition has in the store; null unless its topic is tiered.</summary>
-    public RemoteLog? Remote
-    {
-        get => _remote;
-        internal init => _remote = value;
-    }
+    public RemoteLog? Remote => _remote;
 
     /// <summary>Offset of the first record that is kept, on either tier.</summary>
     public long LogStartOffset => StartOffsetOf(Log.LogStartOffset, _remote);
@@ -39,24 +34,6 @@ public sealed partial class Replica
 
     /// <summary>Whether records have a later leader epoch than the metadata. The leader has it raised.</summary>
     internal bool IsEpochOutdated => Probe?.EpochMax > Image.LeaderEpoch;
-
-    /// <summary>
-    /// The disk's start, if the disk deleted records before tiering began that the store needs next; else -1. Metadata
-    /// from a backup can leave the same gap, so only a replica that has seen every upload can tell.
-    /// </summary>
-    internal long UnfinishedDeletionEnd
-    {
-        get
-        {
-            lock (_remoteLock)
-            {
-                var start = Log.LogStartOffset;
-                return _hasSeenAllUploads && _remote is { Segments.IsEmpty: false } remote && start > remote.EndOffset
-                    ? start
-                    : -1;
-            }
-        }
-    }
 
     /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
     public long MeasureLocalOnlyBytes()
@@ -91,15 +68,8 @@ public sealed partial class Replica
     {
         lock (_remoteLock)
         {
-            if (remote?.Folder != _remote?.Folder)
-            {
-                (Log.TieredEndOffset, _probe, _hasSeenAllUploads) = (0, null, true);
-            }
-            else if (remote?.EndOffset < _remote?.EndOffset)
-            {
-                _hasSeenAllUploads = false;
-            }
-
+            Log.TieredEndOffset = remote?.Folder == _remote?.Folder ? Log.TieredEndOffset : 0;
+            _probe = remote?.Folder == _remote?.Folder ? _probe : null;
             _remote = remote;
         }
     }

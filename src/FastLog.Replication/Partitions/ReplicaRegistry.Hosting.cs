@@ -46,10 +46,10 @@ public sealed partial class ReplicaRegistry
             var hosted = new Replica(topic.Name, topic.Id, index, log, image, replica.Settings, highWatermark)
             {
                 Tiering = Tiering,
-                Remote = topic.Remote?.LogOf(index),
                 Mirror = topic.Mirror,
                 HighWatermarkBeforeRepair = beforeRepair,
             };
+            hosted.Update(topic.Remote?.LogOf(index));
 
             // Only of a topic that is made just now is it certain that the store has nothing unknown.
             if (!_isOpen || _underWay is not { } change || change.Before.FindTopic(topic.Id) is not null)

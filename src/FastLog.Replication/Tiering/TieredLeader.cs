@@ -60,9 +60,7 @@ internal sealed class TieredLeader
         Comparison.Look();
         var waiting = _partition.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
-        _tiering.Copiers.Offer(
-            _upload,
-            Comparison.IsPassed && (Uploadable(waiting).Any() || _partition.Replica.UnfinishedDeletionEnd >= 0));
+        _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
         _tiering.Trimmers.Offer(
             _trim, !_partition.Replica.AwaitsStore && StartAfterRetention(remote, waiting) > remote.StartOffset);
         _tiering.Trimmers.Offer(
@@ -97,18 +95,13 @@ internal sealed class TieredLeader
             && StartAfterRetention(remote, _partition.Log.Ranges.From(remote.EndOffset, ExpiredBeforeMs)) is var start
             && start > remote.StartOffset)
         {
-            await RaiseStartAsync(remote, start, "retention").ConfigureAwait(false);
+            await _tiering.RaiseStartAsync(_partition, _led.LeaderEpoch, remote.Folder, start, _led.End)
+                .ConfigureAwait(false);
+            _tiering.Logger.LogInformation(
+                "{Partition}: retention has deleted the offsets below {Start}", _partition, start);
         }
 
         return false;
-    }
-
-    private async Task RaiseStartAsync(RemoteLog remote, long start, string cause)
-    {
-        await _tiering.RaiseStartAsync(_partition, _led.LeaderEpoch, remote.Folder, start, _led.End)
-            .ConfigureAwait(false);
-        _tiering.Logger.LogInformation(
-            "{Partition}: {Cause} has deleted the offsets below {Start}", _partition, cause, start);
     }
 
     private async Task<bool> UploadAsync()
@@ -134,13 +127,6 @@ internal sealed class TieredLeader
         var ranges = Uploadable(_partition.Log.Ranges.From(remote.EndOffset))
             .Take(_upload.BackoffMs > 0 ? 1 : SegmentsAtOnce)
             .ToList();
-
-        // Without tiering, this leader's start would be the partition's too. Readers must not skip records unawares.
-        if (_partition.Replica.UnfinishedDeletionEnd is >= 0 and var start)
-        {
-            await RaiseStartAsync(remote, start, "a leader whose disk started later when tiering began").ConfigureAwait(false);
-            return true;
-        }
 
         // The start may have passed records that were never uploaded. Without its mark they would look lost.
         if (remote.Segments.IsEmpty && ranges.Count > 0)

@@ -171,34 +171,6 @@ public sealed class TieredReplicaTests : TieredTests
         Assert.Equal(Values(0, 7), ClientOf(2).Consume());
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_new_leader_finishes_a_deletion_only_if_it_knows_that_tiering_began_later(bool restarts)
-    {
-        CreateUntiered([1, 2]);
-        Write(3);
-        Roll();
-        Write(4);
-        ReplicaOn(2).Log.AdvanceLogStart(6);
-        SwitchOn();
-        await Wait.UntilAsync(() => Remote.EndOffset == 3);
-        if (restarts)
-        {
-            await StopAsync(2);
-            Start(2);
-            await Wait.UntilAsync(() => Controller["t"].Isr.Contains(2));
-        }
-
-        Assert.Equal(Values(0, 7), Client.Consume());
-        await ElectAsync(2);
-        await UploadAsync();
-
-        Assert.Equal(restarts ? 0 : 6, Remote.StartOffset);
-        Assert.Equal(restarts ? ErrorCode.None : ErrorCode.OffsetOutOfRange, Client.FetchHistory(0).ErrorCode);
-        Assert.Equal(Values(6, 7), Client.Consume(6));
-    }
-
     [Fact]
     public async Task An_upload_that_is_not_recorded_spares_only_the_log_of_a_later_leader()
     {
