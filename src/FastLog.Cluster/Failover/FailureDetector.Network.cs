@@ -101,6 +101,9 @@ internal sealed partial class FailureDetector
         // Cuts that began together are noticed one after the other, so the younger ones help to choose.
         var limitMs = times.SessionTimeoutMs ?? AnswerMsMax;
         var cuts = FindCuts(limitMs / 2);
+        var deaf = cuts.SelectMany(cut => new[] { cut.From, cut.To }).Distinct()
+            .Where(peer => IsDeafBeyond(cuts, peer))
+            .ToList();
         List<Peer> chosen = [];
         while (cuts.Exists(cut => cut.DurationMs >= limitMs))
         {
@@ -113,7 +116,7 @@ internal sealed partial class FailureDetector
                 .MaxBy(peer => (
                     _peers.Values.Count(other => cuts.Exists(cut => cut.Touches(peer) && cut.Touches(other))),
                     peer.Probation.HasAiledLately(_nowMs),
-                    IsDeafBeyond(cuts, peer),
+                    deaf.Contains(peer),
                     cuts.Exists(cut => cut.To == peer && IsOneWay(cut)),
                     peer.Id != controllerId,
                     peer.Id))!;
