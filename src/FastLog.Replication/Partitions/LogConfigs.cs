@@ -8,8 +8,8 @@ namespace FastLog.Replication.Partitions;
 internal static class LogConfigs
 {
     /// <summary>The log of a tiered topic keeps to the local retention; its leader sees to the total one.</summary>
-    public static LogConfig From(TopicSettings settings, bool isTiered) => !isTiered
-        ? From(settings)
+    public static LogConfig From(TopicSettings settings, bool isTiered, bool hasStore) => !isTiered
+        ? From(settings) with { MayBecomeTiered = hasStore }
         : From(settings) with
         {
             IsTiered = true,

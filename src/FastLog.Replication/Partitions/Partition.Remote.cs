@@ -120,6 +120,12 @@ public sealed partial class Partition
             return isOvertaken ? ReadTiered(offset, bytesMax, isolation, atLeastOneBatch) : local;
         }
 
+        if (offset >= remote.EndOffset && Replica.UnfinishedDeletionEnd >= 0)
+        {
+            // The partition's start is about to move. Until then nobody skips these records unawares.
+            return new LogRead(ErrorCode.NotLeaderOrFollower, end);
+        }
+
         if (isolation == ReadIsolation.Follower || Replica.Tiering is not { } tiering)
         {
             return new LogRead(

@@ -35,6 +35,13 @@ public sealed partial class Replica
     /// <summary>Whether records have a later leader epoch than the metadata. The leader has it raised.</summary>
     internal bool IsEpochOutdated => Probe?.EpochMax > Image.LeaderEpoch;
 
+    /// <summary>
+    /// The disk's start, if the disk deleted records before tiering began that the store needs next; else -1. The gap
+    /// alone proves nothing: metadata from a backup can leave one too.
+    /// </summary>
+    internal long UnfinishedDeletionEnd =>
+        Log.LogStartOffset is var start && start > _remote?.EndOffset && Log.HasUntieredStart ? start : -1;
+
     /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
     public long MeasureLocalOnlyBytes()
     {

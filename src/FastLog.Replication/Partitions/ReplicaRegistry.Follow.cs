@@ -266,7 +266,7 @@ public sealed partial class ReplicaRegistry
             return;
         }
 
-        var config = LogConfigs.From(settings, isTiered: topic.Remote is not null);
+        var config = LogConfigs.From(settings, isTiered: topic.Remote is not null, hasStore: Tiering is not null);
         var isReconfigured = before?.Overrides != topic.Overrides || before.Remote?.Folder != topic.Remote?.Folder;
         List<TopicPartition> reassigned = [];
         for (var index = 0; index < topic.PartitionsCount; index++)
@@ -385,7 +385,7 @@ public sealed partial class ReplicaRegistry
     {
         if (SettingsOf(cluster, topic) is { } settings && _byId.TryGetValue(topic.Id, out var replicas))
         {
-            var config = LogConfigs.From(settings, isTiered: topic.Remote is not null);
+            var config = LogConfigs.From(settings, isTiered: topic.Remote is not null, hasStore: Tiering is not null);
             foreach (var replica in replicas.All)
             {
                 replica.Update(settings, config);

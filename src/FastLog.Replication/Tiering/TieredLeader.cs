@@ -61,8 +61,8 @@ internal sealed class TieredLeader
         var waiting = _partition.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
-        _tiering.Trimmers.Offer(
-            _trim, !_partition.Replica.AwaitsStore && StartAfterRetention(remote, waiting) > remote.StartOffset);
+        var start = Math.Max(StartAfterRetention(remote, waiting), StartAfterDeletion(remote));
+        _tiering.Trimmers.Offer(_trim, !_partition.Replica.AwaitsStore && start > remote.StartOffset);
         _tiering.Trimmers.Offer(
             _roll, _backlog.IsRollDue(waiting, _partition.Settings, _tiering.Config.TaskIntervalMs));
         if (Comparison.IsPassed)
@@ -74,7 +74,12 @@ internal sealed class TieredLeader
     public StoreScrub BeginScrub(bool readsObjects) => new(_led, Comparison, readsObjects);
 
     private IEnumerable<SegmentRange> Uploadable(List<SegmentRange> waiting) => waiting.TakeWhile(range =>
-        !range.IsActive && range.EndOffset <= _partition.LastStableOffset && !_partition.Settings.IsRemoteCopyDisabled);
+        !range.IsActive && range.EndOffset <= _partition.LastStableOffset && !_partition.Settings.IsRemoteCopyDisabled
+        && _partition.Replica.UnfinishedDeletionEnd < 0);
+
+    // Without tiering this leader's start would be the partition's too. But uploads that it may adopt come first.
+    private long StartAfterDeletion(RemoteLog remote) =>
+        _partition.Replica.MayAdopt(remote.EndOffset) ? -1 : _partition.Replica.UnfinishedDeletionEnd;
 
     private long StartAfterRetention(RemoteLog remote, List<SegmentRange> waiting) => RemoteRules.StartAfterRetention(
         remote,
@@ -91,14 +96,21 @@ internal sealed class TieredLeader
 
     private async Task<bool> TrimAsync()
     {
-        if (Remote is { } remote
-            && StartAfterRetention(remote, _partition.Log.Ranges.From(remote.EndOffset, ExpiredBeforeMs)) is var start
-            && start > remote.StartOffset)
+        if (Remote is not { } remote)
+        {
+            return false;
+        }
+
+        var retained = StartAfterRetention(remote, _partition.Log.Ranges.From(remote.EndOffset, ExpiredBeforeMs));
+        if (Math.Max(retained, StartAfterDeletion(remote)) is var start && start > remote.StartOffset)
         {
             await _tiering.RaiseStartAsync(_partition, _led.LeaderEpoch, remote.Folder, start, _led.End)
                 .ConfigureAwait(false);
             _tiering.Logger.LogInformation(
-                "{Partition}: retention has deleted the offsets below {Start}", _partition, start);
+                "{Partition}: {Cause} deleted the offsets below {Start}",
+                _partition,
+                start == retained ? "retention has" : "before tiering began, this replica",
+                start);
         }
 
         return false;

@@ -11,6 +11,9 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
 
     public OffsetCheckpoints LogStarts { get; } = new(resources, path, OffsetCheckpointFile.LogStart);
 
+    /// <summary>The last start of each log while it was not tiered, and so had deleted all before it.</summary>
+    public OffsetCheckpoints UntieredStarts { get; } = new(resources, path, OffsetCheckpointFile.UntieredStart);
+
     public OffsetCheckpoints HighWatermarks { get; } = new(resources, path, OffsetCheckpointFile.HighWatermark);
 
     /// <summary>Where each log's last cleaning ended.</summary>
@@ -31,7 +34,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     public bool WasCleanShutdown { get; private set; }
 
     private List<OffsetCheckpoints> Ends =>
-        [RecoveryPoints, HighWatermarks, CleanedOffsets, TombstoneOffsets, JournaledEnds];
+        [RecoveryPoints, HighWatermarks, CleanedOffsets, TombstoneOffsets, JournaledEnds, UntieredStarts];
 
     private List<OffsetCheckpoints> All => [.. Ends, LogStarts, CommittedEpochs.File];
 
@@ -40,6 +43,7 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     {
         RecoveryPoints.Load(hasFolder);
         LogStarts.Load(hasFolder, isNew: RecoveryPoints.IsEmpty);
+        UntieredStarts.Load(hasFolder);
         HighWatermarks.Load(hasFolder);
         CleanedOffsets.Load(hasFolder);
         TombstoneOffsets.Load(hasFolder);
@@ -91,8 +95,19 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
     }
 
     /// <summary>Lowers none: retention and DeleteRecords may both have written a start that the log lacks.</summary>
-    public void WriteLogStarts(IEnumerable<(PartitionLog Log, long Offset)> starts) => LogStarts.SetAll(starts.Select(
-        one => Entry(one.Log, Math.Max(LogStarts[one.Log.Partition], Math.Max(one.Offset, one.Log.LogStartOffset)))));
+    public void WriteLogStarts(IEnumerable<(PartitionLog Log, long Offset)> starts)
+    {
+        LogStarts.SetAll(starts.Select(one => Entry(
+            one.Log, Math.Max(LogStarts[one.Log.Partition], Math.Max(one.Offset, one.Log.LogStartOffset)))));
+        NoteUntieredStarts(starts);
+    }
+
+    /// <summary>After a cut, which may also lower the start.</summary>
+    public void SetLogStart(PartitionLog log, long offset)
+    {
+        LogStarts.Set(log.Partition, offset);
+        NoteUntieredStarts([(log, offset)]);
+    }
 
     /// <summary>False when not even the reserve had room. The names of the segments tell the starts then.</summary>
     public bool TryWriteLogStarts(IEnumerable<(PartitionLog Log, long Offset)> starts)
@@ -131,6 +146,11 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
             LogStarts.Set(log.Partition, log.LogStartOffset);
         }
 
+        if (log.HasUntieredStart)
+        {
+            UntieredStarts.Set(log.Partition, log.LogStartOffset);
+        }
+
         if (log.NotedCleanedOffset is > 0 and var cleaned)
         {
             CleanedOffsets.Set(log.Partition, cleaned);
@@ -161,6 +181,12 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         if (LogStarts.TryCatchUp(settled.Select(log => Entry(log, log.LogStartOffset))))
         {
             StoredLogs.TryAdd(logs);
+            NoteUntieredStarts(settled.Select(log => (log, log.LogStartOffset)));
         }
     }
+
+    private void NoteUntieredStarts(IEnumerable<(PartitionLog Log, long Offset)> starts) => UntieredStarts.TryCatchUp(
+        from start in starts
+        where start.Offset > 0 && start.Log.Config.MayBecomeTiered
+        select Entry(start.Log, start.Offset));
 }

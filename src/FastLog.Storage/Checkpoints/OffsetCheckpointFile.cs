@@ -8,6 +8,7 @@ internal sealed class OffsetCheckpointFile(IFileSystem files, string path)
 {
     public const string RecoveryPoint = "recovery-point-offset-checkpoint";
     public const string LogStart = "log-start-offset-checkpoint";
+    public const string UntieredStart = "untiered-start-offset-checkpoint";
     public const string Cleaner = "cleaner-offset-checkpoint";
     public const string Tombstone = "tombstone-offset-checkpoint";
     public const string JournaledEnd = "journal-offset-checkpoint";

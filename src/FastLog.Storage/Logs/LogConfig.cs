@@ -41,6 +41,9 @@ public sealed record LogConfig
     /// <summary>Retention takes only what lies below <see cref="PartitionLog.TieredEndOffset"/>.</summary>
     public bool IsTiered { get; init; }
 
+    /// <summary>Not tiered, but its broker has a store; see <see cref="PartitionLog.HasUntieredStart"/>.</summary>
+    public bool MayBecomeTiered { get; init; }
+
     /// <summary>message.timestamp.type: whose clock stamps the records.</summary>
     public TimestampType MessageTimestampType { get; init; } = TimestampType.CreateTime;
 

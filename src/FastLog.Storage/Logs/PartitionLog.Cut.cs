@@ -96,7 +96,7 @@ public sealed partial class PartitionLog
     internal void RaiseNotedStart(long offset) => _home.Checkpoints?.WriteLogStarts([(this, offset)]);
 
     /// <summary>The same after a cut, which may also lower the start.</summary>
-    private void PersistLogStart(long offset) => _home.Checkpoints?.LogStarts.Set(Partition, offset);
+    private void PersistLogStart(long offset) => _home.Checkpoints?.SetLogStart(this, offset);
 
     /// <summary>Moves the log's start, which the caller makes durable, and removes whole segments below it.</summary>
     /// <returns>How many segments went.</returns>

@@ -21,6 +21,10 @@ public sealed partial class PartitionLog
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Whether the records before the start are known to be deleted, and not left to a store.</summary>
+    public bool HasUntieredStart =>
+        LogStartOffset is > 0 and var start && _home.Checkpoints?.UntieredStarts[Partition] == start;
+
     /// <summary>
     /// Deletes the oldest segments that retention.ms, retention.bytes or the log's start let go, whole ones and only below
     /// the high watermark; of a log that is only compacted, those below its start. Also the active one, after a roll.

@@ -171,6 +171,37 @@ public sealed class TieredReplicaTests : TieredTests
         Assert.Equal(Values(0, 7), ClientOf(2).Consume());
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task A_new_leader_deletes_uploads_only_if_its_start_is_older_than_tiering(bool isOlder, bool restarts)
+    {
+        CreateUntiered([1, 2]);
+        Write(3);
+        Roll();
+        Write(4);
+        ReplicaOn(2).Log.AdvanceLogStart(isOlder ? 6 : 1);
+        SwitchOn();
+        await Wait.UntilAsync(() => Remote.EndOffset == 3 && ReplicaOn(2).Log.Config.IsTiered);
+        ReplicaOn(2).Log.AdvanceLogStart(6);
+        if (restarts)
+        {
+            await StopAsync(2);
+            Start(2);
+            await Wait.UntilAsync(() => Controller["t"].Isr.Contains(2));
+        }
+
+        Assert.Equal(Values(0, 7), Client.Consume());
+        await ElectAsync(2);
+        await UploadAsync();
+
+        Assert.Equal(isOlder ? 6 : 0, Remote.StartOffset);
+        Assert.Equal(isOlder ? ErrorCode.OffsetOutOfRange : ErrorCode.None, Client.FetchHistory(0).ErrorCode);
+        Assert.Equal(Values(6, 7), Client.Consume(6));
+    }
+
     [Fact]
     public async Task An_upload_that_is_not_recorded_spares_only_the_log_of_a_later_leader()
     {
