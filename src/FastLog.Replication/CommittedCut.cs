@@ -1,3 +1,4 @@
+using FastLog.Metadata.Images;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -41,6 +42,13 @@ internal static class CommittedCut
                 highWatermark,
                 folder);
             return;
+        }
+
+        if (replica.Image.MayHaveLost)
+        {
+            // A follower's high watermark lags, so any of the records behind it may have been committed too.
+            replica.UnrecordedCut = new LostOffsets(offset, replica.Log.LogEndOffset).And(replica.UnrecordedCut);
+            context.ReportSoon();
         }
 
         context.CountUncleanTruncation();

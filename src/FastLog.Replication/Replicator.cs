@@ -69,14 +69,14 @@ internal sealed class Replicator : IAsyncDisposable
     }
 
     /// <summary>Tells the controller where the logs end that an election may need, which leaders are
-    /// refused or ready to hand over, and which losses are accepted.</summary>
+    /// refused or ready to hand over, and which losses are found or accepted.</summary>
     public void AddReports(BrokerHeartbeatRequest heartbeat)
     {
         _replicas.ReportRemains(heartbeat);
         foreach (var replica in _replicas.Replicas)
         {
             if (replica.Following is { Partition.Failure: ErrorCode.None } follower
-                && (follower.RefusesLeader || IsNeededForElection(replica)))
+                && (follower.RefusesLeader || replica.UnrecordedCut is not null || IsNeededForElection(replica)))
             {
                 AddReport(heartbeat, replica, follower.LeaderEpoch).RefusesLeader = follower.RefusesLeader;
             }
@@ -84,7 +84,7 @@ internal sealed class Replicator : IAsyncDisposable
             {
                 var acceptsLoss = leading.AcceptsLoss && replica.Image.Lost is not null;
                 var handoverEpoch = leading.Followers?.ReadyHandoverEpoch ?? -1;
-                if (acceptsLoss || handoverEpoch >= 0)
+                if (acceptsLoss || handoverEpoch >= 0 || replica.UnrecordedCut is not null)
                 {
                     var report = AddReport(heartbeat, replica, leading.LeaderEpoch);
                     (report.AcceptsLoss, report.HandoverEpoch) = (acceptsLoss, handoverEpoch);
@@ -192,6 +192,11 @@ internal sealed class Replicator : IAsyncDisposable
         report.LastEpoch = replica.EpochOf(report.EndOffset - 1);
         report.HighWatermark = replica.HighWatermark;
         report.LostEndOffset = replica.TellsLostEnd(Context.NodeId) ? replica.LostEndOffset : -1;
+        if (replica.UnrecordedCut is { } cut)
+        {
+            (report.CutFirstOffset, report.CutEndOffset) = cut;
+        }
+
         return report;
     }
 

@@ -39,8 +39,8 @@ public sealed partial class ControllerState
     }
 
     /// <summary>
-    /// Elects where the reports show a whole replica by now, deposes leaders that a follower refuses, forgets accepted
-    /// losses, and fences a leader that did not come back from an outage of all.
+    /// Elects where the reports show a whole replica by now, deposes leaders that a follower refuses, notes losses
+    /// and forgets accepted ones, and fences a leader that did not come back from an outage of all.
     /// </summary>
     /// <param name="image">The cluster.</param>
     /// <param name="sessions">Who is alive, with the reports of this heartbeat and of all others.</param>
@@ -78,6 +78,12 @@ public sealed partial class ControllerState
                 // Even if this image lacks the loss: snapshots of Kafka and of older releases leave it out.
                 var change = Change(image, topic, index);
                 change.Lost = new LostOffsets(0, 0);
+                Add(records, change);
+            }
+            else if (partition.MayHaveLost && LostOffsets.Of(report.CutFirstOffset, report.CutEndOffset) is { } cut)
+            {
+                var change = Change(image, topic, index);
+                change.Lost = cut.And(partition.Lost);
                 Add(records, change);
             }
             else if (report.RefusesLeader && sessions.IsFirstRefusal(broker, topic.Id, index, partition.Leader))

@@ -29,8 +29,9 @@ internal static class LeaderlessPartitions
                 {
                     logger.LogError(
                         ClusterEvents.Of("records-lost"),
-                        "{Partition} has lost at least the committed offsets {First} to {Last}: all replicas crashed "
-                        + "before they synced them (flush.messages). It goes on from the longest log",
+                        "{Partition} has lost committed records at the offsets {First} to {Last}, and maybe later "
+                        + "ones: all in-sync replicas crashed before they synced them (flush.messages). It goes on "
+                        + "from the longest log that was there",
                         new TopicPartition(after.Name, index),
                         lost.FirstOffset,
                         lost.EndOffset - 1);

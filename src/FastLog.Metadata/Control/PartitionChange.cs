@@ -176,6 +176,7 @@ internal sealed class PartitionChange
             // A replica that is away may return with more, and gives that up only after an unclean election.
             clean = reachesFloor && Logs.HaveReported(Replicas) ? best : null;
             Lost = reachesFloor ? Lost : LostWith(best, log).And(_before.Lost);
+            record.MayHaveLost = reachesFloor && clean is null;
         }
 
         var leader = clean ?? bestLeft?.Id ?? FindUncleanLeader() ?? PartitionImage.NoLeader;

@@ -1,6 +1,6 @@
 namespace FastLog.Metadata.Images;
 
-/// <summary>Committed offsets that every replica lost because none had synced them.</summary>
+/// <summary>Where committed records were lost, because no in-sync replica had synced them.</summary>
 /// <param name="FirstOffset">The first of them. The partition went on there, so new records have these offsets.</param>
 /// <param name="EndOffset">The one behind the last that is known; later ones may be lost too.</param>
 public sealed record LostOffsets(long FirstOffset, long EndOffset)

@@ -52,6 +52,10 @@ public sealed record PartitionImage
     /// <summary>What an election went on without; null when nothing was lost, or an operator accepted it.</summary>
     public LostOffsets? Lost { get; init; }
 
+    /// <summary>The controller went on after a crash of unsynced replicas and found no loss, but a replica that was
+    /// away may know of one.</summary>
+    public bool MayHaveLost { get; init; }
+
     /// <summary>The partition epoch that last asked this leader for a handover; -1 for none. Snapshots lack it, since
     /// it counts for seconds.</summary>
     public int HandoverEpoch { get; init; } = -1;

@@ -28,6 +28,7 @@ internal static class PartitionRecords
         Succession = ToSuccession(
             record.FormerIsr, record.Doubted, record.Unsynced, new(record.FloorEpoch, record.FloorOffset)),
         Lost = LostOffsets.Of(record.LostFirstOffset, record.LostEndOffset),
+        MayHaveLost = record.MayHaveLost,
         UncleanEpoch = record.UncleanEpoch,
     };
 
@@ -57,6 +58,8 @@ internal static class PartitionRecords
             Lost = record.LostEndOffset < 0
                 ? before.Lost
                 : LostOffsets.Of(record.LostFirstOffset, record.LostEndOffset),
+            MayHaveLost = record.MayHaveLost
+                || (before.MayHaveLost && record.LostEndOffset < 0 && !IsUncleanElection(before, record)),
             UncleanEpoch = IsUncleanElection(before, record) ? before.LeaderEpoch + 1 : before.UncleanEpoch,
         };
     }
@@ -79,6 +82,7 @@ internal static class PartitionRecords
             Unsynced = ToTag(image.Succession.Unsynced),
             LostFirstOffset = image.Lost?.FirstOffset ?? 0,
             LostEndOffset = image.Lost?.EndOffset ?? 0,
+            MayHaveLost = image.MayHaveLost,
         };
         record.Replicas.AddRange(image.Replicas);
         record.Isr.AddRange(image.Isr);

@@ -81,6 +81,13 @@ public sealed partial class Replica
     /// <summary>What was noted as committed of an unsynced log that was lost and is fetched again; else 0.</summary>
     internal long HighWatermarkBeforeRepair { get; set; }
 
+    /// <summary>What this replica has set aside while <see cref="PartitionImage.MayHaveLost"/> holds.</summary>
+    internal LostOffsets? UnrecordedCut
+    {
+        get => Image.MayHaveLost ? Volatile.Read(ref field) : null;
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Where the topic is copied from, or was; null unless a mirror has had it.</summary>
     internal TopicMirror? Mirror
     {
@@ -105,6 +112,11 @@ public sealed partial class Replica
         {
             // A whole copy may be back, and producers retry before the repair has asked for it.
             Log.Damage.IsStalled = false;
+        }
+
+        if (!Image.MayHaveLost)
+        {
+            UnrecordedCut = null;
         }
 
         Volatile.Write(ref _image, image);

@@ -122,6 +122,27 @@ public abstract partial class SuccessionTests
     }
 
     [Fact]
+    public void A_loss_that_a_replica_finds_after_the_election_is_reported_once()
+    {
+        SetFlushMessages(1000);
+        Gone(3);
+        GoOn(at: 10);
+        AllGone();
+        Return(1, end: 5);
+        Return(2, end: 6);
+        GoOn(at: 6, 1, 2);
+        Assert.Equal((2, null, true), (T.Leader, T.Lost, ThroughSnapshot().MayHaveLost));
+
+        Boot(3);
+        Report(3, end: 6, cut: (6, 10));
+        Assert.Equal(new LostOffsets(6, 10), T.Lost);
+
+        Report(2, end: 6, acceptsLoss: true);
+        Report(3, end: 6, cut: (6, 10));
+        Assert.Null(T.Lost);
+    }
+
+    [Fact]
     public void A_replica_that_missed_an_unclean_election_raises_no_floor()
     {
         CrashUnsyncedWithoutThird(lostEnd: -1);

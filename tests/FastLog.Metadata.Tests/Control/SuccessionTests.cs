@@ -405,7 +405,8 @@ public abstract partial class SuccessionTests : BrokerRunTests
         bool refuses = false,
         int? leaderEpoch = null,
         long lostEnd = -1,
-        bool acceptsLoss = false)
+        bool acceptsLoss = false,
+        (long First, long End) cut = default)
     {
         var request = new BrokerHeartbeatRequest
         {
@@ -417,6 +418,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
         (report.TopicId, report.LeaderEpoch) = (Cluster.Image.FindTopic("t")!.Id, leaderEpoch ?? T.LeaderEpoch);
         (report.LastEpoch, report.EndOffset, report.HighWatermark) = (lastEpoch, end, highWatermark);
         (report.RefusesLeader, report.LostEndOffset, report.AcceptsLoss) = (refuses, lostEnd, acceptsLoss);
+        (report.CutFirstOffset, report.CutEndOffset) = cut;
         Cluster.Apply(ControllerState.RaiseFloors(Cluster.Image, request).Records);
         Cluster.Apply(Cluster.State.Heartbeat(Cluster.Image, Sessions, request, End, _nowMs).Records);
         Cluster.Apply(Cluster.State.FollowReports(Cluster.Image, Sessions, request).Records);
