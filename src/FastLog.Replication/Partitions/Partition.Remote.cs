@@ -120,7 +120,7 @@ public sealed partial class Partition
             return isOvertaken ? ReadTiered(offset, bytesMax, isolation, atLeastOneBatch) : local;
         }
 
-        if (offset >= remote.EndOffset && Replica.UnfinishedDeletionEnd >= 0)
+        if (offset >= remote.EndOffset && Log.HasUntieredStart)
         {
             // The partition's start is about to move. Until then nobody skips these records unawares.
             return new LogRead(ErrorCode.NotLeaderOrFollower, end);

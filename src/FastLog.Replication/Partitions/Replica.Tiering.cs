@@ -40,7 +40,10 @@ public sealed partial class Replica
     /// alone proves nothing: metadata from a backup can leave one too.
     /// </summary>
     internal long UnfinishedDeletionEnd =>
-        Log.LogStartOffset is var start && start > _remote?.EndOffset && Log.HasUntieredStart ? start : -1;
+        Log.LogStartOffset is var start && _remote is { Segments.IsEmpty: false } remote && start > remote.EndOffset
+        && Log.HasUntieredStart
+            ? start
+            : -1;
 
     /// <summary>Bytes of the log that are not in the store; all of them when it cannot be read.</summary>
     public long MeasureLocalOnlyBytes()

@@ -77,7 +77,7 @@ internal sealed class TieredLeader
         !range.IsActive && range.EndOffset <= _partition.LastStableOffset && !_partition.Settings.IsRemoteCopyDisabled
         && _partition.Replica.UnfinishedDeletionEnd < 0);
 
-    // Without tiering this leader's start would be the partition's too. But uploads that it may adopt come first.
+    // Without tiering this leader's start would be the partition's too. An open probe may yet close the gap.
     private long StartAfterDeletion(RemoteLog remote) =>
         _partition.Replica.MayAdopt(remote.EndOffset) ? -1 : _partition.Replica.UnfinishedDeletionEnd;
 

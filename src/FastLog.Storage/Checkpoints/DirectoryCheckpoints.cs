@@ -181,10 +181,10 @@ internal sealed class DirectoryCheckpoints(string path, DirectoryResources resou
         if (LogStarts.TryCatchUp(settled.Select(log => Entry(log, log.LogStartOffset))))
         {
             StoredLogs.TryAdd(logs);
-            NoteUntieredStarts(settled.Select(log => (log, log.LogStartOffset)));
         }
     }
 
+    // Only when a start moves: under metadata from a backup, a tiered log may look untiered for a while.
     private void NoteUntieredStarts(IEnumerable<(PartitionLog Log, long Offset)> starts) => UntieredStarts.TryCatchUp(
         from start in starts
         where start.Offset > 0 && start.Log.Config.MayBecomeTiered
