@@ -44,7 +44,7 @@ internal static class CommittedCut
             return;
         }
 
-        if (replica.Image.MayHaveLost)
+        if (replica.Image.MayHaveLost && !isOlderCopy)
         {
             // A follower's high watermark lags, so any of the records behind it may have been committed too.
             replica.UnrecordedCut = new LostOffsets(offset, replica.Log.LogEndOffset).And(replica.UnrecordedCut);

@@ -82,12 +82,15 @@ internal sealed class Replicator : IAsyncDisposable
             }
             else if (replica.Leading is { } leading)
             {
-                var acceptsLoss = leading.AcceptsLoss && replica.Image.Lost is not null;
+                // A later loss may have the same offsets.
+                var image = replica.Image;
+                var acceptsLoss = image.Lost is not null && ReferenceEquals(image.Lost, leading.AcceptedLoss);
                 var handoverEpoch = leading.Followers?.ReadyHandoverEpoch ?? -1;
                 if (acceptsLoss || handoverEpoch >= 0 || replica.UnrecordedCut is not null)
                 {
                     var report = AddReport(heartbeat, replica, leading.LeaderEpoch);
                     (report.AcceptsLoss, report.HandoverEpoch) = (acceptsLoss, handoverEpoch);
+                    report.AcceptedEpoch = acceptsLoss ? image.PartitionEpoch : -1;
                 }
             }
         }
@@ -126,12 +129,12 @@ internal sealed class Replicator : IAsyncDisposable
     /// <returns>False when the metadata names no such loss.</returns>
     public bool TryAcceptLoss(TopicPartition partition, LostOffsets lost)
     {
-        if (_replicas.FindReplica(partition) is not { Leading: { } leading } replica || replica.Image.Lost != lost)
+        if (_replicas.FindReplica(partition) is not { Leading: { } leading, Image.Lost: var named } || named != lost)
         {
             return false;
         }
 
-        leading.AcceptsLoss = true;
+        leading.AcceptedLoss = named;
         Context.ReportSoon();
         return true;
     }

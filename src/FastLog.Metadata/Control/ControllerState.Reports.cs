@@ -73,7 +73,8 @@ public sealed partial class ControllerState
                 change.Sessions = sessions;
                 Add(records, change);
             }
-            else if (report.AcceptsLoss)
+            else if (report.AcceptsLoss
+                && (report.AcceptedEpoch < 0 || report.AcceptedEpoch == partition.PartitionEpoch))
             {
                 // Even if this image lacks the loss: snapshots of Kafka and of older releases leave it out.
                 var change = Change(image, topic, index);

@@ -59,7 +59,7 @@ internal static class PartitionRecords
                 ? before.Lost
                 : LostOffsets.Of(record.LostFirstOffset, record.LostEndOffset),
             MayHaveLost = record.MayHaveLost
-                || (before.MayHaveLost && record.LostEndOffset < 0 && !IsUncleanElection(before, record)),
+                || (before.MayHaveLost && record.LostEndOffset <= 0 && !IsUncleanElection(before, record)),
             UncleanEpoch = IsUncleanElection(before, record) ? before.LeaderEpoch + 1 : before.UncleanEpoch,
         };
     }

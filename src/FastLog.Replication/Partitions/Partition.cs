@@ -1,4 +1,5 @@
 using FastLog.Configs;
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -122,8 +123,8 @@ public sealed partial class Partition : ILogListener
 
     internal PartitionLog Log => Replica.Log;
 
-    /// <summary>Whether an operator has told this leader to accept the loss that the metadata names.</summary>
-    internal bool AcceptsLoss { get; set; }
+    /// <summary>The loss in the metadata that an operator has told this leader to accept.</summary>
+    internal LostOffsets? AcceptedLoss { get; set; }
 
     /// <summary>The followers, where there are any and this broker leads them.</summary>
     internal LeaderReplication? Followers => Volatile.Read(ref _followers);

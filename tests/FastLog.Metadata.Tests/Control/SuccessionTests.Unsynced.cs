@@ -133,11 +133,15 @@ public abstract partial class SuccessionTests
         GoOn(at: 6, 1, 2);
         Assert.Equal((2, null, true), (T.Leader, T.Lost, ThroughSnapshot().MayHaveLost));
 
+        // An operator who accepts an earlier loss has not seen this one.
+        Report(2, end: 6, acceptsLoss: true);
+        var epochBefore = T.PartitionEpoch;
         Boot(3);
         Report(3, end: 6, cut: (6, 10));
+        Report(2, end: 6, acceptsLoss: true, acceptedEpoch: epochBefore);
         Assert.Equal(new LostOffsets(6, 10), T.Lost);
 
-        Report(2, end: 6, acceptsLoss: true);
+        Report(2, end: 6, acceptsLoss: true, acceptedEpoch: T.PartitionEpoch);
         Report(3, end: 6, cut: (6, 10));
         Assert.Null(T.Lost);
     }

@@ -406,6 +406,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
         int? leaderEpoch = null,
         long lostEnd = -1,
         bool acceptsLoss = false,
+        int acceptedEpoch = -1,
         (long First, long End) cut = default)
     {
         var request = new BrokerHeartbeatRequest
@@ -419,6 +420,7 @@ public abstract partial class SuccessionTests : BrokerRunTests
         (report.LastEpoch, report.EndOffset, report.HighWatermark) = (lastEpoch, end, highWatermark);
         (report.RefusesLeader, report.LostEndOffset, report.AcceptsLoss) = (refuses, lostEnd, acceptsLoss);
         (report.CutFirstOffset, report.CutEndOffset) = cut;
+        report.AcceptedEpoch = acceptedEpoch;
         Cluster.Apply(ControllerState.RaiseFloors(Cluster.Image, request).Records);
         Cluster.Apply(Cluster.State.Heartbeat(Cluster.Image, Sessions, request, End, _nowMs).Records);
         Cluster.Apply(Cluster.State.FollowReports(Cluster.Image, Sessions, request).Records);
