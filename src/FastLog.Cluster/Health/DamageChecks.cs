@@ -32,7 +32,7 @@ public static class DamageChecks
                 $"no replica has a whole copy of {lost}",
                 "Readers stop there. Restore the segment from a backup, or let them pass with "
                 + "'fastlog cluster skip-damage --execute'. An unsynced topic that lost its end has gone on already; "
-                + "the same command accepts that.");
+                + "the same command accepts that. A replica that was away may keep those records in a -stray folder.");
         }
 
         if (Name(DamageState.Waiting, fact => Describe(fact, "waits for")) is { } waiting)
