@@ -10,6 +10,10 @@ internal sealed class HomeCheckpoints
     private static readonly string[] Names =
         [OffsetCheckpointFile.RecoveryPoint, OffsetCheckpointFile.HighWatermark, OffsetCheckpointFile.LogStart, CleanerOffset];
 
+    // These promise no records, so only their form is checked.
+    private static readonly string[] OtherNames =
+        [OffsetCheckpointFile.CommittedEpoch, OffsetCheckpointFile.Tombstone, OffsetCheckpointFile.UntieredStart];
+
     private readonly IFileSystem _files;
     private readonly string _directory;
     private readonly FindingSink _sink;
@@ -28,6 +32,7 @@ internal sealed class HomeCheckpoints
         _hasJournal = new JournalPlace(files, directory).Exists;
         foreach (string name in Names)
             _offsets[name] = Read(name);
+        Array.ForEach(OtherNames, name => Read(name));
     }
 
     public static HomeCheckpoints Read(IFileSystem files, string directory, FindingSink sink)

@@ -104,6 +104,21 @@ public sealed class LogVerifierTests(ITestOutputHelper output)
         Assert.Contains(findings, finding => finding.Path.EndsWith(OffsetCheckpointFile.RecoveryPoint, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(OffsetCheckpointFile.CommittedEpoch)]
+    [InlineData(OffsetCheckpointFile.Tombstone)]
+    [InlineData(OffsetCheckpointFile.UntieredStart)]
+    public async Task A_malformed_checkpoint_that_Kafka_does_not_have_is_named(string name)
+    {
+        var stand = await VerifiedLog.WriteAsync();
+        var path = Path.Combine(stand.RootPath, name);
+        new SideFile(stand.Files, path).WriteText("junk");
+
+        var finding = Assert.Single(VerifiedLog.Verify(stand).Findings);
+
+        Assert.Equal((FindingSeverity.Error, path), (finding.Severity, finding.Path));
+    }
+
     [Fact]
     public async Task A_segment_that_is_gone_is_missed()
     {
