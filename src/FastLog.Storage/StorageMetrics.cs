@@ -49,6 +49,27 @@ public static class StorageMetrics
                 directory, directory.Flusher.Journal.LogsCount, directory.Flusher.Files.LogsCount)),
             null,
             "Logs made durable by group commits, by the way it was done.");
+        meter.CreateObservableCounter(
+            "fastlog.commit.records",
+            () => directories.SelectMany(directory => ByWay(
+                directory, directory.Flusher.Journal.SizeInBytes, directory.Flusher.Files.SizeInBytes)),
+            "By",
+            "Bytes of records made durable, by the way it was done; the journal's are written twice.");
+        meter.CreateObservableGauge(
+            "fastlog.commit.saturation",
+            () => directories.Select(directory => new Measurement<double>(directory.CommitLoad.SaturatedShare, Tag(directory))),
+            null,
+            "Share of about the last ten seconds in which commits queued for the device, from 0 to 1.");
+        meter.CreateObservableGauge(
+            "fastlog.commit.write.target",
+            () => PerDirectory(directories, directory => (long)(directory.CommitLoad.BytesPerWrite ?? 0)),
+            "By",
+            "Mean size of a device write that commits aim for while the device is the limit; 0 while it is not.");
+        meter.CreateObservableGauge(
+            "fastlog.commit.device.limit",
+            () => PerDirectory(directories, directory => (long)directory.CommitLoad.DeviceBytesPerSecond),
+            "By/s",
+            "Bytes per second that the device took when it was last saturated; 0 if it never was.");
     }
 
     private static void AttachFiles(Meter meter, IReadOnlyList<LogDirectory> directories)

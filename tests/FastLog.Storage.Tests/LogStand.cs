@@ -12,6 +12,9 @@ internal sealed class LogStand
     public static readonly TopicPartition Partition = new("orders", 0);
     public static readonly Guid TopicId = new("00010203-0405-0607-0809-0a0b0c0d0e0f");
 
+    /// <summary>The most bytes of a log that go through the journal while the device is not the limit.</summary>
+    public const int JournaledBytesMax = 64 * 1024;
+
     private const string Root = "/data";
 
     public LogStand(

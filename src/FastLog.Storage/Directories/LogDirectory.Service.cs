@@ -1,4 +1,5 @@
 using FastLog.Platform;
+using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -7,7 +8,6 @@ namespace FastLog.Storage;
 public sealed partial class LogDirectory
 {
     private const int SyncAllLogsMin = 16;
-    private const int CatchUpLogsMax = 32;
 
     /// <summary>
     /// Writes recovery-point-offset-checkpoint (and the epoch tables it relies on): the less lies beyond it, the less a
@@ -167,40 +167,22 @@ public sealed partial class LogDirectory
         }
     }
 
-    // A few logs at a time, so that a group commit never waits for the device to take more than these.
-    private void SyncFiles(PartitionLog[] logs, SegmentCatchUp.Pace? pace = null)
-    {
-        SyncThreads threads = new("catch-up " + DirectoryPath, Math.Min(_syncThreadsMax, 1 + logs.Length / CatchUpLogsMax));
-        try
-        {
-            logs = Array.FindAll(logs, IsBehind);
-            for (int done = 0, end; done < logs.Length; done = end)
-            {
-                end = Math.Min(done + CatchUpLogsMax, pace?.Invoke(done, logs.Length) ?? logs.Length);
-                PartitionLog[] some = Array.FindAll(logs[done..end], IsBehind);
-                Array.ForEach(some, log => log.CurrentSegments[^1].Appender.StartSync());
-                threads.Run(some.Length, number => some[number].CatchUp());
-            }
-        }
-        finally
-        {
-            threads.Stop();
-        }
-        _resources.OpenFiles.KeepBound();
-    }
-
-    // One that moved away was synced before.
-    private bool IsBehind(PartitionLog log) => log.Home == this && log.LogEndOffset > log.RecoveryPoint;
-
     // Once the directory failed its logs are not synced any more, so nothing of the journal is free.
     private void FreeHalf(long number)
     {
         if (!IsOffline)
             _journal?.Free(number);
+        _resources.OpenFiles.KeepBound();
     }
 
-    // No half of the journal has number 0: nothing is freed by it. Which logs need it is seen when it is done.
-    private void CatchUpSoon() => _catchUp.Enqueue(0, [.. _logs.Values]);
+    private void CatchUpSoon() => _flusher.Enqueue(new CatchUp([.. _logs.Values], _resources.OpenFiles.KeepBound));
+
+    private void ReportAbandonedJournal(DiskException failure) => _logger.LogError(
+        ClusterEvents.Of("journal-failed"),
+        "The commit journal of {Path} failed: {Problem}. No record is lost, and commits now sync each partition, which "
+        + "is slower. Repair the device of log.flush.journal.dir, then restart the broker",
+        DirectoryPath,
+        failure.Message);
 
     private void WriteHighWatermarks(List<KeyValuePair<TopicPartition, long>> highWatermarks)
     {
@@ -220,7 +202,8 @@ public sealed partial class LogDirectory
     private void WriteRecoveryPoints()
     {
         if (_journal is not null)
-            SyncFiles([.. _logs.Values.Where(log => log.NeedsCatchUp)]);
+            _flusher.CatchUpNow([.. _logs.Values.Where(log => log.NeedsCatchUp)]);
+        _resources.OpenFiles.KeepBound();
         WriteEpochsTogether();
         List<(PartitionLog Log, long Point)> points = [];
         foreach ((_, PartitionLog log) in _logs)

@@ -30,8 +30,6 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     private readonly LogDirectoryOptions _options;
     private readonly IDisposable _directoryLock;
     private readonly CommitJournal? _journal;
-    private readonly int _syncThreadsMax;
-    private readonly SegmentCatchUp _catchUp;
     private readonly GroupCommitFlusher _flusher;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, Guid?> _unopened = new();
@@ -68,11 +66,10 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         _directoryLock = directoryLock;
         _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
-        _syncThreadsMax = startsThreads ? options.SyncThreadsMax : 1;
-        _catchUp = new SegmentCatchUp(path, SyncFiles, FreeHalf, Fail) { StartsThread = startsThreads };
-        if (_journal is not null)
-            (_journal.OnHalfFull, _catchUp.FilledShare) = (_catchUp.Enqueue, () => _journal.FilledShare);
-        _flusher = new GroupCommitFlusher(path, this, time, _journal, _syncThreadsMax, options.FlushBackoffMs, Fail);
+        var batch = new DiskBatch("sync " + path, startsThreads ? options.SyncThreadsMax : 1);
+        _flusher = new GroupCommitFlusher(path, this, _resources, _journal, batch, Fail);
+        _journal?.OnHalfFull = (number, logs) => _flusher.Enqueue(CatchUp.OfHalf(logs, startsThreads, () => FreeHalf(number)));
+        _journal?.OnAbandoned = ReportAbandonedJournal;
     }
 
     /// <summary>Raised once, on the thread that met the failure, after all logs' listeners were told.</summary>
@@ -119,6 +116,12 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     /// <summary>The flusher, for metrics.</summary>
     internal GroupCommitFlusher Flusher => _flusher;
+
+    /// <summary>How the commits have lately loaded the device.</summary>
+    internal Flushing.Planning.CommitLoad CommitLoad => _flusher.Load;
+
+    /// <summary>Why the directory has given up the journal on its own device; null when it has not.</summary>
+    internal Exception? JournalFailure => _journal?.Failure;
 
     /// <summary>The clock, for metrics.</summary>
     internal TimeProvider Time => _resources.Time;
@@ -191,14 +194,13 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     internal void StopFlusher()
     {
         _flusher.Stop();
-        _catchUp.Stop();
         _resources.Writeback.Stop();
     }
 
     /// <summary>Where the commit journal goes on.</summary>
     internal long JournalPosition => _journal?.Position ?? 0;
 
-    internal void RunCatchUp() => _catchUp.RunWaiting();
+    internal void RunCatchUp() => _flusher.RunCatchUp();
 
     internal void RunWriteback() => _resources.Writeback.RunWaiting();
 

@@ -57,7 +57,13 @@ public sealed record LogDirectoryOptions
     /// <summary>How much of a log without syncs goes to the disk at a time. No folio of the page cache is larger.</summary>
     internal int WritebackStepBytes { get; init; } = 2 * 1024 * 1024;
 
-    /// <summary>num.sync.threads.per.data.dir: how many files a group commit syncs at the same time.</summary>
+    /// <summary>The sizes and the time by which commits are planned.</summary>
+    internal Flushing.Planning.PlannerScale PlannerScale { get; init; } = Flushing.Planning.PlannerScale.Real;
+
+    /// <summary>
+    /// num.sync.threads.per.data.dir: how many threads sync the files of a group commit where the kernel has no
+    /// asynchronous I/O. With 1, files are always written and synced one after the other.
+    /// </summary>
     public int SyncThreadsMax { get; init; } = 16;
 
     /// <summary>

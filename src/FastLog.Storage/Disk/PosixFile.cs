@@ -21,6 +21,9 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
 
     public SafeFileHandle? Handle => handle;
 
+    /// <summary>The descriptor for direct writes; invalid where there are none. For the one who writes.</summary>
+    public SafeFileHandle DirectHandle => _direct ??= OpenDirect();
+
     // Not fstat: once the times of a file were asked for, Linux writes its inode again with the next append.
     public long Length => Libc.Seek(handle, 0, Libc.FromEnd) is >= 0 and var length
         ? length
@@ -161,6 +164,13 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
             WriteAll(handle, position, default, blocks, lastBlocks);
         }
     }
+
+    /// <summary>
+    /// Sets the length ahead of an asynchronous write, because ext4 waits for a write that makes its file longer. It
+    /// goes no further than that write, so other programs see no more zeros than a direct write leaves anyway.
+    /// </summary>
+    public bool TryExtendTo(long length) =>
+        Libc.Seek(handle, 0, Libc.FromEnd) is >= 0 and var found && (found >= length || Libc.Truncate(handle, length) == 0);
 
     public void FlushData()
     {

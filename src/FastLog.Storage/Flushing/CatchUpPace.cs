@@ -43,4 +43,7 @@ internal static class CatchUpPace
         var stepCount = (logsCount + StepsMax - 1) / StepsMax;
         return stepCount == 0 ? 0 : Math.Min(logsCount, ((int)(progress * logsCount / stepCount) + 1) * stepCount);
     }
+
+    /// <summary>After how many ms time alone makes more logs due than so many.</summary>
+    public static double DueMs(int syncedCount, int logsCount) => (double)SpreadMsMax * syncedCount / logsCount;
 }

@@ -57,6 +57,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>
     public Action<long, PartitionLog[]>? OnHalfFull { get; set; }
 
+    /// <summary>Told when the journal's own device has failed, and the segments have taken over.</summary>
+    public Action<DiskException>? OnAbandoned { get; set; }
+
+    /// <summary>Why the journal takes nothing any more; null while it works.</summary>
+    public DiskException? Failure
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Takes an existing file over; whatever is in it counts no more. Without one, the first use makes it.</summary>
     public void Open()
     {
@@ -93,6 +103,19 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     /// <summary>Makes all of them durable by one sync. False when there is no room: then nothing is promised.</summary>
     /// <exception cref="DiskException">The sync failed, or one of a log's file had failed before.</exception>
     public bool TryCommit(Span<PendingFlush> flushes)
+    {
+        try
+        {
+            return TryWriteAndSync(flushes);
+        }
+        catch (DiskException failure) when (IsOfOwnDevice(failure))
+        {
+            Abandon(failure);
+            return false;
+        }
+    }
+
+    private bool TryWriteAndSync(Span<PendingFlush> flushes)
     {
         lock (_lock)
         {
@@ -138,8 +161,11 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             live.RemoveAll(log => !IsLive(log));
             if (live.Count == 0)
                 return;
-            if (!TryWriteForget(live))
-                Restart();
+            UseDevice(() =>
+            {
+                if (!TryWriteForget(live))
+                    Restart();
+            });
             live.ForEach(log => log.JournaledSequence = 0);
 
             // A quiet broker fills no half for hours, and would keep every deleted log in memory until then.
@@ -174,7 +200,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         {
             if (!_isSyncOwed)
             {
-                WriteDueSummary();
+                UseDevice(WriteDueSummary);
             }
         }
         finally
@@ -189,7 +215,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         lock (_lock)
         {
             if (_file is not null)
-                VoidEntries();
+                UseDevice(VoidEntries);
             _guard.Release();
             _isGuarded = false;
         }
@@ -217,6 +243,49 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private bool IsLive(PartitionLog log) =>
         _file is not null && log.JournaledSequence >= Math.Max(1, Math.Min(_firstSequences[0], _firstSequences[1]));
 
+    private bool IsOfOwnDevice(DiskException failure) => !failure.IsOutOfSpace && Place.IsOnOwnDevice(failure.Path);
+
+    private void UseDevice(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (DiskException failure) when (IsOfOwnDevice(failure))
+        {
+            Abandon(failure);
+        }
+    }
+
+    // Memory or the segments hold all that the journal does, so its device takes no record along. The guard goes before
+    // the name, or a start would miss a journal. The name goes before any log is cut, or a replay would undo that.
+    private void Abandon(DiskException failure)
+    {
+        lock (_lock)
+        {
+            if (Failure is not null)
+                return;
+            _syncFailure ??= ExceptionDispatchInfo.Capture(failure);
+            SyncAllLogs();
+            _guard.Release();
+            Place.Leave();
+            Dispose();
+            Array.ForEach(_logs, half => half.Clear());
+            (Failure, _isGuarded) = (failure, false);
+        }
+
+        OnAbandoned?.Invoke(failure);
+    }
+
+    private void SyncAllLogs()
+    {
+        foreach (List<PartitionLog> logs in _logs)
+        {
+            foreach (PartitionLog log in logs)
+                log.SyncFiles();
+        }
+    }
+
     private static long SizeOf(ReadOnlySpan<PendingFlush> flushes)
     {
         long size = 0;
@@ -237,7 +306,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     private bool TryMakeRoom(long sizeBytes)
     {
-        if (sizeBytes > halfBytes)
+        if (sizeBytes > halfBytes || Failure is not null)
             return false;
         if (_file is null)
             Create();
@@ -402,11 +471,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     // Only the first blocks are written, so it needs no room: every log that counts on an entry is synced instead.
     private void Restart()
     {
-        foreach (List<PartitionLog> logs in _logs)
-        {
-            foreach (PartitionLog log in logs)
-                log.SyncFiles();
-        }
+        SyncAllLogs();
         StartGeneration();
     }
 

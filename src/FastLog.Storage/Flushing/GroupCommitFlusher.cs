@@ -2,73 +2,65 @@ using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage.Flushing;
+using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Storage;
 
 /// <summary>
-/// Syncs for everybody in one log directory. It has two lanes with threads of their own, so that the journal does not
-/// wait for the syncs of segments. A lane takes all logs that came while it was busy, commits them in one
-/// <see cref="CommitRound"/> and thereby completes all that was appended to them meanwhile. When nothing waits, a
-/// single append is committed at once. After a failure both stop: fsync is never tried again.
-/// <para>A log is in one round at a time, since a commit counts on the one before it.</para>
-/// <para>The journal's lane has a second runner, which prepares a large round while the one before is synced.</para>
+/// Syncs for everybody in one log directory: its threads run the steps that a <see cref="CommitSchedule"/> hands out.
+/// When nothing waits, a single append is committed at once. After a failure all stop: fsync is never tried again.
+/// <para>Lock order: a log's lock, the journal's, then this one, under which nothing waits for the disk.</para>
 /// </summary>
 internal sealed class GroupCommitFlusher
 {
-    /// <summary>When so much waits for the journal, its round begins before the last one is over.</summary>
-    // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
-    public const int EarlyRoundBytesMin = 1024 * 1024;
+    // One syncs the journal, one prepares its next step, and one writes segments.
+    private const int RunnersCount = 3;
 
     private readonly object _gate = new();
     private readonly ILogHome _home;
-    private readonly TimeProvider _time;
-
-    // The least time between the beginnings of two rounds of a lane.
-    private readonly int _backoffMs;
-    private readonly SyncThreads _syncThreads;
+    private readonly DirectoryResources _resources;
+    private readonly DiskBatch _batch;
     private readonly Action<Exception> _onFailure;
-    private readonly Lane _journalLane = new();
-    private readonly Lane _fileLane = new();
-    private readonly JournalRound _journalRound;
+    private readonly CommitSchedule _schedule;
+    private readonly SegmentStep _segmentStep;
     private readonly Runner[] _runners;
+    private readonly long _openedAt;
 
-    // The logs in the lanes, and whether each has asked for another commit since.
-    private readonly Dictionary<PartitionLog, bool> _logs = [];
+    // The segment step serves one thread at a time. Once the runners have stopped, the schedule cannot see to that.
+    private readonly Lock _segmentLock = new();
+    private CommitTally _journal;
+    private CommitTally _files;
     private int _holdsCount;
     private bool _isStarted;
     private bool _isStopping;
-    private CommitMetrics? _metrics;
 
     public GroupCommitFlusher(
-        string name, ILogHome home, TimeProvider time, CommitJournal? journal, int threadsMax, int backoffMs,
+        string name, ILogHome home, DirectoryResources resources, CommitJournal? journal, DiskBatch batch,
         Action<Exception> onFailure)
     {
-        (_home, _time, _backoffMs, _onFailure) = (home, time, backoffMs, onFailure);
-        _syncThreads = new SyncThreads("sync " + name, threadsMax);
-        (_journalRound, Files) = (new JournalRound(home, journal), new FileRound(home, _syncThreads));
-        _journalLane.Runners.Add(new("flusher " + name, _journalLane, _journalRound, Turn));
-        if (journal is not null && _backoffMs == 0)
-        {
-            _journalLane.Runners.Add(new("flusher " + name, _journalLane, new JournalRound(home, journal), Turn));
-        }
-
-        _fileLane.Runners.Add(new("flusher of files " + name, _fileLane, Files, Turn));
-        _runners = [.. _journalLane.Runners, .. _fileLane.Runners];
+        (_home, _resources, _batch, _onFailure) = (home, resources, batch, onFailure);
+        _openedAt = resources.Time.GetTimestamp();
+        _schedule = new CommitSchedule(resources.Options, journal, resources.Traffic, () => NowMs);
+        _segmentStep = new SegmentStep(home, batch);
+        _runners = [.. Enumerable.Range(0, RunnersCount)
+            .Select(_ => new Runner("flusher " + name, new JournalStep(home, journal, resources.Traffic), Turn))];
     }
 
-    public (long RoundsCount, long LogsCount) Journal => (
-        _journalLane.Runners.Sum(runner => runner.Round.RoundsCount),
-        _journalLane.Runners.Sum(runner => runner.Round.LogsCount));
+    /// <summary>What was committed through the journal.</summary>
+    public CommitTally Journal => Locked(() => _journal);
 
-    public FileRound Files { get; }
+    /// <summary>What was committed straight in the segments.</summary>
+    public CommitTally Files => Locked(() => _files);
+
+    public CommitLoad Load => Locked(_schedule.MeasureLoad);
 
     /// <summary>Group commits so far.</summary>
-    public long RoundsCount => Journal.RoundsCount + Files.RoundsCount;
+    public long RoundsCount => (Journal + Files).RoundsCount;
 
     /// <summary>Logs committed so far, over all rounds, in the journal or in their files.</summary>
-    public long FlushesCount => Journal.LogsCount + Files.LogsCount;
+    public long FlushesCount => (Journal + Files).LogsCount;
 
-    /// <summary>For how long the oldest running round has lasted; 0 while none runs.</summary>
+    /// <summary>For how long the oldest running step has lasted; 0 while none runs.</summary>
     public long RoundMs
     {
         get
@@ -86,9 +78,13 @@ internal sealed class GroupCommitFlusher
     /// <summary>Where every round is noted; null while nobody asks.</summary>
     public CommitMetrics? Metrics
     {
-        get => Volatile.Read(ref _metrics);
-        set => Volatile.Write(ref _metrics, value);
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
     }
+
+    private double NowMs => _resources.Time.GetElapsedTime(_openedAt).TotalMilliseconds;
+
+    private bool HasThreads => _isStarted && !_isStopping && NodeEnvironment.Current.HasThreads;
 
     public void Start()
     {
@@ -108,22 +104,49 @@ internal sealed class GroupCommitFlusher
             return;
         }
 
-        Sleepers sleepers;
+        IWorker? sleeper;
         lock (_gate)
         {
-            if (_logs.TryAdd(log, false))
-            {
-                LaneFor(log).Add(log);
-            }
-            else
-            {
-                _logs[log] = true;
-            }
-
-            sleepers = TakeSleepers();
+            _schedule.Add(log);
+            sleeper = TakeSleeper();
         }
 
-        sleepers.Wake();
+        // It is woken outside the gate, which it needs at once.
+        sleeper?.Wake();
+    }
+
+    /// <summary>Has segments synced along with the commits. After a failure or a stop the catch-up is never done.</summary>
+    public void Enqueue(CatchUp catchUp)
+    {
+        IWorker? sleeper;
+        lock (_gate)
+        {
+            _schedule.Add(catchUp);
+            sleeper = TakeSleeper();
+        }
+
+        sleeper?.Wake();
+    }
+
+    /// <summary>Returns when the segments of logs are synced, or the flusher stops.</summary>
+    /// <exception cref="DiskException">A sync failed on the caller's thread.</exception>
+    public void CatchUpNow(PartitionLog[] logs)
+    {
+        if (HasThreads)
+        {
+            var isDone = false;
+            Enqueue(new CatchUp(logs, () => Signal(() => isDone = true)));
+            WaitUntil(() => isDone);
+        }
+        else
+        {
+            var catchUp = new CatchUp(logs, onDone: () => { });
+            for (List<PartitionLog> step = []; !catchUp.IsTaken; step.Clear())
+            {
+                catchUp.Take(logs.Length, step);
+                WriteSegments([], step);
+            }
+        }
     }
 
     /// <summary>Begins no round before <see cref="Release"/>, so that one covers what is appended until then.</summary>
@@ -137,25 +160,103 @@ internal sealed class GroupCommitFlusher
 
     public void Release()
     {
-        Sleepers sleepers;
+        IWorker? sleeper;
         lock (_gate)
         {
             _holdsCount--;
-            sleepers = TakeSleepers();
+            sleeper = TakeSleeper();
         }
 
-        sleepers.Wake();
+        sleeper?.Wake();
     }
 
-    /// <summary>Does what waits on the caller's thread; for a flusher that a test has not started.</summary>
-    public void RunWaiting()
+    /// <summary>Does the commits that wait on the caller's thread; for a flusher that a test has not started.</summary>
+    public void RunWaiting() => RunAll(Work.Commits);
+
+    /// <summary>Does the catch-ups that wait on the caller's thread, as <see cref="RunWaiting"/> does commits.</summary>
+    public void RunCatchUp() => RunAll(Work.CatchUps);
+
+    /// <summary>Returns when all that was dirty at the call is committed, or the flusher stopped.</summary>
+    public void WaitUntilIdle()
     {
-        Invariant.Check(
-            !_isStarted || _isStopping || !NodeEnvironment.Current.HasThreads,
-            "a flusher with a thread flushes by itself");
+        if (NodeEnvironment.Current.HasThreads)
+        {
+            WaitUntil(() => !_schedule.HasCommits);
+        }
+        else
+        {
+            RunWaiting();
+        }
+    }
+
+    /// <summary>Ends the threads after the steps they are in. What still waits is left to the logs' closing.</summary>
+    public void Stop()
+    {
+        Halt();
+        Array.ForEach(_runners, runner => runner.Worker.Close());
+        lock (_segmentLock)
+        {
+            _batch.Dispose();
+        }
+    }
+
+    private void Halt() => Signal(() => _isStopping = true);
+
+    private T Locked<T>(Func<T> read)
+    {
+        lock (_gate)
+        {
+            return read();
+        }
+    }
+
+    private void Signal(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+            Monitor.PulseAll(_gate);
+        }
+    }
+
+    private void WaitUntil(Func<bool> condition)
+    {
+        lock (_gate)
+        {
+            while (!condition() && !_isStopping)
+            {
+                Monitor.Wait(_gate);
+            }
+        }
+    }
+
+    private Work AllowedWork => _holdsCount > 0 ? Work.CatchUps : Work.Commits | Work.CatchUps;
+
+    // A runner that is awake and between two steps will look for work by itself.
+    private IWorker? TakeSleeper()
+    {
+        if (!_isStarted
+            || Array.Exists(_runners, runner => runner.IsAwake && runner.Step.IsEmpty)
+            || !_schedule.HasStep(AllowedWork))
+        {
+            return null;
+        }
+
+        var sleeper = Array.Find(_runners, runner => !runner.IsAwake);
+        sleeper?.IsAwake = true;
+        return sleeper?.Worker;
+    }
+
+    private long RoundMsOf(Runner runner) => runner.StartedAt is not 0 and var startedAt
+        ? (long)_resources.Time.GetElapsedTime(startedAt).TotalMilliseconds
+        : runner.Worker.HeldMs;
+
+    private void RunAll(Work work)
+    {
+        Invariant.Check(!HasThreads, "a flusher with a thread flushes by itself");
         try
         {
-            while (TryRunRound(_runners[0], isTurn: false) | TryRunRound(_runners[^1], isTurn: false))
+            while (Array.Find(_runners, runner => runner.Step.IsEmpty) is { } runner && RunStep(runner, work) == 0)
             {
             }
         }
@@ -166,62 +267,12 @@ internal sealed class GroupCommitFlusher
         }
     }
 
-    /// <summary>Returns when all that was dirty at the call is committed, or the flusher stopped.</summary>
-    public void WaitUntilIdle()
-    {
-        if (!NodeEnvironment.Current.HasThreads)
-        {
-            RunWaiting();
-            return;
-        }
-
-        lock (_gate)
-        {
-            while (_logs.Count > 0 && !_isStopping)
-            {
-                Monitor.Wait(_gate);
-            }
-        }
-    }
-
-    /// <summary>Ends the threads after the rounds they are in. What still waits is left to the logs' closing.</summary>
-    public void Stop()
-    {
-        Halt();
-        Array.ForEach(_runners, runner => runner.Worker.Close());
-        _syncThreads.Stop();
-    }
-
-    private void Halt()
-    {
-        lock (_gate)
-        {
-            _isStopping = true;
-            Monitor.PulseAll(_gate);
-        }
-    }
-
-    private Lane LaneFor(PartitionLog log) => _journalRound.MayTake(log) ? _journalLane : _fileLane;
-
-    private Sleepers TakeSleepers() =>
-        _isStarted && _holdsCount == 0 ? new(_journalLane.TakeSleeper(), _fileLane.TakeSleeper()) : default;
-
-    private long RoundMsOf(Runner runner) => runner.StartedAt is not 0 and var startedAt
-        ? (long)_time.GetElapsedTime(startedAt).TotalMilliseconds
-        : runner.Worker.HeldMs;
-
     [SuppressMessage("Design", "CA1031", Justification = "Whatever fails here, the directory must stop acknowledging.")]
     private int Turn(Runner runner)
     {
-        // After a round and not before it, so that an append on a quiet disk is still committed at once.
-        if (runner.BackoffStartedAt is { } since && _time.GetElapsedTime(since).TotalMilliseconds < _backoffMs)
-        {
-            return 1;
-        }
-
         try
         {
-            return TryRunRound(runner, isTurn: true) ? 0 : Timeout.Infinite;
+            return RunStep(runner, asked: null);
         }
         catch (Exception failure)
         {
@@ -231,125 +282,89 @@ internal sealed class GroupCommitFlusher
         }
     }
 
-    private bool TryRunRound(Runner runner, bool isTurn)
+    /// <returns>In how many ms the runner is to look for its next step.</returns>
+    private int RunStep(Runner runner, Work? asked)
     {
-        var lane = runner.Lane;
+        var step = runner.Step;
+        IWorker? sleeper;
         lock (_gate)
         {
-            runner.IsAwake = false;
-            if (_isStopping || (isTurn ? _holdsCount > 0 || !lane.NeedsRunner : lane.Waiting.Count == 0))
+            if (_isStopping || !_schedule.TryBegin(step, asked ?? AllowedWork))
             {
-                return false;
+                runner.IsAwake = asked is null ? _schedule.IsPausing : runner.IsAwake;
+                return _isStopping ? Timeout.Infinite : _schedule.PauseMs();
             }
 
-            runner.IsAwake = true;
-            (lane.Waiting, lane.WaitingBytes, runner.Flushing) = (runner.Flushing, 0, lane.Waiting);
+            runner.IsAwake |= asked is null;
             StartClock(runner);
+            sleeper = TakeSleeper();
         }
 
-        _home.SyncNames();
-        if (runner.Round.Commit(runner.Flushing) is > 0 and var logsCount)
+        sleeper?.Wake();
+        if (step.Commits.Count > 0)
         {
-            Metrics?.Record(runner.MeasuredFrom, logsCount, runner.Round.LastRoundBytes);
-            runner.BackoffStartedAt = _backoffMs > 0 ? runner.StartedAt : null;
+            _home.SyncNames();
         }
 
-        EndRound(runner).Wake();
-        return true;
+        var tally = step.IsJournal ? runner.JournalStep.Commit(step.Commits) : WriteSegments(step.Commits, step.CatchUps);
+        if (tally.LogsCount > 0)
+        {
+            Metrics?.Record(runner.MeasuredFrom, (int)tally.LogsCount, tally.SizeInBytes);
+        }
+
+        step.Finishes?.OnDone();
+        EndStep(runner, tally);
+        return 0;
+    }
+
+    private CommitTally WriteSegments(List<PartitionLog> commits, List<PartitionLog> catchUps)
+    {
+        lock (_segmentLock)
+        {
+            return _segmentStep.Run(commits, catchUps);
+        }
     }
 
     private void StartClock(Runner runner) =>
-        (runner.StartedAt, runner.MeasuredFrom) = (_time.GetTimestamp(), Metrics?.Begin() ?? 0);
+        (runner.StartedAt, runner.MeasuredFrom) = (_resources.Time.GetTimestamp(), Metrics?.Begin() ?? 0);
 
-    private Sleepers EndRound(Runner runner)
+    private void EndStep(Runner runner, CommitTally tally)
     {
         lock (_gate)
         {
-            foreach (var log in runner.Flushing)
-            {
-                var isDeclined = runner.Round.Declined.Remove(log);
-                if (_logs.Remove(log, out var hasAsked) && (hasAsked || isDeclined))
-                {
-                    _logs.Add(log, false);
-                    (isDeclined ? _fileLane : LaneFor(log)).Add(log);
-                }
-            }
+            (runner.Step.IsJournal ? ref _journal : ref _files) += tally;
 
-            // A round that began early has waited for this one, which would make the disk look twice as slow.
-            foreach (var other in runner.Lane.Runners)
+            // A journal step that began early has waited for this one, which would make the disk look twice as slow.
+            foreach (var other in _runners)
             {
-                if (other.StartedAt > runner.StartedAt)
+                if (runner.Step.IsJournal && other.Step.IsJournal && other.StartedAt > runner.StartedAt)
                 {
                     StartClock(other);
                 }
             }
 
             runner.StartedAt = 0;
-            runner.Flushing.Clear();
-            if (_logs.Count == 0)
+            _schedule.End(runner.Step, runner.JournalStep.Declined);
+            if (!_schedule.HasCommits)
             {
                 Monitor.PulseAll(_gate);
             }
-
-            return TakeSleepers();
-        }
-    }
-
-    // They are woken outside the gate, which they need at once.
-    private readonly record struct Sleepers(IWorker? One, IWorker? Other)
-    {
-        public void Wake()
-        {
-            One?.Wake();
-            Other?.Wake();
-        }
-    }
-
-    private sealed class Lane
-    {
-        public List<Runner> Runners { get; } = [];
-
-        public List<PartitionLog> Waiting { get; set; } = [];
-
-        /// <summary>What the waiting logs had when they came.</summary>
-        public long WaitingBytes { get; set; }
-
-        public bool NeedsRunner => Waiting.Count > 0
-            && (WaitingBytes >= EarlyRoundBytesMin || !Runners.Exists(runner => runner.IsAwake));
-
-        public void Add(PartitionLog log)
-        {
-            Waiting.Add(log);
-            WaitingBytes += log.UncommittedBytes;
-        }
-
-        // A runner that is between two rounds will take all that waits.
-        public IWorker? TakeSleeper()
-        {
-            var isNeeded = NeedsRunner && !Runners.Exists(runner => runner.IsAwake && runner.Flushing.Count == 0);
-            var sleeper = isNeeded ? Runners.Find(runner => !runner.IsAwake) : null;
-            sleeper?.IsAwake = true;
-            return sleeper?.Worker;
         }
     }
 
     private sealed class Runner
     {
-        public Runner(string name, Lane lane, CommitRound round, Func<Runner, int> turn) =>
-            (Lane, Round, Worker) = (lane, round, NodeEnvironment.Current.CreateWorker(name, () => turn(this)));
+        public Runner(string name, JournalStep journalStep, Func<Runner, int> turn) =>
+            (JournalStep, Worker) = (journalStep, NodeEnvironment.Current.CreateWorker(name, () => turn(this)));
 
-        public Lane Lane { get; }
+        public CommitStep Step { get; } = new();
 
-        public CommitRound Round { get; }
+        public JournalStep JournalStep { get; }
 
         public IWorker Worker { get; }
 
-        public List<PartitionLog> Flushing { get; set; } = [];
-
         /// <summary>The worker will look for more by itself.</summary>
         public bool IsAwake { get; set; }
-
-        public long? BackoffStartedAt { get; set; }
 
         public long MeasuredFrom { get; set; }
 

@@ -60,6 +60,16 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
         }
     }
 
+    /// <summary>Whether a path is the journal's or its folder's, on a device apart from the log directory.</summary>
+    public bool IsOnOwnDevice(string path) => path == _outside || path == Path.GetDirectoryName(_outside);
+
+    /// <summary>Stops naming a journal that is not needed any more, without a call to its failed device.</summary>
+    public void Leave()
+    {
+        FormatFile.WriteJournal(files, directory, journal: null);
+        _outside = null;
+    }
+
     public void SyncName() => files.SyncDirectory(_outside is null ? directory : Path.GetDirectoryName(_outside)!);
 
     // Only the first commit makes the file, and a refusal would take the directory offline then.

@@ -31,15 +31,40 @@ internal struct PendingFlush
 
     public readonly int SizeInBytes => ToPosition - FromPosition;
 
+    /// <summary>Whether a roll has left a name or an older segment to be synced.</summary>
+    public readonly bool HasRolled => DirectoryIsDirty || Segments is [.., { IsSealedAndSynced: false }, _];
+
+    /// <summary>The older segments that were not synced since they were sealed.</summary>
+    public readonly ArraySegment<LogSegment> UnsyncedOlderSegments
+    {
+        get
+        {
+            var first = Segments.Length - 1;
+            while (first > 0 && !Segments[first - 1].IsSealedAndSynced)
+            {
+                first--;
+            }
+
+            return new(Segments, first, Segments.Length - 1 - first);
+        }
+    }
+
+    public readonly bool HasUnsyncedRecordsIn(LogSegment segment) =>
+        segment.NextOffset > RecoveryPoint && TargetOffset > RecoveryPoint;
+
+    public readonly void MarkOlderSegmentsSynced()
+    {
+        foreach (var segment in UnsyncedOlderSegments)
+        {
+            segment.IsSealedAndSynced = true;
+        }
+    }
+
     /// <summary>
     /// Whether an entry of the journal can stand for a sync: all that is new lies in the newest segment, whose name is
     /// known to survive a crash. Never for the metadata log: a node needs it to report a damaged journal, and Kafka
     /// appends to it before it sees the <see cref="JournalGuard"/>.
     /// </summary>
     public readonly bool FitsJournal(int dataBytesMax) =>
-        !DirectoryIsDirty
-        && !Log.Partition.IsMetadata
-        && SizeInBytes > 0
-        && SizeInBytes <= dataBytesMax
-        && (Segments.Length == 1 || Segments[^2].IsSealedAndSynced);
+        !HasRolled && !Log.Partition.IsMetadata && SizeInBytes > 0 && SizeInBytes <= dataBytesMax;
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using FastLog.Storage.Flushing;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage.Gathering;
@@ -10,7 +11,7 @@ namespace FastLog.Storage.Gathering;
 /// write-out that fails all the same is as final as a failed sync.</para>
 /// <para>Concurrency: one thread at a time appends or truncates. Syncs and reads may run beside it.</para>
 /// </summary>
-internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
+internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IReadableFile, IDisposable
 {
     private const int BlockBytes = IFile.BlockBytes;
     private const int ReserveBytesMin = 256 * 1024;
@@ -18,18 +19,22 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     private const int ReservedWritesMin = 3;
     private const int ReservedWritesMax = 16;
     private const int BacklogBytesMax = 1024 * 1024;
-    private const int TrickleBytesMax = 16 * 1024;
+
+    // Less is not worth a request to the device, so the page cache collects it. Only a sync that follows a direct write
+    // goes on that way, because the kernel would first have to read the last block back.
+    private const int DirectBytesMin = 16 * 1024;
 
     private readonly Lock _writing = new();
     private volatile CachedTail? _gathered;
     private volatile bool _isDirect;
     private volatile bool _isRead;
-    private volatile bool _isTrickling;
     private volatile bool _wasWrittenOut;
     private volatile bool _wasRefusedSpace;
     private long _reservedEnd;
     private long _expectedLength;
     private long _directEnd;
+    private long _writingEnd;
+    private long _cachedBytes;
 
     public string Path => file.Path;
 
@@ -109,6 +114,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
         file.ReportIfShorterThan(position);
         file.Write(position, head, payload);
+        Interlocked.Add(ref _cachedBytes, head.Length + payload.Length);
     }
 
     /// <summary>Writes out what has waited since the last call, or is much, for others to find in the file.</summary>
@@ -116,34 +122,86 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
     {
         if (!_wasWrittenOut || (_gathered?.Unwritten is var (start, end) && end - start > BacklogBytesMax))
         {
-            WriteOut(hasWaited: true);
+            WriteOut(isForSync: false);
         }
 
         _wasWrittenOut = false;
     }
 
-    /// <summary>Never throws: a failure is kept for the next sync.</summary>
-    public void StartFlush()
+    /// <summary>
+    /// Starts all that is not on the device on its way there. A direct write becomes a request of the batch, and then
+    /// nobody else writes to the file until this thread calls <see cref="EndWrite"/>. A failure is kept for the sync.
+    /// </summary>
+    /// <returns>Null when the page cache has all bytes.</returns>
+    public DiskRequest? BeginWrite(DiskBatch batch)
     {
-        // A direct write waits for the disk, so the thread that syncs does it.
-        if (_isDirect && !_isTrickling)
-        {
-            return;
-        }
-
+        DiskRequest? request = null;
+        _writing.Enter();
         try
         {
-            WriteOut();
-            file.StartFlush();
+            if (TryPrepareDirectWrite(isForSync: true, out var position, out var bytes))
+            {
+                var opened = file.OpenForDirectWrite();
+                request = batch.Add();
+                request.Write(opened, position, bytes);
+            }
+            else if (Volatile.Read(ref _cachedBytes) > 0)
+            {
+                file.StartFlush();
+            }
         }
-        catch (DiskException)
+        catch (DiskException failure)
         {
+            Fail(failure);
         }
+        finally
+        {
+            if (request is null)
+            {
+                _writing.Exit();
+            }
+        }
+
+        return request;
     }
+
+    /// <summary>Ends a write of <see cref="BeginWrite"/>, whether it was done or not.</summary>
+    public void EndWrite(DiskRequest request)
+    {
+        file.NoteChanged();
+        if (request.IsDone)
+        {
+            CountDirectWrite(request.SizeInBytes);
+        }
+        else if (request.Failure is { } failure)
+        {
+            Fail(failure);
+        }
+
+        _writing.Exit();
+    }
+
+    /// <summary>Adds the sync of what was written to a batch. The same thread calls <see cref="EndSync"/>.</summary>
+    /// <exception cref="DiskException">A write or a sync has failed before.</exception>
+    public DiskRequest BeginSync(DiskBatch batch)
+    {
+        var request = batch.Add();
+        traffic.Add(Interlocked.Exchange(ref _cachedBytes, 0));
+        if (file.BeginSync() is { } opened)
+        {
+            request.Sync(opened);
+        }
+
+        return request;
+    }
+
+    /// <summary>Ends a sync of <see cref="BeginSync"/>, whether it was done or not.</summary>
+    public void EndSync(DiskRequest request) => file.EndSync(request.IsDone, request.Failure);
 
     public void FlushData()
     {
         WriteOut();
+        traffic.Add(Interlocked.Exchange(ref _cachedBytes, 0));
         file.FlushData();
     }
 
@@ -191,79 +249,110 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
         ReserveBytesMin,
         ReserveBytesMax);
 
+    private static long WholeBlocks(long length) => (length + BlockBytes - 1) / BlockBytes * BlockBytes;
+
     private void WriteOutExactly()
     {
         _isDirect = false;
         WriteOut();
     }
 
-    private void WriteOut(bool hasWaited = false)
+    private void WriteOut(bool isForSync = true)
     {
-        if (_gathered is not { } gathered)
+        if (_gathered is null)
         {
             return;
         }
 
         lock (_writing)
         {
-            var (start, end) = gathered.Unwritten;
-            if (start == end)
-            {
-                return;
-            }
-
-            // Here and early: an append that has to reserve waits for the write that is under way.
-            if (AheadBytes(end, end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
-            {
-                TryReserve(end, neededBytes: 0, aheadBytes);
-            }
-
-            // So little is not worth a request to the device. Syncs keep to the page cache too: after a direct write
-            // the kernel would have to read the last block back.
-            _isTrickling = (hasWaited || _isTrickling) && end - start < TrickleBytesMax;
-            file.ThrowIfSyncFailed();
             try
             {
-                if (file.ReportIfShorterThan(start))
+                if (TryPrepareDirectWrite(isForSync, out var position, out var bytes))
                 {
-                    // Memory must not hide from the repair what the file lacks.
-                    gathered.Evict();
-                    file.Write(gathered.Start, default, gathered.Slice(gathered.Start, end));
-                }
-                else if (_isDirect && !_isTrickling)
-                {
-                    WriteBlocks(gathered, start - (start % BlockBytes), end);
-                    Volatile.Write(ref _directEnd, end);
-                }
-                else
-                {
-                    file.Write(start, default, gathered.Slice(start, end));
+                    CountDirectWrite(WriteBlocks(position, bytes));
                 }
             }
             catch (DiskException failure)
             {
-                // Even a lack of space is final here: the appends were accepted.
-                DiskException final = new(failure.Operation, failure.Path, DiskException.InputOutputError, failure);
-                file.NoteSyncFailed(final);
-                throw final;
+                throw Fail(failure);
             }
-
-            gathered.MarkWritten(end, _isRead);
-            _wasWrittenOut = true;
         }
+    }
+
+    // Gives the bytes for a direct write, from the border of a block on. All others go to the page cache here.
+    private bool TryPrepareDirectWrite(bool isForSync, out long position, out ReadOnlySequence<byte> bytes)
+    {
+        (position, bytes) = (0, default);
+        if (_gathered is not { Unwritten: var (start, end) } gathered || start == end)
+        {
+            return false;
+        }
+
+        // Here and early: an append that has to reserve waits for the write that is under way.
+        if (AheadBytes(end, end - start) is var aheadBytes && _reservedEnd - end < aheadBytes / 2)
+        {
+            TryReserve(end, neededBytes: 0, aheadBytes);
+        }
+
+        file.ThrowIfSyncFailed();
+        _writingEnd = end;
+        if (file.ReportIfShorterThan(start))
+        {
+            // Memory must not hide from the repair what the file lacks.
+            gathered.Evict();
+            file.Write(gathered.Start, default, gathered.Slice(gathered.Start, end));
+        }
+        else if (_isDirect && (end - start >= DirectBytesMin || (isForSync && start == _directEnd)))
+        {
+            position = start - (start % BlockBytes);
+            gathered.ReachBackTo(position, file);
+            bytes = gathered.Slice(position, end);
+            return true;
+        }
+        else
+        {
+            file.Write(start, default, gathered.Slice(start, end));
+        }
+
+        Interlocked.Add(ref _cachedBytes, end - start);
+        MarkWritten();
+        return false;
     }
 
     // The last block is written from a copy that ends in zeros: its chunk is being appended to, and held others' bytes.
     [SkipLocalsInit]
-    private unsafe void WriteBlocks(CachedTail gathered, long start, long end)
+    private unsafe long WriteBlocks(long position, in ReadOnlySequence<byte> bytes)
     {
         var space = stackalloc byte[2 * BlockBytes];
-        var restBytes = (int)(end % BlockBytes);
+        var restBytes = (int)(bytes.Length % BlockBytes);
+        var blocks = bytes.Slice(0, bytes.Length - restBytes);
         Span<byte> last = new(space + (-(nint)space & (BlockBytes - 1)), restBytes > 0 ? BlockBytes : 0);
-        gathered.ReachBackTo(start, file);
-        gathered.Slice(end - restBytes, end).CopyTo(last);
+        bytes.Slice(blocks.End).CopyTo(last);
         last[restBytes..].Clear();
-        file.WriteDirect(start, gathered.Slice(start, end - restBytes), last);
+        file.WriteDirect(position, blocks, last);
+        return blocks.Length + last.Length;
+    }
+
+    private void CountDirectWrite(long sizeInBytes)
+    {
+        traffic.Add(sizeInBytes);
+        Volatile.Write(ref _directEnd, _writingEnd);
+        MarkWritten();
+    }
+
+    private void MarkWritten()
+    {
+        _gathered!.MarkWritten(_writingEnd, _isRead);
+        _wasWrittenOut = true;
+    }
+
+    // Even a lack of space is final here: the appends were accepted.
+    private DiskException Fail(DiskException failure)
+    {
+        DiskException final = new(failure.Operation, failure.Path, DiskException.InputOutputError, failure);
+        file.NoteSyncFailed(final);
+        return final;
     }
 
     private bool TryReserve(long position, long neededBytes, long aheadBytes)
@@ -272,7 +361,7 @@ internal sealed class GatheringFile(LazyFile file) : IReadableFile, IDisposable
 
         // A roll that has blocks to give back waits for the device once more.
         var sizeInBytes = Math.Clamp(_expectedLength - position, neededBytes, neededBytes + aheadBytes);
-        var end = (position + sizeInBytes + BlockBytes - 1) / BlockBytes * BlockBytes;
+        var end = WholeBlocks(position + sizeInBytes);
         if (end <= start)
         {
             return true;

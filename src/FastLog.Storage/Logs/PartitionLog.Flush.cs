@@ -35,9 +35,11 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>What the newest segment has only in memory. It takes no lock of the log, so it may be wrong.</summary>
+    internal long UnwrittenBytes => Segments[^1] is var active ? Math.Max(0, active.SizeInBytes - active.Log.WrittenEnd) : 0;
+
     /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock, which a roll holds to sync.</summary>
-    internal bool MayFitJournal(int bytesMax) =>
-        !_isRolling && !_directoryIsDirty && !Partition.IsMetadata && UncommittedBytes <= bytesMax;
+    internal bool MayUseJournal => !_isRolling && !_directoryIsDirty && !Partition.IsMetadata;
 
     /// <summary>True when the log was not waiting for a directory's flusher and is now.</summary>
     internal bool TryQueue(ILogHome home) => Interlocked.Exchange(ref _queuedAt, home) != home;
@@ -50,7 +52,7 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// Takes stock of what is to be made durable; false when there is nothing, or the log is gone. Called by the
-    /// directory's commit round only, as are <see cref="ExtendFlush"/>, <see cref="TrySync"/> and <see cref="CompleteFlush"/>.
+    /// directory's commit round only, as is <see cref="CompleteFlush"/>.
     /// </summary>
     internal bool TryBeginFlush(ILogHome home, out PendingFlush flush, bool syncsNames = true)
     {
@@ -71,53 +73,38 @@ public sealed partial class PartitionLog
             // An append queues its log even when the running round has taken its bytes.
             if (LogEndOffset == _offsets.CommittedEndOffset && !_directoryIsDirty)
                 return false;
-            LogSegment active = _segments[^1];
-            flush = new PendingFlush
-            {
-                Log = this,
-                Segments = _segments,
-                RecoveryPoint = RecoveryPoint,
-                TargetOffset = LogEndOffset,
-                FromPosition = active.Appender.CommittedBytes,
-                ToPosition = active.SizeInBytes,
-                CutsCount = _cutsCount,
-                DirectoryIsDirty = _directoryIsDirty,
-            };
+            flush = TakeStock(_directoryIsDirty);
             _directoryIsDirty &= !syncsNames;
             return true;
         }
     }
 
     /// <summary>
-    /// Adds what was appended while a flush waited for its sync, which writes those bytes anyway. After a roll, a cut
-    /// or a move they belong to the next flush.
+    /// Takes stock of what the segments have not synced; false when there is nothing, or the log is gone. It goes up to
+    /// the log's end, as the journal may hold more than <see cref="CompleteFlush"/> has counted yet.
     /// </summary>
-    internal void ExtendFlush(ref PendingFlush flush)
+    internal bool TryBeginCatchUp(ILogHome home, out PendingFlush flush)
     {
         lock (_lock)
         {
-            if (flush.Segments != _segments || flush.CutsCount != _cutsCount)
-                return;
-            flush = flush with { TargetOffset = LogEndOffset, ToPosition = _segments[^1].SizeInBytes };
-            _unflushedRecords = 0;
+            // A log that has moved away was synced before.
+            var isNeeded = IsUsable && home == _home && LogEndOffset > RecoveryPoint;
+            flush = isNeeded ? TakeStock(directoryIsDirty: false) : default;
+            return isNeeded;
         }
     }
 
-    /// <summary>Syncs the files themselves; false when the log was closed meanwhile and nobody waits for it any more.</summary>
-    /// <exception cref="DiskException">The sync failed; the directory must go offline.</exception>
-    internal bool TrySync(in PendingFlush flush)
+    /// <summary>The syncs that rolls have left to a flush. They may run side by side, and need no lock.</summary>
+    internal IEnumerable<Action> SyncsAfterRolls(PendingFlush flush)
     {
-        try
+        if (flush.DirectoryIsDirty)
+            yield return _store.SyncDirectory;
+        foreach (LogSegment segment in flush.UnsyncedOlderSegments)
         {
-            if (flush.DirectoryIsDirty)
-                _store.SyncDirectory();
-            SyncSegments(flush.Segments, flush.RecoveryPoint, flush.TargetOffset);
-            return true;
-        }
-        catch (DiskException) when (Volatile.Read(ref _isClosed))
-        {
-            // Deleted: its directory has another name.
-            return false;
+            if (flush.HasUnsyncedRecordsIn(segment))
+                yield return () => WhileHeld(segment, segment.Appender.SyncRecords);
+            foreach (Action sync in segment.Appender.IndexSyncs)
+                yield return () => WhileHeld(segment, sync);
         }
     }
 
@@ -152,31 +139,40 @@ public sealed partial class PartitionLog
     /// <summary>Whether something durable is not yet synced in its own file.</summary>
     internal bool NeedsCatchUp => _offsets.CommittedEndOffset > RecoveryPoint;
 
-    /// <summary>
-    /// Syncs in the files what only the journal vouches for, so that the recovery point follows. Syncs up to the log's
-    /// end, as the journal may hold more than <see cref="CompleteFlush"/> has counted yet.
-    /// </summary>
-    /// <exception cref="DiskException">The sync failed; the directory must go offline.</exception>
-    internal void CatchUp()
+    /// <summary>Lets the recovery point follow a catch-up whose files are synced.</summary>
+    internal void CompleteCatchUp(in PendingFlush flush)
     {
-        LogSegment[] segments;
-        long target, recoveryPoint, cuts;
         lock (_lock)
         {
-            if (!IsUsable || LogEndOffset <= RecoveryPoint)
-                return;
-            (segments, target, recoveryPoint, cuts) = (_segments, LogEndOffset, RecoveryPoint, _cutsCount);
-        }
-        SyncSegments(segments, recoveryPoint, target);
-        lock (_lock)
-        {
-            if (cuts == _cutsCount)
-                _offsets.AdvanceRecoveryPoint(Math.Min(target, _offsets.CommittedEndOffset));
+            if (flush.IsCommitted && flush.CutsCount == _cutsCount)
+                _offsets.AdvanceRecoveryPoint(Math.Min(flush.TargetOffset, _offsets.CommittedEndOffset));
         }
     }
 
     /// <summary>Syncs the files as they are, asking for no lock: all that was committed is then in them.</summary>
     internal void SyncFiles() => SyncSegments(Segments, recoveryPoint: -1, target: long.MaxValue);
+
+    private PendingFlush TakeStock(bool directoryIsDirty) => new()
+    {
+        Log = this,
+        Segments = _segments,
+        RecoveryPoint = RecoveryPoint,
+        TargetOffset = LogEndOffset,
+        FromPosition = _segments[^1].Appender.CommittedBytes,
+        ToPosition = _segments[^1].SizeInBytes,
+        CutsCount = _cutsCount,
+        DirectoryIsDirty = directoryIsDirty,
+    };
+
+    // Retention may have taken the segment away since; then there is nothing left to sync.
+    private static void WhileHeld(LogSegment segment, Action sync)
+    {
+        if (segment.Log.TryAcquire())
+        {
+            using SegmentFile held = segment.Log;
+            sync();
+        }
+    }
 
     /// <summary>All that the log holds is synced in its own files. The caller holds the log's lock.</summary>
     private void CommitAll()

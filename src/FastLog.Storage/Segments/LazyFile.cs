@@ -9,6 +9,7 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 {
+    private readonly Lock _syncing = new();
     private IFile? _file;
     private DiskException? _syncFailure;
     private int _syncsCount;
@@ -61,13 +62,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 
     public void WriteDirect(long position, in ReadOnlySequence<byte> blocks, ReadOnlySpan<byte> lastBlocks)
     {
-        IFile file = Opened;
-        if (!_hasWrittenDirectly)
-        {
-            // Direct writes have a descriptor of their own.
-            _hasWrittenDirectly = true;
-            owner.NoteOpened();
-        }
+        IFile file = OpenForDirectWrite();
         try
         {
             file.WriteDirect(position, blocks, lastBlocks);
@@ -78,49 +73,77 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         }
     }
 
+    /// <summary>The open file, for a direct write after which the caller calls <see cref="NoteChanged"/>.</summary>
+    public IFile OpenForDirectWrite()
+    {
+        IFile file = Opened;
+        if (!_hasWrittenDirectly)
+        {
+            // Direct writes have a descriptor of their own.
+            _hasWrittenDirectly = true;
+            owner.NoteOpened();
+        }
+        return file;
+    }
+
     /// <summary>
     /// Does nothing when the file was not touched, or was taken away: then nothing is left to sync. One at a time, and
     /// never again after one failed: the kernel tells of a failure once, and whoever asks next would hear that all is well.
     /// </summary>
     public void FlushData()
     {
+        IFile? file = BeginSync();
+        DiskException? failure = null;
+        try
+        {
+            file?.FlushData();
+        }
+        catch (DiskException failed)
+        {
+            failure = failed;
+            throw;
+        }
+        finally
+        {
+            EndSync(isDone: failure is null, failure);
+        }
+    }
+
+    /// <summary>Keeps other syncs out until this thread calls <see cref="EndSync"/>.</summary>
+    /// <returns>The file that the caller is to sync; null when nothing is left to sync.</returns>
+    /// <exception cref="DiskException">A sync has failed before.</exception>
+    public IFile? BeginSync()
+    {
         IFile? file = Volatile.Read(ref _file);
         if (file is null && IsDirty)
             file = Open();
         Interlocked.Increment(ref _syncsCount);
-        try
+        _syncing.Enter();
+        if (Volatile.Read(ref _syncFailure) is not null)
         {
-            Sync(file);
+            EndSync(isDone: false, failure: null);
+            ThrowIfSyncFailed();
         }
-        finally
-        {
-            Interlocked.Decrement(ref _syncsCount);
-        }
+        // Before the sync: what is written while it runs may not be covered by it.
+        Volatile.Write(ref _isDirty, false);
+        return file;
     }
 
-    private void Sync(IFile? file)
+    /// <summary>Ends a sync that has succeeded, has failed, or was not tried because another file had failed.</summary>
+    public void EndSync(bool isDone, DiskException? failure)
     {
-        lock (owner)
-        {
-            ThrowIfSyncFailed();
-            // Before the sync: what is written while it runs may not be covered by it.
-            Volatile.Write(ref _isDirty, false);
-            try
-            {
-                file?.FlushData();
-            }
-            catch (DiskException failed)
-            {
-                NoteSyncFailed(failed);
-                throw;
-            }
-        }
+        if (failure is not null)
+            NoteSyncFailed(failure);
+        else if (!isDone)
+            NoteChanged();
+        _syncing.Exit();
+        Interlocked.Decrement(ref _syncsCount);
     }
 
     /// <summary>Never throws: a failure is kept for the next sync. Does nothing while a sync runs, which could miss it.</summary>
     public void StartFlush()
     {
-        if (!Monitor.TryEnter(owner))
+        if (!_syncing.TryEnter())
             return;
         try
         {
@@ -132,7 +155,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
         }
         finally
         {
-            Monitor.Exit(owner);
+            _syncing.Exit();
         }
     }
 
@@ -143,7 +166,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
     {
         if (Volatile.Read(ref _syncsCount) > 0)
             return;
-        lock (owner)
+        lock (_syncing)
         {
             try
             {
@@ -222,7 +245,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 
     // After the change: a sync that began before the change was made does not cover it, but would take the mark away.
     // Whoever makes it keeps the file open meanwhile.
-    private void NoteChanged() => Volatile.Write(ref _isDirty, true);
+    public void NoteChanged() => Volatile.Write(ref _isDirty, true);
 
     private IFile? Open()
     {

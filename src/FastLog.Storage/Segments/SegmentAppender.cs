@@ -37,6 +37,9 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     /// <summary>Bytes appended since the last index entry.</summary>
     public int BytesSinceIndexEntry { get; set; }
 
+    /// <summary>The parts of <see cref="SyncIndexes"/>, which may run side by side.</summary>
+    public Action[] IndexSyncs => [segment.Index.FlushData, segment.TimeIndex.FlushData, segment.Transactions.Flush];
+
     /// <summary>Writes behind the tail. Readers see the bytes after <see cref="Publish"/>.</summary>
     /// <returns>Where the bytes start.</returns>
     /// <exception cref="DiskException">The disk failed; or it is full, and the file is as it was.</exception>
@@ -150,15 +153,17 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
         file.ThrowIfSyncFailed();
     }
 
-    /// <summary>Has the kernel begin to write what will be synced soon. It takes its own reference.</summary>
-    public void StartSync()
-    {
-        if (file.IsDirty && segment.Log.TryAcquire())
-        {
-            file.StartFlush();
-            segment.Log.Dispose();
-        }
-    }
+    /// <inheritdoc cref="GatheringFile.BeginWrite"/>
+    public DiskRequest? BeginWrite(DiskBatch batch) => file.BeginWrite(batch);
+
+    /// <inheritdoc cref="GatheringFile.EndWrite"/>
+    public void EndWrite(DiskRequest request) => file.EndWrite(request);
+
+    /// <inheritdoc cref="GatheringFile.BeginSync"/>
+    public DiskRequest BeginSync(DiskBatch batch) => file.BeginSync(batch);
+
+    /// <inheritdoc cref="GatheringFile.EndSync"/>
+    public void EndSync(DiskRequest request) => file.EndSync(request);
 
     /// <summary>Has the device take a range that is in the page cache. It takes its own reference.</summary>
     /// <exception cref="DiskException">The disk failed; that is as final as a failed sync.</exception>
@@ -184,12 +189,7 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     }
 
     /// <summary>Makes the stored index entries survive a crash.</summary>
-    public void SyncIndexes()
-    {
-        segment.Index.FlushData();
-        segment.TimeIndex.FlushData();
-        segment.Transactions.Flush();
-    }
+    public void SyncIndexes() => Array.ForEach(IndexSyncs, sync => sync());
 
     /// <summary>Makes the segment survive a crash as it is, indexes included.</summary>
     public void Complete()

@@ -133,7 +133,7 @@ public sealed class GroupCommitTests
     {
         LogStand stand = new(options: LogStand.Options with { CommitJournalBytes = 4 << 20 });
         Assert.Equal(
-            [Path.Combine(stand.RootPath, CommitJournal.FileName)], SyncedByCommitOf(stand, JournalRound.LogBytesMax));
+            [Path.Combine(stand.RootPath, CommitJournal.FileName)], SyncedByCommitOf(stand, LogStand.JournaledBytesMax));
         Assert.Equal(1, stand.Log.RecoveryPoint);
     }
 
@@ -142,7 +142,7 @@ public sealed class GroupCommitTests
     {
         LogStand stand = new();
         Assert.Equal(
-            [stand.LogPath(0, SegmentNames.Log)], SyncedByCommitOf(stand, JournalRound.LogBytesMax + 1));
+            [stand.LogPath(0, SegmentNames.Log)], SyncedByCommitOf(stand, LogStand.JournaledBytesMax + 1));
         Assert.Equal(2, stand.Log.RecoveryPoint);
     }
 

@@ -122,7 +122,7 @@ public sealed class JournalOrderTests
             Span<PendingFlush> flushes = [flush];
             Assert.True(journal.TryCommit(flushes));
             // A cut of another log may fill the half right now.
-            stand.Log.CatchUp();
+            stand.Directory.Flusher.CatchUpNow([stand.Log]);
             stand.Log.CompleteFlush(flushes[0], isInFile: false);
         }
         Assert.Equal(2, stand.Log.DurableEndOffset);
@@ -245,7 +245,7 @@ public sealed class JournalOrderTests
     public void A_file_found_empty_after_a_kill_is_empty_for_good()
     {
         LogStand stand = new(logs: 2, options: LogStand.Options with { CommitJournalBytes = 1 << 20 });
-        int length = JournalRound.LogBytesMax / 2;
+        int length = LogStand.JournaledBytesMax / 2;
         stand.MustAppend(TestBatches.Make(1, new string('a', length)));
         stand.MustAppend(TestBatches.Make(1, new string('b', length)));
         stand.Flush();

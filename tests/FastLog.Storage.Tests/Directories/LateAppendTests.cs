@@ -1,6 +1,8 @@
+using FastLog.Storage.Flushing;
+
 namespace FastLog.Storage.Tests.Directories;
 
-/// <summary>What is appended to a log after its group commit has begun, while it waits for its own sync.</summary>
+/// <summary>What is appended to a log after its round has begun, while it waits for the sync of its segment.</summary>
 public sealed class LateAppendTests
 {
     private static readonly byte[] Large = TestBatches.Make(1, new string('v', CommitJournal.DataBytesMax));
@@ -8,13 +10,15 @@ public sealed class LateAppendTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_sync_commits_all_that_was_appended_before_it_began(bool gathers)
+    public void A_segment_step_commits_all_that_was_appended_before_it_began(bool gathers)
     {
         var stand = Open(gathers);
+        var before = stand.Directory.Flusher.Files;
 
-        var round = CommitAfterAnotherLog(stand, meanwhile: () => stand.MustAppend(Large));
+        CommitAfterTheJournal(stand, meanwhile: () => stand.MustAppend(Large));
 
-        Assert.Equal((3, 3L * Large.Length), (stand.Log.DurableEndOffset, round.LastRoundBytes));
+        Assert.Equal(3, stand.Log.DurableEndOffset);
+        Assert.Equal(before + new CommitTally(1, 1, 2L * Large.Length), stand.Directory.Flusher.Files);
         stand.CutPower(survival: 0);
         Assert.Equal(3, stand.ReadAll().Count);
     }
@@ -26,10 +30,9 @@ public sealed class LateAppendTests
     {
         var stand = Open(gathers);
 
-        CommitAfterAnotherLog(stand, meanwhile: () => OnNextSync(stand, () => stand.MustAppend(Large)));
+        var durableEnds = CommitWhile(stand, () => stand.MustAppend(Large));
 
-        Assert.Equal((2, 3), (stand.Log.DurableEndOffset, stand.Log.LogEndOffset));
-        stand.Flush();
+        Assert.Equal([2, 3], durableEnds);
         stand.CutPower(survival: 0);
         Assert.Equal(3, stand.ReadAll().Count);
     }
@@ -41,7 +44,7 @@ public sealed class LateAppendTests
     {
         var stand = Open(gathers: true);
 
-        CommitAfterAnotherLog(stand, meanwhile: () =>
+        var durableEnds = CommitWhile(stand, () =>
         {
             if (change == "roll")
             {
@@ -55,8 +58,7 @@ public sealed class LateAppendTests
             stand.MustAppend(Large);
         });
 
-        Assert.Equal(durableEnd, stand.Log.DurableEndOffset);
-        stand.Flush();
+        Assert.Equal([durableEnd, logEnd], durableEnds);
         stand.CutPower(survival: 0);
         Assert.Equal(logEnd, stand.ReadAll().Count);
     }
@@ -65,8 +67,7 @@ public sealed class LateAppendTests
     public void The_journal_goes_on_where_such_a_sync_has_ended()
     {
         var stand = Open(gathers: true);
-        CommitAfterAnotherLog(stand, meanwhile: () => stand.MustAppend(Large));
-        stand.Flush();
+        CommitAfterTheJournal(stand, meanwhile: () => stand.MustAppend(Large));
 
         stand.Append();
         stand.Flush();
@@ -113,13 +114,30 @@ public sealed class LateAppendTests
         return stand;
     }
 
-    private static CommitRound CommitAfterAnotherLog(LogStand stand, Action meanwhile)
+    // One round: the second log goes through the journal, and then the first one to its segment.
+    private static void CommitAfterTheJournal(LogStand stand, Action meanwhile)
     {
-        var round = stand.Directory.Flusher.Files;
-        AppendToBoth(stand);
+        stand.Logs[1].Append(TestBatches.Sequence(TestBatches.Make(1)), AppendOrigin.Client, leaderEpoch: 0);
+        stand.MustAppend(Large);
         OnNextSync(stand, meanwhile);
-        round.Commit([stand.Logs[1], stand.Log]);
-        return round;
+        stand.Flush();
+    }
+
+    /// <summary>Does something while a step syncs both logs.</summary>
+    /// <returns>The first log's durable end after that step, and after the next.</returns>
+    private static long[] CommitWhile(LogStand stand, Action meanwhile)
+    {
+        var durableEnd = -1L;
+        stand.Logs[1].Append(TestBatches.Sequence(Large), AppendOrigin.Client, leaderEpoch: 0);
+        stand.MustAppend(Large);
+        OnNextSync(stand, () =>
+        {
+            meanwhile();
+            stand.Simulation!.OnSyncing = _ =>
+                durableEnd = durableEnd < 0 && stand.Logs[1].DurableEndOffset == 2 ? stand.Log.DurableEndOffset : durableEnd;
+        });
+        stand.Flush();
+        return [durableEnd, stand.Log.DurableEndOffset];
     }
 
     private static void AppendToBoth(LogStand stand) =>

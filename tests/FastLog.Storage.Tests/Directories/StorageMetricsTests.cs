@@ -24,7 +24,7 @@ public sealed class StorageMetricsTests : IDisposable
         PartitionLog[] logs = [.. Enumerable.Range(0, 3).Select(i =>
             directory.CreateOrOpen(new TopicPartition("t", i), LogStand.TopicId, new LogConfig()))];
         byte[] batch = TestBatches.Make(5);
-        byte[] large = TestBatches.Make(5, new string('x', JournalRound.LogBytesMax / 4));
+        byte[] large = TestBatches.Make(5, new string('x', LogStand.JournaledBytesMax / 4));
 
         // A log alone with much is synced in its file; one with little goes through the journal, and so do three of those.
         logs[0].Append(TestBatches.Sequence(large), AppendOrigin.Client, 0);

@@ -325,7 +325,7 @@ public sealed class JournalDamageTests
     public void A_flipped_bit_in_a_batch_that_only_its_segment_holds_is_no_torn_write()
     {
         var position = (int)_stand.Log.SizeInBytes;
-        _stand.Append(text: new string('x', JournalRound.LogBytesMax));
+        _stand.Append(text: new string('x', LogStand.JournaledBytesMax));
         _stand.Append();
         _stand.Flush();
         Disk.FlipBit(_stand.LogPath(0, SegmentNames.Log), position + 1000, 2);

@@ -21,7 +21,7 @@ internal sealed class LogFuzz
     private readonly int _stepsPerCrash;
     private readonly bool _isCompacted;
 
-    public LogFuzz(int seed, long flushMessages)
+    public LogFuzz(int seed, long flushMessages, bool isPlanned = false)
     {
         _random = new Random(seed);
         _logs = new FuzzedLog[1 + _random.Next(LogsMax)];
@@ -52,8 +52,12 @@ internal sealed class LogFuzz
             BusyAppendsMin = seed / 8 % 2 * 2,
             UnreadMsMin = seed / 16 % 3 * 300,
             WritebackStepBytes = 512,
+            PlannerScale = isPlanned ? new(BlockBytes: 4 << (seed % 4), WindowMs: 400) : LogStand.Options.PlannerScale,
         };
         _stand = new LogStand(seed: seed, config: config, logs: _logs.Length, options: options, logger: _logger);
+        // These logs change between direct writes and the page cache all the time. A write that is cut within a batch's
+        // last bytes would then often end in the zeros of a direct write, where no start can tell it from damage.
+        Disk.CutWriteUnitBytes = isPlanned ? 512 : 1;
         for (int i = 0; i < _logs.Length; i++)
             _logs[i] = new FuzzedLog(_random, _stand, i);
         _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);

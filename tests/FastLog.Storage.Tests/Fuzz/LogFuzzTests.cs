@@ -31,14 +31,22 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task So_do_those_in_which_the_planner_sends_some_small_commits_to_their_segments()
+    {
+        int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
+        for (int seed = TestSeed.Value; seed < TestSeed.Value + Histories; seed++)
+            await Run(seed, operations, isPlanned: true);
+    }
+
+    [Fact]
     public Task A_crash_inside_a_write_that_a_full_disk_refuses_leaves_no_batch() => Run(36454908, 10_000);
 
     [Fact]
     public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
 
-    private async Task Run(int seed, int operations, long flushMessages = 1)
+    private async Task Run(int seed, int operations, long flushMessages = 1, bool isPlanned = false)
     {
-        LogFuzz fuzz = new(seed, flushMessages);
+        LogFuzz fuzz = new(seed, flushMessages, isPlanned);
         try
         {
             await fuzz.Run(operations);

@@ -49,7 +49,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
         {
             CheckOpen();
             var growthBytes = position + bytes.Length - inode.UsedBytes;
-            var written = files.StepWrite(path, bytes.Length, growthBytes, out var failure);
+            var written = files.StepWrite(path, position, bytes.Length, growthBytes, out var failure);
             if (written > 0)
             {
                 inode.Write(position, bytes.AsSpan(0, written));

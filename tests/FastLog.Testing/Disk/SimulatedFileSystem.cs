@@ -31,6 +31,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>What a write says that does not fit: ENOSPC, or EDQUOT.</summary>
     public int FullError { get; set; } = DiskException.OutOfSpace;
 
+    /// <summary>A write that a failure or a crash cuts short ends at a multiple of this in its file.</summary>
+    public int CutWriteUnitBytes { get; set; } = 1;
+
     /// <summary>Descriptors that the process has: opening one more, even a directory to sync it, is EMFILE.</summary>
     public int DescriptorsMax { get; set; } = int.MaxValue;
 
@@ -315,7 +318,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     }
 
     /// <summary>How many bytes of a write go through, and what it then fails with.</summary>
-    internal int StepWrite(string path, int sizeBytes, long growthBytes, out Exception? failure)
+    internal int StepWrite(string path, long position, int sizeBytes, long growthBytes, out Exception? failure)
     {
         var lackingBytes = growthBytes <= 0 || CapacityBytes == long.MaxValue
             ? 0
@@ -329,7 +332,8 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         {
             // A full disk has no more room for a write that is cut short.
             failure = stopped;
-            return Math.Min(_random.Next(sizeBytes + 1), fittingBytes);
+            var writtenBytes = Math.Min(_random.Next(sizeBytes + 1), fittingBytes);
+            return Math.Max(0, writtenBytes - (int)((position + writtenBytes) % CutWriteUnitBytes));
         }
 
         failure = lackingBytes > 0 ? new DiskException("pwrite", path, FullError) : null;

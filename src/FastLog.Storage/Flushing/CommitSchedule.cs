@@ -1,0 +1,181 @@
+using FastLog.Storage.Flushing.Planning;
+
+namespace FastLog.Storage.Flushing;
+
+/// <summary>
+/// Says what the flusher does next. A round takes all logs that wait, and the planner divides them into a journal step
+/// and a segment step, which run side by side. Segment steps run one at a time, and take the due catch-ups along.
+/// <para>The next round begins when the journal step is over, so small commits do not wait for segments. While the
+/// plan saves bytes it waits for the segment step too, because larger rounds need fewer writes for their bytes.</para>
+/// <para>A log is in one round at a time, since a commit counts on the one before it. The flusher calls the schedule
+/// under its lock.</para>
+/// </summary>
+internal sealed class CommitSchedule(
+    LogDirectoryOptions options, CommitJournal? journal, DeviceTraffic traffic, Func<double> nowMs)
+{
+    /// <summary>When so much waits, its round begins before the last journal step is over.</summary>
+    // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
+    public const int EarlyRoundBytesMin = 1024 * 1024;
+
+    private const double PauseShare = 0.125;
+    private const double PauseMsMax = 10;
+
+    private readonly CommitPlanning _planning = new(options.PlannerScale);
+    private readonly CatchUpQueue _catchUps = new();
+
+    // The logs that wait or are in a round, and whether each has asked for another commit since.
+    private readonly Dictionary<PartitionLog, bool> _logs = [];
+    private readonly List<PartitionLog> _waiting = [];
+    private readonly List<PartitionLog> _forSegments = [];
+    private long _waitingBytes;
+    private int _journalStepsCount;
+    private CommitStep? _segmentStep;
+    private double? _pauseEndMs;
+
+    public bool HasCommits => _logs.Count > 0;
+
+    /// <summary>Whether logs wait for the end of a pause between two rounds.</summary>
+    public bool IsPausing => _waiting.Count > 0 && _pauseEndMs is not null;
+
+    private double FilledShare => journal?.FilledShare ?? 0;
+
+    private bool IsRoundDue => _waiting.Count > 0
+        && (_journalStepsCount == 0 || (_journalStepsCount == 1 && _waitingBytes >= EarlyRoundBytesMin))
+        && !(_planning.SavesBytes && (_forSegments.Count > 0 || _segmentStep?.Commits.Count > 0))
+        && !IsPausing;
+
+    public void Add(PartitionLog log)
+    {
+        if (!_logs.TryAdd(log, false))
+        {
+            _logs[log] = true;
+            return;
+        }
+
+        AddWaiting(log);
+        if (_logs.Count == 1)
+        {
+            Measure();
+        }
+    }
+
+    public void Add(CatchUp catchUp) => _catchUps.Add(catchUp, nowMs());
+
+    /// <summary>Whether a runner should come. It waits out a pause by itself.</summary>
+    public bool HasStep(Work work) =>
+        (work.HasFlag(Work.Commits) && (IsRoundDue || IsPausing))
+        || (_segmentStep is null && (_forSegments.Count > 0 || (work.HasFlag(Work.CatchUps) && CatchUpInMs() == 0)));
+
+    /// <summary>In how many ms time alone makes a step due; <see cref="Timeout.Infinite"/> for never.</summary>
+    public int PauseMs() => IsPausing ? 1
+        : _segmentStep is null && CatchUpInMs() is >= 0 and var dueMs ? Math.Max(1, dueMs)
+        : Timeout.Infinite;
+
+    /// <summary>Fills an empty step with what is to be done now; false when there is nothing.</summary>
+    public bool TryBegin(CommitStep step, Work work)
+    {
+        _pauseEndMs = _pauseEndMs is { } endMs && nowMs() < endMs ? endMs : null;
+        if (work.HasFlag(Work.Commits) && IsRoundDue)
+        {
+            PlanRound(step.Commits);
+        }
+
+        if (step.Commits.Count > 0)
+        {
+            step.IsJournal = true;
+            _journalStepsCount++;
+        }
+        else if (_segmentStep is null)
+        {
+            step.Commits.AddRange(_forSegments);
+            _forSegments.Clear();
+            while (work.HasFlag(Work.CatchUps) && step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
+            {
+                step.Finishes = _catchUps.Take(nowMs(), FilledShare, step.CatchUps);
+            }
+
+            _segmentStep = step.IsEmpty ? null : step;
+        }
+
+        return !step.IsEmpty;
+    }
+
+    /// <summary>Takes a step back that has been run, and empties it.</summary>
+    /// <param name="step">The step.</param>
+    /// <param name="declined">The logs of a journal step that the journal could not take.</param>
+    public void End(CommitStep step, HashSet<PartitionLog> declined)
+    {
+        foreach (var log in step.Commits)
+        {
+            if (step.IsJournal && declined.Remove(log))
+            {
+                _forSegments.Add(log);
+            }
+            else if (_logs.Remove(log, out var hasAsked) && hasAsked)
+            {
+                _logs.Add(log, false);
+                AddWaiting(log);
+            }
+        }
+
+        if (step.IsJournal)
+        {
+            _journalStepsCount--;
+        }
+        else
+        {
+            _segmentStep = null;
+            PauseIfSaving(step);
+        }
+
+        step.Clear();
+        Measure();
+    }
+
+    public CommitLoad MeasureLoad()
+    {
+        if (!HasCommits)
+        {
+            Measure();
+        }
+
+        return _planning.Load;
+    }
+
+    private int CatchUpInMs() => _catchUps.IsEmpty ? Timeout.Infinite : _catchUps.DueInMs(nowMs(), FilledShare);
+
+    private void AddWaiting(PartitionLog log)
+    {
+        _waiting.Add(log);
+        _waitingBytes += log.UncommittedBytes;
+    }
+
+    private void PlanRound(List<PartitionLog> forJournal)
+    {
+        _planning.BeginRound();
+        foreach (var log in _waiting)
+        {
+            var mayUseJournal = journal is { Failure: null } && log.MayUseJournal;
+            var usesJournal = _planning.ChoosesJournal(Math.Max(0, log.UncommittedBytes), mayUseJournal);
+            (usesJournal ? forJournal : _forSegments).Add(log);
+        }
+
+        // After a round and not before it, so that an append on a quiet disk is still committed at once.
+        _pauseEndMs = options.FlushBackoffMs > 0 && _waitingBytes > 0 ? nowMs() + options.FlushBackoffMs : null;
+        _waiting.Clear();
+        _waitingBytes = 0;
+    }
+
+    // The producers that were just answered send again at once. A round that waits for them takes twice the bytes of
+    // each log, and so half the writes. The device loses little time, and a throttled one has none to lose.
+    private void PauseIfSaving(CommitStep ended)
+    {
+        if (_planning.SavesBytes && ended.Commits.Count > 0)
+        {
+            _pauseEndMs = Math.Max(_pauseEndMs ?? 0, nowMs() + Math.Min(_planning.RoundMs * PauseShare, PauseMsMax));
+        }
+    }
+
+    private void Measure() =>
+        _planning.Advance(nowMs() / 1000, HasCommits || _segmentStep is not null, traffic.WrittenBytes);
+}

@@ -1,0 +1,33 @@
+namespace FastLog.Storage.Flushing;
+
+/// <summary>What a runner of the flusher may take up.</summary>
+[Flags]
+internal enum Work
+{
+    Commits = 1,
+    CatchUps = 2,
+}
+
+/// <summary>The part of a round that one thread does: either the journal's or the segments'.</summary>
+internal sealed class CommitStep
+{
+    public bool IsJournal { get; set; }
+
+    /// <summary>The logs whose appends wait for this step.</summary>
+    public List<PartitionLog> Commits { get; } = [];
+
+    /// <summary>The logs whose segments take over from the journal.</summary>
+    public List<PartitionLog> CatchUps { get; } = [];
+
+    /// <summary>The catch-up whose last logs these are; null for none.</summary>
+    public CatchUp? Finishes { get; set; }
+
+    public bool IsEmpty => Commits.Count == 0 && CatchUps.Count == 0 && Finishes is null;
+
+    public void Clear()
+    {
+        Commits.Clear();
+        CatchUps.Clear();
+        (IsJournal, Finishes) = (false, null);
+    }
+}

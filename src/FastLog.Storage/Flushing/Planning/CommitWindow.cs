@@ -1,0 +1,42 @@
+namespace FastLog.Storage.Flushing.Planning;
+
+/// <summary>What the commits of one log directory did in a short time.</summary>
+/// <param name="Seconds">The length of that time.</param>
+/// <param name="BusySeconds">For how long a commit waited or the device worked for one.</param>
+/// <param name="RoundsCount">The rounds that began.</param>
+/// <param name="Planned">What these rounds cost in the end.</param>
+/// <param name="WrittenBytes">What the device took in this time, for these rounds and for earlier ones.</param>
+internal readonly record struct CommitWindow(
+    double Seconds, double BusySeconds, int RoundsCount, CommitCost Planned, long WrittenBytes)
+{
+    private const double BusyShareMin = 0.85;
+
+    public double BusyShare => BusySeconds / Seconds;
+
+    /// <summary>
+    /// The bytes that the device takes in a second of work. Plans are compared by this and their amplification. The
+    /// committed bytes would mislead, because the journal puts the second write of its bytes off.
+    /// </summary>
+    public double DeviceBytesPerSecond => WrittenBytes / BusySeconds;
+
+    /// <summary>Whether much of the device's work was left over from the journal of an earlier plan.</summary>
+    public bool HasBacklog => WrittenBytes > 1.15 * Planned.DeviceBytes;
+
+    /// <summary>The same rates with half the weight, for a sum in which recent windows count most.</summary>
+    public CommitWindow Faded => new(Seconds / 2, BusySeconds / 2, RoundsCount / 2, Planned.Half, WrittenBytes / 2);
+
+    public static CommitWindow operator +(CommitWindow one, CommitWindow other) => new(
+        one.Seconds + other.Seconds,
+        one.BusySeconds + other.BusySeconds,
+        one.RoundsCount + other.RoundsCount,
+        one.Planned + other.Planned,
+        one.WrittenBytes + other.WrittenBytes);
+
+    /// <summary>
+    /// Whether bytes queued for the device. Rounds follow each other without a pause under a light load too, but then
+    /// they stay small.
+    /// </summary>
+    public bool IsSaturated(PlannerScale scale) => BusyShare >= BusyShareMin
+        && WrittenBytes > 0
+        && Planned.RecordBytes > (long)RoundsCount * scale.EntryBytesMax;
+}

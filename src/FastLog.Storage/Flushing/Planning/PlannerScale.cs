@@ -1,0 +1,16 @@
+namespace FastLog.Storage.Flushing.Planning;
+
+/// <summary>The sizes and the time by which commits are planned. A simulation shrinks them to fit its records.</summary>
+/// <param name="BlockBytes">The least that the device writes.</param>
+/// <param name="WindowMs">For how long commits are measured before the plan may change.</param>
+internal readonly record struct PlannerScale(int BlockBytes, int WindowMs)
+{
+    /// <summary>Half a second covers several of the periods in which a throttled volume gets its allowance.</summary>
+    public static PlannerScale Real { get; } = new(IFile.BlockBytes, WindowMs: 500);
+
+    /// <summary>The most that one entry of the journal holds.</summary>
+    public int EntryBytesMax => 32 * BlockBytes;
+
+    /// <summary>Cloud volumes count a longer write as several.</summary>
+    public int WriteBytesMax => 64 * BlockBytes;
+}

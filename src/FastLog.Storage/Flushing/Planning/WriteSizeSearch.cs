@@ -1,0 +1,162 @@
+namespace FastLog.Storage.Flushing.Planning;
+
+/// <summary>
+/// Finds the mean size of a write at which a saturated device commits most. For a volume with one cap on bytes and
+/// one on writes, that is about their quotient. No device tells it, so the search tries another size for a moment, and
+/// keeps it only if the device has carried more.
+/// <para>It starts from the plan for low latency, which has no size, and returns there when the device or the load has
+/// clearly changed, as after the end of a burst. Failed trials make the steps smaller, and then the pauses longer.
+/// </para>
+/// </summary>
+internal sealed class WriteSizeSearch(PlannerScale scale)
+{
+    private const double StepMax = 3;
+    private const double StepMin = 1.25;
+    private const int PauseWindowsMin = 6;
+    private const int PauseWindowsMax = 128;
+    private const int TrialWindowsMax = 4;
+    private const int BacklogWindowsMax = 3;
+
+    // A rate of bytes, or a mean size of commits, that differs by such a factor belongs to another device or load.
+    private const double DeviceChangeMin = 1.5;
+    private const double LoadChangeMin = 2.5;
+
+    // A window that ends just before or after a throttled volume gets its allowance is off by so much.
+    private const double WindowError = 0.12;
+
+    // The journal gets all bytes back only when it would leave the device this much room.
+    private const double JournalLoadMax = 0.7;
+
+    // What was measured with the plan that has no size, with the plan that is kept, and with the one on trial.
+    private CommitWindow _start;
+    private CommitWindow _kept;
+    private CommitWindow _tried;
+    private double? _size;
+    private double? _trialSize;
+    private double _step = StepMax;
+    private bool _triesSmaller = true;
+    private int _triedWindows;
+    private int _pauseWindows;
+    private int _waitWindows;
+    private int _backlogWindows;
+
+    /// <summary>Whether the device is the limit, or would be if all small commits went through the journal.</summary>
+    public bool IsLimit { get; private set; }
+
+    /// <summary>The mean size of a write to aim for; null for the plan that has the lowest latency.</summary>
+    public double? BytesPerWrite => IsLimit ? _trialSize ?? _size : null;
+
+    /// <summary>The bytes that the device took in a second when it was last saturated; 0 if it never was.</summary>
+    public double DeviceBytesPerSecond { get; private set; }
+
+    public void Observe(in CommitWindow window)
+    {
+        var (wasLimit, isSaturated) = (IsLimit, window.IsSaturated(scale));
+        var journalBytesPerSecond = 2 * window.Planned.RecordBytes / window.Seconds;
+        IsLimit = isSaturated
+            || (wasLimit && _size is not null && journalBytesPerSecond > JournalLoadMax * DeviceBytesPerSecond);
+        if (!IsLimit || !wasLimit)
+        {
+            // The first saturated window has used up what the volume had saved, so it tells nothing.
+            (_trialSize, _backlogWindows) = (null, 0);
+        }
+        else if (BytesPerWrite is not null && window.HasBacklog && _backlogWindows < BacklogWindowsMax)
+        {
+            _backlogWindows++;
+        }
+        else if (_trialSize is not null)
+        {
+            Judge(window);
+        }
+        else if (isSaturated)
+        {
+            Measure(window);
+        }
+    }
+
+    private static bool Differ(double one, double other, double factor) =>
+        !(one < factor * other && other < factor * one);
+
+    // If bytes alone were the limit, the saved bytes would be the gain. A plan with more writes has to show half of
+    // that, so that noise does not lead away from the journal, which costs less processor time.
+    private static double LeadOf(in CommitWindow moreWrites, in CommitWindow fewerWrites)
+    {
+        var saving = Math.Max(0, (fewerWrites.Planned.Amplification / moreWrites.Planned.Amplification) - 1);
+        return (moreWrites.DeviceBytesPerSecond / fewerWrites.DeviceBytesPerSecond * (1 + saving)) - 1 - (saving / 2);
+    }
+
+    private void Measure(in CommitWindow window)
+    {
+        var hasChanged = Differ(window.DeviceBytesPerSecond, _start.DeviceBytesPerSecond, DeviceChangeMin)
+            || Differ(window.Planned.BytesPerLog, _kept.Planned.BytesPerLog, LoadChangeMin);
+        _kept = hasChanged ? window : _kept.Faded + window;
+        (DeviceBytesPerSecond, _backlogWindows) = (_kept.DeviceBytesPerSecond, 0);
+        if (hasChanged)
+        {
+            (_start, _step, _pauseWindows, _waitWindows) = (window, StepMax, 0, 0);
+        }
+
+        if (_size is not null && (hasChanged || LeadOf(_kept, _start) < -WindowError / 2))
+        {
+            (_size, _kept) = (null, hasChanged ? default : _start);
+        }
+        else if (--_waitWindows < 0)
+        {
+            BeginTrial();
+        }
+    }
+
+    // The step starts from the size that the load gave. The aim may lie far outside what the load allows.
+    private void BeginTrial()
+    {
+        (_start, _triesSmaller) = _size is null ? (_kept, true) : (_start, _triesSmaller);
+        _trialSize = _kept.Planned.BytesPerWrite * (_triesSmaller ? 1 / _step : _step);
+        (_tried, _triedWindows, _backlogWindows) = (default, 0, 0);
+    }
+
+    private void Judge(in CommitWindow window)
+    {
+        _tried += window;
+        var lead = _triesSmaller ? LeadOf(_tried, _kept) : -LeadOf(_kept, _tried);
+        var isSamePlan = !Differ(_tried.Planned.BytesPerWrite, _kept.Planned.BytesPerWrite, Math.Sqrt(StepMin));
+        if (isSamePlan)
+        {
+            // All that can go straight to the segments does. A little room lets that hold when the load varies.
+            _size = _triesSmaller && _size is { } size ? Math.Min(size, _kept.Planned.BytesPerWrite / StepMin) : _size;
+            Reject();
+        }
+        else if (++_triedWindows == TrialWindowsMax || Math.Abs(lead) >= WindowError / _triedWindows)
+        {
+            if (lead > 0)
+            {
+                Keep(goesOn: window.IsSaturated(scale));
+            }
+            else
+            {
+                Reject();
+            }
+        }
+    }
+
+    private void Keep(bool goesOn)
+    {
+        (_step, _pauseWindows) = _size is null ? (StepMax, 0) : (_step, _pauseWindows);
+        (_size, _kept, _trialSize) = (_trialSize, _tried, null);
+        _waitWindows = _pauseWindows;
+        if (goesOn && _pauseWindows == 0)
+        {
+            BeginTrial();
+        }
+    }
+
+    // Smaller sizes are tried first, with ever smaller steps. From then on the two directions take turns. Where
+    // no size has helped yet, a trial is likely to cost and the next one can wait.
+    private void Reject()
+    {
+        (_trialSize, _backlogWindows) = (null, 0);
+        _waitWindows = _pauseWindows =
+            _size is not null && _step > StepMin ? 0 : Math.Clamp(3 * _pauseWindows, PauseWindowsMin, PauseWindowsMax);
+        _triesSmaller = _step > StepMin || !_triesSmaller;
+        _step = Math.Max(StepMin, _step / 2);
+    }
+}
