@@ -15,6 +15,7 @@ internal sealed record RareBranch(string Name, string Mark, string Profile)
         new("a start cuts a torn write", "Truncating /", "brokers"),
         new("a start replays the journal", "Replayed the commit journal", "brokers"),
         new("a broker dies with gathered records", NodeMachine.GatheredNote, "disks"),
+        new("a broker dies while its disk is the limit", CappedDisk.SavingNote, "brokers"),
         new("damaged records are repaired", "(records-repaired)", "rot"),
         new("an operator elects uncleanly", "asks for an unclean election", "disks"),
         new("a transaction is fenced", ": ProducerFenced", "mixed"),

@@ -78,6 +78,9 @@ internal sealed record BrokerPlan
     /// <summary>The longest time a disk takes to sync.</summary>
     public required int SyncMsMax { get; init; }
 
+    /// <summary>Null where a sync takes its time whatever it writes.</summary>
+    public CappedDisk? Cap { get; init; }
+
     public required int SegmentBytes { get; init; }
 
     /// <summary>Whether index.interval.bytes is so small that even short segments have index entries.</summary>
@@ -160,6 +163,7 @@ internal sealed record BrokerPlan
     public BrokerPlan Vary(SimulatedWorld world)
     {
         var replicasCount = world.Pick([1, 2, 2, 3, ReplicasCount, ReplicasCount]);
+        var cap = CommitJournalBytes > 0 ? CappedDisk.Draw(world) : null;
         return this with
         {
             ReplicasCount = replicasCount,
@@ -167,6 +171,8 @@ internal sealed record BrokerPlan
             HasMetadataApart = world.Happens(0.5),
             HasPipelines = world.Happens(0.5),
             IsSynced = world.Happens(0.75),
+            Cap = cap,
+            ProduceMsMax = cap is null ? ProduceMsMax : Math.Min(ProduceMsMax, 20),
             AppendBufferBytes = world.Pick([0, 32, 64, 64]) * 1024,
         };
     }

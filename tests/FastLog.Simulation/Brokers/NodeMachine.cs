@@ -34,6 +34,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     private SimulatedEnvironment? _environment;
     private TaskCompletionSource<bool> _stopAsked = new();
     private Action? _whenDown;
+    private (long Bytes, long Writes) _charged;
     private bool _isStopping;
     private Guid _directoryId;
 
@@ -173,6 +174,11 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
             World.History.Note($"broker {this} {GatheredNote}");
         }
 
+        if (Node?.LogDirectories.Any(directory => directory.CommitLoad.BytesPerWrite is not null) == true)
+        {
+            World.History.Note($"broker {this} {CappedDisk.SavingNote}");
+        }
+
         if (_whenDown is { } next)
         {
             World.After(0, next);
@@ -188,10 +194,10 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         var environment = new SimulatedEnvironment(
             Clock, World.Random, (delayMs, action) => World.After(delayMs, () => Do(boot, action)))
         {
-            DelayMsOf = DrawDelayMs,
+            DelayMsOf = work => DrawDelayMs(work) + CappedMsOf(work),
         };
         environment.Replace<INetwork>(_ => new NodeNetwork(cluster, this));
-        environment.Replace<LogDirectoryOptions>(options => options with
+        environment.Replace<LogDirectoryOptions>(options => (cluster.Plan.Cap?.Tune(options) ?? options) with
         {
             NewDirectoryId = cluster.Mistake.DirectoryIdOfEmptied(_directoryId) ?? options.NewDirectoryId,
             SpaceReserveBytes = 64 * 1024,
@@ -212,6 +218,19 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         work.StartsWith("flusher", StringComparison.Ordinal) || work.StartsWith("disk probe", StringComparison.Ordinal)
             ? World.Random.Next(cluster.Plan.SyncMsMax + 1) + SlowSyncMs
             : World.Happens(0.05) ? World.Random.Next(1, 4) : 0;
+
+    // The next commit waits until the volume has taken what was written since the last one.
+    private long CappedMsOf(string work)
+    {
+        if (cluster.Plan.Cap is not { } cap || !work.StartsWith("flusher", StringComparison.Ordinal))
+        {
+            return 0;
+        }
+
+        var before = _charged;
+        _charged = (Disk.WrittenBytes, Disk.Steps.GetValueOrDefault("pwrite"));
+        return cap.DelayMsOf(Math.Max(0, _charged.Bytes - before.Bytes), Math.Max(0, _charged.Writes - before.Writes));
+    }
 
     private void AskToStop(bool handsOver, Action? whenDown)
     {

@@ -53,6 +53,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
             if (written > 0)
             {
                 inode.Write(position, bytes.AsSpan(0, written));
+                files.WrittenBytes += written;
             }
 
             if (failure is not null)

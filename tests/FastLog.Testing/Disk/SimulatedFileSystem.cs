@@ -67,6 +67,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Whether the machine has stopped at such a step and was not started again.</summary>
     public bool HasStopped => _isDown;
 
+    /// <summary>The bytes of all writes so far.</summary>
+    public long WrittenBytes { get; internal set; }
+
     /// <summary>Steps so far, by call.</summary>
     public Dictionary<string, int> Steps { get; } = [];
 
