@@ -9,8 +9,6 @@ namespace FastLog.Storage.Flushing.Planning;
 internal readonly record struct CommitWindow(
     double Seconds, double BusySeconds, int RoundsCount, CommitCost Planned, long WrittenBytes)
 {
-    private const double BusyShareMin = 0.85;
-
     public double BusyShare => BusySeconds / Seconds;
 
     /// <summary>
@@ -36,7 +34,7 @@ internal readonly record struct CommitWindow(
     /// Whether bytes queued for the device. Rounds follow each other without a pause under a light load too, but then
     /// they stay small.
     /// </summary>
-    public bool IsSaturated(PlannerScale scale) => BusyShare >= BusyShareMin
+    public bool IsSaturated(PlannerScale scale) => BusyShare >= scale.BusyShareMin
         && WrittenBytes > 0
         && Planned.RecordBytes > (long)RoundsCount * scale.EntryBytesMax;
 }

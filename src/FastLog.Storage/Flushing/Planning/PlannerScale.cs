@@ -3,7 +3,8 @@ namespace FastLog.Storage.Flushing.Planning;
 /// <summary>The sizes and the time by which commits are planned. A simulation shrinks them to fit its records.</summary>
 /// <param name="BlockBytes">The least that the device writes.</param>
 /// <param name="WindowMs">For how long commits are measured before the plan may change.</param>
-internal readonly record struct PlannerScale(int BlockBytes, int WindowMs)
+/// <param name="BusyShareMin">A device that is busy for less of the time is not saturated.</param>
+internal readonly record struct PlannerScale(int BlockBytes, int WindowMs, double BusyShareMin = 0.85)
 {
     /// <summary>Half a second covers several of the periods in which a throttled volume gets its allowance.</summary>
     public static PlannerScale Real { get; } = new(IFile.BlockBytes, WindowMs: 500);
