@@ -66,9 +66,9 @@ public static class StorageMetrics
             "By",
             "Mean size of a device write that commits aim for while the device is the limit; 0 while it is not.");
         meter.CreateObservableGauge(
-            "fastlog.commit.device.limit",
+            "fastlog.commit.device.bytes.per.second",
             () => PerDirectory(directories, directory => (long)directory.CommitLoad.DeviceBytesPerSecond),
-            "By/s",
+            null,
             "Bytes per second that the device took when it was last saturated; 0 if it never was.");
     }
 

@@ -70,7 +70,8 @@ internal static class LogKeys
         IntKey("log.index.cache.bytes", "33554432", AtLeast(0), Low, ReadOnly,
             "FastLog's own: the most memory in each log directory for the index pages that fetches search.").Used(),
         IntKey("num.sync.threads.per.data.dir", "16", Between(1, 256), Low, ReadOnly,
-            "FastLog's own: how many segments a group commit syncs at the same time in each log directory.").Used(),
+            "FastLog's own: how many threads sync the segments of a group commit in each log directory where the "
+            + "kernel refuses asynchronous I/O. With 1, segments are always synced one after the other.").Used(),
         LongKey("log.scrub.period.ms", "604800000", AtLeastOr(1000, -1), Medium, ClusterWide,
             "FastLog's own: the broker reads and checks every segment once in this time, and repairs damage from other "
             + "replicas; -1 turns that pass off.").Used(),

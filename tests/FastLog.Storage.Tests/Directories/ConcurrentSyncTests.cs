@@ -231,7 +231,7 @@ public sealed class ConcurrentSyncTests
     }
 
     [Fact]
-    public void A_failed_sync_of_the_logs_names_is_final_for_the_other_lane_too()
+    public void A_failed_sync_of_the_logs_names_is_final_for_the_other_steps_too()
     {
         var stand = new LogStand();
         stand.Simulation!.Fault = (call, _) => call == "fsync" ? DiskException.InputOutputError : 0;
