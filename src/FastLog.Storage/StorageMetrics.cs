@@ -57,7 +57,8 @@ public static class StorageMetrics
             "Bytes of records made durable, by the way it was done; the journal's are written twice.");
         meter.CreateObservableGauge(
             "fastlog.commit.saturation",
-            () => directories.Select(directory => new Measurement<double>(directory.CommitLoad.SaturatedShare, Tag(directory))),
+            () => directories.Select(
+                directory => new Measurement<double>(directory.CommitLoad.SaturatedShare, Tag(directory))),
             null,
             "Share of about the last ten seconds in which commits queued for the device, from 0 to 1.");
         meter.CreateObservableGauge(

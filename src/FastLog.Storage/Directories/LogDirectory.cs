@@ -68,7 +68,9 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
         var batch = new DiskBatch("sync " + path, startsThreads ? options.SyncThreadsMax : 1);
         _flusher = new GroupCommitFlusher(path, this, _resources, _journal, batch, Fail);
-        _journal?.OnHalfFull = (number, logs) => _flusher.Enqueue(CatchUp.OfHalf(logs, startsThreads, () => FreeHalf(number)));
+        _journal?.OnHalfFull = (number, logs) =>
+            _flusher.Enqueue(CatchUp.OfHalf(logs, startsThreads, () => FreeHalf(number)));
+        _journal?.UseReserve = Space.UseReserve;
         _journal?.OnAbandoned = ReportAbandonedJournal;
     }
 

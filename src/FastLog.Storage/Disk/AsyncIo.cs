@@ -138,7 +138,8 @@ internal sealed unsafe partial class AsyncIo : IDisposable
     private bool TrySetUp()
     {
         nint context = 0;
-        if (_context == 0 && !_isDisposed && Calls is { } calls && Call(calls.Setup, RequestsMax, (nint)(&context), 0) == 0)
+        if (_context == 0 && !_isDisposed
+            && Calls is { } calls && Call(calls.Setup, RequestsMax, (nint)(&context), 0) == 0)
         {
             _context = context;
             _blocks = GC.AllocateArray<ControlBlock>(RequestsMax, pinned: true);

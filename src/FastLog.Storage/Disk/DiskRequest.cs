@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace FastLog.Storage;
 
-/// <summary>One write or sync of a <see cref="DiskBatch"/>. The batch uses the object again for later requests.</summary>
+/// <summary>One write or sync of a <see cref="DiskBatch"/>. The batch uses the object again later.</summary>
 internal sealed class DiskRequest
 {
     private Memory<byte> _lastBlock;

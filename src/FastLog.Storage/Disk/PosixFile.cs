@@ -167,10 +167,11 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
 
     /// <summary>
     /// Sets the length ahead of an asynchronous write, because ext4 waits for a write that makes its file longer. It
-    /// goes no further than that write, so other programs see no more zeros than a direct write leaves anyway.
+    /// goes no further than that write, so other programs find zeros there only for a moment. Recovery cuts them off.
     /// </summary>
     public bool TryExtendTo(long length) =>
-        Libc.Seek(handle, 0, Libc.FromEnd) is >= 0 and var found && (found >= length || Libc.Truncate(handle, length) == 0);
+        Libc.Seek(handle, 0, Libc.FromEnd) is >= 0 and var found
+        && (found >= length || Libc.Truncate(handle, length) == 0);
 
     public void FlushData()
     {

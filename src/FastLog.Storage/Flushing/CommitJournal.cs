@@ -31,6 +31,8 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private ExceptionDispatchInfo? _syncFailure;
     private JournalHeader _header = new(0, halfBytes);
     private long _summarizedSequence;
+    private long _freedSequence = -1;
+    private volatile string? _abandonedPath;
     private int _half;
     private int _usedBytes;
     private int _otherBytes = 1;
@@ -59,6 +61,9 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     /// <summary>Told when the journal's own device has failed, and the segments have taken over.</summary>
     public Action<DiskException>? OnAbandoned { get; set; }
+
+    /// <summary>Does a write that a full disk must not stop.</summary>
+    public Action<Action> UseReserve { get; set; } = write => write();
 
     /// <summary>Why the journal takes nothing any more; null while it works.</summary>
     public DiskException? Failure
@@ -173,16 +178,11 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         }
     }
 
-    /// <summary>The logs of a full half have caught up; it may be written again.</summary>
-    public void Free(long firstSequence)
-    {
-        lock (_lock)
-        {
-            // Unless all was restarted meanwhile, and the half of that number is no more.
-            if (firstSequence == _firstSequences[1 - _half])
-                (_otherIsFree, _ledger.ObsoleteSequence) = (true, _firstSequences[_half]);
-        }
-    }
+    /// <summary>
+    /// The logs of a full half have caught up; it may be written again. The next write takes note of that, so the
+    /// caller does not wait for the journal's device.
+    /// </summary>
+    public void Free(long firstSequence) => Volatile.Write(ref _freedSequence, firstSequence);
 
     /// <summary>
     /// Notes in the header's block how far the journal is synced. Nothing else says that of the last round, or survives
@@ -243,7 +243,8 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private bool IsLive(PartitionLog log) =>
         _file is not null && log.JournaledSequence >= Math.Max(1, Math.Min(_firstSequences[0], _firstSequences[1]));
 
-    private bool IsOfOwnDevice(DiskException failure) => !failure.IsOutOfSpace && Place.IsOnOwnDevice(failure.Path);
+    private bool IsOfOwnDevice(DiskException failure) =>
+        !failure.IsOutOfSpace && (Place.IsOnOwnDevice(failure.Path) || failure.Path == _abandonedPath);
 
     private void UseDevice(Action use)
     {
@@ -268,7 +269,8 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
             _syncFailure ??= ExceptionDispatchInfo.Capture(failure);
             SyncAllLogs();
             _guard.Release();
-            Place.Leave();
+            _abandonedPath = FilePath;
+            UseReserve(Place.Leave);
             Dispose();
             Array.ForEach(_logs, half => half.Clear());
             (Failure, _isGuarded) = (failure, false);
@@ -294,8 +296,16 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
         return size;
     }
 
+    private void NoteFreedHalf()
+    {
+        // Unless all was restarted meanwhile, and the half of that number is no more.
+        if (Interlocked.Exchange(ref _freedSequence, -1) == _firstSequences[1 - _half])
+            (_otherIsFree, _ledger.ObsoleteSequence) = (true, _firstSequences[_half]);
+    }
+
     private void WriteDueSummary()
     {
+        NoteFreedHalf();
         var isDue = Interlocked.Exchange(ref _isSummaryDue, false);
         if (isDue && _file is not null && _isGuarded && _summarizedSequence != _ledger.Sequence)
         {
@@ -308,6 +318,7 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     {
         if (sizeBytes > halfBytes || Failure is not null)
             return false;
+        NoteFreedHalf();
         if (_file is null)
             Create();
         if (_isInterrupted)

@@ -63,8 +63,8 @@ internal sealed class CommitSchedule(
 
     /// <summary>Whether a runner should come. It waits out a pause by itself.</summary>
     public bool HasStep(Work work) =>
-        (work.HasFlag(Work.Commits) && (IsRoundDue || IsPausing))
-        || (_segmentStep is null && (_forSegments.Count > 0 || (work.HasFlag(Work.CatchUps) && CatchUpInMs() == 0)));
+        (work.HasFlag(Work.Commits) && (IsRoundDue || IsPausing || (_segmentStep is null && _forSegments.Count > 0)))
+        || (work.HasFlag(Work.CatchUps) && _segmentStep is null && CatchUpInMs() == 0);
 
     /// <summary>In how many ms time alone makes a step due; <see cref="Timeout.Infinite"/> for never.</summary>
     public int PauseMs() => IsPausing ? 1
@@ -87,14 +87,13 @@ internal sealed class CommitSchedule(
         }
         else if (_segmentStep is null)
         {
-            step.Commits.AddRange(_forSegments);
-            _forSegments.Clear();
-            while (work.HasFlag(Work.CatchUps) && step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
-            {
-                step.Finishes = _catchUps.Take(nowMs(), FilledShare, step.CatchUps);
-            }
-
+            FillSegmentStep(step, work);
             _segmentStep = step.IsEmpty ? null : step;
+        }
+
+        if (!step.IsEmpty)
+        {
+            Measure();
         }
 
         return !step.IsEmpty;
@@ -146,8 +145,30 @@ internal sealed class CommitSchedule(
 
     private void AddWaiting(PartitionLog log)
     {
+        // The quorum must not wait for a round, or for a journal whose device hangs.
+        if (log.Partition.IsMetadata)
+        {
+            _forSegments.Add(log);
+            return;
+        }
+
         _waiting.Add(log);
         _waitingBytes += log.UncommittedBytes;
+    }
+
+    private void FillSegmentStep(CommitStep step, Work work)
+    {
+        if (work.HasFlag(Work.Commits))
+        {
+            step.Commits.AddRange(_forSegments);
+            _forSegments.Clear();
+        }
+
+        var takesCatchUps = work.HasFlag(Work.CatchUps) && !step.Commits.Exists(log => log.Partition.IsMetadata);
+        while (takesCatchUps && step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
+        {
+            step.Finishes = _catchUps.Take(nowMs(), FilledShare, step.CatchUps);
+        }
     }
 
     private void PlanRound(List<PartitionLog> forJournal)
@@ -176,6 +197,11 @@ internal sealed class CommitSchedule(
         }
     }
 
-    private void Measure() =>
-        _planning.Advance(nowMs() / 1000, HasCommits || _segmentStep is not null, traffic.WrittenBytes);
+    // The schedule's own pause is a cost of the plan, but log.flush.backoff.ms says nothing about the device.
+    private void Measure()
+    {
+        var isWaiting = HasCommits && !(options.FlushBackoffMs > 0 && _pauseEndMs is not null);
+        var isBusy = isWaiting || _journalStepsCount > 0 || _segmentStep is not null;
+        _planning.Advance(nowMs() / 1000, isBusy, traffic.WrittenBytes);
+    }
 }

@@ -115,7 +115,7 @@ internal sealed class GroupCommitFlusher
         sleeper?.Wake();
     }
 
-    /// <summary>Has segments synced along with the commits. After a failure or a stop the catch-up is never done.</summary>
+    /// <summary>Has segments synced along with the commits. A failure or a stop leaves that undone.</summary>
     public void Enqueue(CatchUp catchUp)
     {
         IWorker? sleeper;
@@ -173,7 +173,7 @@ internal sealed class GroupCommitFlusher
     /// <summary>Does the commits that wait on the caller's thread; for a flusher that a test has not started.</summary>
     public void RunWaiting() => RunAll(Work.Commits);
 
-    /// <summary>Does the catch-ups that wait on the caller's thread, as <see cref="RunWaiting"/> does commits.</summary>
+    /// <summary>Does the catch-ups that wait on the caller's thread, for such a flusher too.</summary>
     public void RunCatchUp() => RunAll(Work.CatchUps);
 
     /// <summary>Returns when all that was dirty at the call is committed, or the flusher stopped.</summary>
@@ -306,7 +306,9 @@ internal sealed class GroupCommitFlusher
             _home.SyncNames();
         }
 
-        var tally = step.IsJournal ? runner.JournalStep.Commit(step.Commits) : WriteSegments(step.Commits, step.CatchUps);
+        var tally = step.IsJournal
+            ? runner.JournalStep.Commit(step.Commits)
+            : WriteSegments(step.Commits, step.CatchUps);
         if (tally.LogsCount > 0)
         {
             Metrics?.Record(runner.MeasuredFrom, (int)tally.LogsCount, tally.SizeInBytes);
@@ -319,6 +321,7 @@ internal sealed class GroupCommitFlusher
 
     private CommitTally WriteSegments(List<PartitionLog> commits, List<PartitionLog> catchUps)
     {
+        using var answer = FollowUp.Offer();
         lock (_segmentLock)
         {
             return _segmentStep.Run(commits, catchUps);

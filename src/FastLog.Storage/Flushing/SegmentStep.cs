@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using FastLog.Records;
 
 namespace FastLog.Storage.Flushing;
 
@@ -23,7 +22,6 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
         CommitTally tally = default;
         try
         {
-            // A file must not be in a batch twice, so the catch-up comes second, and finds its log done if it was here.
             foreach (var log in commits)
             {
                 if (log.TryBeginFlush(home, out var flush))
@@ -34,6 +32,7 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
 
             foreach (var log in catchUps)
             {
+                // A log that this step commits needs no catch-up, and its file must not be in a batch twice.
                 if (!Has(log) && log.TryBeginCatchUp(home, out var flush))
                 {
                     Add(flush, isCommit: false, ref tally);
@@ -78,7 +77,6 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
     {
         Write();
         Sync();
-        using var answer = FollowUp.Offer();
         foreach (ref var part in CollectionsMarshal.AsSpan(_parts))
         {
             if (part.IsCommit)
@@ -124,7 +122,7 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
             }
 
             batch.Run();
-            ThrowIfAnyFailed();
+            MarkCommittedOrThrow();
         }
         finally
         {
@@ -146,7 +144,7 @@ internal sealed class SegmentStep(ILogHome home, DiskBatch batch)
         }
     }
 
-    private void ThrowIfAnyFailed()
+    private void MarkCommittedOrThrow()
     {
         foreach (ref var part in CollectionsMarshal.AsSpan(_parts))
         {

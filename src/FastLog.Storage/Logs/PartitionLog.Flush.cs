@@ -36,7 +36,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>What the newest segment has only in memory. It takes no lock of the log, so it may be wrong.</summary>
-    internal long UnwrittenBytes => Segments[^1] is var active ? Math.Max(0, active.SizeInBytes - active.Log.WrittenEnd) : 0;
+    internal long UnwrittenBytes =>
+        Segments[^1] is var active ? Math.Max(0, active.SizeInBytes - active.Log.WrittenEnd) : 0;
 
     /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock, which a roll holds to sync.</summary>
     internal bool MayUseJournal => !_isRolling && !_directoryIsDirty && !Partition.IsMetadata;
@@ -109,7 +110,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Counts what was committed and tells the listener.</summary>
-    /// <param name="flush">As it was begun or extended.</param>
+    /// <param name="flush">As it was begun.</param>
     /// <param name="isInFile">The segment's file was synced; else the journal vouches for it.</param>
     internal void CompleteFlush(in PendingFlush flush, bool isInFile)
     {

@@ -1,3 +1,4 @@
+using FastLog.Storage.Flushing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Storage.Tests.Directories;
@@ -118,7 +119,7 @@ public sealed class ConcurrentSyncTests
     {
         const int ValueBytes = 60_000;
         var disk = new SimulatedFileSystem(1);
-        var (directory, logs) = Open(disk, 2 + (Storage.Flushing.CommitSchedule.EarlyRoundBytesMin / ValueBytes), 64 << 20);
+        var (directory, logs) = Open(disk, 2 + (CommitSchedule.EarlyRoundBytesMin / ValueBytes), 64 << 20);
         var journalPath = Path.Combine("/data", CommitJournal.FileName);
         Append(logs[0], Small);
         directory.Flusher.WaitUntilIdle();

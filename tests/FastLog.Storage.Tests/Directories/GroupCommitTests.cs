@@ -133,7 +133,8 @@ public sealed class GroupCommitTests
     {
         LogStand stand = new(options: LogStand.Options with { CommitJournalBytes = 4 << 20 });
         Assert.Equal(
-            [Path.Combine(stand.RootPath, CommitJournal.FileName)], SyncedByCommitOf(stand, LogStand.JournaledBytesMax));
+            [Path.Combine(stand.RootPath, CommitJournal.FileName)],
+            SyncedByCommitOf(stand, LogStand.JournaledBytesMax));
         Assert.Equal(1, stand.Log.RecoveryPoint);
     }
 

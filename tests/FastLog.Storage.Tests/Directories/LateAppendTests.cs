@@ -133,8 +133,9 @@ public sealed class LateAppendTests
         OnNextSync(stand, () =>
         {
             meanwhile();
-            stand.Simulation!.OnSyncing = _ =>
-                durableEnd = durableEnd < 0 && stand.Logs[1].DurableEndOffset == 2 ? stand.Log.DurableEndOffset : durableEnd;
+            stand.Simulation!.OnSyncing = _ => durableEnd = durableEnd < 0 && stand.Logs[1].DurableEndOffset == 2
+                ? stand.Log.DurableEndOffset
+                : durableEnd;
         });
         stand.Flush();
         return [durableEnd, stand.Log.DurableEndOffset];

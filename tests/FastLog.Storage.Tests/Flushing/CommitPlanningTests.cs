@@ -111,7 +111,7 @@ public sealed class CommitPlanningTests
     {
         var volume = new ModelVolume(seed) { WritesPerSecond = 30_000, OfferedBytesPerSecond = 70e6 };
         volume.Run(seconds: 10);
-        for (var second = 0; second < 60; second++)
+        for (var second = 0; second < 45; second++)
         {
             Assert.InRange(volume.Run(seconds: 1).JournalShare, 0, 0.8);
         }
@@ -121,6 +121,19 @@ public sealed class CommitPlanningTests
 
         Assert.Equal(1, volume.Run(seconds: 10).JournalShare);
         Assert.Null(volume.Load.BytesPerWrite);
+    }
+
+    [Fact]
+    public void The_journal_gets_the_same_load_back_when_the_device_has_become_faster()
+    {
+        var volume = new ModelVolume(TestSeed.Value) { WritesPerSecond = 30_000, OfferedBytesPerSecond = 70e6 };
+        volume.Run(seconds: 10);
+        Assert.NotNull(volume.Load.BytesPerWrite);
+
+        volume.BytesPerSecond = 500e6;
+        volume.Run(seconds: 75);
+
+        Assert.Equal(1, volume.Run(seconds: 10).JournalShare);
     }
 
     [Fact]

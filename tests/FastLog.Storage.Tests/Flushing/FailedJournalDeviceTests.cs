@@ -1,9 +1,14 @@
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace FastLog.Storage.Tests.Flushing;
 
 /// <summary>The device of log.flush.journal.dir fails, while the log directory is well.</summary>
 public sealed class FailedJournalDeviceTests
 {
     private const string Fast = "/fast";
+
+    private static readonly LogDirectoryOptions Options =
+        LogStand.Options with { JournalDirectory = Fast, BusyAppendsMin = 0, SpaceReserveBytes = 16_000 };
 
     public static TheoryData<string> Uses => ["commit", "cut", "summary", "stop"];
 
@@ -57,6 +62,54 @@ public sealed class FailedJournalDeviceTests
     }
 
     [Fact]
+    public async Task A_full_data_disk_does_not_keep_the_directory_from_going_on()
+    {
+        var stand = CommitAndFail(seed: 1);
+        stand.Append();
+        var isFull = true;
+        var failDevice = stand.Simulation!.Fault!;
+        stand.Simulation.Fault = (call, path) =>
+        {
+            // The disk has room again once the directory has given up some of its reserve.
+            isFull &= !(call == "ftruncate" && path.Contains("reserve", StringComparison.Ordinal));
+            return isFull && call == "pwrite" && path.Contains("fastlog-format", StringComparison.Ordinal)
+                ? DiskException.OutOfSpace
+                : failDevice(call, path);
+        };
+
+        await Use(stand, "summary");
+        stand.Flush();
+
+        Assert.Equal((false, false, 4), (isFull, stand.Directory.IsOffline, stand.Log.DurableEndOffset));
+    }
+
+    [Fact]
+    public async Task The_metadata_log_is_committed_while_the_device_hangs()
+    {
+        var disk = CommitAndFail(seed: 1).Simulation!;
+        disk.Fault = null;
+        disk.Kill();
+        await using var directory = LogDirectory.Open("/data", Options, disk, new ManualClock(), NullLogger.Instance);
+        var log = directory.CreateOrOpen(LogStand.Partition, LogStand.TopicId, new());
+        var metadata = directory.CreateOrOpen(new("__cluster_metadata", 0), Guid.NewGuid(), new());
+        directory.Flusher.WaitUntilIdle();
+        using var hang = new Barrier(2);
+        disk.OnSyncing = _ =>
+        {
+            disk.OnSyncing = null;
+            Assert.True(hang.SignalAndWait(60_000) && hang.SignalAndWait(60_000));
+        };
+        log.Append(new(TestBatches.Make(1)), AppendOrigin.Client, leaderEpoch: 0);
+        Assert.True(hang.SignalAndWait(60_000));
+
+        metadata.Append(new(TestBatches.Make(1)), AppendOrigin.Client, leaderEpoch: 0);
+
+        await Wait.UntilAsync(() => metadata.DurableEndOffset == 1);
+        Assert.Equal(3, log.DurableEndOffset);
+        Assert.True(hang.SignalAndWait(60_000));
+    }
+
+    [Fact]
     public void A_segment_that_fails_too_takes_the_directory_offline_and_the_journal_stays_needed()
     {
         var stand = CommitAndFail(seed: 1);
@@ -77,8 +130,7 @@ public sealed class FailedJournalDeviceTests
         var disk = new SimulatedFileSystem(seed);
         disk.CreateDirectory(Fast);
         disk.SyncDirectory("/");
-        var options = LogStand.Options with { JournalDirectory = Fast, BusyAppendsMin = 0 };
-        var stand = new LogStand(disk, logs: 2, options: options);
+        var stand = new LogStand(disk, logs: 2, options: Options);
         for (var round = 0; round < 3; round++)
         {
             Array.ForEach(stand.Logs, log => log.Append(new(TestBatches.Make(1)), AppendOrigin.Client, leaderEpoch: 0));

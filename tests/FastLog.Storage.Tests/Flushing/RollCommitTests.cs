@@ -14,7 +14,8 @@ public sealed class RollCommitTests
         await using var directory = LogDirectory.Open("/data", options, disk, new ManualClock(), NullLogger.Instance);
         var config = new LogConfig { SegmentBytes = 1_000, IndexIntervalBytes = 1 };
         var log = directory.CreateOrOpen(LogStand.Partition, LogStand.TopicId, config);
-        void Append() => log.Append(new(TestBatches.Make(1, new string('v', 400))), AppendOrigin.Client, leaderEpoch: 0);
+        var batch = TestBatches.Make(1, new string('v', 400));
+        void Append() => log.Append(new(batch), AppendOrigin.Client, leaderEpoch: 0);
         Append();
         directory.Flusher.WaitUntilIdle();
         directory.CheckpointHighWatermarks([new(log.Partition, 1)]);

@@ -30,7 +30,9 @@ internal readonly record struct CommitPlanner(PlannerScale Scale, double SpareWr
     {
         var planner = bytesPerWrite is null ? new CommitPlanner(Scale) : this;
         var usesJournal = mayUseJournal && sizeInBytes <= planner.PriceBytes;
-        var cost = usesJournal ? CommitCost.ThroughJournal(sizeInBytes, Scale) : CommitCost.ToSegment(sizeInBytes, Scale);
+        var cost = usesJournal
+            ? CommitCost.ThroughJournal(sizeInBytes, Scale)
+            : CommitCost.ToSegment(sizeInBytes, Scale);
         var spareWrites = planner.SpareWrites + ((cost.DeviceBytes / bytesPerWrite) - cost.Writes ?? 0);
         return (usesJournal, cost, planner with { SpareWrites = Math.Clamp(spareWrites, 0, SpareWritesMax) });
     }

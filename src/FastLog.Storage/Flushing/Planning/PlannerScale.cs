@@ -1,6 +1,6 @@
 namespace FastLog.Storage.Flushing.Planning;
 
-/// <summary>The sizes and the time by which commits are planned. A simulation shrinks them to fit its records.</summary>
+/// <summary>The sizes and the time by which commits are planned. A simulation shrinks them for its records.</summary>
 /// <param name="BlockBytes">The least that the device writes.</param>
 /// <param name="WindowMs">For how long commits are measured before the plan may change.</param>
 /// <param name="BusyShareMin">A device that is busy for less of the time is not saturated.</param>

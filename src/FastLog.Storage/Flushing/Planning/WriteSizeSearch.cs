@@ -39,6 +39,8 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     private int _pauseWindows;
     private int _waitWindows;
     private int _backlogWindows;
+    private int _calmWindows;
+    private int _calmWindowsMax = PauseWindowsMax;
 
     /// <summary>Whether the device is the limit, or would be if all small commits went through the journal.</summary>
     public bool IsLimit { get; private set; }
@@ -53,8 +55,15 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     {
         var (wasLimit, isSaturated) = (IsLimit, window.IsSaturated(scale));
         var journalBytesPerSecond = 2 * window.Planned.RecordBytes / window.Seconds;
+        _calmWindows = isSaturated ? 0 : _calmWindows + 1;
         IsLimit = isSaturated
             || (wasLimit && _size is not null && journalBytesPerSecond > JournalLoadMax * DeviceBytesPerSecond);
+        if (IsLimit && _calmWindows > _calmWindowsMax)
+        {
+            // The device may have become faster, which only the journal's larger load can show.
+            (IsLimit, _calmWindowsMax) = (false, Math.Min(2 * _calmWindowsMax, 8 * PauseWindowsMax));
+        }
+
         if (!IsLimit || !wasLimit)
         {
             // The first saturated window has used up what the volume had saved, so it tells nothing.
