@@ -9,6 +9,8 @@
 #   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
 #   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
+#   ./runbench.sh --stand volume:MB_S:IOPS --versus ...    as root, with one capped volume for each node
+#   ./runbench.sh --versus --earlier FASTLOG ...     in turns with another build of the executable
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
 #   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, scrubbing and mirrors
 #
@@ -31,7 +33,12 @@ esac
 enter=()
 if [ "${1:-}" = --stand ]; then
   enter=(bench/stand/enter.sh "${2:-}")
-  set -- "${@:3}" --data-dir artifacts/stand
+  case "${2:-} ${3:-}" in
+    volume:*" --tiered" | volume:*" --effects")
+      echo "runbench: $3 keeps all nodes on one disk, so it cannot run on volumes" >&2 && exit 2 ;;
+    volume:*) set -- "${@:3}" --data-dir artifacts/stand/1 --node-dir artifacts/stand/2 --node-dir artifacts/stand/3 ;;
+    *) set -- "${@:3}" --data-dir artifacts/stand ;;
+  esac
 fi
 
 command=suite

@@ -5,19 +5,24 @@
 #   bench/stand/enter.sh delays COMMAND...    the same, with 1 ms added to each sync and each round trip; needs cc
 #   bench/stand/enter.sh xfs COMMAND...       XFS in a file
 #   bench/stand/enter.sh ext4 COMMAND...      ext4 with its journal in a file
+#   bench/stand/enter.sh volume:MB_S:IOPS COMMAND...
+#       three volumes on artifacts/stand/1 to 3, each with these caps on its writes: see volumes.sh
 #
 # ./runbench.sh --stand KIND calls this. A peer must run inside too: enter with bash, and start both from there.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 stand=$here/../../artifacts/stand
 
-case "${1:-} ${2:+command}" in
-  "memory command" | "delays command" | "xfs command" | "ext4 command") ;;
-  *) echo "usage: $0 memory|delays|xfs|ext4 COMMAND..." >&2 && exit 2 ;;
-esac
+if [ $# -lt 2 ] || ! [[ $1 =~ ^(memory|delays|xfs|ext4|volume:([1-9][0-9]{0,5}):([1-9][0-9]{0,8}))$ ]]; then
+  echo "usage: $0 memory|delays|xfs|ext4|volume:MB_S:IOPS COMMAND..." >&2 && exit 2
+fi
+
+# Caps would outlive the namespaces, so they are set and undone outside.
+with_volumes=()
+[ -z "${BASH_REMATCH[2]}" ] || with_volumes=("$here/volumes.sh" "${BASH_REMATCH[2]}" "${BASH_REMATCH[3]}")
 
 # When the first process of the namespaces ends, the kernel takes all others and the mount away.
-[ $$ -eq 1 ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
+[ $$ -eq 1 ] || exec "${with_volumes[@]}" unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
 kind=$1
 shift
 mkdir -p "$stand"
@@ -31,6 +36,15 @@ if [ "$kind" = xfs ] || [ "$kind" = ext4 ]; then
   rm "$image"
 else
   mount -t tmpfs -o size=70% tmpfs "$stand"
+fi
+
+if [[ $kind = volume:* ]]; then
+  number=0
+  for device in $STAND_VOLUMES; do
+    mkdir "$stand/$((++number))"
+    # Discards give the memory of deleted files back.
+    mount -o discard "$device" "$stand/$number"
+  done
 fi
 
 if [ "$kind" = delays ]; then

@@ -15,10 +15,10 @@ public sealed class VersusTests
     {
         var options = Read("--versus --peer kafka=127.0.0.1:1 --peer-cluster kafka=127.0.0.1:2");
         var own = new Target(Own, "127.0.0.1:3", [], IsPeer: false);
-        Assert.Equal(25, options.Scenarios.Count);
+        Assert.Equal(31, options.Scenarios.Count);
         Assert.Equal(
             ProductionScenarioTable.All.Concat(ReplayScenarioTable.All),
-            options.Scenarios.Take(21),
+            options.Scenarios.Take(27),
             (one, other) => one.Load == other.Load);
         var unequal = options.Scenarios.Where(scenario =>
             SuiteTopics.IsSynced(own, scenario.Load) != SuiteTopics.IsSynced(options.PeerClusters[0], scenario.Load));
@@ -28,7 +28,7 @@ public sealed class VersusTests
         Assert.All(unequal, scenario => Assert.True(SuiteTopics.IsSynced(own, scenario.Load)));
         Assert.Equal(
             [
-                "bulk", "usual", "keyed", "steady", "steady-retention", "steady-backlog",
+                "bulk", "usual", "lone", "crowd", "keyed", "steady", "steady-retention", "steady-backlog",
                 "replay-3n-64p-16k", "replay-3n-1000p-1k",
             ],
             options.Scenarios.Where(ClusterScenarioTable.Has).Select(scenario => scenario.Name));
@@ -90,6 +90,36 @@ public sealed class VersusTests
         var report = Report([.. VersusTable.All.Select(scenario =>
             new ScenarioResult { Scenario = scenario, Cases = cases })]);
         Assert.Equal(folder, ReportFolder.SuiteOf(report with { Extent = SuiteExtent.Full }));
+    }
+
+    [Fact]
+    public void An_earlier_build_syncs_wherever_the_measured_one_does()
+    {
+        var own = new Target(Own, "127.0.0.1:3", [], IsPeer: false);
+        var earlier = own with { Name = Target.EarlierName, IsPeer = true, IsEarlierBuild = true };
+        Assert.All(VersusTable.All, scenario =>
+            Assert.Equal(SuiteTopics.IsSynced(own, scenario.Load), SuiteTopics.IsSynced(earlier, scenario.Load)));
+        Assert.Throws<FormatException>(() => Read("--versus --earlier old --peer earlier=127.0.0.1:1"));
+    }
+
+    [Fact]
+    public void Each_node_of_a_cluster_can_have_a_disk_of_its_own()
+    {
+        var options = Read("--versus --data-dir /a --node-dir /b --node-dir /c");
+        var nodes = BrokerSettings.OfCluster(["h:1", "h:2", "h:3"], [options.DataFolder, .. options.NodeFolders]);
+        Assert.Equal(
+            ["log.dirs=/a/node-1", "log.dirs=/b/node-2", "log.dirs=/c/node-3"],
+            nodes.SelectMany(settings => settings).Where(one => one.StartsWith("log.dirs", StringComparison.Ordinal)));
+        Assert.Throws<FormatException>(() => Read("--versus --node-dir /b"));
+    }
+
+    [Theory]
+    [InlineData("usual", 375)]
+    [InlineData("usual-1n", 125)]
+    public void A_load_is_held_against_the_disks_of_its_nodes(string name, double megabytesPerSecond)
+    {
+        var load = VersusTable.All.Single(scenario => scenario.Name == name).Load;
+        Assert.Equal(megabytesPerSecond, new Capacity(125, 2) { DisksCount = 3 }.Of(load).DiskMegabytesPerSecond);
     }
 
     private static SuiteOptions Read(string line) => SuiteCommand.Read(SuiteCommand.Create().Parse(line));

@@ -53,6 +53,19 @@ internal static class SuiteCommand
         DefaultValueFactory = _ => "artifacts/bench",
     };
 
+    private static readonly Option<string[]> NodeDirectories = new("--node-dir")
+    {
+        Description = "Like --data-dir, for the second node of a cluster, on a disk of its own; repeat it for the third.",
+        HelpName = "FOLDER",
+    };
+
+    private static readonly Option<string?> Earlier = new("--earlier")
+    {
+        Description = "The executable of another build. It is started with the same settings on the same disks, and "
+            + "the loads run against both in turns.",
+        HelpName = "PROGRAM",
+    };
+
     private static readonly Option<double?> RecordsScale = new("--records-scale")
     {
         Description = "Factor for the number of records in each load, and for the duration of a replay. Default: 1, or "
@@ -102,7 +115,7 @@ internal static class SuiteCommand
         Command suite = new("suite", "Start a broker on a fresh directory, run the scenarios, stop it, and report.")
         {
             Quick, Cluster, Versus, ScenarioNames, List, RunsCount, NoReport, DataDirectory, RecordsScale, Rdkafka,
-            Server, Peers, PeerClusters, PeerQueues,
+            Server, Earlier, NodeDirectories, Peers, PeerClusters, PeerQueues,
         };
         Array.ForEach(PeerServers, server => suite.Add(server.Option));
         suite.SetAction(RunAsync);
@@ -135,6 +148,12 @@ internal static class SuiteCommand
             throw new FormatException("--peer-cluster needs --versus or --cluster");
         }
 
+        var nodeFolders = parsed.GetValue(NodeDirectories) ?? [];
+        if (nodeFolders.Length is not (0 or 2))
+        {
+            throw new FormatException("give --node-dir twice: for the second node and for the third");
+        }
+
         var options = new SuiteOptions
         {
             Extent = extent with { RunsCount = runs, RecordsScale = scale },
@@ -146,11 +165,15 @@ internal static class SuiteCommand
             PeerQueues = PeerOption.ParseQueues(parsed.GetValue(PeerQueues) ?? []),
             Server = Path.GetFullPath(parsed.GetValue(Server)!),
             DataFolder = Path.GetFullPath(parsed.GetValue(DataDirectory)!),
+            NodeFolders = [.. nodeFolders.Select(Path.GetFullPath)],
+            EarlierServer = parsed.GetValue(Earlier) is { } earlier ? Path.GetFullPath(earlier) : null,
             RdkafkaProgram = parsed.GetValue(Rdkafka) is { } program ? Path.GetFullPath(program) : null,
             IsReported = !parsed.GetValue(NoReport),
             Command = string.Join(' ', ["./runbench.sh", .. parsed.Tokens.Skip(1).Select(token => token.Value)]),
         };
-        return options.Peers.Concat(options.PeerQueues).Any(peer => servers.Contains(peer.Name))
+        string[] startedNames = options.EarlierServer is null ? servers : [.. servers, Target.EarlierName];
+        return options.Peers.Concat(options.PeerClusters).Concat(options.PeerQueues)
+            .Any(peer => startedNames.Contains(peer.Name))
             ? throw new FormatException("two peers have the same name")
             : options;
     }

@@ -29,6 +29,12 @@ internal sealed record SuiteOptions
     /// <summary>A fresh folder below this one holds the broker's log, and goes away afterwards.</summary>
     public required string DataFolder { get; init; }
 
+    /// <summary>The same for the second and third node, each on a disk of its own; empty when all share one.</summary>
+    public IReadOnlyList<string> NodeFolders { get; init; } = [];
+
+    /// <summary>Another build of <see cref="Server"/> that runs in turns with it; null for none.</summary>
+    public string? EarlierServer { get; init; }
+
     /// <summary>librdkafka's <c>rdkafka_performance</c>; null to do without.</summary>
     public string? RdkafkaProgram { get; init; }
 

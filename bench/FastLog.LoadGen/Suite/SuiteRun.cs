@@ -22,11 +22,30 @@ internal sealed class SuiteRun(SuiteOptions options)
     private readonly List<ScenarioResult> _results = [];
     private readonly List<CeilingFigures> _ceilings = [];
     private readonly List<string> _brokerCommands = [];
+    private readonly List<FreshFolder> _nodeFolders = [];
 
     /// <returns>The exit code: 1 when a scenario failed.</returns>
     /// <exception cref="SuiteException">There is no broker to measure.</exception>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
+        try
+        {
+            _nodeFolders.AddRange(options.NodeFolders.Select(parent => new FreshFolder(parent)));
+            return await MeasureAndReportAsync(cancellationToken);
+        }
+        finally
+        {
+            _nodeFolders.ForEach(folder => folder.Dispose());
+        }
+    }
+
+    private async Task<int> MeasureAndReportAsync(CancellationToken cancellationToken)
+    {
+        if (options.EarlierServer is { } earlier && !File.Exists(earlier))
+        {
+            throw new SuiteException($"there is no {earlier}, which --earlier names");
+        }
+
         if (!File.Exists(options.Server))
         {
             throw new SuiteException($"there is no {options.Server}; ./runbench.sh builds it");
@@ -50,7 +69,10 @@ internal sealed class SuiteRun(SuiteOptions options)
             _progress.Say("that is memory, not a disk: fsync costs nothing there, and the figures say nothing about it");
         }
 
-        QuietDisk disk = new(fresh.FolderPath, options.Extent.ProbeTime * SettleProbeTimesMax);
+        QuietDisk disk = new(fresh.FolderPath, options.Extent.ProbeTime * SettleProbeTimesMax)
+        {
+            OtherFolders = [.. _nodeFolders.Select(folder => folder.FolderPath)],
+        };
         double? diskMegabytesPerSecond = null;
         if (options.Scenarios.Any(scenario => scenario.Load is { IsTimed: true, IsReading: false }))
         {
@@ -82,6 +104,7 @@ internal sealed class SuiteRun(SuiteOptions options)
             Machine = Machine.Describe(),
             Extent = options.Extent,
             DiskMegabytesPerSecond = diskMegabytesPerSecond,
+            DisksCount = 1 + _nodeFolders.Count,
             Results = _results,
             Ceilings = _ceilings,
             Notes = _progress.Notes,
@@ -114,11 +137,18 @@ internal sealed class SuiteRun(SuiteOptions options)
         }
 
         int nodesCount = isOfCluster ? ClusterNodesCount : 1;
-        var (logFolder, outputPrefix) = (fresh.Below(isOfCluster ? "cluster" : "log"), $"{raw.Folder}/broker");
-        await using ServerNodes nodes = new(options.Server, nodesCount, logFolder, outputPrefix, cancellationToken);
+        var (logName, outputPrefix) = (isOfCluster ? "cluster" : "log", $"{raw.Folder}/broker");
+        await using var nodes = NewNodes(options.Server, suffix: "");
+        await using var earlier = options.EarlierServer is { } build ? NewNodes(build, $"-{Target.EarlierName}") : null;
         await nodes.StartAsync();
         Target own = new(Target.OwnName, nodes.Addresses, nodes.Pids, IsPeer: false);
-        IReadOnlyList<Target> targets = [own, .. isOfCluster ? options.PeerClusters : options.Peers];
+        List<Target> targets = [own, .. isOfCluster ? options.PeerClusters : options.Peers];
+        if (earlier is not null)
+        {
+            await earlier.StartAsync();
+            targets.Add(new(Target.EarlierName, earlier.Addresses, earlier.Pids, IsPeer: true) { IsEarlierBuild = true });
+        }
+
         List<ILoadDriver> drivers =
             [new OwnDriver(raw), new RedisBenchmarkDriver(raw), new LibraryDriver(PeerQueues.Of)];
         if (options.RdkafkaProgram is { } program)
@@ -180,6 +210,12 @@ internal sealed class SuiteRun(SuiteOptions options)
         _brokerCommands.AddRange(nodes.CommandLines);
         await nodes.StopAsync();
 
+        ServerNodes NewNodes(string server, string suffix) =>
+            new(server, nodesCount, fresh.Below(logName + suffix), outputPrefix + suffix, cancellationToken)
+            {
+                OtherLogFolders = [.. _nodeFolders.Select(folder => folder.Below(logName + suffix))],
+            };
+
         async Task<ScenarioResult> MeasureGuardedAsync(Scenario scenario)
         {
             await using ServerNodes node = new(
@@ -201,6 +237,12 @@ internal sealed class SuiteRun(SuiteOptions options)
             [Directory.GetCurrentDirectory()] = ".",
             [Path.GetDirectoryName(options.Server)! + "/"] = "",
         };
+        _nodeFolders.ForEach(folder => names[folder.FolderPath] = "DIR");
+        if (options.EarlierServer is { } earlier)
+        {
+            names[earlier] = Path.GetFileName(earlier);
+        }
+
         if (options.RdkafkaProgram is { } program)
         {
             names[program] = Path.GetFileName(program);

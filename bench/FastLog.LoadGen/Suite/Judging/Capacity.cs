@@ -19,6 +19,13 @@ internal sealed record Capacity(double? DiskMegabytesPerSecond, int CpusCount)
 {
     private const double SaturatedShareMin = 0.9;
 
+    /// <summary>How many disks of that rate the nodes of a cluster have together.</summary>
+    public int DisksCount { get; init; } = 1;
+
+    /// <summary>What the nodes of a load have, with all their disks counted as one.</summary>
+    public Capacity Of(LoadShape load) =>
+        new(DiskMegabytesPerSecond * Math.Min(DisksCount, load.ReplicasCount), CpusCount);
+
     /// <summary>What was acknowledged as a share of the disk's rate. All replicas are on that disk.</summary>
     public double? AcknowledgedShare(CaseResult? measured, LoadShape load) =>
         load is { IsTimed: true, Rate: null, IsReading: false }

@@ -89,7 +89,7 @@ internal sealed record VersusVerdict(
             || result.Cases.Any(measured => VersusTable.IsKafka(measured.Target)))
             ? VersusTable.Goals.Join(
                 results, goal => goal.Scenario, result => result.Scenario.Name,
-                (goal, result) => new VersusVerdict(goal, result, capacity)
+                (goal, result) => new VersusVerdict(goal, result, capacity.Of(result.Scenario.Load))
                 {
                     Undisturbed = results.FirstOrDefault(one => one.Scenario.Name == goal.Undisturbed)?.Own(Driver.Own),
                 })

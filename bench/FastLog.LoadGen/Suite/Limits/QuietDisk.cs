@@ -14,7 +14,10 @@ internal sealed class QuietDisk(string folder, TimeSpan timeMax)
     // Not zero, because a cluster at rest still writes its metadata log.
     private const int IdleBusyMsMax = LookMs / 10;
 
-    private readonly BlockDevice? _device = BlockDevice.Of(folder);
+    /// <summary>Folders on the disks of other nodes, which are synced and waited for too.</summary>
+    public IReadOnlyList<string> OtherFolders { get; init; } = [];
+
+    private IEnumerable<string> Folders => OtherFolders.Prepend(folder);
 
     /// <summary>How often it was still busy when the time was up.</summary>
     public int GivenUpCount { get; private set; }
@@ -39,9 +42,13 @@ internal sealed class QuietDisk(string folder, TimeSpan timeMax)
     /// <summary>Writes all dirty pages of the file system, and says how long that took.</summary>
     public TimeSpan Sync()
     {
-        using var file = new RawFile(folder);
         var startedAt = Stopwatch.GetTimestamp();
-        file.SyncAll();
+        foreach (var synced in Folders)
+        {
+            using var file = new RawFile(synced);
+            file.SyncAll();
+        }
+
         return Stopwatch.GetElapsedTime(startedAt);
     }
 
@@ -49,7 +56,7 @@ internal sealed class QuietDisk(string folder, TimeSpan timeMax)
     {
         // The blocks of deleted files are discarded only after the deletion is committed.
         Sync();
-        if (_device is not null && !BecomesIdle(Looks(_device)))
+        if (!Folders.Select(BlockDevice.Of).OfType<BlockDevice>().All(device => BecomesIdle(Looks(device))))
         {
             GivenUpCount++;
         }

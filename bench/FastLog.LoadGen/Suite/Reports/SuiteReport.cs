@@ -29,6 +29,9 @@ internal sealed record SuiteReport
     /// <summary>The disk's sustained rate; null when no scenario is held against it.</summary>
     public double? DiskMegabytesPerSecond { get; init; }
 
+    /// <summary>How many such disks the nodes of a cluster had together.</summary>
+    public int DisksCount { get; init; } = 1;
+
     public required IReadOnlyList<ScenarioResult> Results { get; init; }
 
     /// <summary>What the own generator does against a sink that only acknowledges.</summary>
@@ -38,7 +41,7 @@ internal sealed record SuiteReport
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     public IReadOnlyList<VersusVerdict> Versus =>
-        [.. VersusVerdict.OfAll(Results, new Capacity(DiskMegabytesPerSecond, Machine.CpusCount))];
+        [.. VersusVerdict.OfAll(Results, new(DiskMegabytesPerSecond, Machine.CpusCount) { DisksCount = DisksCount })];
 
     public IReadOnlyList<Verdict> Verdicts => [.. Results.SelectMany(Judge.Of)];
 

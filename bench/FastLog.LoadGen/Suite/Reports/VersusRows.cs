@@ -47,6 +47,7 @@ internal static class VersusRows
     public static string Caption(SuiteReport report) =>
         $"Cores: {report.Machine.CpusCount}."
         + (report.DiskMegabytesPerSecond is { } rate ? $" The disk's sustained rate: {rate:N0} MB/s." : "")
+        + (report.DisksCount > 1 ? " Each node has such a disk." : "")
         + (report.Versus.Any(verdict => Recorded(verdict) is not null)
             ? $" Recorded figures are those of {VersusTable.RecordedSource}, and decide no goal."
             : "");

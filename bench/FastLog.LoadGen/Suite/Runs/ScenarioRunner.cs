@@ -195,7 +195,8 @@ internal sealed class ScenarioRunner(
 
     private LoadOrder Order(Scenario scenario, PlannedRun run)
     {
-        var divisor = run.Target is { IsPeer: true, ForeignLoad: null } ? scenario.Load.PeerRecordsDivisor : 1;
+        var isOtherKafka = run.Target is { IsPeer: true, IsEarlierBuild: false, ForeignLoad: null };
+        var divisor = isOtherKafka ? scenario.Load.PeerRecordsDivisor : 1;
         var recordsMax = run.Target.ForeignLoad is { } foreign ? extent.Scaled(foreign.RecordsMax) : long.MaxValue;
         return new LoadOrder
         {

@@ -19,7 +19,7 @@ internal sealed class SuiteTopics(string runId, int replicasCount)
 
     /// <summary>Whether a broker is told to sync before every acknowledgement.</summary>
     public static bool IsSynced(Target target, LoadShape load) =>
-        load.IsFsync && !(target.IsPeer && (load.IsPeerUnsynced || load.IsPeerAtDefaults));
+        load.IsFsync && !(IsForeign(target) && (load.IsPeerUnsynced || load.IsPeerAtDefaults));
 
     /// <summary>Creates a topic as the scenario wants it, synced before every acknowledgement or never.</summary>
     /// <exception cref="KafkaException">The broker refuses it or cannot be reached.</exception>
@@ -31,7 +31,7 @@ internal sealed class SuiteTopics(string runId, int replicasCount)
             ? []
             : new() { ["min.insync.replicas"] = (replicasCount - 1).ToString(CultureInfo.InvariantCulture) };
         Dictionary<string, string> configs = new(replication) { ["file.delete.delay.ms"] = "0" };
-        if (!(target.IsPeer && scenario.Load.IsPeerAtDefaults))
+        if (!(IsForeign(target) && scenario.Load.IsPeerAtDefaults))
         {
             configs["flush.messages"] = flushMessages.ToString(CultureInfo.InvariantCulture);
         }
@@ -69,6 +69,8 @@ internal sealed class SuiteTopics(string runId, int replicasCount)
             await Console.Error.WriteLineAsync($"   {target.Name}: topic {topic} stays: {e.Message}");
         }
     }
+
+    private static bool IsForeign(Target target) => target is { IsPeer: true, IsEarlierBuild: false };
 
     private static AdminClient Admin(Target target) => new(new ClientOptions
     {

@@ -28,20 +28,36 @@ internal static class ProductionScenarioTable
 
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        Row("bulk", "three nodes, 128 KB batches", Replayed(nodesCount: 3, batchRecords: 128, requestBatches: 4)),
+        Row("bulk", "three nodes, 128 KB batches", Bulk(nodesCount: 3)),
         Row("usual", "three nodes, 16 KB batches", Replayed(nodesCount: 3)),
-        Row("keyed", "three nodes, 1 KB batches",
-            Replayed(3, batchRecords: 1, requestBatches: 24, producersCount: 16) with { PartitionsCount = 288 }),
+        Row("lone", "the same from one producer with large requests", Lone(nodesCount: 3)),
+        Row("crowd", "the same from 32 producers", Crowd(nodesCount: 3)),
+        Row("keyed", "three nodes, 1 KB batches", Keyed(nodesCount: 3)),
         Row("steady", "three nodes, 10 MB/s", Steady),
         Row("steady-retention", "the same while retention deletes",
             Steady with { Traffic = Clients.Traffic with { RetainedBytes = 2 << 20 } }),
         Row("steady-backlog", "the same while up to 2 GB of backlog drain, counted in MB/s",
             Steady with { Type = LoadType.CatchUp, RecordsCount = 2_000_000, Options = "--tail-group" }),
+        Row("bulk-1n", "one node, 128 KB batches", Bulk(nodesCount: 1)),
         Row("usual-1n", "one node, 16 KB batches", Replayed(nodesCount: 1)),
         Row("fan-out-1n", "the same with four groups", Replayed(nodesCount: 1, groupsCount: 4)),
+        Row("lone-1n", "the same from one producer with 1 MB requests", Lone(nodesCount: 1)),
+        Row("crowd-1n", "the same from 32 producers", Crowd(nodesCount: 1)),
+        Row("keyed-1n", "one node, 1 KB batches", Keyed(nodesCount: 1)),
         Row("tls-1n", "one node, 16 KB batches, without and with TLS",
             Clients with { ReplicasCount = 1, Guard = Guard.Tls }),
     ];
+
+    private static LoadShape Bulk(int nodesCount) => Replayed(nodesCount, batchRecords: 128, requestBatches: 4);
+
+    // Java's producer fills requests of 1 MB by default, but with one batch for each partition at most.
+    private static LoadShape Lone(int nodesCount) =>
+        Replayed(nodesCount, requestBatches: Math.Min(64, Clients.PartitionsCount / nodesCount), producersCount: 1);
+
+    private static LoadShape Crowd(int nodesCount) => Replayed(nodesCount, producersCount: 32);
+
+    private static LoadShape Keyed(int nodesCount) =>
+        Replayed(nodesCount, batchRecords: 1, requestBatches: 24, producersCount: 16) with { PartitionsCount = 288 };
 
     // At full speed, real clients would take as much of the cores as the brokers do.
     private static LoadShape Replayed(

@@ -14,8 +14,9 @@ internal static class BrokerSettings
 
     /// <summary>The nodes of a cluster, each broker and controller.</summary>
     /// <param name="addresses">Where each is reached by clients.</param>
-    /// <param name="logFolder">Holds a folder for each.</param>
-    public static IEnumerable<IReadOnlyList<string>> OfCluster(IReadOnlyList<string> addresses, string logFolder)
+    /// <param name="logFolders">The nodes take these in turn, and each makes a folder of its own there.</param>
+    public static IEnumerable<IReadOnlyList<string>> OfCluster(
+        IReadOnlyList<string> addresses, params IReadOnlyList<string> logFolders)
     {
         var clusterId = Convert.ToBase64String(Guid.NewGuid().ToByteArray())[..22].Replace('+', '-').Replace('/', '_');
         var controllers = FreePort.Find(addresses.Count)
@@ -24,7 +25,7 @@ internal static class BrokerSettings
         return addresses.Select((address, index) => (IReadOnlyList<string>)
         [
             $"listeners=PLAINTEXT://{address},CONTROLLER://{controllers[index]}",
-            .. Common(Path.Combine(logFolder, $"node-{index + 1}")),
+            .. Common(Path.Combine(logFolders[index % logFolders.Count], $"node-{index + 1}")),
             "process.roles=broker,controller",
             $"node.id={index + 1}",
             $"cluster.id={clusterId}",

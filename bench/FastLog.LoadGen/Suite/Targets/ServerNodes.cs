@@ -21,6 +21,9 @@ internal class ServerNodes(
 
     public string LogFolder => logFolder;
 
+    /// <summary>Where the logs of the second and later nodes go instead; empty when all share a disk.</summary>
+    public IReadOnlyList<string> OtherLogFolders { get; init; } = [];
+
     /// <summary>Whether they have the settings of a cluster, which a single node can have too.</summary>
     public bool IsCluster { get; init; } = count > 1;
 
@@ -40,8 +43,9 @@ internal class ServerNodes(
     public Task StartAsync(params string[] settings)
     {
         var addresses = Addresses.Split(',');
-        var usual =
-            IsCluster ? BrokerSettings.OfCluster(addresses, logFolder) : [BrokerSettings.Alone(Addresses, logFolder)];
+        var usual = IsCluster
+            ? BrokerSettings.OfCluster(addresses, [logFolder, .. OtherLogFolders])
+            : [BrokerSettings.Alone(Addresses, logFolder)];
         _nodes.AddRange(usual.Select((own, index) => BrokerProcess.Start(
             program,
             addresses[index],

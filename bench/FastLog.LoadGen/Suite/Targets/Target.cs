@@ -11,6 +11,11 @@ internal sealed record Target(string Name, string Address, IReadOnlyList<int> Pi
 {
     public const string OwnName = "FastLog";
 
+    public const string EarlierName = "earlier";
+
+    /// <summary>Whether it is another build of FastLog, which gets exactly the same topics and loads.</summary>
+    public bool IsEarlierBuild { get; init; }
+
     /// <summary>A file that says how its clients protect their connections; null for plaintext.</summary>
     public string? CommandConfig { get; init; }
 
