@@ -60,21 +60,32 @@ public sealed class FetchOperationTests : IAsyncLifetime
     [Fact]
     public async Task A_long_wait_ends_when_its_time_is_up_and_not_at_a_look_before()
     {
-        using var wheel = new TimerWheel(new ManualClock());
+        var clock = new ManualClock();
+        using var wheel = new TimerWheel(clock);
         var operations = Operations(wheel);
         await using var host = new DelayedHost(context => Start(context, operations, 12_000, (0, 0)));
         using var client = host.Connect();
         client.SendOnly(DelayedHost.Frame(client));
         Wait.Until(() => WaitersOf(0) == 1);
 
-        // The clock stands, so each look is due by its own delay: 5,000 + 5,000 + 2,000.
-        wheel.Advance(5_100);
-        wheel.Advance(5_200);
+        // The clock moves with the wheel. A look that is scheduled in the wheel's past would be due at once.
+        foreach (var stepMs in (int[])[5_000, 5_000, 2_000 - TimerWheel.TickMs])
+        {
+            Pass(stepMs);
+            Assert.Equal((1, 1), (wheel.Count, WaitersOf(0)));
+        }
+
         Assert.False(client.HasResponse);
-        wheel.Advance(5_300);
+        Pass(TimerWheel.TickMs);
 
         client.Receive();
         Wait.Until(() => operations.RentedCount == 0);
+
+        void Pass(int durationMs)
+        {
+            clock.Advance(durationMs);
+            wheel.Advance(wheel.ElapsedMs());
+        }
     }
 
     [Fact]
