@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace FastLog.Configs;
 
-/// <summary>How a node shares out a limited memory. Every size that follows from the limit is decided here. None is
-/// larger than without a limit, and a key that is set counts as it is.</summary>
-/// <param name="memoryBytes">The limit.</param>
+/// <summary>How a node shares out a limited memory. Every default that follows the machine is decided here. Only the tail
+/// cache and the fetchers grow beyond their usual defaults, and a key that is set counts as it is.</summary>
+/// <param name="memoryBytes">The limit, or the machine's memory for <see cref="MachineKeysFor"/>.</param>
 /// <param name="cpusCount">How many threads work at a time.</param>
 public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 {
@@ -14,6 +14,8 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     internal const string QueuedKey = "queued.max.request.bytes";
 
     private const string RequestKey = "socket.request.max.bytes";
+    private const string TailCacheKey = "log.append.buffer.bytes";
+    private const string FetchersKey = "num.replica.fetchers";
     private const long KiB = 1024;
     private const long MiB = 1024 * KiB;
     private const long RequestDivisor = 32;
@@ -24,6 +26,17 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
 
     // From here on, connections would have to be tens of thousands to fill the memory.
     private const long RoomyBytes = 1024 * MiB;
+
+    // The tail caches of all directories share this part of the memory. More cores write more, and their readers lag
+    // by more bytes, so up to that bound the cache grows with them.
+    private const long TailCacheDivisor = 32;
+    private const long TailCacheBytesPerCpu = 128 * MiB;
+    private const long TailCacheBytesMax = 1024 * MiB;
+
+    // A fetcher can keep one core busy. More of them mean more connections, and more answers in memory.
+    private const int CpusPerFetcher = 4;
+    private const long BytesPerFetcher = 1024 * MiB;
+    private const int FetchersCountMax = 8;
 
     // A key, and by what the memory is divided for it.
     private static readonly (string Key, long Divisor)[] OfNode =
@@ -40,7 +53,6 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     // The same, where each log directory takes as much.
     private static readonly (string Key, long Divisor)[] OfDirectories =
     [
-        ("log.append.buffer.bytes", 32),
         ("log.index.cache.bytes", 64),
 
         // A start after a crash lists the journal's entries, and reads them twice from the page cache.
@@ -68,11 +80,11 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     /// <summary>The most that one batch may unpack to.</summary>
     public long UnpackedBytesFor(BrokerConfig config) => Math.Max(RequestBytesFor(config), BatchBytesOf(config));
 
-    /// <summary>The keys that get a lower default, with that default.</summary>
+    /// <summary>The keys that get another default, with that default.</summary>
     public IReadOnlyDictionary<string, string> KeysFor(BrokerConfig config)
     {
         ArgumentNullException.ThrowIfNull(config);
-        var chosen = new Dictionary<string, string>(StringComparer.Ordinal);
+        var chosen = MachineKeysFor(config);
         Share(OfNode, memoryBytes);
         Share(OfDirectories, memoryBytes / config.LogDirs.Count);
         Share(memoryBytes < RoomyBytes ? OfConnections : [], memoryBytes);
@@ -91,6 +103,46 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
                 }
             }
         }
+    }
+
+    /// <summary>The keys that get another default on this machine even without a limit, with that default.</summary>
+    internal Dictionary<string, string> MachineKeysFor(BrokerConfig config)
+    {
+        var usualBytes = NumberOf(BrokerConfigDefinitions.Catalog[TailCacheKey].Default);
+        var wantedBytes = Math.Clamp(TailCacheBytesPerCpu * cpusCount / config.LogDirs.Count, usualBytes, TailCacheBytesMax);
+        (string Key, long Value)[] rows =
+        [
+            (TailCacheKey, Math.Clamp(memoryBytes / TailCacheDivisor / config.LogDirs.Count, 1, wantedBytes)),
+            (FetchersKey, Math.Clamp(Math.Min(cpusCount / CpusPerFetcher, memoryBytes / BytesPerFetcher), 1, FetchersCountMax)),
+        ];
+        return rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))
+            .ToDictionary(row => row.Key, row => row.Value.ToString(CultureInfo.InvariantCulture), StringComparer.Ordinal);
+    }
+
+    /// <summary>Names the bounds of memory if some are set and together they exceed the heap; otherwise null.</summary>
+    internal static string? WhyBoundsExceed(long heapBytes, BrokerConfig config)
+    {
+        (string Key, long Bytes, int Count)[] bounds =
+        [
+            (TailCacheKey, config.AppendBufferBytes, config.LogDirs.Count),
+            ("log.index.cache.bytes", config.IndexCacheBytes, config.LogDirs.Count),
+            (QueuedKey, config.QueuedRequestBytesMax, 1),
+            ("log.cleaner.dedupe.buffer.size", config.Cleaner.DedupeBufferBytes, 1),
+            (TieringConfig.CacheKey, config.Tiering.Url is null ? 0 : config.Tiering.CacheBytes, 1),
+        ];
+        var totalBytes = bounds.Sum(bound => (double)bound.Bytes * bound.Count);
+        if (totalBytes <= heapBytes || !bounds.Any(bound => config.Values.IsSet(bound.Key)))
+        {
+            return null;
+        }
+
+        var named = bounds.Where(bound => bound.Bytes > 0).Select(bound => string.Create(
+            CultureInfo.InvariantCulture,
+            $"{bound.Key}={bound.Bytes}{(bound.Count > 1 ? $" for each of {bound.Count} log directories" : "")}"));
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"These bounds add up to {totalBytes / MiB:F0} MiB, but the heap may take only {heapBytes / MiB} MiB: "
+                + $"{string.Join(", ", named)}. Lower them, or give the node more memory");
     }
 
     /// <summary>What a pool of the network keeps: enough for the requests that may be arriving at a time.</summary>

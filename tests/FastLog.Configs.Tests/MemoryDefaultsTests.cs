@@ -117,6 +117,41 @@ public sealed class MemoryDefaultsTests
     public void More_threads_unpack_less_each(int cpus, long bytes) =>
         Assert.Equal(bytes, new MemoryDefaults(256 * MiB, cpus).CommonUnpackedBytes);
 
+    [Theory]
+    [InlineData(2, 2, "", 64, 1)]
+    [InlineData(24, 2, "", 256, 1)]
+    [InlineData(24, 2, "log.dirs=/a,/b,/c,/d", 192, 1)]
+    [InlineData(32, 8, "", 1024, 2)]
+    [InlineData(128, 32, "log.dirs=/a,/b,/c,/d,/e,/f,/g,/h", 512, 8)]
+    [InlineData(2, 64, "", 64, 2)]
+    [InlineData(128, 32, "log.dirs=/a,/b\nlog.append.buffer.bytes=1048576\nnum.replica.fetchers=1", 1, 1)]
+    public void The_tail_cache_and_the_fetchers_follow_the_machine_unless_they_are_set(
+        long memoryGiB, int cpus, string text, long cacheMiB, int fetchersCount)
+    {
+        var defaults = new MemoryDefaults(memoryGiB * 1024 * MiB, cpus);
+        var given = Parse(text);
+
+        Assert.All(
+            [given.WithDefaults(defaults.MachineKeysFor(given)), given.WithDefaults(defaults.KeysFor(given))],
+            config => Assert.Equal(
+                (cacheMiB * MiB, fetchersCount), (config.AppendBufferBytes, config.Replication.FetchersCount)));
+    }
+
+    [Fact]
+    public void Bounds_that_cannot_fit_together_are_named()
+    {
+        const string Directories = "log.dirs=/a,/b,/c,/d,/e,/f,/g,/h\n";
+
+        Assert.Null(Problem(Directories));
+        Assert.Null(Problem(Directories + "log.append.buffer.bytes=4194304"));
+        Assert.Contains(
+            "164 MiB, but the heap may take only 144 MiB: log.append.buffer.bytes=16777216 for each of 8 log",
+            Problem(Directories + "log.append.buffer.bytes=16777216"),
+            StringComparison.Ordinal);
+
+        static string? Problem(string text) => MemoryDefaults.WhyBoundsExceed(144 * MiB, Fit(256, text));
+    }
+
     private static BrokerConfig Parse(string text) => BrokerConfig.Parse(ServerProperties.Parse(text), "box").Config;
 
     private static BrokerConfig Fit(long memoryMiB, string text) =>

@@ -63,7 +63,8 @@ internal static class LogKeys
             "to the system. Writes cost less, and consumers that lag by more read from the disk.").Used(),
         IntKey("log.append.buffer.bytes", "268435456", Between(0, 1073741824), Low, ReadOnly,
             "FastLog's own: the most memory in each log directory for the newest records of busy partitions, which "
-            + "are read from there and written in large pieces; 0 writes each append at once.").Used(),
+            + "are read from there and written in large pieces; 0 writes each append at once. The default "
+            + "follows the machine, and all directories share 1/32 of its memory at most.").Used(),
         BooleanKey("log.direct.write.enable", "true", Low, ReadOnly,
             "FastLog's own: whether a busy partition is written past the page cache while none of its readers "
             + "lags. That costs less CPU, and a consumer that starts later reads from the disk.").Used(),

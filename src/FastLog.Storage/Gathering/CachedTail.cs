@@ -20,6 +20,7 @@ internal sealed class CachedTail(TailCache cache)
     private long _writtenEnd;
     private long _end;
     private long _evictedEnd;
+    private int _clearsCount;
     private bool _hasEnded;
 
     /// <summary>The range that is only here; empty when the file has all.</summary>
@@ -81,27 +82,41 @@ internal sealed class CachedTail(TailCache cache)
     /// <returns>How many bytes at the range's start are not here but in the file, and how many were copied.</returns>
     public (int InFileBytes, int CopiedBytes) CopyTo(long position, Span<byte> destination)
     {
-        lock (_lock)
+        while (true)
         {
-            if (_start == _end)
+            long start, end;
+            int inFileBytes, clearsCount;
+            Chunk first;
+            lock (_lock)
             {
-                return (destination.Length, 0);
+                if (_start == _end)
+                {
+                    return (destination.Length, 0);
+                }
+
+                inFileBytes = (int)Math.Clamp(_start - position, 0, destination.Length);
+                (start, end) = (position + inFileBytes, Math.Min(_end, position + destination.Length));
+                if (start >= end)
+                {
+                    return (inFileBytes, 0);
+                }
+
+                (first, clearsCount) = (ChunkAt(start), _clearsCount);
             }
 
-            var inFileBytes = (int)Math.Clamp(_start - position, 0, destination.Length);
-            var (start, end) = (position + inFileBytes, Math.Min(_end, position + destination.Length));
-            if (start >= end)
+            // Appends need the lock, so the copy runs without it. It counts only if no chunk was given back meanwhile.
+            var copy = destination.Slice(inFileBytes, (int)(end - start));
+            CopyFrom(first, (int)(start % ChunkBytes), copy);
+            lock (_lock)
             {
-                return (inFileBytes, 0);
+                if (_start <= start && _clearsCount == clearsCount)
+                {
+                    return (inFileBytes, copy.Length);
+                }
             }
 
-            for (var at = start; at < end; at += ChunkBytes - (at % ChunkBytes))
-            {
-                var bytes = ChunkAt(at).Bytes.Span[(int)(at % ChunkBytes)..];
-                bytes[..(int)Math.Min(bytes.Length, end - at)].CopyTo(destination[(int)(at - position)..]);
-            }
-
-            return (inFileBytes, (int)(end - start));
+            // The chunks may have held another log's bytes by then.
+            copy.Clear();
         }
     }
 
@@ -191,6 +206,7 @@ internal sealed class CachedTail(TailCache cache)
         lock (_lock)
         {
             GiveBack(_chunks.Count);
+            _clearsCount++;
             _evictedEnd = _start = _writtenEnd = _end = Math.Min(_end, lengthMax);
         }
     }
@@ -209,6 +225,17 @@ internal sealed class CachedTail(TailCache cache)
             bytes[..count].CopyTo(space);
             bytes = bytes[count..];
             position += count;
+        }
+    }
+
+    // The chain ends early only if its chunks were lent again.
+    private static void CopyFrom(Chunk? chunk, int offset, Span<byte> destination)
+    {
+        for (; chunk is not null && !destination.IsEmpty; (chunk, offset) = (chunk.Following, 0))
+        {
+            var bytes = chunk.Bytes.Span.Slice(offset, Math.Min(ChunkBytes - offset, destination.Length));
+            bytes.CopyTo(destination);
+            destination = destination[bytes.Length..];
         }
     }
 

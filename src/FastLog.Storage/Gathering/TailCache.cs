@@ -7,6 +7,7 @@ namespace FastLog.Storage.Gathering;
 /// The memory that holds the ends of one directory's busy logs. It is lent in chunks, the lowest free ones first: so a
 /// large append gets neighbours, which the disk takes as one piece, and memory that is never needed never becomes
 /// resident. What is written out stays for readers until it is old or appends need its place, the oldest first.
+/// <para>The cache grows only while the heap has room to spare. Otherwise it counts as full.</para>
 /// <para>Safe for threads. Lock order: a tail's lock, then this one.</para>
 /// </summary>
 internal sealed class TailCache(LogDirectoryOptions options)
@@ -17,15 +18,23 @@ internal sealed class TailCache(LogDirectoryOptions options)
     private const int SlabChunksMax = 1024;
     private const int KeptTicksMax = 5;
 
+    // An allocation that fails costs a full collection, so the next attempt waits.
+    private const int GrowthPauseTicks = 10;
+    private const long SpareHeapBytesMax = 1024 * 1024 * 1024;
+
     private readonly Lock _lock = new();
     private readonly int _chunksMax = options.AppendBufferBytes / ChunkBytes;
     private readonly List<Chunk> _chunks = [];
     private readonly ulong[] _lentBits = new ulong[(options.AppendBufferBytes / ChunkBytes / WordBits) + 1];
     private readonly Queue<(CachedTail Tail, long End, long Tick)> _kept = [];
     private long _tick;
+    private long _growthTick;
     private int _lentCount;
 
     public LogDirectoryOptions Options => options;
+
+    /// <summary>Gives memory for chunks, or none when the heap cannot spare it.</summary>
+    public Func<int, Memory<byte>> Allocate { get; init; } = AllocateIfSpare;
 
     /// <summary>Bytes that logs have borrowed.</summary>
     public long UsedBytes => (long)Volatile.Read(ref _lentCount) * ChunkBytes;
@@ -43,7 +52,10 @@ internal sealed class TailCache(LogDirectoryOptions options)
             // First, since memory may run out.
             while (_chunks.Count < _lentCount + count)
             {
-                AddSlab();
+                if (_tick < _growthTick || !TryAddSlab())
+                {
+                    return false;
+                }
             }
 
             for (int i = 0, word = 0; i < count; i++)
@@ -108,13 +120,36 @@ internal sealed class TailCache(LogDirectoryOptions options)
         return true;
     }
 
-    private void AddSlab()
+    // Requests cannot do without memory, and the cache can. So it leaves them half of a small heap.
+    private static Memory<byte> AllocateIfSpare(int sizeInBytes)
     {
-        var slab = AlignedMemory.Allocate(Math.Min(_chunksMax - _chunks.Count, SlabChunksMax) * ChunkBytes);
+        var heapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        var freeBytes = heapBytes - GC.GetTotalMemory(forceFullCollection: false) - sizeInBytes;
+        try
+        {
+            return freeBytes >= Math.Min(heapBytes / 2, SpareHeapBytesMax) ? AlignedMemory.Allocate(sizeInBytes) : default;
+        }
+        catch (OutOfMemoryException)
+        {
+            return default;
+        }
+    }
+
+    private bool TryAddSlab()
+    {
+        var slab = Allocate(Math.Min(_chunksMax - _chunks.Count, SlabChunksMax) * ChunkBytes);
+        if (slab.IsEmpty)
+        {
+            _growthTick = _tick + GrowthPauseTicks;
+            return false;
+        }
+
         for (; !slab.IsEmpty; slab = slab[ChunkBytes..])
         {
             _chunks.Add(new Chunk(_chunks.Count, slab[..ChunkBytes]));
         }
+
+        return true;
     }
 
     /// <summary>A piece of the cache. While it is lent, it stands for a piece of a file.</summary>

@@ -25,10 +25,7 @@ internal static class ProcessSizing
 
         if (memoryBytes is null)
         {
-            return (
-                config,
-                () => log.LogInformation(
-                    "Found no memory limit and {Cpus} CPU(s): the usual defaults apply", cpusCount));
+            return FitToMachine(config, cpusCount, log);
         }
 
         var defaults = new MemoryDefaults(memoryBytes.Value, cpusCount);
@@ -43,16 +40,48 @@ internal static class ProcessSizing
         var fitted = keys.Count > 0 ? config.WithDefaults(keys) : config;
         return (fitted, Tell);
 
-        void Tell() => log.LogInformation(
-            "Found a memory limit of {Memory} MiB and {Cpus} CPU(s): the heap may take {Heap} MiB, a batch may "
-                + "decompress to {Unpacked} MiB, a request may have {Entries} entries{Keys}",
-            memoryBytes >> 20,
-            cpusCount,
-            HeapBytes >> 20,
-            Unpacking.BytesMax >> 20,
-            RequestHeader.BodyElementsMax,
-            string.Concat(keys.Keys.Select(
-                key => $", {key}={fitted.Values.Get(key).Value}{(fitted.Values.IsSet(key) ? " (as set)" : "")}")));
+        void Tell()
+        {
+            log.LogInformation(
+                "Found a memory limit of {Memory} MiB and {Cpus} CPU(s): the heap may take {Heap} MiB, a batch may "
+                    + "decompress to {Unpacked} MiB, a request may have {Entries} entries{Keys}",
+                memoryBytes >> 20,
+                cpusCount,
+                HeapBytes >> 20,
+                Unpacking.BytesMax >> 20,
+                RequestHeader.BodyElementsMax,
+                Describe(keys.Keys, fitted));
+            WarnOfBounds(fitted, log);
+        }
+    }
+
+    private static (BrokerConfig Config, Action Tell) FitToMachine(BrokerConfig config, int cpusCount, ILogger log)
+    {
+        // Without a limit, the heap may take all of the machine's memory.
+        var keys = new MemoryDefaults(HeapBytes, cpusCount).MachineKeysFor(config);
+        var fitted = keys.Count > 0 ? config.WithDefaults(keys) : config;
+        return (fitted, Tell);
+
+        void Tell()
+        {
+            log.LogInformation(
+                "Found no memory limit and {Cpus} CPU(s): the usual defaults apply{Keys}",
+                cpusCount,
+                keys.Count > 0 ? $", except{Describe(keys.Keys, fitted)[1..]}" : "");
+            WarnOfBounds(fitted, log);
+        }
+    }
+
+    private static string Describe(IEnumerable<string> keys, BrokerConfig config) => string.Concat(
+        keys.Select(key => $", {key}={config.Values.Get(key).Value}{(config.Values.IsSet(key) ? " (as set)" : "")}"));
+
+    // The start goes on, because a load seldom fills all bounds at once, and earlier releases ran with them.
+    private static void WarnOfBounds(BrokerConfig config, ILogger log)
+    {
+        if (MemoryDefaults.WhyBoundsExceed(HeapBytes, config) is { } problem)
+        {
+            log.LogWarning("{Problem}", problem);
+        }
     }
 
     private static bool IsGiven(string setting) =>
