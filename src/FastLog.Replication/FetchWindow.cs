@@ -16,6 +16,9 @@ internal sealed class FetchWindow
     /// <summary>Whether the next fetch goes ahead of a sync.</summary>
     public bool IsAhead { get; private set; }
 
+    /// <summary>Completes when the last answer is on the disk.</summary>
+    public Task LastSync => _lastSync;
+
     /// <summary>The sync to report if it ends before the next fetch is answered; null for none.</summary>
     public Task? SyncToReport => IsAhead && _canReport ? _lastSync : null;
 

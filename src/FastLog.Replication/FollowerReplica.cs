@@ -25,6 +25,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     private readonly ReplicationContext _context;
     private readonly FollowerState _state;
     private readonly ILogger _logger;
+    private readonly Func<int, EpochEndOffset> _endOfEpoch;
     private Partition _partition;
     private ReplicaFetcher? _fetcher;
     private Task _deletion = Task.CompletedTask;
@@ -41,6 +42,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         Replica = replica;
         _context = context;
         _logger = logger;
+        _endOfEpoch = Log.EndOffsetForEpoch;
         _state = new FollowerState(replica.Image.LeaderEpoch, context.Options.FetchBackoffMs);
         _partition = Partition.OfFollower(replica, logger, replica.HighWatermark);
         _isInSync = IsInSyncNow;
@@ -194,7 +196,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
                 HasOpenTransaction = asked.Offset < data.TombstonesGoneBelow
                     && Log.LastStableOffset(asked.Offset) < asked.Offset,
             };
-            var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, Log.EndOffsetForEpoch, _context.NowMs);
+            var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, _endOfEpoch, _context.NowMs);
             // Where the logs part, the leader's offsets are those of other records.
             var agrees = data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0
                 && step.Kind != FollowerStepKind.AskAgain;

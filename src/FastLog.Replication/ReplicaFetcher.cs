@@ -23,6 +23,9 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
     private const int ThrottledPauseMs = 100;
 
+    // A fetch that waits at the leader cannot take in a partition whose roll has ended, so it waits only briefly.
+    private const int RollLookMs = 1;
+
     private readonly Lock _lock = new();
     private readonly int _leaderId;
     private readonly FetchLane _lane;
@@ -34,6 +37,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private readonly FollowerFetchSession _session = new();
     private readonly FetchWindow _window = new();
     private readonly SyncReporter _reporter;
+    private readonly FollowerRolls _rolls;
+    private readonly List<IFollower> _outOfRange = [];
     private readonly FetchRequest _request = new();
     private readonly FetchResponse _response = new();
     private List<IFollower> _followers = [];
@@ -58,6 +63,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         _connector = connector;
         _logger = logger;
         _reporter = new SyncReporter(leaderId, connector, logger, _stopping.Token);
+        _rolls = new FollowerRolls(context.Background, logger);
     }
 
     /// <summary>Bytes of records that came from the leader.</summary>
@@ -117,6 +123,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
 
         await _loop.ConfigureAwait(false);
+        await _rolls.Ended.ConfigureAwait(false);
         await _reporter.DisposeAsync().ConfigureAwait(false);
         _stopping.Dispose();
     }
@@ -199,8 +206,15 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         var options = _context.Options;
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _session.Begin(_request);
+        _rolls.ForgetEnded();
         foreach (var follower in _followers)
         {
+            if (_rolls.Holds(follower))
+            {
+                retryAtMs = Math.Min(retryAtMs, nowMs + RollLookMs);
+                continue;
+            }
+
             var lane = follower.LaneAt(nowMs);
             if (lane != _lane)
             {
@@ -263,25 +277,22 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         }
 
         Complete(_request, connection.FetchVersion, retryAtMs);
-        List<IFollower> outOfRange = [];
-        var answer = connection.FetchAsync(_request, _response).AsTask();
-        var goingOn = ConfigureAwaitOptions.None;
-        if (_window.SyncToReport is { } sync && await Task.WhenAny(answer, sync).ConfigureAwait(false) == sync)
+        _outOfRange.Clear();
+        var answer = connection.FetchAsync(_request, _response);
+        if (_window.SyncToReport is { } sync)
         {
-            _reporter.Send(_request, _session.IsSynced() ? SyncReport.Synced : SyncReport.Partly, _context.NowMs);
-            // This is the flusher's thread, which is not to append an answer that has come meanwhile.
-            goingOn = ConfigureAwaitOptions.ForceYielding;
+            answer = ReportSyncUntilAsync(answer.AsTask(), sync);
         }
 
-        using (await answer.ConfigureAwait(goingOn))
+        using (await answer.ConfigureAwait(false))
         {
             _session.OnResponse(_response);
-            if (!NodeEnvironment.Current.IsOnPool && MayRollOrCut())
+            if (!TryHandOverRolls() && !NodeEnvironment.Current.IsOnPool)
             {
                 await LeaveSocketThread();
             }
 
-            Apply(outOfRange);
+            Apply();
         }
 
         // Under a quota Kafka answers with nothing, whatever it has.
@@ -297,10 +308,22 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             _followers.RemoveAt(0);
         }
 
-        if (outOfRange.Count > 0)
+        if (_outOfRange.Count > 0)
         {
-            await AskRangesAsync(connection, outOfRange).ConfigureAwait(false);
+            await AskRangesAsync(connection, _outOfRange).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask<IDisposable> ReportSyncUntilAsync(Task<IDisposable> answer, Task sync)
+    {
+        if (await Task.WhenAny(answer, sync).ConfigureAwait(false) != sync)
+        {
+            return await answer.ConfigureAwait(false);
+        }
+
+        _reporter.Send(_request, _session.IsSynced() ? SyncReport.Synced : SyncReport.Partly, _context.NowMs);
+        // This is the flusher's thread, which is not to append an answer that has come meanwhile.
+        return await answer.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 
     private void Complete(FetchRequest request, short version, long retryAtMs)
@@ -326,24 +349,53 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private static ConfiguredTaskAwaitable LeaveSocketThread() =>
         Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
-    private bool MayRollOrCut()
+    /// <returns>Whether the rest of the answer neither rolls nor cuts a log.</returns>
+    private bool TryHandOverRolls()
     {
+        var isRestQuick = true;
         foreach (var topic in _response.Responses)
         {
             foreach (var data in topic.Partitions)
             {
-                if (_session.Find(topic.TopicId, data.PartitionIndex) is var (follower, _)
-                    && (data.DivergingEpoch.EndOffset >= 0 || follower.Partition.MayRollFor(data.Records.Bytes)))
+                if (data.DivergingEpoch.EndOffset >= 0)
                 {
-                    return true;
+                    isRestQuick = false;
+                }
+                else if (data.Records.SizeInBytes > 0
+                    && _session.Find(topic.TopicId, data.PartitionIndex) is var (follower, ask)
+                    && follower.Partition.MayRollFor(data.Records.Bytes))
+                {
+                    isRestQuick &= TryHandOverRoll(follower, ask, data);
                 }
             }
         }
 
-        return false;
+        return isRestQuick;
     }
 
-    private void Apply(List<IFollower> outOfRange)
+    // No producer waits for a mirror, so it rolls within its round.
+    private bool TryHandOverRoll(IFollower follower, in FetchAsk ask, FetchResponse.PartitionData data)
+    {
+        var isTaken = follower is FollowerReplica replica && data.ErrorCode == ErrorCode.None
+            && _rolls.TryTake(replica, ask, data, _window.LastSync, _context.Options.FetchBytesMax);
+        if (isTaken)
+        {
+            Count(follower, data.Records.SizeInBytes);
+        }
+
+        return isTaken;
+    }
+
+    private void Count(IFollower follower, int fetchedBytes)
+    {
+        Volatile.Write(ref _fetchedBytes, _fetchedBytes + fetchedBytes);
+        if (follower.IsThrottled)
+        {
+            _context.FollowerQuota.Add(fetchedBytes, _context.NowMs);
+        }
+    }
+
+    private void Apply()
     {
         var barrier = new CommitBarrier(_context.Background);
         var (bytesBefore, appendsCount) = (_fetchedBytes, 0L);
@@ -353,7 +405,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         {
             foreach (var data in topic.Partitions)
             {
-                if (_session.Find(topic.TopicId, data.PartitionIndex) is not { } found)
+                if (_session.Find(topic.TopicId, data.PartitionIndex) is not { } found || _rolls.Holds(found.Follower))
                 {
                     continue;
                 }
@@ -362,16 +414,11 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                 var step = follower.OnAnswer(ask, data);
                 if (step.Kind == FollowerStepKind.AskOffsets)
                 {
-                    outOfRange.Add(follower);
+                    _outOfRange.Add(follower);
                 }
                 else if (step.Kind == FollowerStepKind.Append)
                 {
-                    Volatile.Write(ref _fetchedBytes, _fetchedBytes + data.Records.SizeInBytes);
-                    if (follower.IsThrottled)
-                    {
-                        _context.FollowerQuota.Add(data.Records.SizeInBytes, _context.NowMs);
-                    }
-
+                    Count(follower, data.Records.SizeInBytes);
                     appendsCount++;
                     barrier.Add(follower.Partition, follower.Replica.Log.LogEndOffset);
                     // A replica with a fault is not fetched ahead for, so no report would tell of it.

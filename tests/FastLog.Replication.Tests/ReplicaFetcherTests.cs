@@ -22,7 +22,9 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     private readonly TaskCompletionSource _maySync = new();
     private readonly ManualClock _clock = new();
     private readonly Leader _leader = new();
+    private readonly GatedWork _background = new();
     private readonly LogDirectory _directory;
+    private readonly LogDirectoryOptions _busyOptions;
     private readonly PartitionLog _log;
     private readonly ReplicationContext _context;
     private readonly IReadOnlyList<ReplicaFetcher> _lanes;
@@ -31,10 +33,11 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     public ReplicaFetcherTests()
     {
         var options = new LogDirectoryOptions { ClusterId = "cluster", NodeId = 2, CommitJournalBytes = 0 };
+        _busyOptions = options with { BusyAppendsMin = 0 };
         _directory = LogDirectory.Open("/data", options, _files, new ManualClock(), NullLogger.Instance);
         _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
         _context = new ReplicationContext(
-            nodeId: 2, () => 1, () => _options, _ => default, isrChanges: null!, _clock);
+            nodeId: 2, () => 1, () => _options, _ => default, isrChanges: null!, _clock, _background);
         _lanes = ReplicaFetcher.Start(leaderId: 1, _context, _leader, NullLogger.Instance);
     }
 
@@ -43,6 +46,7 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         _maySync.TrySetResult();
+        _background.Gate?.TrySetResult();
         await _leader.DisposeAsync();
         foreach (var lane in _lanes)
         {
@@ -89,6 +93,52 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
 
         var next = await fetching;
         Assert.Equal((10, -1), (next.Offset, next.DurableOffset));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_partition_that_rolls_is_left_out_while_the_others_go_on(bool isStopped)
+    {
+        await using var directory = LogDirectory.Open("/busy", _busyOptions, _files, _clock, NullLogger.Instance);
+        var oneBatch = new LogConfig { SegmentBytes = TestBatches.Make(10).Length + 1 };
+        var rolling = directory.CreateOrOpen(new TopicPartition("t", 1), _log.TopicId, oneBatch);
+        var follower = Follow(rolling);
+        follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 100, Records = NextRecords() });
+        await Wait.UntilAsync(() => rolling.DurableEndOffset == 10);
+        _lanes[(int)FetchLane.CatchUp].Add(Follow(_log));
+        var fetch = await _leader.NextFetchAsync();
+        _lanes[(int)FetchLane.CatchUp].Add(follower);
+        fetch = await AnswerAndGoOnAsync(fetch);
+        Assert.Equal([(0, 0), (1, 10)], fetch.Asked);
+
+        _background.Gate = new();
+        Fill(fetch, highWatermark: 100);
+        var data = fetch.Response.Responses[0].Partitions.Add();
+        (data.PartitionIndex, data.HighWatermark) = (1, 100);
+        data.Records = new(TestBatches.Stored(TestBatches.Make(10), 10, Epoch));
+        fetch = await AnswerAndGoOnAsync(fetch);
+        Assert.Equal([(0, 10)], fetch.Asked);
+        Assert.Equal((1, 10), (fetch.WaitMsMax, rolling.LogEndOffset));
+
+        if (isStopped)
+        {
+            follower.Stop(ErrorCode.NotLeaderOrFollower);
+        }
+
+        _background.Gate.SetResult();
+        await Wait.UntilAsync(() => _background.RunsCount == 1 && rolling.DurableEndOffset == rolling.LogEndOffset);
+        Assert.Equal(isStopped ? (1, 10) : (2, 20), (rolling.SegmentCount, rolling.LogEndOffset));
+        while (!isStopped && !fetch.Asked.Contains((1, 20)))
+        {
+            fetch = await AnswerAndGoOnAsync(fetch);
+        }
+
+        Task<Fetch> AnswerAndGoOnAsync(Fetch answered)
+        {
+            answered.Answered.SetResult();
+            return _leader.NextFetchAsync();
+        }
     }
 
     [Fact]
@@ -313,6 +363,26 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     private sealed record Fetch(long Offset, long DurableOffset, int WaitMsMax, FetchResponse Response)
     {
         public TaskCompletionSource Answered { get; } = new();
+
+        public required (int Partition, long Offset)[] Asked { get; init; }
+    }
+
+    /// <summary>Once it has a gate, work waits for that and is counted.</summary>
+    private sealed class GatedWork : BackgroundWork
+    {
+        private int _runsCount;
+
+        public TaskCompletionSource? Gate { get; set; }
+
+        public int RunsCount => Volatile.Read(ref _runsCount);
+
+        public override async Task Run(Func<Task> work)
+        {
+            var gate = Gate;
+            await (gate?.Task ?? Task.CompletedTask).ConfigureAwait(false);
+            await base.Run(work).ConfigureAwait(false);
+            Interlocked.Add(ref _runsCount, gate is null ? 0 : 1);
+        }
     }
 
     private sealed class Leader : ILeaderConnector, ILeaderConnection, IDisposable
@@ -337,7 +407,11 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
         {
             var asked = request.Topics[0].Partitions[0];
-            var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, request.MaxWaitMs, response);
+            var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, request.MaxWaitMs, response)
+            {
+                Asked = [.. request.Topics[0].Partitions.Select(one => (one.Partition, one.FetchOffset)).Order()],
+            };
+            response.Responses.Clear();
             _fetches.Writer.TryWrite(fetch);
             var ending = await Task.WhenAny(fetch.Answered.Task, _closed.Task).ConfigureAwait(false);
             return ending == _closed.Task ? throw new IOException("The connection is closed.") : this;
