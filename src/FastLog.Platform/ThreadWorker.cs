@@ -4,16 +4,20 @@ namespace FastLog.Platform;
 internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority priority) : IWorker
 {
     private readonly object _gate = new();
-    private Thread? _thread;
-    private bool _isWoken;
-    private bool _isClosed;
+    private readonly WakeFlag _woken = new();
+    private volatile Thread? _thread;
+    private volatile bool _isClosed;
 
     public void Wake()
     {
+        _woken.Set();
+        if (_thread is not null)
+        {
+            return;
+        }
+
         lock (_gate)
         {
-            _isWoken = true;
-            Monitor.Pulse(_gate);
             if (_thread is null && !_isClosed)
             {
                 var thread = new Thread(Run) { Name = name, IsBackground = true, Priority = priority };
@@ -28,9 +32,9 @@ internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority p
         lock (_gate)
         {
             _isClosed = true;
-            Monitor.Pulse(_gate);
         }
 
+        _woken.Set();
         if (_thread != Thread.CurrentThread)
         {
             _thread?.Join();
@@ -47,15 +51,7 @@ internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority p
 
     private bool WaitForTurn(int pauseMs)
     {
-        lock (_gate)
-        {
-            if (pauseMs != 0 && !_isWoken && !_isClosed)
-            {
-                Monitor.Wait(_gate, pauseMs);
-            }
-
-            _isWoken = false;
-            return !_isClosed;
-        }
+        _woken.Wait(pauseMs);
+        return !_isClosed;
     }
 }
