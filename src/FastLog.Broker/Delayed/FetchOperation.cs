@@ -1,5 +1,6 @@
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
+using FastLog.Network;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
@@ -14,7 +15,8 @@ namespace FastLog.Broker.Delayed;
 /// </summary>
 /// <remarks>
 /// One thread at a time runs the operation. Wake-ups (a partition's flusher thread, the wheel) only mark it and, when
-/// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. Records that may come from the
+/// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. A thread that watches sockets
+/// serves the fetches that it has woken itself (<see cref="AfterPass"/>). Records that may come from the
 /// disk are read by <see cref="DiskReaders"/>, a follower's by the pool: producers wait for it, so it does not
 /// queue behind consumers of old records.
 /// </remarks>
@@ -91,7 +93,7 @@ internal sealed class FetchOperation(
     {
         using var answer = FollowUp.Offer();
         StopWaiting();
-        Run(mayWaitForDisk: _limits.IsFollower);
+        Run(mayWaitForDisk: _limits.IsFollower && NodeEnvironment.Current.IsOnPool);
     }
 
     void IOffsetWaiter.OnOffsetReached(Partition partition) => Wake(expired: false);
@@ -208,7 +210,7 @@ internal sealed class FetchOperation(
                 }
                 else
                 {
-                    DiskReaders.Queue(_readFromDisk ??= ReadFromDisk);
+                    DiskReaders.Queue(_readFromDisk ??= ReadFromDisk, _reads.NeededDisk);
                 }
 
                 return false;
@@ -326,7 +328,7 @@ internal sealed class FetchOperation(
 
         if (queue)
         {
-            NodeEnvironment.Current.Queue(this);
+            AfterPass.Queue(this);
         }
 
         Release();

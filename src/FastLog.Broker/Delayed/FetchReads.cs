@@ -6,6 +6,7 @@ using FastLog.Protocol;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Authorization;
+using FastLog.Storage;
 
 namespace FastLog.Broker.Delayed;
 
@@ -25,6 +26,9 @@ internal sealed class FetchReads
 
     /// <summary>The last <see cref="ReadAll"/> ended early, since it was not to wait for the disk.</summary>
     public bool NeedsDisk { get; private set; }
+
+    /// <summary>With <see cref="NeedsDisk"/>, the log directory that it would have waited for.</summary>
+    public LogDirectory? NeededDisk { get; private set; }
 
     /// <summary>Whether a follower has more to fetch than was read for it.</summary>
     public bool HasMoreForFollower { get; private set; }
@@ -154,7 +158,7 @@ internal sealed class FetchReads
     /// <param name="mayWaitForDisk">Without it, reading ends where it would: see <see cref="NeedsDisk"/>.</param>
     public bool ReadAll(ReplicaRegistry replicas, in FetchLimits limits, bool mayWaitForDisk = true)
     {
-        NeedsDisk = false;
+        (NeedsDisk, NeededDisk) = (false, null);
         var bytes = 0L;
         var urgent = false;
         var hasMore = false;
@@ -169,7 +173,7 @@ internal sealed class FetchReads
                 if (!mayWaitForDisk && (bytesMax > 0 || bytes == 0)
                     && read.Partition!.MayReadFromDisk(read.Target.FetchOffset, bytesMax, limits.Isolation))
                 {
-                    NeedsDisk = true;
+                    (NeedsDisk, NeededDisk) = (true, read.Partition.ReadDirectory);
                     return false;
                 }
 

@@ -102,6 +102,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         int requests = 0;
         _metrics = context.Metrics;
         _passStarted = _metrics?.Now() ?? 0;
+        using var woken = AfterPass.Begin();
         _queue.BeginPass();
         try
         {

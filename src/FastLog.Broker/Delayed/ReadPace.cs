@@ -1,0 +1,44 @@
+namespace FastLog.Broker.Delayed;
+
+/// <summary>
+/// When reads of old records may begin on one log directory. While its commits are quick, they begin at once. While
+/// they are slow, the reads begin one after the other and leave the disk alone for as long as they use it. So producers
+/// get the disk back, and consumers that lag still get half of its time.
+/// <para>A state machine without clock or lock. Times count from any fixed moment.</para>
+/// </summary>
+internal sealed class ReadPace
+{
+    /// <summary>A commit that runs this long is slow. An SSD or a cloud volume that is not the limit needs a few
+    /// milliseconds at most.</summary>
+    public const int SlowCommitMs = 10;
+
+    // Readers see a commit only while it runs, so one that was slow counts for a while.
+    private static readonly TimeSpan SlowTime = TimeSpan.FromMilliseconds(250);
+
+    // One read that hung must not hold back those that follow it.
+    private static readonly TimeSpan ReadTimeMax = TimeSpan.FromMilliseconds(100);
+
+    private TimeSpan _slowUntil = TimeSpan.MinValue;
+    private TimeSpan _nextTurn = TimeSpan.MinValue;
+    private TimeSpan _readTime;
+
+    /// <summary>A read is about to begin: returns how long it waits first.</summary>
+    /// <param name="now">The time.</param>
+    /// <param name="commitMs">For how long the directory's running commit has lasted.</param>
+    public TimeSpan TakeTurn(TimeSpan now, long commitMs)
+    {
+        See(now, commitMs);
+        var turn = now < _slowUntil && now < _nextTurn ? _nextTurn : now;
+        _nextTurn = turn + (2 * _readTime);
+        return turn - now;
+    }
+
+    /// <summary>A read has ended.</summary>
+    public void OnRead(TimeSpan beganAt, TimeSpan now, long commitMs)
+    {
+        See(now, commitMs);
+        _readTime = now - beganAt < ReadTimeMax ? now - beganAt : ReadTimeMax;
+    }
+
+    private void See(TimeSpan now, long commitMs) => _slowUntil = commitMs >= SlowCommitMs ? now + SlowTime : _slowUntil;
+}
