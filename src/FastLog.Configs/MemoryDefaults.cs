@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace FastLog.Configs;
 
-/// <summary>How a node shares out a limited memory. Every default that follows the machine is decided here. Only the tail
-/// cache and the fetchers grow beyond their usual defaults, and a key that is set counts as it is.</summary>
+/// <summary>How a node shares out a limited memory. Every default that follows the machine is decided here. Only
+/// the tail cache and the fetchers grow beyond their usual defaults, and a key that is set counts as it is.</summary>
 /// <param name="memoryBytes">The limit, or the machine's memory for <see cref="MachineKeysFor"/>.</param>
 /// <param name="cpusCount">How many threads work at a time.</param>
 public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
@@ -109,14 +109,17 @@ public sealed class MemoryDefaults(long memoryBytes, int cpusCount)
     internal Dictionary<string, string> MachineKeysFor(BrokerConfig config)
     {
         var usualBytes = NumberOf(BrokerConfigDefinitions.Catalog[TailCacheKey].Default);
-        var wantedBytes = Math.Clamp(TailCacheBytesPerCpu * cpusCount / config.LogDirs.Count, usualBytes, TailCacheBytesMax);
+        var directoriesCount = config.LogDirs.Count;
+        var wantedBytes =
+            Math.Clamp(TailCacheBytesPerCpu * cpusCount / directoriesCount, usualBytes, TailCacheBytesMax);
+        var fetchersCount = Math.Min(cpusCount / CpusPerFetcher, memoryBytes / BytesPerFetcher);
         (string Key, long Value)[] rows =
         [
-            (TailCacheKey, Math.Clamp(memoryBytes / TailCacheDivisor / config.LogDirs.Count, 1, wantedBytes)),
-            (FetchersKey, Math.Clamp(Math.Min(cpusCount / CpusPerFetcher, memoryBytes / BytesPerFetcher), 1, FetchersCountMax)),
+            (TailCacheKey, Math.Clamp(memoryBytes / TailCacheDivisor / directoriesCount, 1, wantedBytes)),
+            (FetchersKey, Math.Clamp(fetchersCount, 1, FetchersCountMax)),
         ];
         return rows.Where(row => row.Value != NumberOf(BrokerConfigDefinitions.Catalog[row.Key].Default))
-            .ToDictionary(row => row.Key, row => row.Value.ToString(CultureInfo.InvariantCulture), StringComparer.Ordinal);
+            .ToDictionary(row => row.Key, row => row.Value.ToString(CultureInfo.InvariantCulture));
     }
 
     /// <summary>Names the bounds of memory if some are set and together they exceed the heap; otherwise null.</summary>

@@ -10,6 +10,7 @@ namespace FastLog.Replication;
 internal sealed class FollowerFetchSession
 {
     private readonly Dictionary<(Guid TopicId, int Index), Entry> _entries = [];
+    private readonly Dictionary<IFollower, Entry> _resting = [];
     private readonly List<(Guid TopicId, int Index)> _forgotten = [];
     private FetchRequest.FetchTopic? _topic;
     private int _id;
@@ -36,26 +37,59 @@ internal sealed class FollowerFetchSession
         _topic = null;
         _round++;
         Count = 0;
+        if (_epoch == 0)
+        {
+            WakeAll();
+        }
     }
 
+    /// <summary>Asks for a partition as in the last round, if it was at rest then and no answer has named it since.
+    /// </summary>
+    public bool TryRepeat(IFollower follower)
+    {
+        if (!_resting.TryGetValue(follower, out var entry))
+        {
+            return false;
+        }
+
+        entry.Round = _round;
+        Count++;
+        return true;
+    }
+
+    /// <summary>Ends the rest of all partitions.</summary>
+    public void WakeAll() => _resting.Clear();
+
+    /// <summary>Ends the rest of one.</summary>
+    public void Wake(IFollower follower) => _resting.Remove(follower);
+
     /// <summary>Asks for a partition; those of one topic come one after the other.</summary>
-    public void Add(FetchRequest request, IFollower follower, in FetchAsk ask, int bytesMax)
+    /// <param name="request">The round's request.</param>
+    /// <param name="follower">The partition.</param>
+    /// <param name="ask">What it asks for.</param>
+    /// <param name="bytesMax">How much of that.</param>
+    /// <param name="rests">Whether only an answer is expected to change what it asks for.</param>
+    public void Add(FetchRequest request, IFollower follower, in FetchAsk ask, int bytesMax, bool rests = false)
     {
         Count++;
         var replica = follower.Replica;
         var key = (follower.TopicId, replica.Index);
-        if (_entries.TryGetValue(key, out var entry))
+        var isKnown = _entries.TryGetValue(key, out var entry);
+        if (entry is null)
         {
-            entry.Round = _round;
-            if (_epoch != 0 && ReferenceEquals(entry.Follower, follower) && entry.Ask == ask
-                && entry.BytesMax == bytesMax)
-            {
-                return;
-            }
+            _entries.Add(key, entry = new Entry { Follower = follower });
         }
-        else
+
+        entry.Round = _round;
+        if (rests)
         {
-            _entries.Add(key, entry = new Entry { Round = _round, Follower = follower });
+            _resting[follower] = entry;
+        }
+
+        if (isKnown && _epoch != 0 && ReferenceEquals(entry.Follower, follower) && entry.Ask == ask
+            && entry.BytesMax == bytesMax)
+        {
+            return;
         }
 
         (entry.Follower, entry.Ask, entry.BytesMax) = (follower, ask, bytesMax);

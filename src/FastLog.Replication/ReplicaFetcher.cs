@@ -26,6 +26,10 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     // A fetch that waits at the leader cannot take in a partition whose roll has ended, so it waits only briefly.
     private const int RollLookMs = 1;
 
+    // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
+    // their own retention, is found by a look at all of them. A fetch that waits at the leader is older than this.
+    private const int SweepMs = 100;
+
     private readonly Lock _lock = new();
     private readonly int _leaderId;
     private readonly FetchLane _lane;
@@ -48,6 +52,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private bool _isFailing;
     private long _fetchedBytes;
     private long _answeredMs;
+    private long _sweepAtMs;
 
     private ReplicaFetcher(
         int leaderId,
@@ -197,6 +202,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             // Partitions of a topic together: the request then names it once.
             _followers = [.. _followers.Union(_arrivals).OrderBy(follower => follower.TopicId)];
             _arrivals.Clear();
+            _session.WakeAll();
         }
     }
 
@@ -207,8 +213,19 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _session.Begin(_request);
         _rolls.ForgetEnded();
+        if (nowMs >= _sweepAtMs)
+        {
+            _sweepAtMs = nowMs + SweepMs;
+            _session.WakeAll();
+        }
+
         foreach (var follower in _followers)
         {
+            if (_session.TryRepeat(follower))
+            {
+                continue;
+            }
+
             if (_rolls.Holds(follower))
             {
                 retryAtMs = Math.Min(retryAtMs, nowMs + RollLookMs);
@@ -227,16 +244,21 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
             // Not for one that changes over: this fetch could reach the leader last, and take back a sync's news.
             var isAhead = _window.IsAhead && lane == _lane;
+            var ownRetryAtMs = long.MaxValue;
             if (follower.IsThrottled
                 && _context.FollowerQuota.IsExceeded(options.FollowerThrottledBytesPerSecond, nowMs))
             {
-                retryAtMs = Math.Min(retryAtMs, nowMs + ThrottledPauseMs);
+                ownRetryAtMs = nowMs + ThrottledPauseMs;
             }
-            else if (follower.Next(nowMs, ref retryAtMs, isAhead) is { } ask)
+            else if (follower.Next(nowMs, ref ownRetryAtMs, isAhead) is { } ask)
             {
                 var bytesMax = follower.IsThrottled ? ReplicationConfig.ThrottledFetchBytesMax : int.MaxValue;
-                _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax));
+                var rests = follower is FollowerReplica && _lane == FetchLane.Tail && lane == _lane
+                    && ask.DurableOffset < 0 && ownRetryAtMs == long.MaxValue && !follower.IsThrottled;
+                _session.Add(_request, follower, ask, Math.Min(bytesMax, options.FetchPartitionBytesMax), rests);
             }
+
+            retryAtMs = Math.Min(retryAtMs, ownRetryAtMs);
         }
 
         _session.End(_request);
@@ -405,12 +427,18 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         {
             foreach (var data in topic.Partitions)
             {
-                if (_session.Find(topic.TopicId, data.PartitionIndex) is not { } found || _rolls.Holds(found.Follower))
+                if (_session.Find(topic.TopicId, data.PartitionIndex) is not { } found)
                 {
                     continue;
                 }
 
                 var (follower, ask) = found;
+                _session.Wake(follower);
+                if (_rolls.Holds(follower))
+                {
+                    continue;
+                }
+
                 var step = follower.OnAnswer(ask, data);
                 if (step.Kind == FollowerStepKind.AskOffsets)
                 {

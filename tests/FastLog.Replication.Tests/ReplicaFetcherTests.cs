@@ -142,6 +142,35 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_partition_at_rest_stays_in_the_session_and_is_looked_at_after_an_answer_or_a_sweep()
+    {
+        var follower = Follow(_log);
+        follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 0, Records = NextRecords() });
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 10);
+        _lanes[(int)FetchLane.Tail].Add(follower);
+        var fetch = await _leader.NextFetchAsync();
+        Fill(fetch, highWatermark: 10);
+        await GoOnAsync();
+        Assert.Equal([(0, 20)], fetch.Asked);
+
+        follower.OnAnswer(new FetchAsk(Epoch, 20, Epoch, 0), new() { HighWatermark = 20, Records = NextRecords() });
+        await Wait.UntilAsync(() => _log.DurableEndOffset == 30);
+        await GoOnAsync();
+        Assert.Empty(fetch.Asked);
+
+        _clock.Advance(100);
+        await GoOnAsync();
+        Assert.Equal([(0, 30)], fetch.Asked);
+
+        async Task GoOnAsync()
+        {
+            fetch.Response.SessionId = 7;
+            fetch.Answered.SetResult();
+            fetch = await _leader.NextFetchAsync();
+        }
+    }
+
+    [Fact]
     public async Task With_more_fetchers_a_partition_does_not_wait_for_the_answer_to_another()
     {
         await using var fetchers = new ReplicaFetchers(_context, _leader, NullLogger.Instance)
@@ -406,10 +435,11 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
 
         public async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
         {
-            var asked = request.Topics[0].Partitions[0];
+            var partitions = request.Topics.SelectMany(topic => topic.Partitions).ToList();
+            var asked = partitions.FirstOrDefault() ?? new();
             var fetch = new Fetch(asked.FetchOffset, asked.DurableOffset, request.MaxWaitMs, response)
             {
-                Asked = [.. request.Topics[0].Partitions.Select(one => (one.Partition, one.FetchOffset)).Order()],
+                Asked = [.. partitions.Select(one => (one.Partition, one.FetchOffset)).Order()],
             };
             response.Responses.Clear();
             _fetches.Writer.TryWrite(fetch);

@@ -55,7 +55,8 @@ internal static class SuiteCommand
 
     private static readonly Option<string[]> NodeDirectories = new("--node-dir")
     {
-        Description = "Like --data-dir, for the second node of a cluster, on a disk of its own; repeat it for the third.",
+        Description = "Like --data-dir, for the second node of a cluster, on a disk of its own; repeat it for the "
+            + "third.",
         HelpName = "FOLDER",
     };
 

@@ -146,7 +146,8 @@ internal sealed class SuiteRun(SuiteOptions options)
         if (earlier is not null)
         {
             await earlier.StartAsync();
-            targets.Add(new(Target.EarlierName, earlier.Addresses, earlier.Pids, IsPeer: true) { IsEarlierBuild = true });
+            targets.Add(
+                new(Target.EarlierName, earlier.Addresses, earlier.Pids, IsPeer: true) { IsEarlierBuild = true });
         }
 
         List<ILoadDriver> drivers =

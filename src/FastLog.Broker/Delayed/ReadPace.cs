@@ -40,5 +40,6 @@ internal sealed class ReadPace
         _readTime = now - beganAt < ReadTimeMax ? now - beganAt : ReadTimeMax;
     }
 
-    private void See(TimeSpan now, long commitMs) => _slowUntil = commitMs >= SlowCommitMs ? now + SlowTime : _slowUntil;
+    private void See(TimeSpan now, long commitMs) =>
+        _slowUntil = commitMs >= SlowCommitMs ? now + SlowTime : _slowUntil;
 }

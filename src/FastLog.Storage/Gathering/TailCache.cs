@@ -125,9 +125,14 @@ internal sealed class TailCache(LogDirectoryOptions options)
     {
         var heapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var freeBytes = heapBytes - GC.GetTotalMemory(forceFullCollection: false) - sizeInBytes;
+        if (freeBytes < Math.Min(heapBytes / 2, SpareHeapBytesMax))
+        {
+            return default;
+        }
+
         try
         {
-            return freeBytes >= Math.Min(heapBytes / 2, SpareHeapBytesMax) ? AlignedMemory.Allocate(sizeInBytes) : default;
+            return AlignedMemory.Allocate(sizeInBytes);
         }
         catch (OutOfMemoryException)
         {
