@@ -53,7 +53,12 @@ internal static partial class S3Failure
 
     /// <summary>Whether a server that does not know a header may answer so.</summary>
     public static bool MayBeAboutHeader(AmazonServiceException refusal) =>
-        (int)refusal.StatusCode is 400 or 501 && !IsWrongChecksum(refusal) && refusal.ErrorCode != "RequestTimeout";
+        (int)refusal.StatusCode is 400 or 501 && !IsWrongChecksum(refusal) && !NamesOtherCause(refusal.ErrorCode ?? "");
+
+    private static bool NamesOtherCause(string code) =>
+        code is "RequestTimeout" or "IncompleteBody" or "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired"
+        || code.StartsWith("KMS", StringComparison.OrdinalIgnoreCase)
+        || code.StartsWith("Throttl", StringComparison.Ordinal);
 
     private static bool IsWrongChecksum(AmazonServiceException refusal) =>
         refusal.ErrorCode is "BadDigest" or "XAmzContentChecksumMismatch";

@@ -7,7 +7,8 @@ namespace FastLog.Tiering.S3;
 
 /// <summary>
 /// Writes objects so that no changed byte goes unnoticed. The server checks the CRC-32C and says so. Where it ignores
-/// or refuses the checksum, the object is read back.
+/// or refuses the checksum, the object is read back. A refusal may have had another cause, so the checksum is offered
+/// again now and then.
 /// </summary>
 /// <param name="kmsKeyId">The key for SSE-KMS; null for the bucket's default encryption.</param>
 internal sealed class S3Uploads(string? kmsKeyId)
@@ -19,20 +20,29 @@ internal sealed class S3Uploads(string? kmsKeyId)
     // A larger body waits for the server's consent. Otherwise a refusal shows only as a connection that breaks.
     private const int UnaskedBodyBytesMax = 64 * 1024;
 
+    // A server that does refuse the checksum costs one more request in so many.
+    private const int UploadsPerOffer = 16;
+
     private volatile bool _hasChecked;
-    private volatile bool _omitsChecksum;
+    private volatile bool _isRefused;
+    private int _omittedCount;
+
+    private bool OmitsChecksum => _isRefused && !_hasChecked;
 
     /// <summary>Returns what is wrong with the object that the server has stored; null when nothing is.</summary>
     public async Task<string?> PutAsync(
         S3Connection connection, string key, ObjectParts parts, CancellationToken cancellation)
     {
         var first = parts.HasMore ? await parts.NextAsync().ConfigureAwait(false) : default;
-        var checksum = _omitsChecksum ? null : Encode(parts.Crc);
+        var isRepeatable = first.Length == parts.SizeInBytes;
+        var isOffered = !OmitsChecksum
+            || (isRepeatable && Interlocked.Increment(ref _omittedCount) % UploadsPerOffer == 0);
+        var checksum = isOffered ? Encode(parts.Crc) : null;
         try
         {
             return await SendAsync(checksum).ConfigureAwait(false);
         }
-        catch (AmazonS3Exception) when (_omitsChecksum && checksum is not null && first.Length == parts.SizeInBytes)
+        catch (AmazonS3Exception) when (OmitsChecksum && isOffered && isRepeatable)
         {
             // Parts come only once, so a larger object is left to the caller's next try.
             return await SendAsync(null).ConfigureAwait(false);
@@ -63,7 +73,7 @@ internal sealed class S3Uploads(string? kmsKeyId)
             catch (AmazonS3Exception refusal) when (!_hasChecked && S3Failure.MayBeAboutHeader(refusal))
             {
                 // When it refuses a request without the checksum too, the checksum was not the reason.
-                _omitsChecksum = sent is not null;
+                _isRefused = sent is not null;
                 throw;
             }
 

@@ -181,6 +181,22 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
     }
 
     [MinioFact]
+    public async Task The_checksum_comes_back_after_a_refusal_that_had_another_cause()
+    {
+        using var store = Open(_settings);
+        _proxy.Fault = line => line.Contains("crc32c") ? StoreFault.Error(400, "InvalidRequest") : StoreFault.None;
+        await store.PutAsync("t/0/b", BytesOf(10), None);
+        _proxy.Fault = _ => StoreFault.None;
+
+        for (var upload = 0; upload < 20; upload++)
+        {
+            await store.PutAsync("t/0/b", BytesOf(10), None);
+        }
+
+        Assert.All(_proxy.Requests.TakeLast(5), line => Assert.Matches("^PUT.*crc32c", line));
+    }
+
+    [MinioFact]
     public async Task A_server_that_ignores_the_checksum_or_the_encryption_is_not_believed()
     {
         using var encrypted = Open([.. _settings, $"{S3Config.KmsKeyIdKey}={MinioServer.KmsKeyId}"]);
