@@ -1,4 +1,7 @@
+using System.Net.Sockets;
+using System.Text;
 using FastLog.Client;
+using FastLog.Registry.State;
 using static FastLog.Registry.Tests.Rest;
 
 namespace FastLog.Registry.Tests;
@@ -211,6 +214,27 @@ public sealed class RestApiTests : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(0, 10)
             .Select(_ => Rest.RefusedAsync(422, "POST subjects/a/versions", padding + "{")));
         Assert.Equal(1, await Rest.RegisterAsync("a", padding + First));
+    }
+
+    [Fact]
+    public async Task Uploads_that_stand_still_lose_their_turns_to_one_that_waits()
+    {
+        var padding = new string(' ', 100_000);
+        var start = Encoding.ASCII.GetBytes(
+            $"POST /subjects/a/versions HTTP/1.1\r\nHost: {Rest.Url.Host}\r\nContent-Length: 200000\r\n\r\n{padding}");
+        List<Task> stalled = [.. Enumerable.Range(0, 2 * MemoryBudget.OfProcess.ParsesMax).Select(_ => StallAsync())];
+
+        // Until all of them have their turns, a request passes without waiting.
+        await Wait.UntilAsync(async () =>
+            await Rest.RegisterAsync("a", padding + First) == 1 && stalled.Exists(one => one.IsCompletedSuccessfully));
+
+        async Task StallAsync()
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(Rest.Url.Host, Rest.Url.Port);
+            await client.GetStream().WriteAsync(start);
+            await Assert.ThrowsAnyAsync<IOException>(() => client.GetStream().ReadExactlyAsync(new byte[1]).AsTask());
+        }
     }
 
     [Fact]

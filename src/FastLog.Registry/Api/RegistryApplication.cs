@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Authentication;
 using System.Text;
@@ -11,6 +10,7 @@ using FastLog.Http;
 using FastLog.Registry.State;
 using FastLog.Registry.Store;
 using FastLog.Schemas;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -19,7 +19,6 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Registry.Api;
 
 /// <summary>What every request goes through: who sends it and what, and the answer or the error after it.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "A semaphore holds nothing unless its wait handle is asked for.")]
 internal sealed class RegistryApplication(
     SchemaStore store, RegistryAccess broker, BrokerConfig config, ILogger logger)
     : IHttpApplication<IFeatureCollection>
@@ -29,7 +28,7 @@ internal sealed class RegistryApplication(
     private static readonly string[] MediaTypes =
         ["application/vnd.schemaregistry.v1+json", "application/vnd.schemaregistry+json", "application/json"];
 
-    private readonly SemaphoreSlim _largeBodies = new(2 * MemoryBudget.OfProcess.ParsesMax);
+    private readonly LargeBodies _largeBodies = new(2 * MemoryBudget.OfProcess.ParsesMax, TimeProvider.System);
 
     public static long BodyBytesMax => MemoryBudget.OfProcess.BodyBytesMax;
 
@@ -101,13 +100,6 @@ internal sealed class RegistryApplication(
         return [.. segments.Skip(target.StartsWith('/') ? 0 : 2).Select(Uri.UnescapeDataString)];
     }
 
-    /// <summary>Only a few large requests are in memory at a time. The others wait unread.</summary>
-    private async Task AdmitLargeAsync(HttpContext http)
-    {
-        await _largeBodies.WaitAsync(http.RequestAborted);
-        http.Response.OnCompleted(() => Task.FromResult(_largeBodies.Release()));
-    }
-
     private async Task<JsonObject> ReadBodyAsync(HttpRequest request)
     {
         // Clients send a content type with a GET too.
@@ -130,8 +122,7 @@ internal sealed class RegistryApplication(
         await bytes.WriteAsync(start.AsMemory(0, count), aborted);
         if (count == SmallBodyBytes)
         {
-            await AdmitLargeAsync(request.HttpContext);
-            await request.Body.CopyToAsync(bytes, aborted);
+            await _largeBodies.ReadRestAsync(request.HttpContext, bytes);
         }
 
         bytes.Position = 0;
@@ -209,6 +200,8 @@ internal sealed class RegistryApplication(
                 return new(RegistryError.TooLarge, failure.Message);
             case SchemaException:
                 return new(RegistryError.InvalidSchema, $"Invalid schema: {failure.Message}");
+            case Exception when failure.GetBaseException() is ConnectionAbortedException:
+                return new(RegistryError.BadRequest, "The connection was closed.");
             case JsonException:
                 return new(RegistryError.InvalidRequest, $"The request cannot be read. {failure.Message}");
             case BadHttpRequestException:
