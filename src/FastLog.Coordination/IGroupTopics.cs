@@ -1,3 +1,5 @@
+using FastLog.Coordination.Groups;
+
 namespace FastLog.Coordination;
 
 /// <summary>The topics of the cluster at one moment, as far as groups need them. Does not change while it is held.</summary>
@@ -16,6 +18,10 @@ public interface IGroupTopics
     /// <summary>The topic of that id, or null.</summary>
     /// <param name="id">Id of a topic.</param>
     GroupTopic? Find(Guid id);
+
+    /// <summary>Kafka's hash of one of these topics. By default its replicas have no racks.</summary>
+    /// <param name="topic">The topic.</param>
+    internal long HashOf(GroupTopic topic) => MetadataHash.OfTopic(topic, _ => []);
 }
 
 /// <summary>A topic as groups see it.</summary>

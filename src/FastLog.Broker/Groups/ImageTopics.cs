@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using FastLog.Coordination;
+using FastLog.Coordination.Groups;
 using FastLog.Metadata.Images;
 
 namespace FastLog.Broker.Groups;
@@ -7,6 +9,9 @@ namespace FastLog.Broker.Groups;
 /// <param name="image">The image.</param>
 internal sealed class ImageTopics(MetadataImage image) : IGroupTopics
 {
+    // Many groups read the same topics, and a hash walks all partitions.
+    private readonly ConcurrentDictionary<string, long> _hashes = [];
+
     /// <summary>The image.</summary>
     public MetadataImage Image { get; } = image;
 
@@ -26,6 +31,12 @@ internal sealed class ImageTopics(MetadataImage image) : IGroupTopics
     public GroupTopic? Find(string name) => Image.FindTopic(name) is { } topic ? From(topic) : null;
 
     public GroupTopic? Find(Guid id) => Image.FindTopic(id) is { } topic ? From(topic) : null;
+
+    long IGroupTopics.HashOf(GroupTopic topic) =>
+        _hashes.GetOrAdd(topic.Name, _ => MetadataHash.OfTopic(topic, index => RacksOf(topic.Name, index)));
+
+    private IEnumerable<string> RacksOf(string topic, int index) =>
+        Image.FindPartition(topic, index)!.Replicas.Select(id => Image.FindBroker(id)?.Rack).OfType<string>();
 
     private static GroupTopic From(TopicImage topic) =>
         new(topic.Id, topic.Name, topic.PartitionsCount, topic.IsInternal)

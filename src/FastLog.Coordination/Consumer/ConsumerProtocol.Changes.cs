@@ -66,9 +66,13 @@ public sealed partial class ConsumerProtocol
     /// </summary>
     private void MoveEpoch(bool isDue, Turn turn, GroupDraft draft, bool withRegexes)
     {
-        if (SubscriptionResolver.Update(draft, turn, withRegexes) || isDue)
+        var moves = SubscriptionResolver.Update(draft, turn, withRegexes) || isDue;
+
+        // The hash also covers racks, which no assignor here looks at: a new one alone keeps the epoch.
+        var hash = SubscriptionResolver.HashOf(draft.State, turn);
+        if (moves || hash != draft.State.TopicsHash)
         {
-            draft.Write(ConsumerRecords.GroupEpoch(draft.GroupId, draft.State.GroupEpoch + 1));
+            draft.Write(ConsumerRecords.GroupEpoch(draft.GroupId, draft.State.GroupEpoch + (moves ? 1 : 0), hash));
         }
 
         turn.OnAppended(appended => FindGroup(draft.GroupId)?.OnSubscriptionsResolved(appended, withRegexes));

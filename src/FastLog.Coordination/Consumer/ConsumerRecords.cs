@@ -8,8 +8,9 @@ namespace FastLog.Coordination.Consumer;
 /// <summary>The records of a consumer group as Kafka writes them: key types 3 to 8 and 16.</summary>
 internal static class ConsumerRecords
 {
-    public static CoordinatorRecord GroupEpoch(string groupId, int epoch) => CoordinatorRecord.Of(
-        new ConsumerGroupMetadataKey { GroupId = groupId }, new ConsumerGroupMetadataValue { Epoch = epoch });
+    public static CoordinatorRecord GroupEpoch(string groupId, int epoch, long topicsHash = 0) => CoordinatorRecord.Of(
+        new ConsumerGroupMetadataKey { GroupId = groupId },
+        new ConsumerGroupMetadataValue { Epoch = epoch, MetadataHash = topicsHash });
 
     public static CoordinatorRecord GroupTombstone(string groupId) =>
         CoordinatorRecord.Of(new ConsumerGroupMetadataKey { GroupId = groupId }, null);

@@ -15,6 +15,7 @@ internal sealed partial class GroupState
         {
             case ConsumerGroupMetadataKey:
                 GroupEpoch = ((ConsumerGroupMetadataValue?)record.Value)?.Epoch ?? 0;
+                TopicsHash = ((ConsumerGroupMetadataValue?)record.Value)?.MetadataHash ?? 0;
                 break;
             case ConsumerGroupPartitionMetadataKey:
                 Topics = record.Value is ConsumerGroupPartitionMetadataValue topics

@@ -31,6 +31,7 @@ internal sealed partial class GroupState
     {
         GroupId = other.GroupId;
         GroupEpoch = other.GroupEpoch;
+        TopicsHash = other.TopicsHash;
         AssignmentEpoch = other.AssignmentEpoch;
         ClassicCount = other.ClassicCount;
         _members = new(other._members, StringComparer.Ordinal);
@@ -46,6 +47,9 @@ internal sealed partial class GroupState
 
     /// <summary>Grows whenever members, subscriptions or topics change so that partitions may have to move.</summary>
     public int GroupEpoch { get; private set; }
+
+    /// <summary>The <see cref="Groups.MetadataHash"/> that is stored with the epoch.</summary>
+    public long TopicsHash { get; private set; }
 
     /// <summary>The group epoch that the target assignment is for.</summary>
     public int AssignmentEpoch { get; private set; }

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Regexes;
 using FastLog.Coordination.Runtime;
 
@@ -25,7 +26,7 @@ internal static class SubscriptionResolver
     /// <summary>Subscriptions are resolved at least this often, even if no change of the topics was noticed.</summary>
     public const long RefreshIntervalMs = 600_000;
 
-    /// <summary>Whether <see cref="Update"/> would write anything; changes nothing.</summary>
+    /// <summary>Whether the group's records no longer describe its topics; changes nothing.</summary>
     public static bool IsOutdated(GroupState group, Turn turn, bool withRegexes)
     {
         if (withRegexes)
@@ -39,8 +40,13 @@ internal static class SubscriptionResolver
             }
         }
 
-        return !SubscribedTopics.Of(group.CollectSubscribedTopics(), turn.Topics).Equals(group.Topics);
+        return !SubscribedTopics.Of(group.CollectSubscribedTopics(), turn.Topics).Equals(group.Topics)
+            || HashOf(group, turn) != group.TopicsHash;
     }
+
+    /// <summary>Kafka's hash of the topics that the group subscribes to now.</summary>
+    public static long HashOf(GroupState group, Turn turn) =>
+        MetadataHash.OfGroup(group.CollectSubscribedTopics(), turn.Topics);
 
     /// <summary>Writes what has changed, and tells whether members may get other partitions because of it.</summary>
     /// <param name="draft">The group; its members are already as they will be.</param>
@@ -53,7 +59,10 @@ internal static class SubscriptionResolver
         if (!topics.Equals(draft.State.Topics))
         {
             draft.Write(ConsumerRecords.Topics(draft.GroupId, topics));
-            hasChanged = true;
+
+            // Kafka 4.1 and later store only the hash. Where that fits, the epoch was made for these very topics.
+            var stored = draft.State.TopicsHash;
+            hasChanged |= stored == MetadataHash.None || stored != HashOf(draft.State, turn);
         }
 
         return hasChanged;

@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -88,7 +89,8 @@ internal readonly record struct ShareGroupRecords(Turn Turn, string GroupId, boo
     }
 
     /// <returns>The epoch that was written.</returns>
-    public int WriteGroup(int epoch, int stateEpoch, IReadOnlyList<ShareTopic> topics, bool areTopicsNew)
+    public int WriteGroup(
+        int epoch, int stateEpoch, IReadOnlyList<ShareTopic> topics, bool areTopicsNew, IEnumerable<string> subscribed)
     {
         if (!IsKafkas)
         {
@@ -98,7 +100,10 @@ internal readonly record struct ShareGroupRecords(Turn Turn, string GroupId, boo
 
         // Kafka resets offsets with the group's epoch as the state epoch, and a lower one would be fenced.
         epoch = Math.Max(epoch, stateEpoch);
-        Write(new ShareGroupMetadataKey { GroupId = GroupId }, new ShareGroupMetadataValue { Epoch = epoch });
+        var hash = MetadataHash.OfGroup(subscribed, Turn.Topics);
+        Write(
+            new ShareGroupMetadataKey { GroupId = GroupId },
+            new ShareGroupMetadataValue { Epoch = epoch, MetadataHash = hash });
         if (areTopicsNew)
         {
             Write(new ShareGroupStatePartitionMetadataKey { GroupId = GroupId }, KafkasValue(topics));

@@ -27,7 +27,7 @@ public sealed partial class ShareProtocol
 
         ShareGroupRecords.WriteTombstones(turn, group);
         var records = new ShareGroupRecords(turn, groupId, isKafkas);
-        records.WriteGroup(group.Epoch + 1, _stateEpoch, group.Topics, areTopicsNew: true);
+        records.WriteGroup(group.Epoch + 1, _stateEpoch, group.Topics, areTopicsNew: true, Subscribed(group));
         foreach (var (memberId, member) in group.Members)
         {
             records.WriteMember(memberId, member.Metadata);
@@ -79,12 +79,21 @@ public sealed partial class ShareProtocol
     private ShareGroupRecords RecordsOf(Turn turn, string groupId) =>
         new(turn, groupId, Find(groupId)?.IsInKafkaRecords ?? context.Options.UsesKafkaShareRecords());
 
+    private static IEnumerable<string> Subscribed(ShareGroup? group, string? exceptId = null) =>
+        group?.Members.Where(member => member.Key != exceptId)
+            .SelectMany(member => member.Value.Metadata.SubscribedTopicNames) ?? [];
+
+    /// <param name="records">Where to write.</param>
+    /// <param name="topics">The topics that the group has state for.</param>
+    /// <param name="subscribed">Those that its members subscribe to after this change; null when they stay.</param>
     /// <returns>The group's new epoch.</returns>
-    private int WriteGroup(ShareGroupRecords records, IReadOnlyList<ShareTopic> topics)
+    private int WriteGroup(
+        ShareGroupRecords records, IReadOnlyList<ShareTopic> topics, IEnumerable<string>? subscribed = null)
     {
         var group = Find(records.GroupId);
         var areTopicsNew = group is null || !topics.SequenceEqual(group.Topics);
-        return records.WriteGroup((group?.Epoch ?? 0) + 1, _stateEpoch, topics, areTopicsNew);
+        var epoch = (group?.Epoch ?? 0) + 1;
+        return records.WriteGroup(epoch, _stateEpoch, topics, areTopicsNew, subscribed ?? Subscribed(group));
     }
 
     // In Kafka's records, the group's epoch is its state epoch too.

@@ -43,7 +43,9 @@ public sealed partial class ShareProtocol(GroupContext context)
         var isPending = topics.Exists(topic => topic.IsPending);
         var records = RecordsOf(turn, request.GroupId);
         var isChanged = metadata != member?.Metadata || !topics.SequenceEqual(group!.Topics);
-        response.MemberEpoch = isChanged ? WriteGroup(records, topics) : group!.Epoch;
+        response.MemberEpoch = isChanged
+            ? WriteGroup(records, topics, Subscribed(group, request.MemberId).Concat(metadata.SubscribedTopicNames))
+            : group!.Epoch;
         if (isChanged)
         {
             records.WriteMember(request.MemberId, metadata);
@@ -92,7 +94,7 @@ public sealed partial class ShareProtocol(GroupContext context)
     {
         var records = RecordsOf(turn, group.Id);
         records.RemoveMember(memberId);
-        WriteGroup(records, group.Topics);
+        WriteGroup(records, group.Topics, Subscribed(group, exceptId: memberId));
     }
 
     private static ShareGroupHeartbeatResponse.AssignmentData AssignmentOf(IEnumerable<GroupTopic> topics)

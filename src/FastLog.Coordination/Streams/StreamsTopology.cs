@@ -1,3 +1,4 @@
+using FastLog.Coordination.Groups;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using static FastLog.Protocol.Messages.StreamsGroupTopologyValue;
@@ -56,10 +57,9 @@ internal sealed class StreamsTopology
         && Subtopologies.Zip(other.Subtopologies).All(pair =>
             VersionPrefixed.ToArray(pair.First, 0).AsSpan().SequenceEqual(VersionPrefixed.ToArray(pair.Second, 0)));
 
-    /// <summary>Changes when one of the topics is created, is deleted or grows.</summary>
-    public long HashOf(IGroupTopics topics) => Fingerprint.Of(
-        _readers.Keys.Union(InternalTopics.Select(topic => topic.Name)).Order(StringComparer.Ordinal)
-            .Select(name => topics.Find(name) is { } topic ? $"{name} {topic.Id} {topic.PartitionsCount}" : name));
+    /// <summary>Changes when one of the topics is created, is deleted, grows or moves to other racks.</summary>
+    public long HashOf(IGroupTopics topics) =>
+        MetadataHash.OfGroup(_readers.Keys.Concat(InternalTopics.Select(topic => topic.Name)), topics);
 
     /// <summary>Why no topics could make the topology run; null if some could.</summary>
     public string? WhyInvalid()
