@@ -36,6 +36,9 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     public SafeFileHandle Handle =>
         _handle ?? throw new InvalidOperationException("the file region was released already");
 
+    /// <summary>The file; null for a region in memory.</summary>
+    internal SafeFileHandle? File => _handle;
+
     /// <summary>Where the range starts in the file.</summary>
     public long Offset { get; private set; }
 

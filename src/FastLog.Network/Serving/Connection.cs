@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using FastLog.Network.Files;
 using FastLog.Network.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -24,6 +25,7 @@ public sealed class Connection
     private bool _isShaken;
     private long _drainStarted;
     private long _sweptBytes;
+    private long? _sweptSending;
     private long _lastActive;
     private long _sendTicks;
     private ConnectionMute? _mute;
@@ -223,8 +225,8 @@ public sealed class Connection
         _reading.Stop();
     }
 
-    /// <summary>Closes the connection if it was silent, drained or without a login for too long. Called by one
-    /// timer.</summary>
+    /// <summary>Closes the connection if it was silent, drained or without a login for too long, or keeps deleted
+    /// files. Called by one timer.</summary>
     internal void Sweep()
     {
         NetworkOptions options = _context.Options;
@@ -242,6 +244,13 @@ public sealed class Connection
 
             // No line that an operator sees: who looks whether a port is open does this all day.
             Close($"its client did not authenticate within {options.LoginMsMax} ms");
+        }
+        else if (KeepsDeletedFiles())
+        {
+            Close(
+                "it reads its responses too slowly, and they keep the space of deleted files",
+                LogLevel.Information,
+                null);
         }
         else if (bytes != _sweptBytes)
         {
@@ -310,6 +319,15 @@ public sealed class Connection
             Close("the handshake failed: " + e.Message, ConnectionFailure.LevelOf(e), ConnectionFailure.Trace(e));
             return false;
         }
+    }
+
+    // Only responses that have been under way since the sweep before count. A consumer fetches again on its next
+    // connection.
+    private bool KeepsDeletedFiles()
+    {
+        var before = _sweptSending;
+        _sweptSending = Queue.IsSending ? Queue.ReleasedCount : null;
+        return before is not null && before == _sweptSending && Queue.ListFiles().Exists(DeletedFiles.IsDeleted);
     }
 
     private double MsSince(long timestamp) => _context.Time.GetElapsedTime(timestamp).TotalMilliseconds;

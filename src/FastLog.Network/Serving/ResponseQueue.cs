@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using FastLog.Records;
 
 namespace FastLog.Network;
@@ -24,6 +25,8 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
     private long _bytesMax = options.ConnectionQueuedBytesMax;
     private PendingResponse? _head;
     private PendingResponse? _tail;
+    private PendingResponse? _taken;
+    private long _releasedCount;
     private int _count;
     private long _bytes;
     private int _unfinished;
@@ -67,6 +70,9 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
 
     /// <summary>Whether responses are being sent. If no byte leaves meanwhile, the peer does not read.</summary>
     public bool IsSending => Volatile.Read(ref _sending);
+
+    /// <summary>How many responses were sent or dropped.</summary>
+    public long ReleasedCount => Volatile.Read(ref _releasedCount);
 
     /// <summary>Whether the read loop waits here. It does not notice then that the peer closed the
     /// connection.</summary>
@@ -300,7 +306,7 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
             _head = last.Next;
             _tail = _head is null ? null : _tail;
             last.Next = null;
-            return first;
+            return _taken = first;
         }
     }
 
@@ -314,6 +320,8 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         lock (_gate)
         {
             charged = _budget;
+            _taken = response.Next;
+            _releasedCount++;
             _count--;
             _bytes -= response.ChargedBytes;
             Invariant.Check(_count >= 0 && _bytes >= 0, "more responses were released than added");
@@ -332,6 +340,33 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         }
 
         return drained;
+    }
+
+    /// <summary>The files that completed responses keep open.</summary>
+    public List<SafeHandle> ListFiles()
+    {
+        List<SafeHandle> files = [];
+        lock (_gate)
+        {
+            AddFrom(_taken);
+            AddFrom(_head);
+        }
+
+        return files;
+
+        void AddFrom(PendingResponse? response)
+        {
+            for (; response is not null; response = response.Next)
+            {
+                for (var i = 0; response.State == ResponseState.Ready && i < response.Frame.PartsCount; i++)
+                {
+                    if (response.Frame.PartAt(i).Region?.File is { } file)
+                    {
+                        files.Add(file);
+                    }
+                }
+            }
+        }
     }
 
     /// <summary>Lets the read loop ask again, if it waits.</summary>

@@ -27,6 +27,8 @@ internal sealed class TestFile : IDisposable
 
     public void Truncate(long length) => RandomAccess.SetLength(Handle, length);
 
+    public void Delete() => File.Delete(_path);
+
     public void Dispose()
     {
         Handle.Dispose();
