@@ -44,7 +44,7 @@ internal sealed class LogDirectories
         var metadata = FullPath(config.MetadataLog.Directory);
         List<string> forPartitions = config.IsBroker ? [.. config.LogDirs.Select(FullPath)] : [];
         List<string> paths = [.. forPartitions.Prepend(metadata).Distinct()];
-        CheckFormats(paths, files);
+        CheckAll(paths, path => FormatFile.Check(files, path));
         if (config.IsController && paths.Find(path => HasMetadataLog(path, files)) is { } other && other != metadata)
         {
             // With a new, empty log it would forget its votes, or all topics.
@@ -55,6 +55,7 @@ internal sealed class LogDirectories
         StoredFeatures.Check(metadata, config.Quorum.IsOfOne, files);
         var found = FindClusterId(paths, files);
         var directories = new LogDirectories(config.ClusterId ?? found ?? ChooseClusterId(config, metadata));
+        CheckAll(paths, path => LogDirectory.CheckOpening(path, directories.OptionsFrom(config), files));
         try
         {
             foreach (var path in forPartitions.Contains(metadata) ? forPartitions : paths)
@@ -95,14 +96,14 @@ internal sealed class LogDirectories
     // Another process in it, or another node's directory, is a mistake of whoever configured it, and not a broken disk.
     private static bool IsDamage(Exception exception) => exception is DiskException or CheckpointFormatException;
 
-    // Before any directory is opened: a release that is too old for one of them must change none.
-    private static void CheckFormats(List<string> paths, IFileSystem files)
+    // Before any directory is opened: a start that one of them refuses must change none.
+    private static void CheckAll(List<string> paths, Action<string> check)
     {
         foreach (var path in paths)
         {
             try
             {
-                FormatFile.Check(files, path);
+                check(path);
             }
             catch (Exception exception) when (IsDamage(exception))
             {
@@ -175,6 +176,23 @@ internal sealed class LogDirectories
     private bool IsLastChance(string path, BrokerConfig config) =>
         _opened.Count == 0 && path == config.LogDirs.Select(FullPath).Distinct().Last();
 
+    private LogDirectoryOptions OptionsFrom(BrokerConfig config) => new()
+    {
+        ClusterId = ClusterId,
+        NodeId = config.NodeId,
+        FileDeleteDelayMs = config.TopicDefaults.FileDeleteDelayMs,
+        ProducerIdExpirationMs = config.ProducerIdExpirationMs,
+        CommitJournalBytes = config.CommitJournalBytes,
+        JournalDirectory = config.JournalDirectory is { Length: > 0 } folder ? FullPath(folder) : null,
+        FlushBackoffMs = config.FlushBackoffMs,
+        CachedTailBytes = config.CachedTailBytes,
+        AppendBufferBytes = config.AppendBufferBytes,
+        IsDirectWriteEnabled = config.IsDirectWriteEnabled,
+        IndexCacheBytes = config.IndexCacheBytes,
+        SyncThreadsMax = config.SyncThreadsPerDataDir,
+        OpenFilesMax = OpenFilesLimit.ForSegments(config.LogDirs.Count),
+    };
+
     private void Open(
         string path,
         bool hasMetadata,
@@ -184,23 +202,7 @@ internal sealed class LogDirectories
         TimeProvider time,
         ILogger<LogDirectory> logger)
     {
-        var identity = new LogDirectoryOptions
-        {
-            ClusterId = ClusterId,
-            NodeId = config.NodeId,
-            NewDirectoryId = RandomIds.New(),
-            FileDeleteDelayMs = config.TopicDefaults.FileDeleteDelayMs,
-            ProducerIdExpirationMs = config.ProducerIdExpirationMs,
-            CommitJournalBytes = config.CommitJournalBytes,
-            JournalDirectory = config.JournalDirectory is { Length: > 0 } folder ? FullPath(folder) : null,
-            FlushBackoffMs = config.FlushBackoffMs,
-            CachedTailBytes = config.CachedTailBytes,
-            AppendBufferBytes = config.AppendBufferBytes,
-            IsDirectWriteEnabled = config.IsDirectWriteEnabled,
-            IndexCacheBytes = config.IndexCacheBytes,
-            SyncThreadsMax = config.SyncThreadsPerDataDir,
-            OpenFilesMax = OpenFilesLimit.ForSegments(config.LogDirs.Count),
-        };
+        var identity = OptionsFrom(config) with { NewDirectoryId = RandomIds.New() };
         try
         {
             // One that exists and was never formatted may have been made by a run that did not get as far.

@@ -140,6 +140,13 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     internal DirectoryCheckpoints Checkpoints { get; }
 
+    /// <summary>The folder of log.flush.journal.dir that was in use at the start; null for none.</summary>
+    internal string? JournalFolder { get; private set; }
+
+    /// <summary>Size and free space of the file system under <see cref="JournalFolder"/>.</summary>
+    /// <exception cref="DiskException">The device does not say.</exception>
+    internal DiskSpace MeasureJournalSpace() => _files.SpaceOf(JournalFolder!);
+
     DirectoryCheckpoints ILogHome.Checkpoints => Checkpoints;
 
     /// <summary>Takes the directory: lock, identity, checkpoints; made when missing. Logs are not opened yet.</summary>
@@ -163,8 +170,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             files.CreateDirectory(path);
             files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? path);
         }
-        IDisposable directoryLock = files.TryLock(Path.Combine(path, LockName))
-            ?? throw new LogDirectoryException(path, "another process holds the lock");
+        IDisposable directoryLock = TakeLock(path, files);
         LogDirectory? directory = null;
         try
         {
@@ -204,6 +210,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     private void Load()
     {
+        CheckJournal(DirectoryPath, _options, _files);
         Identify();
         if (_options.WasEmptied)
         {
@@ -258,18 +265,13 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         // A guard that stands for kept entries could not tell whether a journal outside was made, or is lost.
         var staysInside = _journal is null || new JournalGuard(_files, DirectoryPath).Exists;
         Space.UseReserve(() => place.MoveTo(staysInside ? null : _options.JournalDirectory));
+        JournalFolder = place.Folder;
         _journal?.Open();
     }
 
     private void Identify()
     {
-        MetaProperties? found = MetaProperties.Read(_files, DirectoryPath);
-        if (found is not null && (found.ClusterId != _options.ClusterId || found.NodeId != _options.NodeId))
-        {
-            throw new LogDirectoryException(
-                DirectoryPath,
-                $"belongs to node {found.NodeId} of cluster {found.ClusterId}, not to node {_options.NodeId} of cluster {_options.ClusterId}");
-        }
+        MetaProperties? found = ReadIdentity(DirectoryPath, _options, _files);
         if (found is null || found.DirectoryId == Guid.Empty || _options.ReplacesDirectoryId)
         {
             found = new MetaProperties(

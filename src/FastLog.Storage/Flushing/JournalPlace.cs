@@ -5,33 +5,45 @@ namespace FastLog.Storage.Flushing;
 /// <summary>
 /// Where a log directory's commit journal lies: inside it, or on another device. There it has a new name in every run,
 /// so that an old copy of the directory cannot take a later journal for its own. The directory notes the name
-/// (<see cref="FormatFile"/>), so a start finds the journal whatever is configured by then.
+/// (<see cref="FormatFile"/>), so a start finds the journal whatever is configured by then. A file of that name in the
+/// directory itself comes first: that is how a backup carries its journal.
 /// </summary>
 internal sealed class JournalPlace(IFileSystem files, string directory)
 {
     private readonly string _inside = Path.Combine(directory, CommitJournal.FileName);
-    private string? _outside = FormatFile.ReadJournal(files, directory);
+    private volatile string? _named = Find(files, directory);
 
-    public string FilePath => _outside ?? _inside;
+    public string FilePath => _named ?? _inside;
+
+    /// <summary>The folder on the journal's own device; null while the journal lies in the directory.</summary>
+    public string? Folder => _named is { } named && !IsCarried(named) ? Path.GetDirectoryName(named) : null;
 
     public bool Exists => files.FileExists(FilePath);
 
     /// <summary>False in a copy of the directory, which names the same journal and leaves it to the original.</summary>
-    public bool IsOwn => Path.GetFileName(_outside)?.StartsWith(OwnPrefix, StringComparison.Ordinal) != false;
+    public bool IsOwn => Folder is null || Path.GetFileName(FilePath).StartsWith(OwnPrefix, StringComparison.Ordinal);
 
     private string OwnPrefix => $"{CommitJournal.FileName}."
         + $"{ReceiptLine.CrcOf(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))):x8}.";
 
-    /// <summary>A device that is not mounted is no reason to give its records up.</summary>
-    /// <exception cref="LogDirectoryException">The journal lies outside and is not there.</exception>
-    public void ThrowIfUnreachable()
+    /// <summary>Refuses a start before it has changed anything.</summary>
+    /// <param name="folder">Where the next journal is to be made; null for inside.</param>
+    /// <exception cref="LogDirectoryException">The last journal is missing, or the next cannot be made.</exception>
+    public void CheckStart(string? folder)
     {
-        if (_outside is not null && !Exists)
+        // A device that is not mounted is no reason to give its records up.
+        if (_named is not null && new JournalGuard(files, directory).Exists && !Exists)
         {
             throw new LogDirectoryException(
                 directory,
-                $"its commit journal {_outside} is missing. Mount its device; if that is lost, delete the file "
-                + "fastlog-format, and each log that may lack records is reported");
+                $"its commit journal {_named} is missing. Mount its device, or put a copy of that file into the log "
+                + "directory. If it is lost, delete the file fastlog-format, and each log that may lack records is "
+                + "reported");
+        }
+
+        if (folder is not null)
+        {
+            CheckWritable(folder);
         }
     }
 
@@ -39,15 +51,13 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
     /// <param name="folder">Where the next one is made; null for inside.</param>
     public void MoveTo(string? folder)
     {
-        if (folder is null && _outside is null)
+        if (folder is null && _named is null)
         {
             return;
         }
 
-        var next = folder is null ? null : NewPathIn(folder);
         Delete();
-        FormatFile.WriteJournal(files, directory, next);
-        _outside = next;
+        Name(folder is null ? null : Path.Combine(folder, $"{OwnPrefix}{NodeEnvironment.Current.NewId():N}"));
     }
 
     /// <summary>Deletes a replayed journal for good: a second replay would bring back what was cut since.</summary>
@@ -60,10 +70,25 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
         }
     }
 
-    public void SyncName() => files.SyncDirectory(_outside is null ? directory : Path.GetDirectoryName(_outside)!);
+    public void SyncName() => files.SyncDirectory(Folder ?? directory);
 
-    // Only the first commit makes the file, and a refusal would take the directory offline then.
-    private string NewPathIn(string folder)
+    private static string? Find(IFileSystem files, string directory)
+    {
+        var named = FormatFile.ReadJournal(files, directory);
+        var carried = named is null ? null : Path.Combine(directory, Path.GetFileName(named));
+        return carried is not null && files.FileExists(carried) ? carried : named;
+    }
+
+    private bool IsCarried(string path) => path == Path.Combine(directory, Path.GetFileName(path));
+
+    private void Name(string? path)
+    {
+        FormatFile.WriteJournal(files, directory, path);
+        _named = path;
+    }
+
+    // Only the first commit makes the file, and a mistake in the path would show only then.
+    private void CheckWritable(string folder)
     {
         var trial = Path.Combine(folder, OwnPrefix + "trial");
         try
@@ -73,13 +98,14 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
         }
         catch (DiskException failure) when (!failure.IsOutOfSpace)
         {
-            throw new LogDirectoryException(directory, $"log.flush.journal.dir cannot be used: {failure.Message}");
+            throw new LogDirectoryException(
+                directory,
+                $"log.flush.journal.dir cannot be used: {failure.Message}. Mount its device, or remove the key to keep "
+                + "the journal in the log directory");
         }
         catch (DiskException)
         {
             // Without room for a journal, commits sync the segments.
         }
-
-        return Path.Combine(folder, $"{OwnPrefix}{NodeEnvironment.Current.NewId():N}");
     }
 }

@@ -37,11 +37,6 @@ internal sealed class JournalReplay(
     {
         _isGuarded = _guard.Exists;
         var place = new JournalPlace(files, directory);
-        if (_isGuarded)
-        {
-            place.ThrowIfUnreachable();
-        }
-
         var spent = files.ListFiles(directory).Where(IsKept).Select(name => Path.Combine(directory, name)).ToList();
         spent.ForEach(kept => ReplayKept(kept, partitions));
         var path = place.FilePath;

@@ -26,6 +26,16 @@ internal static class JournalCheck
         {
             sink.Error(place.FilePath, -1, "is missing: any log may lack records");
         }
+        else if (isGuarded && !place.IsOwn)
+        {
+            // The original's broker overwrites that journal, and deletes it when it stops.
+            sink.Error(
+                place.FilePath,
+                -1,
+                $"belongs to the directory that {directory} was copied from, so the copy may lack records. Put a "
+                + "copy of this file from the same moment into it");
+            isReplayed = false;
+        }
 
         var kept = files.ListFiles(directory)
             .Where(name => !name.EndsWith(SideFile.TemporarySuffix, StringComparison.Ordinal))

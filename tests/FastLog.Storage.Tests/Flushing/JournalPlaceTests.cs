@@ -91,6 +91,36 @@ public sealed class JournalPlaceTests
     }
 
     [Fact]
+    public async Task A_snapshot_fails_its_verification_until_it_carries_its_journal_and_then_restores_all()
+    {
+        var stand = Commit(Fast);
+        var name = _disk.ListFiles(Fast).Single();
+        var journal = _disk.ReadAll($"{Fast}/{name}");
+        var snapshot = _disk.Copy(stand.RootPath, isSyncedOnly: true);
+        snapshot.Rename(stand.RootPath, "/backup");
+        _disk.PutBack("/backup", snapshot);
+
+        Assert.Contains("copied from", Assert.Single(ErrorsOf("/backup")));
+        _disk.WriteAll($"/backup/{name}", journal);
+        Assert.Empty(ErrorsOf("/backup"));
+
+        await stand.Directory.DisposeAsync();
+        _disk.Lose(stand.RootPath);
+        _disk.Rename("/backup", stand.RootPath);
+        Assert.Single(Open(Fast).ReadAll());
+        Assert.DoesNotContain(name, _disk.ListFiles(stand.RootPath));
+    }
+
+    [Fact]
+    public void A_copy_without_empty_folders_still_knows_that_it_needs_a_journal()
+    {
+        var stand = Commit(Fast);
+        _disk.Crash(survival: 0);
+
+        Assert.NotEmpty(_disk.ListFiles(Path.Combine(stand.RootPath, LogDirectory.JournalGuardName)));
+    }
+
+    [Fact]
     public void A_folder_that_does_not_exist_is_refused() => Assert.Throws<LogDirectoryException>(() => Open("/typo"));
 
     private static SimulatedFileSystem NewDisk(int seed)
@@ -99,6 +129,13 @@ public sealed class JournalPlaceTests
         disk.CreateDirectory(Fast);
         disk.SyncDirectory("/");
         return disk;
+    }
+
+    private List<string> ErrorsOf(string directory)
+    {
+        List<Finding> findings = [];
+        LogVerifier.Verify(_disk, directory, findings.Add);
+        return [.. findings.Where(one => one.Severity == FindingSeverity.Error).Select(one => one.Problem)];
     }
 
     private LogStand Open(string? folder) => new(_disk, options: LogStand.Options with { JournalDirectory = folder });
