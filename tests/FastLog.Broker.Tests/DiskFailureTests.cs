@@ -1,3 +1,4 @@
+using FastLog.Broker.Producers;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -116,6 +117,40 @@ public sealed class DiskFailureTests : IAsyncLifetime
 
         Assert.Equal(ErrorCode.KafkaStorageError, Client.TryProduce("t", batches[3]).ErrorCode);
         Assert.Equal([2L, 3L, 4L], batches[1..].Select(batch => Client.Produce("t", batch)));
+    }
+
+    [Fact]
+    public void A_hanging_directory_keeps_only_a_few_threads_and_the_other_is_served()
+    {
+        var (inA, inB) = Places();
+        using var thawed = new ManualResetEventSlim();
+        _files.Fault = (step, path) =>
+        {
+            if (step == "pwrite" && path.Contains("/b/", StringComparison.Ordinal))
+            {
+                thawed.Wait();
+            }
+
+            return 0;
+        };
+        var request = RecordRequests.Produce("t", 1, (inB, TestBatch.Of("late")));
+        var writers = Enumerable.Range(0, AppendTurns.ThreadsMax + 2).Select(_ => Broker.Connect()).ToList();
+        try
+        {
+            writers.ForEach(writer => writer.SendOnly(writer.Frame(request, 9)));
+            Wait.Until(() => writers.Count(writer => writer.HasResponse) == 2);
+            Assert.Equal(1, Client.Produce("t", TestBatch.Of("meanwhile"), inA));
+        }
+        finally
+        {
+            thawed.Set();
+        }
+
+        var errors = writers.ConvertAll(writer =>
+            writer.Receive<ProduceResponse>(ApiKey.Produce, 9).Responses[0].PartitionResponses[0].ErrorCode);
+        writers.ForEach(writer => writer.Dispose());
+        Assert.Equal([ErrorCode.KafkaStorageError, ErrorCode.KafkaStorageError], errors.Where(error => error != 0));
+        Assert.Equal(1 + AppendTurns.ThreadsMax, Client.Produce("t", TestBatch.Of("after"), inB));
     }
 
     private (int InA, int InB) Places() =>

@@ -45,6 +45,9 @@ internal sealed partial class ProduceHandler(
     /// <summary>Produces that are worked on or wait for their records to be durable.</summary>
     public int InFlightCount => _operations.RentedCount;
 
+    /// <summary>Null on a node with one disk.</summary>
+    public AppendTurns? Turns { get; init; }
+
     internal override void Handle(in RequestContext context, ref MessageReader body)
     {
         var request = context.State.Produce;
@@ -261,6 +264,37 @@ internal sealed partial class ProduceHandler(
     }
 
     private void Replicate(
+        Partition partition,
+        in RecordBatchHeader header,
+        in ReadOnlySequence<byte> batch,
+        in RequestContext context,
+        ProduceOperation operation,
+        ProduceAdmission admission,
+        Entry entry)
+    {
+        // The checks of the order take the log's lock too, which a hanging append holds.
+        var directory = Turns is null ? null : partition.Directory;
+        if (directory is not null && !Turns!.TryEnter(directory))
+        {
+            operation.Refuse(entry, ErrorCode.KafkaStorageError, AppendTurns.Message);
+            _order.Note(context.State, partition.Topic, partition.Index, header, entry.ErrorCode);
+            return;
+        }
+
+        try
+        {
+            ReplicateInOrder(partition, header, batch, context, operation, admission, entry);
+        }
+        finally
+        {
+            if (directory is not null)
+            {
+                Turns!.Leave(directory);
+            }
+        }
+    }
+
+    private void ReplicateInOrder(
         Partition partition,
         in RecordBatchHeader header,
         in ReadOnlySequence<byte> batch,

@@ -22,6 +22,7 @@ internal static class ProducerApis
                 () => broker.Node.MayBeReplaced)
             {
                 Registry = broker.Registry,
+                Turns = AppendTurns.AreNeeded(broker.Node.Config) ? new AppendTurns() : null,
             }),
         Api.OfBrokers(
             ApiKey.InitProducerId,

@@ -4,7 +4,6 @@ using FastLog.Configs;
 using FastLog.Configs.Variables;
 using FastLog.Hosting;
 using FastLog.Metadata.Images;
-using FastLog.Network;
 using FastLog.Server.Commands.Output;
 using Microsoft.Extensions.Logging;
 
@@ -52,7 +51,6 @@ internal static class ServerCommand
 
         // Before more threads start: with its ninth arena, glibc fixes their number for good.
         using var freedMemory = new FreedMemory();
-        SocketCompletions.RunInline();
         GivenConfig? given = null;
         using var loggers = NodeHost.CreateLoggers(Console.Error, () => given?.LogsJson == true);
         var log = loggers.CreateLogger(NodeHost.LoggerName);
@@ -64,6 +62,7 @@ internal static class ServerCommand
             given = new GivenConfig(sources, log);
             var options = new NodeHostOptions { Loggers = loggers, HttpStartDelay = HttpStartDelay };
             var (config, tellSizes) = ProcessSizing.Fit(given.Prepare(), log);
+            RequestThreads.Choose(config);
             var node = await NodeHost.StartAsync(config, options, stop.Token).ConfigureAwait(false);
             await using (node.ConfigureAwait(false))
             {

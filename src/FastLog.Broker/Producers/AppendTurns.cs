@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using FastLog.Configs;
+using FastLog.Storage;
+
+namespace FastLog.Broker.Producers;
+
+/// <summary>
+/// Bounds the threads that append to one log directory at a time, on a node with several. A disk that hangs keeps
+/// those few threads. Further batches for it are refused, so that the other threads serve the other disks. Thread-safe.
+/// </summary>
+internal sealed class AppendTurns
+{
+    /// <summary>What a producer is told of a batch that gets no turn.</summary>
+    public const string Message = "The disk of the partition does not respond.";
+
+    private const int WaitMsMax = 1_000;
+
+    private readonly ConcurrentDictionary<LogDirectory, Disk> _disks = [];
+
+    /// <summary>How many threads one disk can keep. More could not run at a time anyway.</summary>
+    public static int ThreadsMax { get; } = Math.Max(2, Environment.ProcessorCount);
+
+    /// <summary>Whether a node has more to do than wait when one of its directories hangs.</summary>
+    public static bool AreNeeded(BrokerConfig config) =>
+        config.IsBroker
+        && config.LogDirs.Append(config.MetadataLog.Directory)
+            .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
+            .Distinct()
+            .Count() > 1;
+
+    /// <summary>Takes a turn, which <see cref="Leave"/> ends. False when no append has ended for a second.</summary>
+    public bool TryEnter(LogDirectory directory)
+    {
+        var disk = _disks.GetOrAdd(directory, static _ => new Disk());
+        var hasTurn = disk.Turns.Wait(disk.IsHanging ? 0 : WaitMsMax);
+        disk.IsHanging = !hasTurn;
+        return hasTurn;
+    }
+
+    public void Leave(LogDirectory directory) => _disks[directory].Turns.Release();
+
+    private sealed class Disk
+    {
+        public SemaphoreSlim Turns { get; } = new(ThreadsMax);
+
+        public bool IsHanging { get; set; }
+    }
+}
