@@ -199,6 +199,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_journal_offline{job="fastlog",instance="a"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogJournalOffline
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a }
+            exp_annotations:
+              summary: "The journal volume of a has failed, so small writes are slower."
+              action: "Repair or replace the device of log.flush.journal.dir, then restart the broker."
+
+  - interval: 1m
+    input_series:
       - series: fastlog_disk_free_bytes{job="fastlog",instance="a",directory="/data"}
         values: 50x9 5x60
       - series: fastlog_disk_size_bytes{job="fastlog",instance="a",directory="/data"}

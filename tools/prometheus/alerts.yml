@@ -121,6 +121,14 @@ groups:
           summary: "A log directory of {{ $labels.instance }} is offline."
           action: "Repair or replace the disk that 'fastlog log-dirs' shows, then restart the broker."
 
+      - alert: FastLogJournalOffline
+        expr: fastlog_journal_offline > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The journal volume of {{ $labels.instance }} has failed, so small writes are slower."
+          action: "Repair or replace the device of log.flush.journal.dir, then restart the broker."
+
       - alert: FastLogDiskAlmostFull
         expr: fastlog_disk_free_bytes / fastlog_disk_size_bytes < 0.1
         for: 5m

@@ -138,6 +138,12 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
             return;
         }
 
+        if (JournalHealth.Read([directory]) is { } journal)
+        {
+            (entry.Journal.Path, entry.Journal.Problem) = (journal.Path, journal.Problem ?? "");
+            (entry.Journal.TotalBytes, entry.Journal.UsableBytes) = (journal.TotalBytes, journal.FreeBytes);
+        }
+
         var replicas = directory.Logs
             .Select(log => new ShownReplica(log.Partition, log.SizeInBytes))
             .Concat(directory.Futures.Select(future =>

@@ -143,6 +143,13 @@ public sealed partial class AdminClient
         ])
         {
             StrayBytes = result.StrayBytes,
+            Journal = result.Journal is { Path.Length: > 0 } journal
+                ? new JournalVolume(
+                    journal.Path,
+                    journal.Problem.Length > 0 ? journal.Problem : null,
+                    journal.TotalBytes,
+                    journal.UsableBytes)
+                : null,
         };
 
     /// <summary>A node's answer; null unless it comes soon.</summary>

@@ -79,7 +79,17 @@ public sealed record LogDirectoryDescription(
 {
     /// <summary>Bytes of the segments that were set aside in its <c>-stray</c> folders; only FastLog tells.</summary>
     public long StrayBytes { get; init; }
+
+    /// <summary>Where its commit journal lies; null when that is in the directory, or the broker is Kafka.</summary>
+    public JournalVolume? Journal { get; init; }
 }
+
+/// <summary>The folder of a broker's <c>log.flush.journal.dir</c>.</summary>
+/// <param name="Path">The folder's path there.</param>
+/// <param name="Problem">Why it is not in use; null while it is.</param>
+/// <param name="TotalBytes">Size of its file system; -1 when not known.</param>
+/// <param name="UsableBytes">What is free of it; -1 when not known.</param>
+public sealed record JournalVolume(string Path, string? Problem, long TotalBytes, long UsableBytes);
 
 /// <summary>A partition in a log directory.</summary>
 /// <param name="Partition">Topic and number.</param>

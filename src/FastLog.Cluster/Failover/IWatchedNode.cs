@@ -41,7 +41,8 @@ internal interface IWatchedNode
     void Resign();
 }
 
-/// <summary>A log directory as <see cref="NodeWatch"/> sees it. Nothing here may wait.</summary>
+/// <summary>A device of a log directory as <see cref="NodeWatch"/> sees it: that of its segments, or that of its
+/// journal. Nothing here may wait.</summary>
 internal interface IWatchedDisk
 {
     Guid DirectoryId { get; }

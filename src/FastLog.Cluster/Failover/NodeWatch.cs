@@ -25,7 +25,7 @@ internal sealed class NodeWatch
     private readonly IWatchedNode _node;
     private readonly FailureDetector _detector;
     private readonly Remedies _remedies;
-    private readonly (IWatchedDisk Disk, DiskGauge Gauge)[] _disks;
+    private readonly ILookup<Guid, (IWatchedDisk Disk, DiskGauge Gauge)> _disks;
     private readonly Dictionary<Guid, long> _tellFullAtMs = [];
     private readonly TimeProvider _time;
     private readonly BackgroundWork _background;
@@ -48,7 +48,7 @@ internal sealed class NodeWatch
         _background = background;
         _detector = new FailureDetector(node.NodeId, times);
         _remedies = new Remedies(node, () => _verdict, logger);
-        _disks = [.. node.Disks.Select(disk => (disk, new DiskGauge()))];
+        _disks = node.Disks.ToLookup(disk => disk.DirectoryId, disk => (disk, new DiskGauge()));
     }
 
     /// <summary>What this node makes of the cluster now.</summary>
@@ -135,22 +135,39 @@ internal sealed class NodeWatch
             IsStalled = nowMs - _handedOverMs >= StalledPoolMs,
         };
         var isAsked = _detector.IsAskedToProbe;
-        foreach (var (disk, gauge) in _disks.Where(one => !one.Disk.IsOffline))
+        foreach (var directory in _disks)
         {
-            if (gauge.Look(disk.CommitMs, disk.RefusalsCount, isAsked, nowMs) is { } probe)
+            var devices = directory.Where(one => !one.Disk.IsOffline).ToList();
+            foreach (var (disk, gauge) in devices)
             {
-                disk.Begin(probe, hasRoom => OnProbed(gauge, hasRoom));
+                if (gauge.Look(disk.CommitMs, disk.RefusalsCount, isAsked, nowMs) is { } probe)
+                {
+                    disk.Begin(probe, hasRoom => OnProbed(gauge, hasRoom));
+                }
+
+                pulse.IsStalled |= gauge.IsStalled;
+                pulse.WantsSyncProbes |= gauge.IsSuspect;
             }
 
-            var reading = pulse.Disks.Add();
-            (reading.DirectoryId, reading.Path) = (disk.DirectoryId, disk.Path);
-            (reading.HoldsMetadata, reading.IsFull) = (disk.HoldsMetadata, TellsFull(disk.DirectoryId, gauge, nowMs));
-            reading.SyncMs = (int)Math.Min(gauge.SyncMs, int.MaxValue);
-            pulse.IsStalled |= gauge.IsStalled;
-            pulse.WantsSyncProbes |= gauge.IsSuspect;
+            if (devices.Count > 0)
+            {
+                AddReading(pulse, devices, nowMs);
+            }
         }
 
         return pulse;
+    }
+
+    // A directory is as slow as the slowest of its devices, and the reading names the one to look at.
+    private void AddReading(NodePulse pulse, List<(IWatchedDisk Disk, DiskGauge Gauge)> devices, long nowMs)
+    {
+        var slowest = devices.MaxBy(one => one.Gauge.SyncMs);
+        var fullest = devices.MaxBy(one => one.Gauge.IsFull);
+        var disk = slowest.Gauge.SyncMs >= DiskGauge.SlowMs ? slowest.Disk : fullest.Disk;
+        var reading = pulse.Disks.Add();
+        (reading.DirectoryId, reading.Path, reading.HoldsMetadata) = (disk.DirectoryId, disk.Path, disk.HoldsMetadata);
+        reading.IsFull = TellsFull(disk.DirectoryId, fullest.Gauge, nowMs);
+        reading.SyncMs = (int)Math.Min(slowest.Gauge.SyncMs, int.MaxValue);
     }
 
     // The news replaces the leaders in that directory, so their followers first get what was acknowledged.

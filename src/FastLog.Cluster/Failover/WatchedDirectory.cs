@@ -4,8 +4,13 @@ using FastLog.Storage;
 
 namespace FastLog.Cluster.Failover;
 
-/// <summary>Probes a log directory on a thread of its own, which may hang for as long as the disk does.</summary>
-internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadata, IFileSystem files)
+/// <summary>Probes one device of a log directory on a thread of its own, which may hang for as long as the device
+/// does.</summary>
+/// <param name="directory">The directory.</param>
+/// <param name="holdsMetadata">Whether it has the metadata log.</param>
+/// <param name="files">The disks.</param>
+/// <param name="isJournal">Whether the device is that of its journal, and not that of its segments.</param>
+internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadata, IFileSystem files, bool isJournal)
     : IWatchedDisk, IDisposable
 {
     public const string FileName = "disk-probe";
@@ -20,7 +25,7 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     public Guid DirectoryId => directory.DirectoryId;
 
-    public string Path => directory.DirectoryPath;
+    public string Path => isJournal ? directory.JournalFolder! : directory.DirectoryPath;
 
     public bool HoldsMetadata => holdsMetadata;
 
@@ -28,9 +33,21 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     public long CommitMs => directory.CommitMs;
 
-    public long RefusalsCount => directory.NoSpaceCount;
+    // A full journal refuses no write: commits sync the segments meanwhile.
+    public long RefusalsCount => isJournal ? 0 : directory.NoSpaceCount;
 
-    private string FilePath => System.IO.Path.Combine(Path, FileName);
+    // Several directories share the folder of their journals.
+    private string FilePath => System.IO.Path.Combine(Path, isJournal ? $"{FileName}.{DirectoryId:N}" : FileName);
+
+    /// <summary>Every device that the directory's acknowledgements wait for.</summary>
+    public static IEnumerable<WatchedDirectory> AllOf(LogDirectory directory, bool holdsMetadata, IFileSystem files)
+    {
+        yield return new WatchedDirectory(directory, holdsMetadata, files, isJournal: false);
+        if (directory.JournalFolder is not null)
+        {
+            yield return new WatchedDirectory(directory, holdsMetadata, files, isJournal: true);
+        }
+    }
 
     public void Begin(DiskProbe probe, Action<bool> onProbed)
     {
@@ -72,7 +89,7 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
         while (_probes.TryDequeue(out var next))
         {
             Try(() => Write(next.Probe));
-            next.OnProbed(Try(HasRoom));
+            next.OnProbed(isJournal || Try(HasRoom));
         }
 
         return Timeout.Infinite;

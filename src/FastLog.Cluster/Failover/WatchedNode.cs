@@ -40,7 +40,8 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
         IncarnationId = incarnationId;
         _directories =
         [
-            .. parts.Directories.All.Select(one => new WatchedDirectory(one, one == parts.Directories.Metadata, files)),
+            .. parts.Directories.All.SelectMany(
+                one => WatchedDirectory.AllOf(one, one == parts.Directories.Metadata, files)),
         ];
         var options = new NodeConnectionOptions
         {

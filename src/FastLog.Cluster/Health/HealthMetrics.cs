@@ -18,17 +18,25 @@ internal static class HealthMetrics
             null,
             "Log directories that failed, or could not be opened at the start.");
         meter.CreateObservableGauge(
+            "fastlog.journal.offline",
+            () => JournalHealth.Read(node.AllDirectories)?.Problem is null ? 0 : 1,
+            null,
+            "1 after the device of log.flush.journal.dir has failed.");
+        meter.CreateObservableGauge(
             "fastlog.disk.free", () => PerDisk(node, directory => directory.FreeBytes), "By",
-            "Free space of the file system under a log directory.");
+            "Free space of the file system under a log directory, or under log.flush.journal.dir.");
         meter.CreateObservableGauge(
             "fastlog.disk.size", () => PerDisk(node, directory => directory.TotalBytes), "By",
-            "Size of the file system under a log directory.");
+            "Size of the file system under a log directory, or under log.flush.journal.dir.");
         meter.CreateObservableGauge(
             "process.max.fds", () => OpenFilesLimit.OfProcess(), null, "The limit of open file descriptors.");
     }
 
     private static IEnumerable<Measurement<long>> PerDisk(ClusterNode node, Func<DirectoryHealth, long> read) =>
         NodeFacts.ReadDirectories(node)
+            .Concat(JournalHealth.Read(node.AllDirectories) is { } journal
+                ? [new DirectoryHealth(journal.Path, Online: true, journal.TotalBytes, journal.FreeBytes)]
+                : [])
             .Where(directory => directory.TotalBytes > 0)
             .Select(directory => new Measurement<long>(
                 read(directory), new KeyValuePair<string, object?>("directory", directory.Path)));

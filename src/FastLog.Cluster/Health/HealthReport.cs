@@ -36,6 +36,7 @@ public sealed record HealthReport(
             .. CoordinatorHealth.Check(facts.CoordinatorProblems),
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
+            .. facts.Journal?.Check() is { } journal ? [journal] : Array.Empty<HealthCheck>(),
             Descriptors(facts.Descriptors),
         ];
         return new HealthReport(

@@ -50,6 +50,9 @@ public sealed record NodeFacts(
     /// <summary>How its work with the object store goes; null without one.</summary>
     public UploadFacts? Uploads { get; init; }
 
+    /// <summary>The volume of its journals; null when they lie in the log directories.</summary>
+    public JournalHealth? Journal { get; init; }
+
     /// <summary>Reads them from a running node. No other node is asked.</summary>
     public static NodeFacts Read(ClusterNode node)
     {
@@ -60,6 +63,7 @@ public sealed record NodeFacts(
             ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
             CoordinatorProblems = node.Coordinators.FindProblems(),
             Uploads = UploadFacts.Read(node),
+            Journal = JournalHealth.Read(node.AllDirectories),
         };
         return facts.WithReplicas(node.Image, node.Replicas, node.Scrubber);
     }

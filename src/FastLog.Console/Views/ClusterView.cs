@@ -27,8 +27,9 @@ internal sealed record TopicRow(
 internal sealed record BrokerRow(
     int Id, string Address, string? Rack, bool Fenced, bool Cordoned, int Leaders, int Replicas, string? Version);
 
-/// <summary>A log directory and its file system.</summary>
-internal sealed record DiskRow(int Broker, string Path, bool Online, long LogBytes, long TotalBytes, long FreeBytes);
+/// <summary>A log directory, or the folder of a broker's journals, and its file system.</summary>
+internal sealed record DiskRow(
+    int Broker, string Path, bool Online, long LogBytes, long TotalBytes, long FreeBytes, bool Journal = false);
 
 /// <summary>A voter of the metadata quorum, and how many records it is behind. It is offline when the leader has
 /// not heard from it for some seconds.</summary>
@@ -79,7 +80,7 @@ internal sealed record ClusterView(
                     versions.GetValueOrDefault(broker.NodeId))),
             ],
             [.. quorum?.Voters.Select(voter => RowOf(voter, quorum, versions.GetValueOrDefault(voter.NodeId))) ?? []],
-            [.. directories.Select(RowOf)],
+            [.. directories.GroupBy(directory => directory.BrokerId).SelectMany(DisksOf)],
             [.. topics.Select(topic => RowOf(topic, sizes))],
             topics,
             sizes,
@@ -119,6 +120,13 @@ internal sealed record ClusterView(
         voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset),
         quorum.Voters.Max(other => other.LastFetchMs) - voter.LastFetchMs > SilenceMsMax,
         version);
+
+    private static IEnumerable<DiskRow> DisksOf(IGrouping<int, LogDirectoryDescription> broker) =>
+        broker.Select(RowOf).Concat(broker.Select(directory => directory.Journal).OfType<JournalVolume>()
+            .OrderBy(journal => journal.Problem is null)
+            .Take(1)
+            .Select(one => new DiskRow(
+                broker.Key, one.Path, one.Problem is null, 0, one.TotalBytes, one.UsableBytes, Journal: true)));
 
     private static DiskRow RowOf(LogDirectoryDescription directory) => new(
         directory.BrokerId,

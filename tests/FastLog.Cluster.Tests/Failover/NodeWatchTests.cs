@@ -43,6 +43,27 @@ public sealed class NodeWatchTests
         Assert.Equal(3_000, clock.NowMs - backMs);
     }
 
+    [Theory]
+    [InlineData("/data")]
+    [InlineData("/journal")]
+    public void A_directory_has_one_reading_which_names_the_device_that_hangs(string hanging)
+    {
+        var clock = new ManualClock();
+        var node = new Node { Disks = [new Disk("/data", hanging), new Disk("/journal", hanging)] };
+        var watch = new NodeWatch(node, new DetectionTimes(), clock, NullLogger.Instance, new InlineWork());
+        for (var tick = 0; tick <= 15; tick++)
+        {
+            watch.Tick();
+            clock.Advance(FailureDetector.TickMs);
+        }
+
+        var pulse = new NodePulse();
+        pulse.DecodeFrom(watch.Answer(default), 0);
+
+        var reading = Assert.Single(pulse.Disks);
+        Assert.Equal((hanging, 1_500, true), (reading.Path, reading.SyncMs, pulse.WantsSyncProbes));
+    }
+
     private static long MsUntilPeerIsMissed(long firstTickMs, long pauseMs = FailureDetector.TickMs)
     {
         var clock = new ManualClock();
@@ -70,6 +91,27 @@ public sealed class NodeWatchTests
         public override Task Run(Func<Task> work) => work();
     }
 
+    private sealed record Disk(string Path, string Hanging) : IWatchedDisk
+    {
+        public Guid DirectoryId => Guid.Empty;
+
+        public bool HoldsMetadata => false;
+
+        public bool IsOffline => false;
+
+        public long CommitMs => 0;
+
+        public long RefusalsCount => 0;
+
+        public void Begin(DiskProbe probe, Action<bool> onProbed)
+        {
+            if (Path != Hanging)
+            {
+                onProbed(true);
+            }
+        }
+    }
+
     private sealed class Node : IWatchedNode
     {
         public const string ClusterId = "c";
@@ -86,7 +128,7 @@ public sealed class NodeWatchTests
 
         public int InsyncReplicasMin => 1;
 
-        public IReadOnlyList<IWatchedDisk> Disks => [];
+        public IReadOnlyList<IWatchedDisk> Disks { get; init; } = [];
 
         public Controller? Controller => null;
 

@@ -42,7 +42,8 @@ internal static class LogDirsOutput
                         TiersDocument.Of(replica.Tiers, replica.SizeInBytes))),
             ]
             : null,
-        directory.Replicas.Any(replica => replica.Tiers is not null) ? SumUp(directory) : null);
+        directory.Replicas.Any(replica => replica.Tiers is not null) ? SumUp(directory) : null,
+        directory.Journal);
 
     // Replicas share what is in the store, so it is counted where the leader lies.
     private static LedTiersDocument SumUp(LogDirectoryDescription directory)
@@ -78,6 +79,18 @@ internal static class LogDirsOutput
         }
 
         table.WriteTo(writer);
+        foreach (var (broker, journal) in directories.Select(one => (one.Broker, one.Journal))
+            .DistinctBy(one => (one.Broker, one.Journal?.Path, one.Journal?.Problem is null)))
+        {
+            if (journal is not null)
+            {
+                var state = journal.Problem is { } problem
+                    ? $"failed: {problem}"
+                    : $"{ByteSize.Show(journal.UsableBytes)} of {ByteSize.Show(journal.TotalBytes)} free";
+                writer.WriteLine(ShownText.Of($"Journal volume {journal.Path} of broker {broker}: {state}"));
+            }
+        }
+
         foreach (var directory in directories.Where(directory => directory.Replicas is { Count: > 0 }))
         {
             writer.WriteLine();
@@ -116,7 +129,8 @@ internal static class LogDirsOutput
         int Partitions,
         long SizeBytes,
         IReadOnlyList<ReplicaDocument>? Replicas,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] LedTiersDocument? Tiers);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] LedTiersDocument? Tiers,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JournalVolume? Journal);
 
     private sealed record LedTiersDocument(long RemoteBytes, long UploadLagBytes, long UploadLagMs);
 

@@ -133,6 +133,13 @@ internal static class ClusterChecks
                 "log-directories", $"{where} is offline", "Repair or replace the disk, then restart the broker.");
     }
 
+    /// <summary>Whether the volume works that the journals of a broker's directories share; null without one.</summary>
+    public static HealthCheck? Journal(int brokerId, IEnumerable<LogDirectoryDescription> directories) =>
+        directories.Select(one => one.Journal).OfType<JournalVolume>().MaxBy(one => one.Problem is not null) is { } told
+            ? new JournalHealth($"{told.Path} of broker {brokerId}", told.Problem, told.TotalBytes, told.UsableBytes)
+                .Check()
+            : null;
+
     private static HealthCheck Explain(string topic, Outage outage)
     {
         var index = outage.Partition.Index;

@@ -92,7 +92,8 @@ internal static class ClusterHealthCommand
             var asked = admin.DescribeLogDirsAsync(broker.NodeId, null, cancellationToken);
             if (await AskAsync("log-directories", asked).ConfigureAwait(false) is { } directories)
             {
-                checks.AddRange(directories.Select(ClusterChecks.Directory).OfType<HealthCheck>());
+                var journal = ClusterChecks.Journal(broker.NodeId, directories);
+                checks.AddRange(directories.Select(ClusterChecks.Directory).Append(journal).OfType<HealthCheck>());
                 var listed = admin.ListReplicaTroublesAsync(broker.NodeId, cancellationToken);
                 troubles.AddRange(await AskAsync("damaged-replicas", listed).ConfigureAwait(false) ?? []);
                 var seen = admin.ListAilmentsAsync(broker.NodeId, cancellationToken);

@@ -75,6 +75,9 @@ internal static class DoctorCommand
             .. MachineChecks.KernelLimits(config, Machine.Sysctl),
             MachineChecks.Clock(Machine.IsClockSynchronized()),
             .. directories.Select(Path.GetFullPath).Distinct().SelectMany(ExamineDisk).OfType<HealthCheck>(),
+            .. config is { JournalDirectory: { Length: > 0 } journal, CommitJournalBytes: > 0 }
+                ? ExamineJournal(Path.GetFullPath(journal), config).OfType<HealthCheck>()
+                : [],
             .. config.Listeners.Union(config.ControllerListeners)
                 .Select(listener => MachineChecks.Listener(listener, config, Machine.IsPortInUse(listener.Port))),
             .. config.HttpListeners
@@ -83,7 +86,29 @@ internal static class DoctorCommand
         ]);
     }
 
-    private static HealthCheck?[] ExamineDisk(string directory)
+    private static HealthCheck?[] ExamineJournal(string folder, BrokerConfig config)
+    {
+        if (!Directory.Exists(folder))
+        {
+            const string Advice = "Mount its device, or remove the key. The broker does not make this directory.";
+            return [HealthCheck.Failed("journal", $"log.flush.journal.dir {folder} does not exist", Advice)];
+        }
+
+        var device = Machine.DeviceOf(folder);
+        var shared = config.LogDirs.FirstOrDefault(path => device is not null && Machine.DeviceOf(path) == device);
+        return
+        [
+            MachineChecks.JournalDevice(folder, shared),
+            .. ExamineDisk(
+                folder, space => new JournalHealth(folder, null, space.TotalBytes, space.UsableBytes).Check()),
+        ];
+    }
+
+    private static HealthCheck?[] ExamineDisk(string directory) => ExamineDisk(
+        directory,
+        space => new DirectoryHealth(directory, Online: true, space.TotalBytes, space.UsableBytes).CheckSpace());
+
+    private static HealthCheck?[] ExamineDisk(string directory, Func<DiskSpace, HealthCheck?> checkSpace)
     {
         // A directory that the broker has yet to make will be on the disk of the nearest one above it.
         var existing = directory;
@@ -100,11 +125,10 @@ internal static class DoctorCommand
             using var probe = files.Open(path, FileOpenMode.CreateOrTruncate);
             // Deleted while it is open, so that not even a kill leaves it behind.
             files.DeleteFile(path);
-            var (totalBytes, freeBytes) = files.SpaceOf(existing);
             return
             [
                 Machine.MountOf(probe) is { } mount ? MachineChecks.FileSystem(directory, mount) : null,
-                new DirectoryHealth(directory, Online: true, totalBytes, freeBytes).CheckSpace(),
+                checkSpace(files.SpaceOf(existing)),
                 MachineChecks.SyncTime(directory, Machine.MeasureSyncs(probe)),
             ];
         }

@@ -18,6 +18,9 @@ internal static partial class Machine
     private const int SyncBytes = 4096;
     private const int TimexBytes = 256;
     private const int TimeError = 5;
+    private const int StatxBytes = 256;
+    private const int StatxDeviceAt = 136;
+    private const int CurrentDirectory = -100;
 
     private static readonly TimeSpan MeasuringTimeMax = TimeSpan.FromSeconds(2);
 
@@ -43,6 +46,16 @@ internal static partial class Machine
         return LinesOf("/proc/self/mountinfo").Select(line => line.Split(' '))
             .FirstOrDefault(fields => fields[0] == id) is [.., var type, _, var options]
             ? new Mount(type, options.Split(','))
+            : null;
+    }
+
+    /// <summary>The device number of the file system under a directory; null when that is not known.</summary>
+    public static string? DeviceOf(string directory)
+    {
+        // struct statx is the same on every architecture.
+        Span<byte> status = stackalloc byte[StatxBytes];
+        return Statx(CurrentDirectory, directory, flags: 0, mask: 0, status) == 0
+            ? Convert.ToHexString(status.Slice(StatxDeviceAt, 2 * sizeof(uint)))
             : null;
     }
 
@@ -77,4 +90,7 @@ internal static partial class Machine
 
     [LibraryImport("libc", EntryPoint = "adjtimex")]
     private static partial int AdjustTime(Span<byte> timex);
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Statx(int directory, string path, int flags, uint mask, Span<byte> status);
 }

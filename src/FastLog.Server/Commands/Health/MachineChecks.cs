@@ -76,6 +76,14 @@ internal static class MachineChecks
         };
     }
 
+    /// <param name="folder">log.flush.journal.dir.</param>
+    /// <param name="shared">A log directory on the same file system; null for none.</param>
+    public static HealthCheck JournalDevice(string folder, string? shared) => WarnIf(
+        shared is not null,
+        "journal",
+        shared is null ? $"{folder} is on a file system of its own" : $"{folder} is on the file system of {shared}",
+        "Mount the journal's device there: on the same disk, log.flush.journal.dir gains nothing.");
+
     public static HealthCheck SyncTime(string directory, IEnumerable<double> timesMs)
     {
         var sorted = timesMs.Order().ToList();

@@ -30,6 +30,23 @@ public sealed class DoctorTests
         Assert.Equal(1, report.Write(isJson: false, TextWriter.Null));
     }
 
+    [Theory]
+    [InlineData("", HealthStatus.Warning, "is on the file system of")]
+    [InlineData("/typo", HealthStatus.Failed, "does not exist")]
+    public void A_journal_volume_must_exist_and_be_a_device_of_its_own(string name, HealthStatus status, string reason)
+    {
+        using var scratch = new ScratchDirectory();
+        var data = Directory.CreateDirectory($"{scratch.Path}/data").FullName;
+
+        var report = DoctorCommand.Examine(
+            Read($"log.dirs={data}", $"log.flush.journal.dir={scratch.Path}{name}"), null);
+
+        var check = Assert.Single(report.Checks, check => check.Name == "journal");
+        Assert.Equal(status, check.Status);
+        Assert.Contains(reason, check.Reason);
+        Assert.NotEqual(Machine.DeviceOf("/proc"), Machine.DeviceOf(data));
+    }
+
     [Fact]
     public void A_kernel_limit_below_the_configuration_comes_with_its_remedy()
     {

@@ -13,6 +13,7 @@ export type Disk = {
   logBytes: number;
   totalBytes: number;
   freeBytes: number;
+  journal: boolean;
 };
 export type BrokerRow = Record<"id" | "leaders" | "replicas", number> &
   Record<"fenced" | "cordoned", boolean> & { address: string; rack: string | null; version: string | null };
@@ -147,7 +148,7 @@ export const Disks = ({ disks }: { disks: Disk[] }) => (
         ["Broker", (disk) => disk.broker],
         ["Log directory", (disk) => <code>{disk.path}</code>],
         ["File system", Usage],
-        ["Logs", (disk) => bytes(disk.logBytes), "number"],
+        ["Logs", (disk) => (disk.journal ? "Journal" : bytes(disk.logBytes)), "number"],
       ]}
     />
   </Card>

@@ -1,0 +1,51 @@
+using FastLog.Storage;
+
+namespace FastLog.Cluster.Health;
+
+/// <summary>The folder of <c>log.flush.journal.dir</c>, and the device under it.</summary>
+/// <param name="Path">The folder.</param>
+/// <param name="Problem">Why it is not in use; null while it is.</param>
+/// <param name="TotalBytes">The size of its file system; -1 when that is not known.</param>
+/// <param name="FreeBytes">What the broker may still write there; -1 when that is not known.</param>
+public sealed record JournalHealth(string Path, string? Problem = null, long TotalBytes = -1, long FreeBytes = -1)
+{
+    /// <summary>Judges the device. Its faults are warnings, since commits go on without the journal.</summary>
+    public HealthCheck? Check()
+    {
+        if (Problem is not null)
+        {
+            return HealthCheck.Warning(
+                "journal",
+                $"the journal volume {Path} has failed: {Problem}",
+                "Repair or replace its device, or remove log.flush.journal.dir, then restart the broker. "
+                + "Small writes are slower until then.");
+        }
+
+        var space = new DirectoryHealth($"the journal volume {Path}", Online: true, TotalBytes, FreeBytes).CheckSpace();
+        return space is null or { Status: HealthStatus.Ok }
+            ? space
+            : HealthCheck.Warning(
+                space.Name,
+                space.Reason,
+                "Make room there, or lower log.flush.journal.bytes. Without room, small writes are slower.");
+    }
+
+    /// <summary>Reads the device that the journals of these directories share; null when they have none.</summary>
+    internal static JournalHealth? Read(IEnumerable<LogDirectory> directories)
+    {
+        if (directories.FirstOrDefault(one => one.JournalFolder is not null) is not { JournalFolder: { } path } user)
+        {
+            return null;
+        }
+
+        try
+        {
+            var (totalBytes, freeBytes) = user.MeasureJournalSpace();
+            return new JournalHealth(path, Problem: null, totalBytes, freeBytes);
+        }
+        catch (DiskException failure)
+        {
+            return new JournalHealth(path, failure.Message);
+        }
+    }
+}
