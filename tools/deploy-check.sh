@@ -14,6 +14,7 @@
 #   tools/deploy-check.sh outage     an upgrade while pod 0 is down
 #   tools/deploy-check.sh shrink     fewer brokers, before and after a drain
 #   tools/deploy-check.sh volumes    larger volumes, and annotations for the ServiceAccount
+#   tools/deploy-check.sh journal    a journal volume is added and removed
 #   tools/deploy-check.sh tls        TLS for a cluster that runs, and HTTPS
 #   tools/deploy-check.sh uninstall  the pods of a release that is gone do not wait for each other
 #   tools/deploy-check.sh namespace  a namespace that is deleted without an uninstall
@@ -41,7 +42,7 @@ source tools/packaging/check/steps.sh
 for tool in python3 ip kcat openssl helm etcd kube-apiserver kube-controller-manager docker-compose; do
   command -v "$tool" >/dev/null || fail "$tool is missing: the head of $0 says how to get it"
 done
-parts=(names single cluster secured "probes,liveness,outage,shrink,volumes,namespace" "tls,uninstall" upgrade)
+parts=(names single cluster secured "probes,liveness,outage,shrink,volumes,namespace" journal "tls,uninstall" upgrade)
 if [ -z "${FASTLOG_SERVER:-}" ]; then
   [ artifacts/image/config.json -nt artifacts/packages/SHA256SUMS ] || tools/package-check.sh container
   parts+=(compose)

@@ -19,6 +19,8 @@ x-environment: &environment
   FASTLOG_INTER_BROKER_LISTENER_NAME: INTERNAL
   FASTLOG_DEFAULT_REPLICATION_FACTOR: 3
   FASTLOG_MIN_INSYNC_REPLICAS: 2
+  # For commit journals on a second disk, also mount a folder that user 9092 owns in each service below.
+  # FASTLOG_LOG_FLUSH_JOURNAL_DIR: /var/lib/fastlog-journal
   # For commands in the containers, as in `docker compose exec fastlog-1 fastlog cluster health`.
   FASTLOG_BOOTSTRAP_SERVER: fastlog-1:19092,fastlog-2:19092,fastlog-3:19092
 
@@ -33,6 +35,7 @@ services:
       - 127.0.0.1:9092:9092
     volumes:
       - data-1:/var/lib/fastlog
+      # - /mnt/journal/1:/var/lib/fastlog-journal
     environment:
       <<: *environment
       FASTLOG_NODE_ID: 1
@@ -45,6 +48,7 @@ services:
       - 127.0.0.1:9093:9092
     volumes:
       - data-2:/var/lib/fastlog
+      # - /mnt/journal/2:/var/lib/fastlog-journal
     environment:
       <<: *environment
       FASTLOG_NODE_ID: 2
@@ -57,6 +61,7 @@ services:
       - 127.0.0.1:9094:9092
     volumes:
       - data-3:/var/lib/fastlog
+      # - /mnt/journal/3:/var/lib/fastlog-journal
     environment:
       <<: *environment
       FASTLOG_NODE_ID: 3

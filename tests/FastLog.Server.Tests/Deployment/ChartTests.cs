@@ -43,6 +43,16 @@ public sealed class ChartTests : IDisposable
     }
 
     [Fact]
+    public async Task The_journal_lies_where_its_claim_is_mounted()
+    {
+        Assert.Null((await StartAsync()).JournalDirectory);
+        var pod = Read("templates/_pod.tpl");
+        _variables["JOURNAL_FOLDER"] = Regex.Match(pod, @"name: JOURNAL_FOLDER\s+value: (\S+)").Groups[1].Value;
+
+        Assert.Contains($"name: journal, mountPath: {(await StartAsync()).JournalDirectory} ", pod);
+    }
+
+    [Fact]
     public async Task A_dedicated_controller_is_no_broker()
     {
         (_variables["POD_NAME"], _variables["COMPONENT"], _variables["FIRST_ID"]) = ("c-1", "controller", "1000");

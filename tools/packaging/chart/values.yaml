@@ -12,6 +12,12 @@ storage:
   size: 20Gi
   # Empty for the cluster's default class.
   className: ""
+# A second volume for each broker's commit journal. Small writes are then written only once to the first.
+journal:
+  enabled: false
+  # The journal takes up to 512 MiB. Cloud volumes of some classes are slower when they are small.
+  size: 2Gi
+  className: ""
 resources:
   requests:
     cpu: 250m

@@ -56,6 +56,10 @@ if [ -n "${SASL_MECHANISMS:-}" ]; then
   optional+=("sasl.enabled.mechanisms=$SASL_MECHANISMS")
 fi
 
+if [ -n "${JOURNAL_FOLDER:-}" ]; then
+  optional+=("log.flush.journal.dir=$JOURNAL_FOLDER")
+fi
+
 if [ -s "$shared/rack" ]; then
   optional+=("broker.rack=$(<"$shared/rack")")
 fi

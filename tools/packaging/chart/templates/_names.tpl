@@ -64,3 +64,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "fastlog.httpScheme" -}}
 {{ if .Values.tls.http }}https{{ else }}http{{ end }}
 {{- end -}}
+
+{{/* The spec of the journal's claim for a group of pods; empty for none. Values of an older chart lack `journal`. */}}
+{{- define "fastlog.journalClaim" -}}
+{{- $journal := .values.journal | default dict -}}
+{{- if $journal.enabled -}}
+{{- $requests := dict "storage" ($journal.size | default "2Gi") -}}
+{{- $spec := dict "accessModes" (list "ReadWriteOnce") "resources" (dict "requests" $requests) -}}
+{{- with $journal.className }}{{ $_ := set $spec "storageClassName" . }}{{ end -}}
+{{- toJson $spec -}}
+{{- end -}}
+{{- end -}}

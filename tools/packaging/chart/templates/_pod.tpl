@@ -93,6 +93,10 @@ containers:
       - name: TLS_MIGRATION
         value: {{ . }}
       {{- end }}
+      {{- if include "fastlog.journalClaim" .group }}
+      - name: JOURNAL_FOLDER
+        value: /var/lib/fastlog-journal
+      {{- end }}
       - name: KRB5RCACHEDIR
         value: /tmp
       {{- if $values.tls.secretName }}
@@ -160,6 +164,9 @@ containers:
     securityContext: {{ toJson $values.securityContext }}
     volumeMounts:
       - { name: data, mountPath: /var/lib/fastlog }
+      {{- if include "fastlog.journalClaim" .group }}
+      - { name: journal, mountPath: /var/lib/fastlog-journal }
+      {{- end }}
       - { name: config, mountPath: /etc/fastlog, readOnly: true }
       - { name: tmp, mountPath: /tmp }
       {{- if $values.tls.secretName }}

@@ -12,6 +12,11 @@
 {{- fail (print "storage.size cannot change in a StatefulSet: grow the claims data-" .name "-N, run "
   "'kubectl delete statefulset " .name " --cascade=orphan', which keeps the pods, and upgrade again") }}
 {{- end }}
+{{- $journal := include "fastlog.journalClaim" . }}
+{{- if and $before (ne $journal (dig "metadata" "annotations" "fastlog/journal" "" $before)) }}
+{{- fail (print "journal cannot change in a StatefulSet: run 'kubectl delete statefulset " .name " --cascade=orphan', "
+  "which keeps the pods, upgrade again, and then delete the pods one by one") }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -21,6 +26,9 @@ metadata:
   annotations:
     # As it was written: the API server turns 1024Mi into 1Gi.
     fastlog/storage-size: {{ quote $size }}
+    {{- with $journal }}
+    fastlog/journal: {{ quote . }}
+    {{- end }}
 spec:
   replicas: {{ .count }}
   serviceName: {{ $name }}-nodes
@@ -50,6 +58,11 @@ spec:
         resources:
           requests:
             storage: {{ $size }}
+    {{- with $journal }}
+    - metadata:
+        name: journal
+      spec: {{ . }}
+    {{- end }}
 {{- if $.Values.podDisruptionBudget.enabled }}
 ---
 apiVersion: policy/v1

@@ -25,6 +25,24 @@ def check_shrink():
     expect("its record is not", release.fastlog("consume", "lone"), "kept\n")
 
 
+def check_journal():
+    release, client = three_nodes()
+    api = release.api
+    client.produce(100)
+    for enabled in (True, False):
+        release.expect_refusal("--cascade=orphan", journal={"enabled": enabled})
+        api.must("DELETE", STATEFUL_SET, {"propagationPolicy": "Orphan"})
+        until("the StatefulSet is deleted", lambda: api.call("GET", STATEFUL_SET)[0] == 404)
+        release.begin(journal={"enabled": enabled})
+        for name in ("fastlog-2", "fastlog-1", "fastlog-0"):
+            old = release.pods[name]
+            api.call("DELETE", f"pods/{name}")
+            until(f"{name} is replaced", lambda: release.pods[name] is not old and client.has_in_sync(3), 200)
+        until("all pods are ready", release.is_rolled_out, 200)
+        expect("brokers with a journal volume", release.fastlog("log-dirs").count("Journal volume"), 3 * enabled)
+    expect("the records have stayed", client.consume(), list(range(100)))
+
+
 def check_volumes():
     release, _ = three_nodes()
     api, before = release.api, [release.pods[f"fastlog-{id}"] for id in range(3)]

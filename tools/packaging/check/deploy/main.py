@@ -20,6 +20,7 @@ PARTS = {
     "outage": faults.check_outage,
     "shrink": changes.check_shrink,
     "volumes": changes.check_volumes,
+    "journal": changes.check_journal,
     "tls": changes.check_tls,
     "uninstall": changes.check_uninstall,
     "namespace": changes.check_namespace,
