@@ -6,6 +6,8 @@
 # history that the clients told. Ends with the first thing that is wrong, with exit code 1; the history and the nodes'
 # logs lie where the last lines say.
 #
+# The seed gives nodes a second log directory and a journal volume. Each of them hangs, dies and runs full alone.
+#
 # A bad disk may hit the commit journal too. Each fault also meets three new topics with one, two and three replicas,
 # whose minimum, acks and syncing are drawn from the seed and printed. An operator follows `cluster health` until it is
 # ok, and then each topic must have all that its configuration promises. CONTRIBUTING.md says what that is.

@@ -4,8 +4,9 @@
 #   ./tools/failover.sh [--rows ROW,...] [--tries 20] [--hold 6] [--parallel ROWS]
 #     A table of faults, for a client that asks every broker and for librdkafka with its defaults. Exit code 1 when an
 #     acknowledged record is lost, a wrong one is served, or a node does not come back.
-#       --rows      drop, stop, one-way, partial, port, full, slow, hang, flip; each alone, or with -leader, -follower
-#                   or -controller for the role of its victim
+#       --rows      drop, stop, one-way, partial, port, full, slow, hang, flip; and for one device of a node with two
+#                   log directories and a journal volume: journal-hang, journal-dead, second-hang, second-dead.
+#                   Each alone, or with -leader, -follower or -controller for the role of its victim
 #       --hold      seconds after which a fault is ended although a client still waits
 #       --parallel  rows that run side by side, each on a cluster of its own; default: one more than there are cores
 #

@@ -12,6 +12,7 @@ internal sealed class BadDisk(
 {
     private const string MetadataFolder = "__cluster_metadata-0";
     private const string Journal = "commit-journal";
+    private const string Format = "fastlog-format";
     private const string OffsetsTopic = "__consumer_offsets";
     private const int EntryBytes = 200;
 
@@ -23,9 +24,9 @@ internal sealed class BadDisk(
         ("flipped byte in a log", disk => disk.FlipInLogAsync()),
         ("flipped byte in a checkpoint", disk => disk.FlipAsync(disk.AnyCheckpoint())),
         ("flipped byte in the metadata log", disk => disk.FlipAsync(disk.AnyFile(MetadataFolder, "*.log"))),
-        ("flipped byte in the journal", disk => disk.FlipInJournalAsync()),
-        ("short journal", disk => disk.ShortenAsync(disk.HitJournal())),
-        ("lost journal", disk => disk.LoseJournalAsync()),
+        ("flipped byte in the journal", disk => disk.HitJournalAsync(disk.FlipInJournalAsync)),
+        ("short journal", disk => disk.HitJournalAsync(disk.ShortenAsync)),
+        ("lost journal", disk => disk.HitJournalAsync(disk.LoseJournalAsync)),
         ("short log", disk => disk.ShortenAsync(disk.AnyFile(disk.HitPartition(), "*.log"))),
         ("short checkpoint", disk => disk.ShortenAsync(disk.AnyCheckpoint())),
         ("short metadata log", disk => disk.ShortenAsync(disk.AnyFile(MetadataFolder, "*.log"))),
@@ -81,6 +82,12 @@ internal sealed class BadDisk(
     {
         node.Pause();
         await ExternalProgram.SucceedAsync("cp", ["-a", node.DataPath, OlderCopy]);
+        if (FindOutsideJournal() is { Exists: true } journal)
+        {
+            // As the manual says of a snapshot.
+            await ExternalProgram.SucceedAsync("cp", ["-a", journal.FullName, OlderCopy]);
+        }
+
         node.Continue();
         await UntilWholeAsync();
         await Task.WhenAll(drawn.Current.Select(topic => cluster.UntilInSyncAsync(topic.Name)));
@@ -151,18 +158,23 @@ internal sealed class BadDisk(
     }
 
     // Most of the journal is zeros or obsolete. What names a topic of this round is recent.
-    private Task<string> FlipInJournalAsync()
+    private Task<string> FlipInJournalAsync(FileInfo journal)
     {
-        var journal = HitJournal();
         var text = Encoding.Latin1.GetString(File.ReadAllBytes(journal.FullName));
         var recent = Regex.Matches(text, string.Join('|', drawn.Current.Select(topic => topic.Name)));
         var from = recent.Count > 0 ? recent[random.Next(recent.Count)].Index : 0;
         return FlipAsync(journal, Math.Min(from + random.Next(EntryBytes), text.Length - 1));
     }
 
-    private Task<string> LoseJournalAsync()
+    private Task<string> LoseJournalAsync(FileInfo journal)
     {
-        HitJournal().Delete();
+        journal.Delete();
+        if (FindOutsideJournal() is not null)
+        {
+            // The refusal of the start would advise this.
+            File.Delete(PathOf(Format));
+        }
+
         return Task.FromResult($"{Journal} is gone");
     }
 
@@ -203,15 +215,23 @@ internal sealed class BadDisk(
         return "the directory is an older copy";
     }
 
-    private FileInfo HitJournal()
+    private Task<string> HitJournalAsync(Func<FileInfo, Task<string>> strikeAsync)
     {
-        _hasHitAll = true;
-        return new FileInfo(PathOf(Journal));
+        var journal = FindOutsideJournal() ?? new FileInfo(PathOf(Journal));
+        _hasHitAll = journal.Exists;
+        return journal.Exists ? strikeAsync(journal) : Task.FromResult("there is no journal");
     }
+
+    private FileInfo? FindOutsideJournal() =>
+        Regex.Match(File.ReadAllText(PathOf(Format)), "^journal=(.*)$", RegexOptions.Multiline)
+            is { Success: true } line
+            ? new FileInfo(line.Groups[1].Value)
+            : null;
 
     private string HitPartition() => _hitFolder = AnyPartition();
 
-    private string AnyPartition() => Any(new DirectoryInfo(node.DataPath).EnumerateDirectories()
+    private string AnyPartition() => Any(node.LogDirectories
+        .SelectMany(path => new DirectoryInfo(path).EnumerateDirectories())
         .Where(folder => TopicOf(folder.Name) is var topic
             && (topic == load.Topic || topic == OffsetsTopic || drawn.Current.Any(one => one.Name == topic))
             && folder.EnumerateFiles("*.log").Any(file => file.Length > 0))).Name;
@@ -228,7 +248,7 @@ internal sealed class BadDisk(
         return sorted[random.Next(sorted.Count)];
     }
 
-    private string PathOf(string folder) => Path.Combine(node.DataPath, folder);
+    private string PathOf(string folder) => Path.Combine(node.DirectoryOf(folder), folder);
 
     private string Describe(FileInfo file) =>
         $"{Path.GetRelativePath(node.DataPath, file.FullName)} ({file.Length} bytes)";

@@ -36,7 +36,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     {
         var random = TestSeed.Begin(output);
         await using var cluster = await ServerCluster.StartLinkedAsync(
-            3, ["min.insync.replicas=2", .. _options.Time is null ? ShortTimes : BadDisk.Properties]);
+            DrawLayouts(random), ["min.insync.replicas=2", .. _options.Time is null ? ShortTimes : BadDisk.Properties]);
         var watch = new LeakWatch(cluster.Node(1), _options.SparedTime);
         var drawn = new DrawnTopics(cluster, random, _options.Slowdown, _lines.Tell);
         for (var topic = 1; topic == 1 || TimeLeft > TimeSpan.Zero; topic++)
@@ -142,6 +142,21 @@ public sealed class ChaosTests(ITestOutputHelper output)
                 await load.CheckWritersAsync();
             }
         }
+    }
+
+    // In a long run one node has all devices, and the others any.
+    private DiskLayout[] DrawLayouts(Random random)
+    {
+        if (_options.Time is null)
+        {
+            return [DiskLayout.Plain, DiskLayout.Plain, DiskLayout.Plain];
+        }
+
+        const DiskLayout All = DiskLayout.SecondDirectory | DiskLayout.JournalVolume;
+        DiskLayout[] layouts = [All, .. random.GetItems([.. Enum.GetValues<DiskLayout>(), All], 2)];
+        random.Shuffle(layouts);
+        _lines.Tell($"devices of the nodes: {string.Join("; ", layouts)}");
+        return layouts;
     }
 
     // The faults of one topic.

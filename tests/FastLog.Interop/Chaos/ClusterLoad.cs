@@ -160,7 +160,7 @@ internal sealed class ClusterLoad : IAsyncDisposable
             File.Copy(node.LogPath, Path.Combine(kept, Path.GetFileName(node.LogPath)));
 
             // It goes on when a running node removes a file meanwhile.
-            using var copying = Process.Start("cp", ["-a", $"{node.DataPath}/.", kept]);
+            using var copying = Process.Start("cp", ["-a", .. node.LogDirectories, kept]);
             copying.WaitForExit();
         }
 
@@ -180,12 +180,12 @@ internal sealed class ClusterLoad : IAsyncDisposable
     private async Task TellFilesAsync(ClusterNode node, int partition, int count)
     {
         await UntilStoredOnAsync(node, partition, count);
-        TellStored($"node-{node.Id}", partition, ReplicaFiles.Read(node.DataPath, _topic, partition));
+        TellStored($"node-{node.Id}", partition, ReplicaFiles.Read(node, _topic, partition));
     }
 
     private Task UntilStoredOnAsync(ClusterNode node, int partition, long count) => _cluster.UntilAsync(
         $"node {node.Id} has {count} records of {_topic}-{partition}",
-        () => Task.FromResult(ReplicaFiles.TryRead(node.DataPath, _topic, partition)?.Count >= count));
+        () => Task.FromResult(ReplicaFiles.TryRead(node, _topic, partition)?.Count >= count));
 
     private Task UntilToldAsync(HistoryKind kind, string who, int partition) => _cluster.UntilAsync(
         $"{kind} {who}", () => Task.FromResult(History.LastOffset(kind, who, partition) is not null));

@@ -90,7 +90,8 @@ internal sealed class DrawnTopic(ServerCluster cluster, string name, TopicPlan p
     private long ReadVouchedEnd(ClusterNode node, int partition) =>
         !File.Exists(Path.Combine(node.DataPath, "meta.properties"))
             ? long.MaxValue
-            : Checkpoints.Select(file => Path.Combine(node.DataPath, file)).Where(File.Exists)
+            : node.LogDirectories.SelectMany(path => Checkpoints.Select(file => Path.Combine(path, file)))
+                .Where(File.Exists)
                 .SelectMany(File.ReadLines)
                 .Where(line => line.StartsWith($"{name} {partition} ", StringComparison.Ordinal))
                 .Select(line => long.Parse(line.Split(' ')[2], CultureInfo.InvariantCulture))

@@ -40,7 +40,10 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
         new("leader cut off, another killed", CutAndKillAsync, Ends.Victims),
         new("rolling restart", (cluster, _) => RestartAllAsync(cluster), Ends.All) { IsPlanned = true },
         new("slow disk", (_, victims) => SlowDisk.HoldAsync(victims.Leader, SlowSync, Outlasting)),
-        new("full disk", (cluster, victims) => FullDisk.HoldAsync(cluster, victims.Leader, Outlasting), Ends.Victims),
+        new(
+            "full disk",
+            (cluster, victims) => FullDisk.HoldAsync(cluster, victims.Leader, victims.Leader.DataPath, Outlasting),
+            Ends.Victims),
     ];
 
     /// <summary>What lasts longer than a test run may, and what the cluster has to heal while it lasts.</summary>
@@ -56,6 +59,8 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
         new("active controller's disk hangs", (_, victims) =>
             SlowDisk.HoldAsync(victims.ActiveController, SlowDisk.Hanging, Long)),
         new("leader's disk hangs, another killed", HangAndKillAsync, Ends.Victims),
+        .. OfDevice("second disk", DiskLayout.SecondDirectory),
+        .. OfDevice("journal volume", DiskLayout.JournalVolume),
     ];
 
     /// <summary>Whether it lets writes pass before it strikes: only those behind its end prove something.</summary>
@@ -63,6 +68,41 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
 
     /// <summary>Whether leaders only hand over, and none fails.</summary>
     public bool IsPlanned { get; init; }
+
+    // One device fails, and the node's others stay well.
+    private static Fault[] OfDevice(string name, DiskLayout device)
+    {
+        return
+        [
+            new($"{name} hangs", async (_, victims) =>
+            {
+                await using var disk = await SlowDisk.HangAsync(OwnerOf(victims), device);
+                await Task.Delay(Long);
+            }),
+            new($"{name} dies", (_, victims) => BreakAsync(OwnerOf(victims), isKilled: false), Ends.Victims),
+            new($"{name} dies, killed", (_, victims) => BreakAsync(OwnerOf(victims), isKilled: true), Ends.Victims),
+            new(
+                $"{name} full",
+                (cluster, victims) =>
+                    FullDisk.HoldAsync(cluster, OwnerOf(victims), OwnerOf(victims).PathOf(device), Outlasting),
+                Ends.Victims),
+        ];
+
+        ClusterNode OwnerOf(Victims victims) =>
+            new[] { victims.Leader, victims.Other }.FirstOrDefault(node => node.Layout.HasFlag(device))
+            ?? throw new FaultNotPossibleException($"neither victim has a {name}");
+
+        async Task BreakAsync(ClusterNode node, bool isKilled)
+        {
+            await using (await SlowDisk.BreakAsync(node, device))
+            {
+                await Task.Delay(Outlasting);
+            }
+
+            await (isKilled ? node.KillAsync() : node.TerminateAsync());
+            await node.StartAsync();
+        }
+    }
 
     private static async Task KillAsync(params ClusterNode[] nodes)
     {

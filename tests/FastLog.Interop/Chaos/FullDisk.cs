@@ -10,21 +10,21 @@ internal static class FullDisk
     private const int SpareMebibytes = 24;
     private const string Filling = "filling";
 
-    /// <summary>Leaves a node without one free byte for a while.</summary>
-    public static async Task HoldAsync(ServerCluster cluster, ClusterNode node, TimeSpan time)
+    /// <summary>Leaves a folder of a node without one free byte for a while.</summary>
+    public static async Task HoldAsync(ServerCluster cluster, ClusterNode node, string path, TimeSpan time)
     {
         // The node runs, and a file that is listed may be renamed before its length is asked for.
-        var usedMebibytes = (int)(new DirectoryInfo(node.DataPath)
+        var usedMebibytes = (int)(new DirectoryInfo(path)
             .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0) >> 20);
         var (mounted, reason) = await SmallDisk.TryMountAsync(usedMebibytes + SpareMebibytes);
         await using var disk = mounted ?? throw new FaultNotPossibleException($"no small disk ({reason.Trim()})");
         var data = Path.Combine(disk.Path, "data");
-        var aside = node.DataPath + "-aside";
+        var aside = path + "-aside";
 
         await node.TerminateAsync();
-        Directory.Move(node.DataPath, aside);
+        Directory.Move(path, aside);
         await CopyAsync(aside, data);
-        Directory.CreateSymbolicLink(node.DataPath, data);
+        Directory.CreateSymbolicLink(path, data);
         await node.StartAsync();
         await cluster.UntilSeenAsync(cluster.Nodes.Count);
 
@@ -33,9 +33,9 @@ internal static class FullDisk
         File.Delete(Path.Combine(disk.Path, Filling));
 
         await node.TerminateAsync();
-        Directory.Delete(node.DataPath);
+        Directory.Delete(path);
         Directory.Delete(aside, recursive: true);
-        await CopyAsync(data, node.DataPath);
+        await CopyAsync(data, path);
         await node.StartAsync();
     }
 

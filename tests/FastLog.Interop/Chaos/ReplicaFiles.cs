@@ -1,3 +1,4 @@
+using FastLog.Interop.Cluster;
 using FastLog.Interop.Wire;
 using FastLog.Records;
 
@@ -7,14 +8,18 @@ namespace FastLog.Interop.Chaos;
 internal static class ReplicaFiles
 {
     /// <summary>The paths of its segments, the oldest first.</summary>
-    public static string[] Segments(string dataPath, string topic, int partition) =>
-        [.. Directory.GetFiles(Path.Combine(dataPath, $"{topic}-{partition}"), "*.log").Order(StringComparer.Ordinal)];
+    public static string[] Segments(ClusterNode node, string topic, int partition)
+    {
+        var folder = $"{topic}-{partition}";
+        var segments = Directory.GetFiles(Path.Combine(node.DirectoryOf(folder), folder), "*.log");
+        return [.. segments.Order(StringComparer.Ordinal)];
+    }
 
     /// <summary>All records, while the node runs or not.</summary>
-    public static IReadOnlyList<WireRecord> Read(string dataPath, string topic, int partition)
+    public static IReadOnlyList<WireRecord> Read(ClusterNode node, string topic, int partition)
     {
         var records = new List<WireRecord>();
-        var segments = Segments(dataPath, topic, partition);
+        var segments = Segments(node, topic, partition);
         foreach (var segment in segments)
         {
             var bytes = File.ReadAllBytes(segment);
@@ -25,11 +30,11 @@ internal static class ReplicaFiles
     }
 
     /// <summary>The same; null while the files are damaged or gone.</summary>
-    public static IReadOnlyList<WireRecord>? TryRead(string dataPath, string topic, int partition)
+    public static IReadOnlyList<WireRecord>? TryRead(ClusterNode node, string topic, int partition)
     {
         try
         {
-            return Read(dataPath, topic, partition);
+            return Read(node, topic, partition);
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {

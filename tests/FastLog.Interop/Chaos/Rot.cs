@@ -31,7 +31,7 @@ internal static class Rot
             foreach (var node in nodes)
             {
                 var position = random.Next(FirstBytes);
-                FileDamage.Flip(ReplicaFiles.Segments(node.DataPath, topic, partition)[0], position);
+                FileDamage.Flip(ReplicaFiles.Segments(node, topic, partition)[0], position);
                 tell($"  node {node.Id}, running: byte {position} of {topic}-{partition} is flipped");
             }
 
@@ -60,7 +60,7 @@ internal static class Rot
     {
         try
         {
-            if (ReplicaFiles.Segments(node.DataPath, topic, partition) is not [var first, ..])
+            if (ReplicaFiles.Segments(node, topic, partition) is not [var first, ..])
             {
                 return null;
             }

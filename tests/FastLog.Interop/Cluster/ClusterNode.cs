@@ -33,8 +33,15 @@ internal sealed class ClusterNode(
     /// <summary>Whether it stores records.</summary>
     public bool IsBroker => brokerPort != 0;
 
-    /// <summary>Its log directory.</summary>
+    /// <summary>Its first log directory.</summary>
     public string DataPath => dataPath;
+
+    /// <summary>Its further devices.</summary>
+    public DiskLayout Layout { get; init; }
+
+    /// <summary>All its log directories.</summary>
+    public string[] LogDirectories =>
+        Layout.HasFlag(DiskLayout.SecondDirectory) ? [dataPath, PathOf(DiskLayout.SecondDirectory)] : [dataPath];
 
     /// <summary>What all its processes have written, each line with the time.</summary>
     public string LogPath { get; } = Path.Combine(Path.GetDirectoryName(propertiesPath)!, "server.log");
@@ -47,6 +54,13 @@ internal sealed class ClusterNode(
 
     /// <summary>What its processes have written.</summary>
     public string Output => _program is null ? "" : $"node {id}:\n{_program.Output}";
+
+    /// <summary>The folder that stands for one of its further devices.</summary>
+    public string PathOf(DiskLayout device) => dataPath + (device == DiskLayout.JournalVolume ? "-journal" : "-second");
+
+    /// <summary>The log directory that has a folder; the first when none does.</summary>
+    public string DirectoryOf(string folder) =>
+        LogDirectories.FirstOrDefault(path => Directory.Exists(Path.Combine(path, folder)), dataPath);
 
     /// <summary>Starts the process and waits until it is ready.</summary>
     public async Task StartAsync()

@@ -18,7 +18,13 @@ internal sealed class ServerCluster : IAsyncDisposable
     private readonly DataDirectory _data = new();
 
     private ServerCluster(
-        int controllers, int brokers, bool isCombined, NodeLinks? links, string[] properties, Machines? machines = null)
+        int controllers,
+        int brokers,
+        bool isCombined,
+        NodeLinks? links,
+        string[] properties,
+        Machines? machines = null,
+        DiskLayout[]? layouts = null)
     {
         Links = links;
         var count = isCombined ? brokers : controllers + brokers;
@@ -53,6 +59,13 @@ internal sealed class ServerCluster : IAsyncDisposable
             var home = Directory.CreateDirectory(Path.Combine(_data.Path, $"node-{id}")).FullName;
             var file = Path.Combine(home, "server.properties");
             var dataPath = Path.Combine(machines?[id].Disk?.Path ?? home, "data");
+            var node = new ClusterNode(id, brokerPort, file, dataPath, links, machines?[id])
+            {
+                Layout = layouts?[id - 1] ?? DiskLayout.Plain,
+            };
+            string[] journal = node.Layout.HasFlag(DiskLayout.JournalVolume)
+                ? [$"log.flush.journal.dir={Directory.CreateDirectory(node.PathOf(DiskLayout.JournalVolume)).FullName}"]
+                : [];
             File.WriteAllLines(file,
             [
                 $"process.roles={(brokerPort == 0 ? "controller" : isController ? "broker,controller" : "broker")}",
@@ -61,14 +74,15 @@ internal sealed class ServerCluster : IAsyncDisposable
                 $"controller.quorum.voters={voters}",
                 "controller.listener.names=CONTROLLER",
                 $"listeners={string.Join(',', listeners)}",
-                $"log.dirs={dataPath}",
+                $"log.dirs={string.Join(',', node.LogDirectories)}",
+                .. journal,
                 "http.listeners=",
                 "group.initial.rebalance.delay.ms=0",
                 "offsets.topic.num.partitions=3",
                 .. linked,
                 .. properties,
             ]);
-            return new ClusterNode(id, brokerPort, file, dataPath, links, machines?[id]);
+            return node;
         })];
         BootstrapServers = string.Join(',', Brokers.Select(node => node.BrokerEndPoint));
         Admin = new AdminClient(new ClientOptions { BootstrapServers = BootstrapServers, RetryBackoffMs = 10 });
@@ -95,13 +109,17 @@ internal sealed class ServerCluster : IAsyncDisposable
     public static Task<ServerCluster> StartCombinedAsync(int count, params string[] properties) =>
         StartAsync(new ServerCluster(count, count, isCombined: true, links: null, properties));
 
-    /// <summary>The same, with links between the nodes that can be cut.</summary>
-    public static Task<ServerCluster> StartLinkedAsync(int count, params string[] properties) =>
-        StartAsync(new ServerCluster(count, count, isCombined: true, new NodeLinks(), properties));
+    /// <summary>The same, one for each layout, with links between them that can be cut.</summary>
+    public static Task<ServerCluster> StartLinkedAsync(DiskLayout[] layouts, params string[] properties) => StartAsync(
+        new(layouts.Length, layouts.Length, isCombined: true, new NodeLinks(), properties, layouts: layouts));
 
     /// <summary>The same, each on a machine of its own.</summary>
-    public static Task<ServerCluster> StartOnAsync(Machines machines, params string[] properties) => StartAsync(
-        new ServerCluster(machines.Count, machines.Count, isCombined: true, links: null, properties, machines));
+    public static Task<ServerCluster> StartOnAsync(Machines machines, DiskLayout layout, params string[] properties)
+    {
+        var count = machines.Count;
+        DiskLayout[] layouts = [.. Enumerable.Repeat(layout, count)];
+        return StartAsync(new(count, count, isCombined: true, links: null, properties, machines, layouts));
+    }
 
     /// <summary>Starts brokers of which the first is the only controller too.</summary>
     public static Task<ServerCluster> StartWithOneControllerAsync(int brokers, params string[] properties) =>

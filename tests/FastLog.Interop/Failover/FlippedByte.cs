@@ -43,7 +43,7 @@ internal sealed class FlippedByte
         string[] closed = [];
         await Stand.UntilAsync("segments are closed", () =>
         {
-            closed = ReplicaFiles.Segments(victim.DataPath, Stand.Topic, partition)[..^1];
+            closed = ReplicaFiles.Segments(victim, Stand.Topic, partition)[..^1];
             return Task.FromResult(closed.Length >= ClosedSegmentsMin);
         });
 
@@ -82,7 +82,7 @@ internal sealed class FlippedByte
     {
         try
         {
-            return Join(ReplicaFiles.Segments(node.DataPath, Stand.Topic, _partition)).AsSpan().StartsWith(_written);
+            return Join(ReplicaFiles.Segments(node, Stand.Topic, _partition)).AsSpan().StartsWith(_written);
         }
         catch (IOException)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using FastLog.Interop.Chaos;
+using FastLog.Interop.Cluster;
 using FastLog.Interop.Links;
 
 namespace FastLog.Interop.Failover;
@@ -53,12 +54,39 @@ internal static class Outages
     }
 
     /// <summary>Every sync of the victim takes so long.</summary>
-    public static async Task<Attempt> DelaySyncsAsync(
-        Stand stand, Victims victims, TimeSpan holdTimeMax, TimeSpan delay)
+    public static Task<Attempt> DelaySyncsAsync(Stand stand, Victims victims, TimeSpan holdTimeMax, TimeSpan delay) =>
+        TraceAsync(stand, victims, holdTimeMax, () => SlowDisk.BeginAsync(victims.Leader, delay));
+
+    /// <summary>The syncs on one device of the victim hang.</summary>
+    public static Task<Attempt> HangDeviceAsync(
+        Stand stand, Victims victims, TimeSpan holdTimeMax, DiskLayout device) =>
+        TraceAsync(stand, victims, holdTimeMax, () => SlowDisk.HangAsync(victims.Leader, device));
+
+    /// <summary>One device of the victim fails its writes. The victim takes it back at a restart.</summary>
+    public static async Task<Attempt> BreakDeviceAsync(
+        Stand stand, Victims victims, TimeSpan holdTimeMax, DiskLayout device)
     {
         stand.BeginWatch();
         Attempt held;
-        await using (await SlowDisk.BeginAsync(victims.Leader, delay))
+        await using (await SlowDisk.BreakAsync(victims.Leader, device))
+        {
+            held = await HoldAsync(stand, victims, holdTimeMax);
+        }
+
+        // A node goes on without its journal, so no replica leaves the ISR.
+        var directories = await stand.Cluster.Admin.DescribeLogDirsAsync(victims.Leader.Id, null);
+        held = held with { IsFelt = held.IsFelt || directories.Any(one => one.Journal?.Problem is not null) };
+        await victims.Leader.TerminateAsync();
+        await victims.Leader.StartAsync();
+        return await ReturnAsync(stand, held);
+    }
+
+    private static async Task<Attempt> TraceAsync(
+        Stand stand, Victims victims, TimeSpan holdTimeMax, Func<Task<SlowDisk>> beginAsync)
+    {
+        stand.BeginWatch();
+        Attempt held;
+        await using (await beginAsync())
         {
             held = await HoldAsync(stand, victims, holdTimeMax);
         }

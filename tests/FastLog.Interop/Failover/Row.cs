@@ -1,4 +1,5 @@
 using FastLog.Interop.Chaos;
+using FastLog.Interop.Cluster;
 
 namespace FastLog.Interop.Failover;
 
@@ -26,6 +27,8 @@ internal sealed record Row(
             Outages.DelaySyncsAsync(stand, victims, time, SlowSync)),
         new("hang", "syncs hang", 3, (stand, victims, time) =>
             Outages.DelaySyncsAsync(stand, victims, time, SlowDisk.Hanging)),
+        .. OfDevice("journal", "journal volume", DiskLayout.JournalVolume),
+        .. OfDevice("second", "second disk", DiskLayout.SecondDirectory),
         .. new Row("flip", "flipped byte", null, FlippedByte.TryAsync) { Properties = [FlippedByte.SmallSegments] }
             .As(Role.Leader, Role.Follower),
     ];
@@ -35,6 +38,9 @@ internal sealed record Row(
 
     /// <summary>Settings that the nodes need for it.</summary>
     public IReadOnlyList<string> Properties { get; init; } = [];
+
+    /// <summary>The further devices of the nodes.</summary>
+    public DiskLayout Layout { get; init; }
 
     /// <summary>What the row is called on the command line.</summary>
     public string Name => Role == Role.Any ? Fault : $"{Fault}-{Role.ToString().ToLowerInvariant()}";
@@ -51,6 +57,14 @@ internal sealed record Row(
         return rows.Length > 0 ? rows : throw new FormatException(
             $"There is no row '{name}'. These are: {string.Join(", ", All.Select(row => row.Name))}.");
     }
+
+    private static IEnumerable<Row> OfDevice(string name, string title, DiskLayout device) => new Row[]
+    {
+        new($"{name}-hang", $"{title} hangs", 3, (stand, victims, time) =>
+            Outages.HangDeviceAsync(stand, victims, time, device)),
+        new($"{name}-dead", $"{title} dies", 2, (stand, victims, time) =>
+            Outages.BreakDeviceAsync(stand, victims, time, device)),
+    }.Select(row => row with { Layout = DiskLayout.SecondDirectory | DiskLayout.JournalVolume });
 
     private IEnumerable<Row> As(params Role[] roles) => roles.Select(role => this with { Role = role });
 }

@@ -31,7 +31,7 @@ internal sealed class RowRun(Row row, FailoverOptions options)
             for (var cluster = 1; _attempts.Count < options.Tries; cluster++)
             {
                 await using var stand = await Stand.StartAsync(
-                    $"{row.Name}-{cluster}", haveDisks: true, [.. row.Properties, .. options.Properties]);
+                    $"{row.Name}-{cluster}", haveDisks: true, [.. row.Properties, .. options.Properties], row.Layout);
                 while (await TryAsync(stand) < RecoveryTimeMax && _attempts.Count < options.Tries)
                 {
                 }

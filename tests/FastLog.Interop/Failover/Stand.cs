@@ -64,13 +64,15 @@ internal sealed class Stand : IAsyncDisposable
     /// <param name="name">What the logs of its nodes are called.</param>
     /// <param name="haveDisks">Whether the nodes have disks of their own, in memory.</param>
     /// <param name="properties">Settings of the nodes.</param>
-    public static async Task<Stand> StartAsync(string name, bool haveDisks, IEnumerable<string> properties)
+    /// <param name="layout">The further devices of each node.</param>
+    public static async Task<Stand> StartAsync(
+        string name, bool haveDisks, IEnumerable<string> properties, DiskLayout layout = DiskLayout.Plain)
     {
         await Starting.WaitAsync();
         try
         {
             var machines = await Machines.MakeAsync(Partitions, haveDisks);
-            var stand = new Stand(name, machines, await ServerCluster.StartOnAsync(machines, [.. properties]));
+            var stand = new Stand(name, machines, await ServerCluster.StartOnAsync(machines, layout, [.. properties]));
             var (cluster, load) = (stand.Cluster, stand.Load);
             await cluster.CreateTopicAsync(Topic, Partitions, inSyncMin: 2);
             load.Add(new AskingWriter(load.History, stand.Asking, cluster.Nodes));

@@ -18,7 +18,7 @@ internal readonly record struct Upheavals(int LeaderChanges, int Fencings, int I
     public static async Task<Upheavals> SinceAsync(ServerCluster cluster, QuorumDescription before)
     {
         var now = await cluster.Admin.DescribeQuorumAsync();
-        var records = ReplicaFiles.Segments(cluster.Node(now.LeaderId).DataPath, "__cluster_metadata", 0)
+        var records = ReplicaFiles.Segments(cluster.Node(now.LeaderId), "__cluster_metadata", 0)
             .SelectMany(segment => Decode(File.ReadAllBytes(segment), before.HighWatermark));
         return Count(records, cluster.Nodes.Count) with { Elections = now.LeaderEpoch - before.LeaderEpoch };
     }

@@ -77,7 +77,7 @@ internal static class ClusterRecords
         foreach (var node in cluster.Brokers)
         {
             await cluster.UntilAsync($"node {node.Id} has all of {topic}", () => Task.FromResult(
-                ReplicaFiles.TryRead(node.DataPath, topic, 0)?.Select(record => record.Key).SequenceEqual(keys)
+                ReplicaFiles.TryRead(node, topic, 0)?.Select(record => record.Key).SequenceEqual(keys)
                     ?? false));
         }
 

@@ -11,5 +11,5 @@ internal static class BrokerHistory
         HistoryRuns.FindFailure(() => new BrokerCluster(seed, new SimulatedWorld(seed, tell), DrawPlan, mistake).Run());
 
     private static BrokerPlan DrawPlan(SimulatedWorld world) =>
-        BrokerPlan.Draw(world).Vary(world) with { HasTwoDirectories = world.Happens(0.3) };
+        BrokerPlan.Draw(world).Vary(world).VaryDevices(world);
 }

@@ -11,6 +11,7 @@ namespace FastLog.Simulation.Brokers;
 internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster)
 {
     private const int LookMsMax = 1_000;
+    private const int RepairMsMax = 5_000;
 
     private readonly HashSet<int> _emptied = [];
 
@@ -20,6 +21,9 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         TroubleLeader, TroubleLeader, TroubleLeader, StopBroker, StopBroker, Reassign, Reassign, ElectPreferred,
         ElectController, LoseDisk, LoseDisk,
         .. Enumerable.Repeat(MoveReplica, cluster.Plan.HasTwoDirectories ? 6 : 0),
+        .. Enumerable.Repeat(
+            () => KillDevice(NodeMachine.SecondRoot),
+            cluster.Plan is { HasTwoDirectories: true, IsSynced: true } ? 2 : 0),
     ];
 
     /// <summary>What it does on purpose to a cluster that is well.</summary>
@@ -59,6 +63,23 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         {
             world.History.Note($"controller {machine.Id} resigns");
             machine.After(0, () => quorum.Resign(quorum.Leader.Epoch));
+        }
+    }
+
+    // The operator repairs it after a while, and restarts the broker as health advises.
+    private void KillDevice(string path)
+    {
+        if (world.Pick(cluster.Brokers) is { IsServing: true, Devices.Dead: null } broker)
+        {
+            var boot = broker.BootsCount;
+            broker.Devices.Kill(path);
+            world.After(world.Random.Next(RepairMsMax), () =>
+            {
+                if (broker.BootsCount == boot)
+                {
+                    broker.Leave();
+                }
+            });
         }
     }
 

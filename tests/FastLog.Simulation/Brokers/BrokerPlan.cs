@@ -34,6 +34,9 @@ internal sealed record BrokerPlan
     /// <summary>Whether each broker has a second log directory, to which replicas move.</summary>
     public bool HasTwoDirectories { get; init; }
 
+    /// <summary>Whether the commit journals lie on a device of their own.</summary>
+    public bool HasJournalVolume { get; init; }
+
     /// <summary>Whether each partition has a producer with several batches in flight.</summary>
     public bool HasPipelines { get; init; }
 
@@ -155,6 +158,13 @@ internal sealed record BrokerPlan
             },
         };
     }
+
+    /// <summary>The same, perhaps with more devices in each broker.</summary>
+    public BrokerPlan VaryDevices(SimulatedWorld world) => this with
+    {
+        HasTwoDirectories = world.Happens(0.3),
+        HasJournalVolume = CommitJournalBytes > 0 && world.Happens(0.6),
+    };
 
     /// <summary>The same with any configuration: often fewer than three replicas, any minimum, synced or not.</summary>
     public BrokerPlan Vary(SimulatedWorld world)

@@ -62,6 +62,8 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     /// <summary>How much longer than usual a sync takes, that of its metadata too.</summary>
     public int SlowSyncMs { get; set; }
 
+    public NodeDevices Devices => field ??= new NodeDevices(World, this);
+
     public override string Host => cluster.Plan.HostOf(Id);
 
     public override string ToString() => cluster.Plan.NameOf(Id);
@@ -118,6 +120,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
 
     protected override void OnStart()
     {
+        Devices.BeforeStart(cluster.Plan.HasJournalVolume);
         if (Config.IsBroker)
         {
             cluster.Disks?.OnStarting(this);
@@ -210,7 +213,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     // A sync takes its time, and now and then other work is overtaken.
     private long DrawDelayMs(string work) =>
         work.StartsWith("flusher", StringComparison.Ordinal) || work.StartsWith("disk probe", StringComparison.Ordinal)
-            ? World.Random.Next(cluster.Plan.SyncMsMax + 1) + SlowSyncMs
+            ? World.Random.Next(cluster.Plan.SyncMsMax + 1) + SlowSyncMs + Devices.DelayMsOf(work)
             : World.Happens(0.05) ? World.Random.Next(1, 4) : 0;
 
     private void AskToStop(bool handsOver, Action? whenDown)
@@ -280,6 +283,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     }
 
     private bool HasCause(string error) => Disk.CapacityBytes < long.MaxValue
+        || Devices.Dead is not null
         || (HasLostDisk && error.Contains("partition(s) are offline because", StringComparison.Ordinal))
         || (error.Split(" are damaged in ") is [var records, var folder] && HasCutWrite(records, folder))
         || (cluster.Disks?.ExplainsErrors ?? cluster.Tiers?.HadUncleanElection ?? cluster.Plan.HasRot);

@@ -43,6 +43,7 @@ internal static class NodeProperties
         log.dirs={NodeMachine.Root}{(plan.HasTwoDirectories ? $",{NodeMachine.SecondRoot}" : "")}
         metadata.log.dir={(plan.HasMetadataApart ? NodeMachine.MetadataRoot : NodeMachine.Root)}
         log.flush.journal.bytes={plan.CommitJournalBytes}
+        log.flush.journal.dir={(plan.HasJournalVolume ? NodeDevices.JournalRoot : "")}
         log.append.buffer.bytes={plan.AppendBufferBytes}
         replica.high.watermark.checkpoint.interval.ms={plan.CheckpointMs}
         log.flush.offset.checkpoint.interval.ms={(plan.CheckpointsRecoveryPoints ? plan.CheckpointMs : int.MaxValue)}

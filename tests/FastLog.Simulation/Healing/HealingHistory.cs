@@ -47,7 +47,7 @@ internal sealed class HealingHistory
 
     private BrokerPlan DrawPlan(SimulatedWorld world)
     {
-        var plan = BrokerPlan.Draw(world).Vary(world) with { HasDefaultTimeouts = true };
+        var plan = BrokerPlan.Draw(world).Vary(world).VaryDevices(world) with { HasDefaultTimeouts = true };
         if (_story == Story.OneFault)
         {
             // The others must be enough to go on.
@@ -101,7 +101,18 @@ internal sealed class HealingHistory
         SlowDisk("has a disk that hangs", 2_500, () => 15_000),
         SlowDisk("takes seconds for a sync", 2_500, () => _world.Random.Next(1_500, 4_000)),
         SlowDisk("is slower than the others", 7_000, () => _world.Random.Next(250, 900)),
+        .. _cluster.Plan.HasJournalVolume ? HangingDevice(NodeDevices.JournalRoot) : [],
+        .. _cluster.Plan.HasTwoDirectories ? HangingDevice(NodeMachine.SecondRoot) : [],
     ];
+
+    // As often as the faults of the whole disk, and got round as quickly as one that hangs.
+    private IEnumerable<Fault> HangingDevice(string path) => Enumerable.Repeat(
+        new Fault($"has a device under {path} that hangs", 2_500, broker => broker.Devices.SlowDown(path, 15_000))
+        {
+            MayBeHarmless = !_cluster.Plan.IsSynced,
+            Directory = path == NodeDevices.JournalRoot ? null : path,
+        },
+        3);
 
     private Fault SlowDisk(string what, int withinMs, Func<int> drawSyncMs) =>
         new(what, withinMs, broker => broker.SlowSyncMs = drawSyncMs()) { MayBeHarmless = !_cluster.Plan.IsSynced };
@@ -134,8 +145,10 @@ internal sealed class HealingHistory
     {
         foreach (var partition in Partitions.Where(one => !fault.MayBeHarmless || one.Isr.Length < one.Replicas.Length))
         {
-            if (partition.Leader == victim.Id || !partition.Isr.Order().SequenceEqual(
-                partition.Replicas.Where(id => id != victim.Id).Order()))
+            var isSpared = fault.Directory is { } path && partition.DirectoryOf(victim.Id)
+                != victim.Node!.LogDirectories.Single(one => one.DirectoryPath == path).DirectoryId;
+            if ((partition.Leader == victim.Id && !isSpared) || !partition.Isr.Order().SequenceEqual(
+                partition.Replicas.Where(id => id != victim.Id || isSpared).Order()))
             {
                 throw new SimulationFailure(
                     $"broker {victim.Id} alone was to step back; a partition is {BrokerCluster.Describe(partition)}");
@@ -199,6 +212,7 @@ internal sealed class HealingHistory
         foreach (var broker in _cluster.Brokers)
         {
             (broker.SlowSyncMs, broker.Disk.CapacityBytes) = (0, long.MaxValue);
+            broker.Devices.SpeedUp();
         }
     }
 
@@ -228,5 +242,8 @@ internal sealed class HealingHistory
     {
         /// <summary>Whether writes may not meet it. The broker may then stay, as long as they are served.</summary>
         public bool MayBeHarmless { get; init; }
+
+        /// <summary>The only log directory whose replicas step back; null for all.</summary>
+        public string? Directory { get; init; }
     }
 }

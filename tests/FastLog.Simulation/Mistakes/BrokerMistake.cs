@@ -33,6 +33,7 @@ internal class BrokerMistake
         HasGroup = false,
         HasPipelines = false,
         HasTwoDirectories = false,
+        HasJournalVolume = false,
         NoiseMs = 10_000,
         ProduceMsMax = 100,
         SyncMsMax = 5,
