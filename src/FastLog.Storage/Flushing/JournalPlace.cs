@@ -70,6 +70,12 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
         }
     }
 
+    /// <summary>Whether a path is the journal's or its folder's, on a device apart from the log directory.</summary>
+    public bool IsOnOwnDevice(string path) => Folder is { } folder && (path == FilePath || path == folder);
+
+    /// <summary>Stops naming a journal that is not needed any more, without a call to its failed device.</summary>
+    public void Leave() => Name(null);
+
     public void SyncName() => files.SyncDirectory(Folder ?? directory);
 
     private static string? Find(IFileSystem files, string directory)

@@ -118,7 +118,7 @@ public sealed class ConcurrentSyncTests
     {
         const int ValueBytes = 60_000;
         var disk = new SimulatedFileSystem(1);
-        var (directory, logs) = Open(disk, 2 + (GroupCommitFlusher.EarlyRoundBytesMin / ValueBytes), 64 << 20);
+        var (directory, logs) = Open(disk, 2 + (Storage.Flushing.CommitSchedule.EarlyRoundBytesMin / ValueBytes), 64 << 20);
         var journalPath = Path.Combine("/data", CommitJournal.FileName);
         Append(logs[0], Small);
         directory.Flusher.WaitUntilIdle();
@@ -231,7 +231,7 @@ public sealed class ConcurrentSyncTests
     }
 
     [Fact]
-    public void A_failed_sync_of_the_logs_names_is_final_for_the_other_lane_too()
+    public void A_failed_sync_of_the_logs_names_is_final_for_the_other_steps_too()
     {
         var stand = new LogStand();
         stand.Simulation!.Fault = (call, _) => call == "fsync" ? DiskException.InputOutputError : 0;
