@@ -23,6 +23,7 @@ internal sealed record RareBranch(string Name, string Mark, string Profile)
         new("a batch waits for an earlier one", "keeps a batch back", "order"),
         new("a replica moves to another directory", "has moved to /", "brokers"),
         new("a second log directory fails", "(directory-failed)", "brokers"),
+        new("a journal volume dies", "(journal-failed)", "brokers"),
         new("a journal volume hangs", $"has a slow disk under {NodeDevices.JournalRoot}", "healing"),
         new("a node steps back", "This node steps back", "healing"),
         new("segments are adopted from the store", "adopts what the store has", "disasters"),

@@ -138,6 +138,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
             return;
         }
 
+        entry.JournalGain = JournalAdvice.GainPercentOf(directory);
         if (JournalHealth.Read([directory]) is { } journal)
         {
             (entry.Journal.Path, entry.Journal.Problem) = (journal.Path, journal.Problem ?? "");

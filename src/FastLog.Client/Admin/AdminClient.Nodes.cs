@@ -143,6 +143,7 @@ public sealed partial class AdminClient
         ])
         {
             StrayBytes = result.StrayBytes,
+            JournalGainPercent = result.JournalGain,
             Journal = result.Journal is { Path.Length: > 0 } journal
                 ? new JournalVolume(
                     journal.Path,

@@ -82,6 +82,9 @@ public sealed record LogDirectoryDescription(
 
     /// <summary>Where its commit journal lies; null when that is in the directory, or the broker is Kafka.</summary>
     public JournalVolume? Journal { get; init; }
+
+    /// <summary>How many percent more its saturated disk could take with a journal volume; else 0.</summary>
+    public int JournalGainPercent { get; init; }
 }
 
 /// <summary>The folder of a broker's <c>log.flush.journal.dir</c>.</summary>

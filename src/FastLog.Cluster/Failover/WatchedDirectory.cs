@@ -29,7 +29,7 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     public bool HoldsMetadata => holdsMetadata;
 
-    public bool IsOffline => directory.IsOffline;
+    public bool IsOffline => directory.IsOffline || (isJournal && directory.JournalFailure is not null);
 
     public long CommitMs => directory.CommitMs;
 

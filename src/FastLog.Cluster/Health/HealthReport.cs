@@ -37,6 +37,7 @@ public sealed record HealthReport(
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
             .. facts.Journal?.Check() is { } journal ? [journal] : Array.Empty<HealthCheck>(),
+            .. facts.JournalGains.SelectMany(gain => JournalAdvice.Check(gain.Path, gain.Percent)),
             Descriptors(facts.Descriptors),
         ];
         return new HealthReport(

@@ -17,8 +17,7 @@ public sealed record JournalHealth(string Path, string? Problem = null, long Tot
             return HealthCheck.Warning(
                 "journal",
                 $"the journal volume {Path} has failed: {Problem}",
-                "Repair or replace its device, or remove log.flush.journal.dir, then restart the broker. "
-                + "Small writes are slower until then.");
+                "Repair or replace its device, or remove log.flush.journal.dir, then restart the broker.");
         }
 
         var space = new DirectoryHealth($"the journal volume {Path}", Online: true, TotalBytes, FreeBytes).CheckSpace();
@@ -33,13 +32,24 @@ public sealed record JournalHealth(string Path, string? Problem = null, long Tot
     /// <summary>Reads the device that the journals of these directories share; null when they have none.</summary>
     internal static JournalHealth? Read(IEnumerable<LogDirectory> directories)
     {
-        if (directories.FirstOrDefault(one => one.JournalFolder is not null) is not { JournalFolder: { } path } user)
+        var users = directories.Where(one => one.JournalFolder is not null && !one.IsOffline).ToList();
+        if (users is not [{ JournalFolder: { } path } user, ..])
         {
             return null;
         }
 
+        if (users.Select(one => one.JournalFailure).OfType<Exception>().FirstOrDefault() is { } failed)
+        {
+            return new JournalHealth(path, failed.Message);
+        }
+
         try
         {
+            if (users.Exists(one => one.HasLostJournalFile()))
+            {
+                return new JournalHealth(path, "a journal's file is gone, so a crash would lose records");
+            }
+
             var (totalBytes, freeBytes) = user.MeasureJournalSpace();
             return new JournalHealth(path, Problem: null, totalBytes, freeBytes);
         }

@@ -53,6 +53,9 @@ public sealed record NodeFacts(
     /// <summary>The volume of its journals; null when they lie in the log directories.</summary>
     public JournalHealth? Journal { get; init; }
 
+    /// <summary>For each log directory, how many percent more it could take with a journal volume.</summary>
+    internal IReadOnlyList<(string Path, int Percent)> JournalGains { get; init; } = [];
+
     /// <summary>Reads them from a running node. No other node is asked.</summary>
     public static NodeFacts Read(ClusterNode node)
     {
@@ -64,6 +67,8 @@ public sealed record NodeFacts(
             CoordinatorProblems = node.Coordinators.FindProblems(),
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node.AllDirectories),
+            JournalGains =
+                [.. node.AllDirectories.Select(one => (one.DirectoryPath, JournalAdvice.GainPercentOf(one)))],
         };
         return facts.WithReplicas(node.Image, node.Replicas, node.Scrubber);
     }

@@ -146,6 +146,11 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     /// <summary>The folder of log.flush.journal.dir that was in use at the start; null for none.</summary>
     internal string? JournalFolder { get; private set; }
 
+    /// <summary>Whether the file of a journal that is needed has gone from its folder.</summary>
+    /// <exception cref="DiskException">A device does not say.</exception>
+    internal bool HasLostJournalFile() =>
+        new JournalGuard(_files, DirectoryPath).Exists && _journal?.Place is { Folder: not null, Exists: false };
+
     /// <summary>Size and free space of the file system under <see cref="JournalFolder"/>.</summary>
     /// <exception cref="DiskException">The device does not say.</exception>
     internal DiskSpace MeasureJournalSpace() => _files.SpaceOf(JournalFolder!);

@@ -2,6 +2,7 @@ using FastLog.Cluster.Failover;
 using FastLog.Cluster.Health;
 using FastLog.Protocol;
 using FastLog.Storage;
+using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Cluster.Tests.Node;
 
@@ -32,6 +33,49 @@ public sealed class JournalVolumeTests
     }
 
     [Fact]
+    public async Task After_the_volume_has_died_health_warns_and_a_start_needs_nothing_of_it()
+    {
+        var test = await StartWithRecordsAsync();
+        _files.Fault = (_, path) => path.StartsWith(Volume) ? DiskException.InputOutputError : 0;
+
+        Assert.True(await test.Produce("t", 0) && await test.Produce("t", 1));
+
+        var report = HealthReport.Of(NodeFacts.Read(test.Node));
+        Assert.Equal((HealthStatus.Warning, true), (report.Status, report.Ready));
+        Assert.Contains(report.Checks, check => check is { Name: "journal", Status: HealthStatus.Warning });
+        await CrashAsync(test);
+        _files.Fault = null;
+        _files.Lose(Volume);
+        test = await NewNode("").Start();
+        Assert.All([0, 1], partition => Assert.Equal(3, test.Node.Replicas.Find("t", partition)!.Log.LogEndOffset));
+        await test.Stop();
+    }
+
+    [Fact]
+    public async Task Health_warns_when_a_journal_is_deleted_under_the_broker()
+    {
+        var test = await StartWithRecordsAsync();
+
+        _files.Lose(FormatFile.ReadJournal(_files, "/b")!);
+
+        Assert.Contains("a crash would lose records", NodeFacts.Read(test.Node).Journal!.Problem);
+        await test.Stop();
+    }
+
+    [Theory]
+    [InlineData(0.9, 0.5, 100)]
+    [InlineData(0.9, 0.28, 40)]
+    [InlineData(0.9, 0.1, 0)]
+    [InlineData(0.2, 0.5, 0)]
+    public void A_volume_is_advised_for_a_saturated_disk_with_much_journal(double saturated, double share, int gain)
+    {
+        var percent = JournalAdvice.GainPercentOf(new CommitLoad(1, saturated, share, null, 0));
+
+        Assert.Equal(gain, percent);
+        Assert.Equal(gain > 0, JournalAdvice.Check("/a", percent).Any(check => check.Status == HealthStatus.Ok));
+    }
+
+    [Fact]
     public void A_full_volume_is_only_a_warning() => Assert.Equal(
         HealthStatus.Warning, new JournalHealth(Volume, TotalBytes: 1 << 30, FreeBytes: 0).Check()!.Status);
 
@@ -42,12 +86,7 @@ public sealed class JournalVolumeTests
     public async Task A_start_that_the_last_directory_refuses_changes_none(string fault, string message)
     {
         var test = await StartWithRecordsAsync();
-        var (a, b) = (_files.Copy("/a", isSyncedOnly: true), _files.Copy("/b", isSyncedOnly: true));
-        var journals = _files.Copy(Volume, isSyncedOnly: true);
-        await test.Stop();
-        _files.PutBack("/a", a);
-        _files.PutBack("/b", b);
-        _files.PutBack(Volume, journals);
+        await CrashAsync(test);
         if (fault == "journal")
         {
             _files.Lose(FormatFile.ReadJournal(_files, "/b")!);
@@ -81,6 +120,15 @@ public sealed class JournalVolumeTests
         }
 
         return test;
+    }
+
+    // The disks go back to what was synced before the stop.
+    private async Task CrashAsync(TestNode test)
+    {
+        string[] folders = ["/a", "/b", Volume];
+        var copies = folders.ToDictionary(folder => folder, folder => _files.Copy(folder, isSyncedOnly: true));
+        await test.Stop();
+        Array.ForEach(folders, folder => _files.PutBack(folder, copies[folder]));
     }
 
     private List<string> Contents(string folder) =>

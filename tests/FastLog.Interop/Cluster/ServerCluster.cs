@@ -76,6 +76,8 @@ internal sealed class ServerCluster : IAsyncDisposable
                 $"listeners={string.Join(',', listeners)}",
                 $"log.dirs={string.Join(',', node.LogDirectories)}",
                 .. journal,
+                // strace cannot tell which file an asynchronous call is about, so it could not fail one disk alone.
+                .. node.LogDirectories.Length > 1 ? ["num.sync.threads.per.data.dir=1"] : Array.Empty<string>(),
                 "http.listeners=",
                 "group.initial.rebalance.delay.ms=0",
                 "offsets.topic.num.partitions=3",

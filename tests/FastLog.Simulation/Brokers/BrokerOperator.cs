@@ -24,6 +24,7 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         .. Enumerable.Repeat(
             () => KillDevice(NodeMachine.SecondRoot),
             cluster.Plan is { HasTwoDirectories: true, IsSynced: true } ? 2 : 0),
+        .. Enumerable.Repeat(() => KillDevice(NodeDevices.JournalRoot), cluster.Plan.HasJournalVolume ? 3 : 0),
     ];
 
     /// <summary>What it does on purpose to a cluster that is well.</summary>

@@ -94,6 +94,8 @@ internal static class ClusterHealthCommand
             {
                 var journal = ClusterChecks.Journal(broker.NodeId, directories);
                 checks.AddRange(directories.Select(ClusterChecks.Directory).Append(journal).OfType<HealthCheck>());
+                checks.AddRange(directories.SelectMany(
+                    one => JournalAdvice.Check($"{one.Path} of broker {one.BrokerId}", one.JournalGainPercent)));
                 var listed = admin.ListReplicaTroublesAsync(broker.NodeId, cancellationToken);
                 troubles.AddRange(await AskAsync("damaged-replicas", listed).ConfigureAwait(false) ?? []);
                 var seen = admin.ListAilmentsAsync(broker.NodeId, cancellationToken);
