@@ -61,7 +61,7 @@ internal sealed class CommitPlanning(PlannerScale scale)
         var journalShare = (double)window.Planned.JournalBytes / Math.Max(1, window.Planned.DeviceBytes);
         return new CommitLoad(
             double.Lerp(Load.BusyShare, window.BusyShare, weight),
-            double.Lerp(Load.SaturatedShare, window.IsSaturated(scale) ? 1 : 0, weight),
+            double.Lerp(Load.SaturatedShare, window.IsSaturated(scale, _search.IsLimit) ? 1 : 0, weight),
             double.Lerp(Load.JournalShare, journalShare, weight),
             _search.BytesPerWrite,
             _search.DeviceBytesPerSecond);

@@ -12,10 +12,13 @@ internal readonly record struct CommitWindow(
     public double BusyShare => BusySeconds / Seconds;
 
     /// <summary>
-    /// The bytes that the device takes in a second of work. Plans are compared by this and their amplification. The
+    /// The bytes that the device takes in a second. Plans are compared by this and their amplification. The
     /// committed bytes would mislead, because the journal puts the second write of its bytes off.
     /// </summary>
-    public double DeviceBytesPerSecond => WrittenBytes / BusySeconds;
+    public double DeviceBytesPerSecond => WrittenBytes / Seconds;
+
+    /// <summary>The bytes of records that this rate gives in a second, with this plan.</summary>
+    public double Capacity => DeviceBytesPerSecond / Planned.Amplification;
 
     /// <summary>Whether much of the device's work was left over from the journal of an earlier plan.</summary>
     public bool HasBacklog => WrittenBytes > 1.15 * Planned.DeviceBytes;
@@ -32,9 +35,11 @@ internal readonly record struct CommitWindow(
 
     /// <summary>
     /// Whether bytes queued for the device. Rounds follow each other without a pause under a light load too, but then
-    /// they stay small.
+    /// they stay small. A device that was the limit needs less to stay so, because the replicas of a cluster are
+    /// throttled at different moments and each then waits for the others.
     /// </summary>
-    public bool IsSaturated(PlannerScale scale) => BusyShare >= scale.BusyShareMin
+    public bool IsSaturated(PlannerScale scale, bool wasLimit) =>
+        BusyShare >= (wasLimit ? 0.5 : 1) * scale.BusyShareMin
         && WrittenBytes > 0
         && Planned.RecordBytes > (long)RoundsCount * scale.EntryBytesMax;
 }

@@ -10,6 +10,8 @@ namespace FastLog.Storage.Flushing.Planning;
 /// </summary>
 internal sealed class WriteSizeSearch(PlannerScale scale)
 {
+    private const double FirstStep = 2.25;
+    private const double GentleFirstStep = 1.5;
     private const double StepMax = 3;
     private const double StepMin = 1.25;
     private const int PauseWindowsMin = 6;
@@ -24,6 +26,11 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     // A window that ends just before or after a throttled volume gets its allowance is off by so much.
     private const double WindowError = 0.12;
 
+    private const double GainMin = 0.05;
+
+    // A device that is idle for this much more of the time takes fewer bytes because fewer are sent.
+    private const double ReliefMin = 0.15;
+
     // The journal gets all bytes back only when it would leave the device this much room.
     private const double JournalLoadMax = 0.7;
 
@@ -33,7 +40,7 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     private CommitWindow _tried;
     private double? _size;
     private double? _trialSize;
-    private double _step = StepMax;
+    private double _step = FirstStep;
     private bool _triesSmaller = true;
     private int _triedWindows;
     private int _pauseWindows;
@@ -49,11 +56,11 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     public double? BytesPerWrite => IsLimit ? _trialSize ?? _size : null;
 
     /// <summary>The bytes that the device took in a second when it was last saturated; 0 if it never was.</summary>
-    public double DeviceBytesPerSecond { get; private set; }
+    public double DeviceBytesPerSecond => _start.Seconds > 0 ? _start.DeviceBytesPerSecond : 0;
 
     public void Observe(in CommitWindow window)
     {
-        var (wasLimit, isSaturated) = (IsLimit, window.IsSaturated(scale));
+        var (wasLimit, isSaturated) = (IsLimit, window.IsSaturated(scale, IsLimit));
         var journalBytesPerSecond = 2 * window.Planned.RecordBytes / window.Seconds;
         _calmWindows = isSaturated ? 0 : _calmWindows + 1;
         IsLimit = isSaturated
@@ -87,30 +94,38 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         !(one < factor * other && other < factor * one);
 
     // If bytes alone were the limit, the saved bytes would be the gain. A plan with more writes has to show half of
-    // that, so that noise does not lead away from the journal, which costs less processor time.
+    // that, so that noise does not lead away from the journal, which costs less processor time. Time that it leaves
+    // the device idle counts towards that half, because the producers then send no more.
     private static double LeadOf(in CommitWindow moreWrites, in CommitWindow fewerWrites)
     {
         var saving = Math.Max(0, (fewerWrites.Planned.Amplification / moreWrites.Planned.Amplification) - 1);
-        return (moreWrites.DeviceBytesPerSecond / fewerWrites.DeviceBytesPerSecond * (1 + saving)) - 1 - (saving / 2);
+        var gain = (moreWrites.DeviceBytesPerSecond / fewerWrites.DeviceBytesPerSecond * (1 + saving)) - 1;
+        var relief = Math.Max(0, fewerWrites.BusyShare - moreWrites.BusyShare);
+        return gain - Math.Max(0, (saving / 2) - relief);
     }
+
+    // The rounds of a plan with a size wait for each other, and that is not worth a small gain.
+    private double LeadOverStart(in CommitWindow plan) => LeadOf(plan, _start) - GainMin;
 
     private void Measure(in CommitWindow window)
     {
-        var hasChanged = Differ(window.DeviceBytesPerSecond, _start.DeviceBytesPerSecond, DeviceChangeMin)
+        var isRelieved = window.BusyShare < _start.BusyShare - ReliefMin;
+        var hasChanged = (!isRelieved && Differ(window.DeviceBytesPerSecond, DeviceBytesPerSecond, DeviceChangeMin))
             || Differ(window.Planned.BytesPerLog, _kept.Planned.BytesPerLog, LoadChangeMin);
         _kept = hasChanged ? window : _kept.Faded + window;
-        (DeviceBytesPerSecond, _backlogWindows) = (_kept.DeviceBytesPerSecond, 0);
+        _backlogWindows = 0;
         if (hasChanged)
         {
-            (_start, _step, _pauseWindows, _waitWindows) = (window, StepMax, 0, 0);
+            (_start, _step, _pauseWindows, _waitWindows) = (window, FirstStep, 0, 0);
         }
 
-        if (_size is not null && (hasChanged || LeadOf(_kept, _start) < -WindowError / 2))
+        if (_size is not null && (hasChanged || LeadOverStart(_kept) < -WindowError))
         {
-            (_size, _kept) = (null, hasChanged ? default : _start);
+            (_size, _kept, _step) = (null, hasChanged ? default : _start, FirstStep);
         }
-        else if (--_waitWindows < 0)
+        else if (--_waitWindows < 0 && _kept.Planned.BytesPerLog >= 2 * scale.BlockBytes)
         {
+            // Smaller commits would write their last blocks again, and so save nothing.
             BeginTrial();
         }
     }
@@ -126,7 +141,8 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     private void Judge(in CommitWindow window)
     {
         _tried += window;
-        var lead = _triesSmaller ? LeadOf(_tried, _kept) : -LeadOf(_kept, _tried);
+        var lead = _size is null ? LeadOverStart(_tried)
+            : _triesSmaller ? LeadOf(_tried, _kept) : -LeadOf(_kept, _tried);
         var isSamePlan = !Differ(_tried.Planned.BytesPerWrite, _kept.Planned.BytesPerWrite, Math.Sqrt(StepMin));
         if (isSamePlan)
         {
@@ -138,7 +154,12 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         {
             if (lead > 0)
             {
-                Keep(goesOn: window.IsSaturated(scale));
+                Keep(goesOn: window.IsSaturated(scale, wasLimit: true));
+            }
+            else if (_triesSmaller && _tried.Capacity > (1 + GainMin) * _kept.Capacity)
+            {
+                // The gain was too small to trust, but the trial cost nothing. So it is repeated soon.
+                (_trialSize, _waitWindows) = (null, TrialWindowsMax);
             }
             else
             {
@@ -163,9 +184,12 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     private void Reject()
     {
         (_trialSize, _backlogWindows) = (null, 0);
-        _waitWindows = _pauseWindows =
-            _size is not null && _step > StepMin ? 0 : Math.Clamp(3 * _pauseWindows, PauseWindowsMin, PauseWindowsMax);
+        _waitWindows = _pauseWindows = _size is not null && _step > StepMin
+            ? 0
+            : Math.Clamp(3 * _pauseWindows, (_size is null ? 3 : 1) * PauseWindowsMin, PauseWindowsMax);
         _triesSmaller = _step > StepMin || !_triesSmaller;
-        _step = Math.Max(StepMin, _step / 2);
+        _step = _size is not null ? Math.Max(StepMin, _step / 2)
+            : _step == FirstStep ? GentleFirstStep
+            : FirstStep;
     }
 }
