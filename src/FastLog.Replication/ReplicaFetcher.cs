@@ -300,13 +300,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
         Complete(_request, connection.FetchVersion, retryAtMs);
         _outOfRange.Clear();
-        var answer = connection.FetchAsync(_request, _response);
-        if (_window.SyncToReport is { } sync)
-        {
-            answer = ReportSyncUntilAsync(answer.AsTask(), sync);
-        }
-
-        using (await answer.ConfigureAwait(false))
+        using (await AskAsync(connection).ConfigureAwait(false))
         {
             _session.OnResponse(_response);
             if (!TryHandOverRolls() && !NodeEnvironment.Current.IsOnPool)
@@ -335,6 +329,10 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             await AskRangesAsync(connection, _outOfRange).ConfigureAwait(false);
         }
     }
+
+    private ValueTask<IDisposable> AskAsync(ILeaderConnection connection) => _window.SyncToReport is { } sync
+        ? ReportSyncUntilAsync(connection.FetchAsync(_request, _response).AsTask(), sync)
+        : connection.FetchAsync(_request, _response);
 
     private async ValueTask<IDisposable> ReportSyncUntilAsync(Task<IDisposable> answer, Task sync)
     {
