@@ -15,7 +15,7 @@
 {{- $journal := include "fastlog.journalClaim" . }}
 {{- if and $before (ne $journal (dig "metadata" "annotations" "fastlog/journal" "" $before)) }}
 {{- fail (print "journal cannot change in a StatefulSet: run 'kubectl delete statefulset " .name " --cascade=orphan', "
-  "which keeps the pods, upgrade again, and then delete the pods one by one") }}
+  "which keeps the pods, upgrade again, and then delete the pods one by one, from pod 0 on") }}
 {{- end }}
 ---
 apiVersion: apps/v1

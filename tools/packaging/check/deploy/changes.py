@@ -34,7 +34,7 @@ def check_journal():
         api.must("DELETE", STATEFUL_SET, {"propagationPolicy": "Orphan"})
         until("the StatefulSet is deleted", lambda: api.call("GET", STATEFUL_SET)[0] == 404)
         release.begin(journal={"enabled": enabled})
-        for name in ("fastlog-2", "fastlog-1", "fastlog-0"):
+        for name in ("fastlog-0", "fastlog-1", "fastlog-2"):
             old = release.pods[name]
             api.call("DELETE", f"pods/{name}")
             until(f"{name} is replaced", lambda: release.pods[name] is not old and client.has_in_sync(3), 200)
