@@ -27,7 +27,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private const int RollLookMs = 1;
 
     // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
-    // their own retention, is found by a look at all of them. A fetch that waits at the leader is older than this.
+    // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.
     private const int SweepMs = 100;
 
     private readonly Lock _lock = new();

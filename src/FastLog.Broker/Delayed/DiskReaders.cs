@@ -33,6 +33,35 @@ internal static class DiskReaders
             return;
         }
 
+        var pause = directory is null ? TimeSpan.Zero : PauseOn(directory);
+        if (pause > TimeSpan.Zero)
+        {
+            _ = AddLaterAsync(read, directory, pause);
+        }
+        else
+        {
+            Add(read, directory);
+        }
+    }
+
+    private static TimeSpan PauseOn(LogDirectory directory)
+    {
+        var pace = Paces.GetOrCreateValue(directory);
+        lock (pace)
+        {
+            return pace.PauseAt(Now(), directory.CommitMs);
+        }
+    }
+
+    // The pause keeps no thread, because the threads also read other disks.
+    private static async Task AddLaterAsync(Action read, LogDirectory? directory, TimeSpan pause)
+    {
+        await Task.Delay(pause, NodeEnvironment.Current.Time).ConfigureAwait(false);
+        Add(read, directory);
+    }
+
+    private static void Add(Action read, LogDirectory? directory)
+    {
         lock (Gate)
         {
             if (Waiting.Count >= _idleCount && _threadsCount < ThreadsMax)
@@ -72,39 +101,19 @@ internal static class DiskReaders
             }
         }
 
+        var beganAt = Now();
+        next.Read();
         if (next.Directory is { } directory)
         {
-            ReadAtPace(next.Read, directory);
-        }
-        else
-        {
-            next.Read();
+            var pace = Paces.GetOrCreateValue(directory);
+            lock (pace)
+            {
+                pace.OnRead(beganAt, Now(), directory.CommitMs);
+            }
         }
 
         return true;
     }
 
-    private static void ReadAtPace(Action read, LogDirectory directory)
-    {
-        var pace = Paces.GetOrCreateValue(directory);
-        TimeSpan pause;
-        lock (pace)
-        {
-            pause = pace.TakeTurn(Now(), directory.CommitMs);
-        }
-
-        if (pause > TimeSpan.Zero)
-        {
-            Thread.Sleep(pause);
-        }
-
-        var beganAt = Now();
-        read();
-        lock (pace)
-        {
-            pace.OnRead(beganAt, Now(), directory.CommitMs);
-        }
-
-        static TimeSpan Now() => NodeEnvironment.Current.Time.GetElapsedTime(0);
-    }
+    private static TimeSpan Now() => NodeEnvironment.Current.Time.GetElapsedTime(0);
 }

@@ -1,9 +1,9 @@
 namespace FastLog.Broker.Delayed;
 
 /// <summary>
-/// When reads of old records may begin on one log directory. While its commits are quick, they begin at once. While
-/// they are slow, the reads begin one after the other and leave the disk alone for as long as they use it. So producers
-/// get the disk back, and consumers that lag still get half of its time.
+/// For how long a read of old records waits before it begins on one log directory. While its commits are quick, it does
+/// not wait. While they are slow, it waits as long as the last read took. So each consumer that lags asks the disk for
+/// half as much, and producers get that time.
 /// <para>A state machine without clock or lock. Times count from any fixed moment.</para>
 /// </summary>
 internal sealed class ReadPace
@@ -19,18 +19,15 @@ internal sealed class ReadPace
     private static readonly TimeSpan ReadTimeMax = TimeSpan.FromMilliseconds(100);
 
     private TimeSpan _slowUntil = TimeSpan.MinValue;
-    private TimeSpan _nextTurn = TimeSpan.MinValue;
     private TimeSpan _readTime;
 
     /// <summary>A read is about to begin: returns how long it waits first.</summary>
     /// <param name="now">The time.</param>
     /// <param name="commitMs">For how long the directory's running commit has lasted.</param>
-    public TimeSpan TakeTurn(TimeSpan now, long commitMs)
+    public TimeSpan PauseAt(TimeSpan now, long commitMs)
     {
         See(now, commitMs);
-        var turn = now < _slowUntil && now < _nextTurn ? _nextTurn : now;
-        _nextTurn = turn + (2 * _readTime);
-        return turn - now;
+        return now < _slowUntil ? _readTime : TimeSpan.Zero;
     }
 
     /// <summary>A read has ended.</summary>

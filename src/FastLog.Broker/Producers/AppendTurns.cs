@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Storage;
 
 namespace FastLog.Broker.Producers;
@@ -13,12 +14,15 @@ internal sealed class AppendTurns
     /// <summary>What a producer is told of a batch that gets no turn.</summary>
     public const string Message = "The disk of the partition does not respond.";
 
-    private const int WaitMsMax = 1_000;
+    // A slow disk only delays producers. The node steps back after a shorter sync than this.
+    private const int HangingMs = 2_000;
 
     private readonly ConcurrentDictionary<LogDirectory, Disk> _disks = [];
 
     /// <summary>How many threads one disk can keep. More could not run at a time anyway.</summary>
     public static int ThreadsMax { get; } = Math.Max(2, Environment.ProcessorCount);
+
+    private static TimeProvider Time => NodeEnvironment.Current.Time;
 
     /// <summary>Whether a node has more to do than wait when one of its directories hangs.</summary>
     public static bool AreNeeded(BrokerConfig config) =>
@@ -28,13 +32,27 @@ internal sealed class AppendTurns
             .Distinct()
             .Count() > 1;
 
-    /// <summary>Takes a turn, which <see cref="Leave"/> ends. False when no append has ended for a second.</summary>
+    /// <summary>Takes a turn, which <see cref="Leave"/> ends. False when none has begun for two seconds.</summary>
     public bool TryEnter(LogDirectory directory)
     {
         var disk = _disks.GetOrAdd(directory, static _ => new Disk());
-        var hasTurn = disk.Turns.Wait(disk.IsHanging ? 0 : WaitMsMax);
-        disk.IsHanging = !hasTurn;
-        return hasTurn;
+        if (disk.Turns.CurrentCount > 0)
+        {
+            // Before the turn is taken, or another thread could find all turns taken and the time of a quiet hour ago.
+            disk.EnteredAt = Time.GetTimestamp();
+        }
+
+        for (var waitMs = 0; !disk.Turns.Wait(waitMs);)
+        {
+            waitMs = HangingMs - (int)Math.Min(HangingMs, Time.GetElapsedTime(disk.EnteredAt).TotalMilliseconds);
+            if (waitMs == 0)
+            {
+                return false;
+            }
+        }
+
+        disk.EnteredAt = Time.GetTimestamp();
+        return true;
     }
 
     public void Leave(LogDirectory directory) => _disks[directory].Turns.Release();
@@ -43,6 +61,10 @@ internal sealed class AppendTurns
     {
         public SemaphoreSlim Turns { get; } = new(ThreadsMax);
 
-        public bool IsHanging { get; set; }
+        public long EnteredAt
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        } = Time.GetTimestamp();
     }
 }

@@ -58,7 +58,8 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
     /// <summary>Ends after the probe at work, and removes its file.</summary>
     public void Dispose()
     {
-        if (_worker is null)
+        // The probe of a journal that was given up may hang for ever, and must not hold up the stop.
+        if (_worker is null || (isJournal && directory.JournalFailure is not null))
         {
             return;
         }

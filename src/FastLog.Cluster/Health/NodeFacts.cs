@@ -51,7 +51,7 @@ public sealed record NodeFacts(
     public UploadFacts? Uploads { get; init; }
 
     /// <summary>The volume of its journals; null when they lie in the log directories.</summary>
-    public JournalHealth? Journal { get; init; }
+    internal JournalHealth? Journal { get; init; }
 
     /// <summary>For each log directory, how many percent more it could take with a journal volume.</summary>
     internal IReadOnlyList<(string Path, int Percent)> JournalGains { get; init; } = [];

@@ -41,6 +41,16 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
                 + "reported");
         }
 
+        // Either may be the wrong one: the original has gone on since a backup, and a copy may have been left here.
+        if (FormatFile.ReadJournal(files, directory) is { } original && original != _named
+            && Path.GetFileName(original).StartsWith(OwnPrefix, StringComparison.Ordinal) && files.FileExists(original))
+        {
+            throw new LogDirectoryException(
+                directory,
+                $"has two commit journals. If it was restored from a backup, delete {original}; otherwise delete the "
+                + $"copy {_named}");
+        }
+
         if (folder is not null)
         {
             CheckWritable(folder);

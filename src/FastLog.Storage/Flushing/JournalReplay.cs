@@ -60,7 +60,8 @@ internal sealed class JournalReplay(
         {
             logger.LogWarning(
                 "{Path} was copied or renamed, so its replayed commit journal {Journal} is left in place. "
-                + "Delete that file unless the original directory still exists",
+                + "Delete that file unless the original directory still exists. If that has been running since the "
+                + "copy was made, the copy may lack records",
                 directory, path);
         }
 

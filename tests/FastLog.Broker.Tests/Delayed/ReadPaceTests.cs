@@ -17,11 +17,11 @@ public sealed class ReadPaceTests
     }
 
     [Fact]
-    public void Reads_take_turns_and_half_of_the_time_while_commits_are_slow()
+    public void Each_read_waits_as_long_as_one_takes_and_not_for_the_others_while_commits_are_slow()
     {
         _pace.OnRead(Ms(0), Ms(5), Slow);
 
-        Assert.Equal([0, 10, 20], Pauses(nowMs: 5, commitMs: 0));
+        Assert.Equal([5, 5, 5], Pauses(nowMs: 5, commitMs: 0));
     }
 
     [Fact]
@@ -29,12 +29,12 @@ public sealed class ReadPaceTests
     {
         _pace.OnRead(Ms(0), Ms(60_000), Slow);
 
-        Assert.Equal([0, 200, 400], Pauses(nowMs: 60_000, Slow));
+        Assert.Equal([100, 100, 100], Pauses(nowMs: 60_000, Slow));
         Assert.Equal([0, 0, 0], Pauses(nowMs: 60_300, commitMs: 0));
     }
 
     private static TimeSpan Ms(long count) => TimeSpan.FromMilliseconds(count);
 
     private double[] Pauses(long nowMs, long commitMs) =>
-        [.. Enumerable.Range(0, 3).Select(_ => _pace.TakeTurn(Ms(nowMs), commitMs).TotalMilliseconds)];
+        [.. Enumerable.Range(0, 3).Select(_ => _pace.PauseAt(Ms(nowMs), commitMs).TotalMilliseconds)];
 }

@@ -112,6 +112,23 @@ public sealed class JournalPlaceTests
     }
 
     [Fact]
+    public void An_older_copy_of_the_journal_in_the_live_directory_does_not_hide_the_real_one()
+    {
+        var stand = Commit(Fast);
+        var name = _disk.ListFiles(Fast).Single();
+        _disk.WriteAll($"{stand.RootPath}/{name}", _disk.ReadAll($"{Fast}/{name}"));
+        _disk.SyncDirectory(stand.RootPath);
+        stand.Append();
+        stand.Flush();
+        _disk.Crash(survival: 0);
+
+        Assert.Contains("two commit journals", Assert.Throws<LogDirectoryException>(() => Open(Fast)).Message);
+
+        _disk.DeleteFile($"{stand.RootPath}/{name}");
+        Assert.Equal(2, Open(Fast).ReadAll().Count);
+    }
+
+    [Fact]
     public void A_copy_without_empty_folders_still_knows_that_it_needs_a_journal()
     {
         var stand = Commit(Fast);
