@@ -12,18 +12,19 @@ internal sealed class SlowDisk(RunningProgram tracing) : IAsyncDisposable
     public static readonly TimeSpan Hanging = TimeSpan.FromMinutes(30);
 
     private const string Syncs = "fdatasync,fsync";
+    private const string WritesAndSyncs = $"pwrite64,pwritev,pwritev2,{Syncs}";
 
     /// <summary>Returns when the syncs of a node are delayed.</summary>
     public static Task<SlowDisk> BeginAsync(ClusterNode node, TimeSpan delay) =>
         TraceAsync(node, $"{Syncs},io_submit", DelayOf(delay), []);
 
-    /// <summary>Returns when the syncs on one device of a node hang.</summary>
+    /// <summary>Returns when the writes and syncs on one device of a node hang.</summary>
     public static Task<SlowDisk> HangAsync(ClusterNode node, DiskLayout device) =>
-        TraceAsync(node, Syncs, DelayOf(Hanging), FilesOn(node, device));
+        TraceAsync(node, WritesAndSyncs, DelayOf(Hanging), FilesOn(node, device));
 
     /// <summary>Returns when the writes and syncs on one device of a node fail.</summary>
     public static Task<SlowDisk> BreakAsync(ClusterNode node, DiskLayout device) =>
-        TraceAsync(node, $"{Syncs},pwrite64,pwritev,pwritev2", "error=EIO", FilesOn(node, device));
+        TraceAsync(node, WritesAndSyncs, "error=EIO", FilesOn(node, device));
 
     /// <summary>Lets the disk of a node be slow for a while.</summary>
     public static async Task HoldAsync(ClusterNode node, TimeSpan delay, TimeSpan time)

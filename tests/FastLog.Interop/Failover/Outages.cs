@@ -57,7 +57,7 @@ internal static class Outages
     public static Task<Attempt> DelaySyncsAsync(Stand stand, Victims victims, TimeSpan holdTimeMax, TimeSpan delay) =>
         TraceAsync(stand, victims, holdTimeMax, () => SlowDisk.BeginAsync(victims.Leader, delay));
 
-    /// <summary>The syncs on one device of the victim hang.</summary>
+    /// <summary>The writes and syncs on one device of the victim hang.</summary>
     public static Task<Attempt> HangDeviceAsync(
         Stand stand, Victims victims, TimeSpan holdTimeMax, DiskLayout device) =>
         TraceAsync(stand, victims, holdTimeMax, () => SlowDisk.HangAsync(victims.Leader, device));
