@@ -3,7 +3,6 @@ using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -16,7 +15,7 @@ namespace FastLog.Replication;
 /// <para>Each fetch tells the leader what is on the disk. <see cref="FetchWindow"/> says whether the next one waits for
 /// the sync of what came, or goes ahead of it. A sync that ends while a fetch is out is reported apart.</para>
 /// </summary>
-internal sealed class ReplicaFetcher : IAsyncDisposable
+internal sealed partial class ReplicaFetcher : IAsyncDisposable
 {
     // Who catches up does not wait for records, but lets newcomers in.
     private const int CatchUpWaitMs = 10;
@@ -456,50 +455,6 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         // Fetching ahead makes more rounds, and each costs something for every partition in it.
         canReport &= (_fetchedBytes - bytesBefore) / Math.Max(1, appendsCount) >= _context.Options.FetchAheadBytesMin;
         _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport && _reporter.GetReady(_context.NowMs));
-    }
-
-    private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)
-    {
-        var ends = await AskOffsetsAsync(connection, followers, _ => OffsetQueries.Latest).ConfigureAwait(false);
-        var starts = await AskOffsetsAsync(connection, followers, one => one.StartQuery).ConfigureAwait(false);
-        await LeaveSocketThread();
-        foreach (var follower in followers)
-        {
-            var partition = follower.Replica.Log.Partition;
-            if (ends.TryGetValue(partition, out var end) && starts.TryGetValue(partition, out var start))
-            {
-                follower.OnLeaderOffsets(start, end);
-            }
-            else
-            {
-                follower.BackOff();
-            }
-        }
-    }
-
-    private async Task<Dictionary<TopicPartition, long>> AskOffsetsAsync(
-        ILeaderConnection connection, List<IFollower> followers, Func<IFollower, long> queryOf)
-    {
-        var request = new ListOffsetsRequest { ReplicaId = _context.NodeId };
-        foreach (var ofTopic in followers.GroupBy(follower => follower.Replica.Topic))
-        {
-            var topic = request.Topics.Add();
-            topic.Name = ofTopic.Key;
-            foreach (var follower in ofTopic)
-            {
-                var partition = topic.Partitions.Add();
-                partition.PartitionIndex = follower.Replica.Index;
-                partition.CurrentLeaderEpoch = follower.LeaderEpoch;
-                partition.Timestamp = queryOf(follower);
-            }
-        }
-
-        var response = await connection.RequestAsync(request, _stopping.Token).ConfigureAwait(false);
-        return response.Topics
-            .SelectMany(topic => topic.Partitions
-                .Where(found => found is { ErrorCode: ErrorCode.None, Offset: >= 0 })
-                .Select(found => (new TopicPartition(topic.Name, found.PartitionIndex), found.Offset)))
-            .ToDictionary();
     }
 
     private async Task FailAsync(Exception reason)

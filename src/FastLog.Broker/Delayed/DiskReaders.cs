@@ -95,7 +95,7 @@ internal static class DiskReaders
 
         if (pause > TimeSpan.Zero)
         {
-            Thread.Sleep(pause);
+            NodeEnvironment.Current.Sleep(pause, CancellationToken.None);
         }
 
         var beganAt = Now();

@@ -1,0 +1,54 @@
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Replication.Partitions;
+using FastLog.Storage;
+
+namespace FastLog.Replication;
+
+/// <content>A follower whose offset is out of range asks where the leader's log starts and ends.</content>
+internal sealed partial class ReplicaFetcher
+{
+    private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)
+    {
+        var ends = await AskOffsetsAsync(connection, followers, _ => OffsetQueries.Latest).ConfigureAwait(false);
+        var starts = await AskOffsetsAsync(connection, followers, one => one.StartQuery).ConfigureAwait(false);
+        await LeaveSocketThread();
+        foreach (var follower in followers)
+        {
+            var partition = follower.Replica.Log.Partition;
+            if (ends.TryGetValue(partition, out var end) && starts.TryGetValue(partition, out var start))
+            {
+                follower.OnLeaderOffsets(start, end);
+            }
+            else
+            {
+                follower.BackOff();
+            }
+        }
+    }
+
+    private async Task<Dictionary<TopicPartition, long>> AskOffsetsAsync(
+        ILeaderConnection connection, List<IFollower> followers, Func<IFollower, long> queryOf)
+    {
+        var request = new ListOffsetsRequest { ReplicaId = _context.NodeId };
+        foreach (var ofTopic in followers.GroupBy(follower => follower.Replica.Topic))
+        {
+            var topic = request.Topics.Add();
+            topic.Name = ofTopic.Key;
+            foreach (var follower in ofTopic)
+            {
+                var partition = topic.Partitions.Add();
+                partition.PartitionIndex = follower.Replica.Index;
+                partition.CurrentLeaderEpoch = follower.LeaderEpoch;
+                partition.Timestamp = queryOf(follower);
+            }
+        }
+
+        var response = await connection.RequestAsync(request, _stopping.Token).ConfigureAwait(false);
+        return response.Topics
+            .SelectMany(topic => topic.Partitions
+                .Where(found => found is { ErrorCode: ErrorCode.None, Offset: >= 0 })
+                .Select(found => (new TopicPartition(topic.Name, found.PartitionIndex), found.Offset)))
+            .ToDictionary();
+    }
+}
