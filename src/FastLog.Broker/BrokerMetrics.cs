@@ -69,6 +69,7 @@ public sealed class BrokerMetrics : IDisposable
             Attach(meter, clients.Counts);
             QuotaMetrics.Attach(meter, clients.Counts.Quotas);
             MirrorMetrics.Attach(meter, node.Mirrors!);
+            clients.Syncs.Attach(meter);
             _pushed = new PushedMeters(this, clients.Counts.Telemetry);
             if (kafka is not null)
             {

@@ -6,6 +6,7 @@ using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
 using FastLog.Broker.Listeners;
 using FastLog.Broker.Loggers;
+using FastLog.Broker.Mirrors;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
 using FastLog.Cluster;
@@ -109,6 +110,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     /// <summary>What the schema registry uses; null on a node that is only a controller.</summary>
     public RegistryAccess? Registry => _clients?.Registry;
+
+    /// <summary>What the syncs of mirrors use; null on a node that is only a controller.</summary>
+    internal SyncAccess? Syncs => _clients?.Syncs;
 
     /// <summary>The certificates of <c>http.listeners</c>; null without an HTTPS address.</summary>
     public TlsServerChannels? HttpTls => _channels.Of(HttpEndPoint.ListenerName) as TlsServerChannels;

@@ -34,7 +34,7 @@ public sealed class NodeHost : IAsyncDisposable
         _console = console;
         _registry = registry;
         _balancing = new BackgroundBalancing(server.Node, options.Loggers, options.Time);
-        _mirrors = new BackgroundMirrors(server.Node, options.Loggers, options.Time);
+        _mirrors = new BackgroundMirrors(server, options.Loggers, options.Time);
     }
 
     /// <summary>The configuration that the node started with.</summary>

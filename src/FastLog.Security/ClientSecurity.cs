@@ -28,6 +28,7 @@ public sealed record ClientSecurity
         Tls = other.Tls;
         Sasl = other.Sasl;
         Channels = other.Channels;
+        InProcess = other.InProcess;
     }
 
     /// <summary>Connections that anybody can read, and without a login.</summary>
@@ -52,6 +53,9 @@ public sealed record ClientSecurity
     /// <summary>Logs all connections with these options in; null where <see cref="Protocol"/> has no SASL.</summary>
     /// <exception cref="FormatException">The login cannot be used; the message says why.</exception>
     public SaslLogin? Login => _login.Value;
+
+    /// <summary>Takes the place of plaintext sockets, for a client within the process of its node.</summary>
+    internal IChannelBuilder? InProcess { get; init; }
 
     /// <summary>What a command was given: a file with the properties of a Kafka client, and environment variables,
     /// which count above it (see <see cref="ClientProperties"/>).</summary>
@@ -112,5 +116,5 @@ public sealed record ClientSecurity
 
     private IChannelBuilder BuildChannels() => Protocol.UsesTls()
         ? Channels ?? new TlsClientChannels(() => Tls ?? new TlsClientOptions(), NullLogger.Instance)
-        : new PlaintextChannelBuilder();
+        : InProcess ?? new PlaintextChannelBuilder();
 }

@@ -15,4 +15,8 @@ public sealed class MirrorMistakeTests(ITestOutputHelper output)
     [Fact]
     public void A_copy_that_differs_from_its_source_is_noticed() => output.WriteLine(
         MistakeSearch.AssertNoticed<WriteBeforeSwitch>(MirrorHistory.FindFailure, "the batches on"));
+
+    [Fact]
+    public void Health_that_is_ok_although_a_revoked_ACL_holds_is_noticed() => output.WriteLine(
+        MistakeSearch.AssertNoticed<RevocationDropped>(StandbyHistory.FindFailure, "is set in the copy"));
 }

@@ -26,6 +26,7 @@ internal sealed record Profile(string Name, Func<int, Action<string>?, string?> 
         new("tiered", static (seed, tell) => TieredHistory.FindFailure(seed, BrokerMistake.None, tell)),
         new("disasters", static (seed, tell) => DisasterHistory.FindFailure(seed, tell)),
         new("mirror", static (seed, tell) => MirrorHistory.FindFailure(seed, BrokerMistake.None, tell)),
+        new("standby", static (seed, tell) => StandbyHistory.FindFailure(seed, BrokerMistake.None, tell)),
         new("transactions", static (seed, tell) => TransactionHistories.FindFailure(seed, PlantedMistake.None, tell)),
         new("quorum", static (seed, tell) => Histories.FindFailure(seed, Mistake.None, tell)),
     ];

@@ -23,6 +23,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
     [InlineData("tiered", 15)]
     [InlineData("disasters", 9)]
     [InlineData("mirror", 3)]
+    [InlineData("standby", 3)]
     [InlineData("quorum", 1_000)]
     [Trait("Speed", "Slow")]
     public void A_cluster_keeps_its_promises(string name, int seedsCount)

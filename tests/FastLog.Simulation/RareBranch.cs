@@ -25,6 +25,7 @@ internal sealed record RareBranch(string Name, string Mark, string Profile)
         new("segments are adopted from the store", "adopts what the store has", "disasters"),
         new("a mirror's switch aborts a transaction", MirrorHistory.AbortNote, "mirror"),
         new("a reversed mirror cuts its log", "(mirror-cut)", "mirror"),
+        new("a switch moves a group into its log", StandbyOperator.MovedNote, "standby"),
     ];
 
     public bool IsIn(string line) => line.Contains(Mark, StringComparison.Ordinal);

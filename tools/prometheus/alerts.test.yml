@@ -470,6 +470,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_mirror_differences{job="fastlog",instance="a",mirror="old"}
+        values: 0x9 1x60
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogMirrorOutOfSync
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, mirror: old }
+            exp_annotations:
+              summary: "The topics, configs, groups, ACLs or schemas of mirror old are not in sync."
+              action: "'fastlog mirror describe' names the differences."
+
+  - interval: 1m
+    input_series:
       - series: fastlog_mirror_partitions{job="fastlog",instance="a",mirror="old",state="failed"}
         values: 0x9 1x60
     promql_expr_test:

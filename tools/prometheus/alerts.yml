@@ -275,6 +275,17 @@ groups:
           summary: "Mirror {{ $labels.mirror }} is more than 5 minutes behind its source."
           action: "'fastlog mirror describe' says why. Catch up before the source's retention or compaction does."
 
+      - alert: FastLogMirrorOutOfSync
+        expr: >-
+          max by (job, mirror) (fastlog_mirror_differences) > 0
+          or max by (job, mirror) (fastlog_mirror_comparison_age_seconds) > 300
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The topics, configs, groups, ACLs or schemas of mirror {{ $labels.mirror }} are not in sync."
+          action: "'fastlog mirror describe' names the differences."
+
       - alert: FastLogMirrorFailed
         expr: max by (job, mirror) (fastlog_mirror_partitions{state="failed"}) > 0
         for: 1m

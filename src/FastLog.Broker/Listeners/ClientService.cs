@@ -8,6 +8,7 @@ using FastLog.Broker.Forwarding;
 using FastLog.Broker.History;
 using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Loggers;
+using FastLog.Broker.Mirrors;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
 using FastLog.Broker.Requests;
@@ -69,6 +70,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         {
             WhenKnownAsync = controller.WhenKnownAsync,
         };
+        Syncs = new SyncAccess(this);
         Wheel = new TimerWheel(time);
         ProducerIds = new ProducerIds(node.NodeId, () => node.BrokerEpoch, node.Channel);
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
@@ -123,6 +125,9 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
 
     /// <summary>What the schema registry uses, and what validates for topics that ask.</summary>
     public RegistryAccess Registry { get; }
+
+    /// <summary>What the syncs of mirrors use.</summary>
+    public SyncAccess Syncs { get; }
 
     /// <summary>The deadlines of requests that wait.</summary>
     public TimerWheel Wheel { get; }

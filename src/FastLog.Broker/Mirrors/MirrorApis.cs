@@ -18,10 +18,7 @@ internal static class MirrorApis
             Decider,
             first: service => service is ClientService broker ? new AlterMirrorHandler(broker) : Decider(service)),
         Api.OfBrokers(
-            ApiKey.DescribeMirrors,
-            Whole(Describe, or: ClusterAction),
-            broker => new NodeRequestHandler<DescribeMirrorsRequest, DescribeMirrorsResponse>(
-                (request, _) => new(broker.Node.Mirrors!.Describe(request)))),
+            ApiKey.DescribeMirrors, Whole(Describe, or: ClusterAction), broker => new DescribeMirrorsHandler(broker)),
         Api.OfControllers(
             ApiKey.ReportMirrors,
             Whole(ClusterAction),

@@ -6,6 +6,7 @@ using FastLog.Broker.Quotas;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Security;
 using FastLog.Security.Authentication;
 
 namespace FastLog.Broker.Requests;
@@ -56,6 +57,13 @@ public sealed class RequestDispatcher : IRequestProcessor
     /// <inheritdoc/>
     public void OnConnected(Connection connection)
     {
+        if (connection.IsInProcess)
+        {
+            // The node itself asks, so it needs no login, and has all rights and no quota.
+            connection.State = new ConnectionState(Errors, KafkaPrincipal.Anonymous);
+            return;
+        }
+
         var listener = Logins?.Find(connection.ListenerName);
         connection.State = new ConnectionState(Errors, Principals.Build(connection), _access)
         {

@@ -65,6 +65,9 @@ public sealed partial class AdminClient
             .OrderBy(told => told.Key, StringComparer.Ordinal)
             .ToLookup(told => told.First().Mirror, told => Merge(told.MaxBy(topic => topic.State)!, told));
         var mirrors = answers.SelectMany(answer => answer.Mirrors)
+            // While the sync moves to another broker, two may report it. The newer comparison counts.
+            .OrderBy(mirror => mirror.Comparisons.Max(part => (ulong?)part.AgeMs) ?? ulong.MaxValue)
+            .ThenBy(mirror => mirror.Comparisons.Count == 0)
             .DistinctBy(mirror => mirror.Name)
             .OrderBy(mirror => mirror.Name, StringComparer.Ordinal)
             .Select(mirror => new MirrorDescription(
@@ -75,7 +78,11 @@ public sealed partial class AdminClient
                 mirror.BytesPerSecond,
                 mirror.IsPaused,
                 mirror.Notes.ToDictionary(entry => entry.Name, entry => entry.Value ?? ""),
-                [.. topics[mirror.Name]]));
+                [.. topics[mirror.Name]])
+            {
+                Comparisons = [.. mirror.Comparisons.Select(part => new MirrorComparison(
+                    part.Part, part.AgeMs < 0 ? null : part.AgeMs, [.. part.Differences], part.Pending))],
+            });
         return new MirrorListing([.. mirrors], [.. topics.SelectMany(ofMirror => ofMirror)]);
     }
 

@@ -24,7 +24,18 @@ public sealed record MirrorDescription(
     long BytesPerSecond,
     bool IsPaused,
     IReadOnlyDictionary<string, string> Notes,
-    IReadOnlyList<MirroredTopic> Topics);
+    IReadOnlyList<MirroredTopic> Topics)
+{
+    /// <summary>What its sync has found; nothing if no broker that answered runs it.</summary>
+    public IReadOnlyList<MirrorComparison> Comparisons { get; init; } = [];
+}
+
+/// <summary>How one kind of thing in a copy compares with the source.</summary>
+/// <param name="Part">The kind: topics, configs, groups, acls or schemas; or source, for the connection.</param>
+/// <param name="AgeMs">How long ago the last complete comparison began; null before the first.</param>
+/// <param name="Differences">What the sync could not repair or read.</param>
+/// <param name="Pending">Why the latest comparison was not complete; null if it was.</param>
+public sealed record MirrorComparison(string Part, long? AgeMs, IReadOnlyList<string> Differences, string? Pending);
 
 /// <summary>A topic that is, or began as, a copy.</summary>
 /// <param name="Name">Its name on both sides.</param>

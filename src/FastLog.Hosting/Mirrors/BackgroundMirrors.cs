@@ -1,6 +1,10 @@
+using System.Collections.Concurrent;
+using FastLog.Broker;
 using FastLog.Cluster;
 using FastLog.Metadata.Images;
+using FastLog.Operations.Mirrors;
 using Microsoft.Extensions.Logging;
+using static FastLog.Protocol.Messages.DescribeMirrorsResponse;
 
 namespace FastLog.Hosting.Mirrors;
 
@@ -11,14 +15,19 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
+    private readonly BrokerServer _server;
     private readonly ClusterNode _node;
+
+    // By the id of the mirror. A ledger outlasts its sync, so a paused mirror still says how old its comparison is.
+    private readonly ConcurrentDictionary<Guid, SyncLedger> _ledgers = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    public BackgroundMirrors(ClusterNode node, ILoggerFactory loggers, TimeProvider time)
+    public BackgroundMirrors(BrokerServer server, ILoggerFactory loggers, TimeProvider time)
     {
-        _node = node;
-        _running = node.Config.IsBroker ? RunAsync(loggers, time) : Task.CompletedTask;
+        (_server, _node) = (server, server.Node);
+        server.Syncs?.ComparisonsOf = ComparisonsOf;
+        _running = _node.Config.IsBroker ? RunAsync(loggers, time) : Task.CompletedTask;
     }
 
     /// <summary>Ends it at once, whatever the sources do. The next broker takes over.</summary>
@@ -35,7 +44,14 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
         while (!_stop.IsCancellationRequested || syncs.Count > 0)
         {
             await Task.Delay(LookPeriod, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var mirrors = OwnMirrors(_node.Image);
+            var image = _node.Image;
+            var own = OwnMirrors(image);
+            var mirrors = own.FindAll(mirror => HostedSync.IsWanted(mirror, image));
+            foreach (var id in _ledgers.Keys.Except(own.Select(mirror => mirror.Id)))
+            {
+                _ledgers.TryRemove(id, out _);
+            }
+
             foreach (var outdated in syncs.FindAll(sync => !mirrors.Exists(sync.Serves)))
             {
                 syncs.Remove(outdated);
@@ -44,7 +60,8 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
 
             foreach (var mirror in mirrors.FindAll(mirror => !syncs.Exists(sync => sync.Serves(mirror))))
             {
-                syncs.Add(new HostedSync(_node, mirror, loggers.CreateLogger(LoggerName), time));
+                var ledger = _ledgers.GetOrAdd(mirror.Id, new SyncLedger(time));
+                syncs.Add(new HostedSync(_server, mirror, ledger, loggers.CreateLogger(LoggerName), time));
             }
         }
     }
@@ -52,6 +69,20 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
     private List<MirrorImage> OwnMirrors(MetadataImage image) => image.Mirrors.Count > 0
         && !_stop.IsCancellationRequested
         && image.Brokers.ToArray().Where(broker => broker.IsActive).MinBy(broker => broker.Id)?.Id == _node.NodeId
-            ? [.. image.Mirrors.Values.Where(mirror => HostedSync.IsWanted(mirror, image))]
+            ? [.. image.Mirrors.Values.OrderBy(mirror => mirror.Name, StringComparer.Ordinal)]
             : [];
+
+    private IEnumerable<ComparisonData> ComparisonsOf(string name)
+    {
+        var image = _node.Image;
+        var ledger = image.FindMirror(name) is { } mirror && HostedSync.HasWork(mirror, image)
+            ? _ledgers.GetValueOrDefault(mirror.Id)
+            : null;
+        foreach (var part in ledger?.Describe() ?? [])
+        {
+            var data = new ComparisonData { Part = part.Part, AgeMs = part.AgeMs ?? -1, Pending = part.Pending };
+            data.Differences.AddRange(part.Differences);
+            yield return data;
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using FastLog.Broker;
 using FastLog.Client;
 using FastLog.Cluster;
 using FastLog.Metadata.Images;
@@ -7,32 +9,44 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Hosting.Mirrors;
 
 /// <summary>A <see cref="MirrorSync"/> with its connections. It changes this cluster as a client with the broker's
-/// own login, so every change takes the way and the checks that an operator's takes.</summary>
+/// own login, so every change takes the way and the checks that an operator's takes. A node that is alone needs no
+/// login towards other nodes and may not reach its own advertised address, so it connects within the process.</summary>
 internal sealed class HostedSync : IAsyncDisposable
 {
     private const int AnswerTimeoutMs = 10_000;
 
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(5);
 
+    private readonly BrokerServer _server;
     private readonly ClusterNode _node;
     private readonly MirrorImage _mirror;
+    private readonly SyncLedger _ledger;
     private readonly ILogger _log;
+    private readonly bool _isAlone;
+
+    // By the part of the sync: the problem that was logged last.
+    private readonly ConcurrentDictionary<string, string?> _logged = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    public HostedSync(ClusterNode node, MirrorImage mirror, ILogger log, TimeProvider time)
+    public HostedSync(BrokerServer server, MirrorImage mirror, SyncLedger ledger, ILogger log, TimeProvider time)
     {
-        (_node, _mirror, _log) = (node, mirror, log);
+        (_server, _node, _mirror, _ledger, _log) = (server, server.Node, mirror, ledger, log);
+        _isAlone = IsAlone;
         _running = RunAsync(time);
     }
 
-    /// <summary>Whether a mirror has anything to follow. The source of a switched one may be gone for good.</summary>
-    public static bool IsWanted(MirrorImage mirror, MetadataImage image) => !mirror.IsPaused
-        && (image.Topics.Any(topic => IsCopying(topic, mirror)) || !MirrorNotes.Switched.AreIn(mirror.Notes));
+    private bool IsAlone => _node.Config.IsController && _node.Controller.IsActive && _node.Image.Brokers.Length == 1;
 
-    /// <summary>Whether its connections are right for a mirror as it is now.</summary>
+    /// <summary>Whether a mirror has anything to follow. The source of a switched one may be gone for good.</summary>
+    public static bool HasWork(MirrorImage mirror, MetadataImage image) =>
+        image.Topics.Any(topic => IsCopying(topic, mirror)) || !MirrorNotes.Switched.AreIn(mirror.Notes);
+
+    public static bool IsWanted(MirrorImage mirror, MetadataImage image) => !mirror.IsPaused && HasWork(mirror, image);
+
+    /// <summary>Whether its connections are right for a mirror and for this cluster as they are now.</summary>
     public bool Serves(MirrorImage mirror) =>
-        (mirror.Id, mirror.BootstrapServers) == (_mirror.Id, _mirror.BootstrapServers)
+        (mirror.Id, mirror.BootstrapServers, IsAlone) == (_mirror.Id, _mirror.BootstrapServers, _isAlone)
         && mirror.Properties.SequenceEqual(_mirror.Properties);
 
     public async ValueTask DisposeAsync()
@@ -56,6 +70,7 @@ internal sealed class HostedSync : IAsyncDisposable
             }
             catch (Exception failure)
             {
+                _ledger.RecordFailure(MirrorSync.SourcePart, $"the sync fails on broker {_node.NodeId}: see its log");
                 _log.LogError(failure, "The sync of mirror {Mirror} failed, and will try again", _mirror.Name);
             }
 #pragma warning restore CA1031
@@ -71,7 +86,7 @@ internal sealed class HostedSync : IAsyncDisposable
         var options = new ClientOptions
         {
             BootstrapServers = new BrokerEndpoint(own.Host, own.Port).ToString(),
-            Security = config.Replication.Security,
+            Security = _isAlone ? _server.Syncs!.InProcess : config.Replication.Security,
             ClientId = "fastlog-mirror-sync",
             RequestTimeoutMs = AnswerTimeoutMs,
             ApiTimeoutMs = AnswerTimeoutMs,
@@ -82,41 +97,46 @@ internal sealed class HostedSync : IAsyncDisposable
         {
             await using var source = new AdminClient(
                 options with { BootstrapServers = _mirror.BootstrapServers, Security = _mirror.SecurityOn(config) });
-            var link = new MirrorLink(_mirror.Name, here, source);
+            var link = new MirrorLink(_mirror.Name, here, source) { Time = time };
             var sync = new MirrorSync(
                 link,
                 topic => IsCopying(_node.Image.FindTopic(topic), _mirror),
-                (part, problem) => ReportAsync(here, part, problem));
-            sync.Parts[MirrorSync.AclsPart] = new AclSync(link).FollowAsync;
+                (part, problem) => ReportAsync(link, part, problem))
+            {
+                Ledger = _ledger,
+            };
             await sync.RunAsync(time, _stop.Token).ConfigureAwait(false);
         }
         catch (FormatException e)
         {
-            await ReportAsync(here, MirrorSync.SourcePart, $"broker {_node.NodeId}: {e.Message}").ConfigureAwait(false);
+            _ledger.RecordFailure(MirrorSync.SourcePart, $"broker {_node.NodeId}: {e.Message}");
+            Log(MirrorSync.SourcePart, e.Message);
         }
     }
 
-    private async Task ReportAsync(AdminClient here, string part, string? problem)
+    private void Log(string part, string? problem)
     {
-        var note = MirrorNotes.Problems.Set(part, problem);
-        if (_node.Image.FindMirror(_mirror.Name) is not { } now || now.Notes.GetValueOrDefault(note.Key) == problem)
+        if (_logged.GetValueOrDefault(part) != problem)
         {
-            return;
+            _logged[part] = problem;
+            _log.Log(
+                problem is null ? LogLevel.Information : LogLevel.Warning,
+                "Mirror {Mirror}, {Part}: {Problem}",
+                _mirror.Name,
+                part,
+                problem?.ReplaceLineEndings("; ") ?? "in order again");
         }
+    }
 
-        _log.Log(
-            problem is null ? LogLevel.Information : LogLevel.Warning,
-            "Mirror {Mirror}, {Part}: {Problem}",
-            _mirror.Name,
-            part,
-            problem?.ReplaceLineEndings("; ") ?? "in order again");
-        try
+    /// <summary>Logs the outcome of a turn, and removes the note in which an earlier release kept it.</summary>
+    private async Task ReportAsync(MirrorLink link, string part, string? problem)
+    {
+        Log(part, problem);
+        var removal = MirrorNotes.Problems.Set(part, null);
+        if (_node.Image.FindMirror(_mirror.Name)?.Notes.ContainsKey(removal.Key) == true)
         {
-            await MirrorNotes.WriteAsync(here, _mirror.Name, [note], _stop.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is KafkaException or OperationCanceledException)
-        {
-            // The next turn finds the note as it was, and tries again.
+            // If this fails, the next turn finds the note again.
+            await link.NoteAsync([removal], _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -90,6 +90,9 @@ public sealed class Connection
     /// <summary>For tests, which look at its options.</summary>
     internal Socket Socket => _transport.Socket;
 
+    /// <summary>Whether the peer is a part of this node's own process.</summary>
+    internal bool IsInProcess => _transport is InProcessTransport;
+
     internal ResponseQueue Queue { get; }
 
     /// <summary>The largest request of a client that has to log in and has not yet; null for others.</summary>

@@ -155,6 +155,21 @@ public sealed class SocketListener : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>Serves a client in this process like one of a listener, and returns its end of the connection.
+    /// </summary>
+    /// <exception cref="SocketException">The listener has stopped.</exception>
+    internal TransportLayer ConnectInProcess(string listenerName)
+    {
+        if (_stop.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.ConnectionRefused);
+        }
+
+        var (client, server) = InProcessTransport.Open();
+        Admit(listenerName, _context.Plaintext, server);
+        return client;
+    }
+
     private IPEndPoint Accept(string listenerName, IChannelBuilder? channels, Func<IReadOnlyList<IAcceptor>> listen)
     {
         ArgumentNullException.ThrowIfNull(listenerName);

@@ -27,6 +27,11 @@ internal sealed class TcpNetwork : INetwork
     public async Task<TransportLayer> ConnectAsync(
         string host, int port, OutgoingConnectionOptions options, CancellationToken cancellationToken)
     {
+        if (options.ChannelBuilder is InProcessChannels own)
+        {
+            return own.Connect();
+        }
+
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {

@@ -6,15 +6,25 @@ using FastLog.Records;
 namespace FastLog.Operations.Mirrors;
 
 /// <summary>Compares a partition with its copy, piece by piece in the order of their offsets. It asks nobody.</summary>
-/// <remarks>Each side compacts when it likes. So a record that only one side has is no difference if compaction may
-/// have removed it: a tombstone, a marker, an aborted record, or one whose key comes again later.</remarks>
-/// <param name="isCompacted">Whether either side is compacted.</param>
-internal sealed class CopyComparison(bool isCompacted)
+/// <remarks>Each side compacts when it likes. So a compacted side may lack records, as long as both read as the same
+/// table: the last record of each key is the same on both, or neither has a value for the key.</remarks>
+/// <param name="sourceCompacts">Whether the source's own settings let it remove records.</param>
+/// <param name="copyCompacts">The same for the copy.</param>
+/// <param name="watched">The <see cref="LoneTombstones"/> of an earlier comparison of the same logs.</param>
+internal sealed class CopyComparison(bool sourceCompacts, bool copyCompacts, IReadOnlySet<UInt128>? watched = null)
 {
     private const int DoubtsMax = 2_000_000;
 
-    // By the hash of their keys: records that one side lacks, and that no later record has replaced yet.
-    private readonly Dictionary<UInt128, (long Offset, bool IsAtSource)> _doubts = [];
+    // By the hash of their keys: where the tables of the two sides differ so far.
+    private readonly Dictionary<UInt128, Doubt> _doubts = [];
+
+    // The offsets of the values that both sides have of the watched keys.
+    private readonly Dictionary<UInt128, long> _common = [];
+
+    /// <summary>The keys that end in a tombstone on one side only, and were not watched. The other side may still have
+    /// a value that both had, which only another comparison can show: remembering all keys would take too much memory.
+    /// </summary>
+    public HashSet<UInt128> LoneTombstones { get; } = [];
 
     /// <summary>Records that both sides have alike, without markers.</summary>
     public long EqualCount { get; private set; }
@@ -40,24 +50,32 @@ internal sealed class CopyComparison(bool isCompacted)
         }
     }
 
-    /// <summary>Takes note of the keys of a batch: compaction may have removed their earlier records.</summary>
-    public void Explain(StoredBatch batch)
+    /// <summary>Takes note of a batch that one side has after the compared range. That side may have compacted the
+    /// earlier records of its keys away.</summary>
+    public void Explain(StoredBatch batch, bool isAtSource)
     {
-        if (HasDoubts)
+        foreach (var later in HasDoubts ? EntriesOf(batch) : [])
         {
-            EntriesOf(batch).ForEach(Explain);
+            if (later.Key is { } key && _doubts.TryGetValue(key, out var doubt) && doubt.IsAtSource != isAtSource)
+            {
+                _doubts.Remove(key);
+            }
         }
     }
 
     /// <summary>Forgets the doubts, since retention has removed the records that they are about.</summary>
-    public void DropDoubts() => _doubts.Clear();
+    public void DropDoubts()
+    {
+        _doubts.Clear();
+        _common.Clear();
+    }
 
     /// <summary>Ends the comparison: what is not explained by now is a difference.</summary>
     public void Finish()
     {
         if (HasDoubts)
         {
-            var (offset, isAtSource) = _doubts.Values.Min();
+            var (offset, isAtSource, _) = _doubts.Values.MinBy(doubt => doubt.Offset);
             Difference = $"{OnlyOneHas(offset, isAtSource)}, the last record of its key ({_doubts.Count} such key(s))";
         }
     }
@@ -104,12 +122,13 @@ internal sealed class CopyComparison(bool isCompacted)
     {
         if (there is null || here is null)
         {
-            return isCompacted ? CompareRecords(there, here) : OnlyOneHas(offset, here is null);
+            var mayLack = here is null ? copyCompacts : sourceCompacts;
+            return mayLack ? CompareRecords(there, here) : OnlyOneHas(offset, here is null);
         }
 
         if (there.Header.Crc != here.Header.Crc)
         {
-            return isCompacted ? CompareRecords(there, here) : $"the batches at offset {offset} differ";
+            return sourceCompacts || copyCompacts ? CompareRecords(there, here) : $"the batches at offset {offset} differ";
         }
 
         if (there.IsAborted != here.IsAborted && here.Header.RecordsCount > 0)
@@ -118,7 +137,11 @@ internal sealed class CopyComparison(bool isCompacted)
         }
 
         EqualCount += here.Header.IsControl ? 0 : here.Header.RecordsCount;
-        Explain(here);
+        if (_doubts.Count + LoneTombstones.Count > 0 || watched is { Count: > 0 })
+        {
+            EntriesOf(here).ForEach(AddCommon);
+        }
+
         return null;
     }
 
@@ -126,31 +149,71 @@ internal sealed class CopyComparison(bool isCompacted)
     {
         foreach (var (offset, there, here) in Pair(EntriesOf(source), EntriesOf(copy), entry => entry.Offset))
         {
-            var either = (there ?? here)!;
-            Explain(either);
             if (there == here)
             {
                 EqualCount += copy!.Header.IsControl ? 0 : 1;
+                AddCommon(here!);
             }
             else if (there is not null && here is not null)
             {
                 return $"the records at offset {offset} differ";
             }
-            else if (either is { Key: { } key, IsTombstone: false })
+            else if (here is null ? copyCompacts : sourceCompacts)
             {
-                UncheckedCount += _doubts.Count < DoubtsMax && _doubts.TryAdd(key, (offset, here is null)) ? 0 : 1;
+                AddLone((there ?? here)!, isAtSource: here is null);
+            }
+            else
+            {
+                return OnlyOneHas(offset, here is null);
             }
         }
 
         return null;
     }
 
-    private void Explain(Entry later)
+    private void AddCommon(Entry entry)
     {
-        if (later.Key is { } key)
+        if (entry.Key is { } key)
         {
             _doubts.Remove(key);
+            _common.Remove(key);
+            LoneTombstones.Remove(key);
+            if (!entry.IsTombstone && watched?.Contains(key) == true)
+            {
+                _common[key] = entry.Offset;
+            }
         }
+    }
+
+    private void AddLone(Entry entry, bool isAtSource)
+    {
+        if (entry.Key is not { } key)
+        {
+            return;
+        }
+
+        var otherHasValue = _doubts.Remove(key, out var doubt)
+            ? (doubt.IsAtSource == isAtSource ? doubt.OtherHasValue : doubt.HasValue)
+            : _common.ContainsKey(key);
+        _common.Remove(key);
+        if (_doubts.Count + LoneTombstones.Count >= DoubtsMax)
+        {
+            UncheckedCount++;
+        }
+        else if (otherHasValue || !entry.IsTombstone)
+        {
+            _doubts[key] = new(entry.Offset, isAtSource, otherHasValue) { HasValue = !entry.IsTombstone };
+        }
+        else if (watched?.Contains(key) != true)
+        {
+            LoneTombstones.Add(key);
+        }
+    }
+
+    /// <summary>The last record of a key, which only one side has.</summary>
+    private readonly record struct Doubt(long Offset, bool IsAtSource, bool OtherHasValue)
+    {
+        public bool HasValue { get; init; }
     }
 
     // A record without a key here replaces no other, and compaction may remove it at any time.

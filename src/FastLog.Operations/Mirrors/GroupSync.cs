@@ -4,17 +4,6 @@ using FastLog.Protocol;
 
 namespace FastLog.Operations.Mirrors;
 
-/// <summary>What copying the offsets of groups has come to.</summary>
-/// <param name="Problems">Why those of some groups could not be copied.</param>
-/// <param name="Moved">The groups that got other offsets.</param>
-/// <param name="Kept">The groups that keep other offsets than at the source, because they have read here.</param>
-/// <param name="Notes">The <see cref="GroupNote"/>s that have changed; null for one that goes.</param>
-internal sealed record GroupOutcome(
-    List<string> Problems,
-    ConcurrentBag<string> Moved,
-    ConcurrentBag<string> Kept,
-    ConcurrentDictionary<string, GroupNote?> Notes);
-
 /// <summary>Lets the offsets of groups follow the source, whether or not they have members there.</summary>
 /// <param name="link">The clusters.</param>
 /// <param name="isCopying">Whether a topic is still copied. It is asked right before each commit.</param>
@@ -39,14 +28,14 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         HashSet<string> topics,
         CancellationToken cancellationToken)
     {
-        ConcurrentBag<GroupPositions> found = [];
+        ConcurrentQueue<GroupPositions> found = [];
         var problems = await MirrorLink.ForEachAsync(groups, ReadOneAsync, cancellationToken).ConfigureAwait(false);
         return ([.. found.OrderBy(group => group.Id, StringComparer.Ordinal)], problems);
 
         async Task ReadOneAsync(GroupListing group)
         {
             var all = await GroupPositions.ReadAsync(admin, group, cancellationToken).ConfigureAwait(false);
-            found.Add(all.In(topics.Contains));
+            found.Enqueue(all.In(topics.Contains));
         }
     }
 
@@ -98,71 +87,60 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         return [.. listed, .. others.Select(group => group with { State = Unlisted })];
     }
 
-    /// <summary>Copies the offsets of all groups once, keeps the notes on them, and returns the problems.</summary>
-    public async Task<List<string>> FollowAsync(MirrorView view, CancellationToken cancellationToken)
+    /// <summary>The groups of a coordinator that is down are missing from a list without an error.</summary>
+    public static IEnumerable<string> Uncoordinated(IEnumerable<PartitionMetadata> offsetsTopic) => offsetsTopic
+        .Where(partition => partition.LeaderId < 0)
+        .Select(partition => $"{InternalTopics.ConsumerOffsets}-{partition.Index} has no leader");
+
+    /// <summary>Compares the offsets of all groups. Applying the result also keeps the notes on them.</summary>
+    public async Task<Comparison> CompareAsync(MirrorView view, CancellationToken cancellationToken)
     {
-        var listed = view.Settings.Groups ? await ListAsync(view.Mirror, cancellationToken).ConfigureAwait(false) : [];
-        if (listed.Count == 0)
+        if (!view.Settings.Groups)
         {
-            return [];
+            return Comparison.Of();
         }
 
-        var topics = view.Mirror.Topics.Where(topic => topic.IsCopying && view.HasSource(topic))
-            .Select(topic => topic.Name).ToHashSet();
+        var listed = await ListAsync(view.Mirror, cancellationToken).ConfigureAwait(false);
+        var offsetsTopic = view.SourceTopics.GetValueOrDefault(InternalTopics.ConsumerOffsets)?.Partitions ?? [];
+        var unread = Difference.Of(Uncoordinated(offsetsTopic).Select(problem => $"at the source, {problem}"));
+        if (listed.Count == 0)
+        {
+            return Comparison.Of(unread);
+        }
+
+        var topics = view.Copying.Where(view.HasSource).Select(topic => topic.Name).ToHashSet();
         var (groups, problems) = await ReadAsync(link.Source, listed, topics, cancellationToken).ConfigureAwait(false);
+        unread.AddRange(Difference.Of(problems));
 
         // The ends are asked for after the offsets, or every busy group would seem to be ahead of the copy.
         var mirror = await link.Here.DescribeMirrorAsync(link.Name, cancellationToken).ConfigureAwait(false);
-        var ends = EndsOf(mirror);
-        var outcome = await CopyAsync(groups, topics, view with { Mirror = mirror }, cancellationToken)
-            .ConfigureAwait(false);
-        var noted = MirrorNotes.HeldBack.Of(mirror);
-        var notes = groups
-            .SelectMany(group => group.Offsets.GroupBy(pair => GroupNote.NameOf(pair.Key.Topic, group.Id)))
-            .Where(read => read.All(pair => ends.ContainsKey(pair.Key)))
-            .Select(read => (read.Key, IsHeld: read.Any(pair => pair.Value.Offset > ends[pair.Key])))
-            .Where(read => read.IsHeld != noted.ContainsKey(read.Key) && isCopying(read.Key.Split('/')[0]))
-            .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null));
-        var ended = MirrorNotes.Groups.Of(mirror).Keys.Where(name => !isCopying(name.Split('/')[0]))
-            .Select(name => MirrorNotes.Groups.Set(name, null));
-        var known = outcome.Notes.Select(note => MirrorNotes.Groups.Set(note.Key, note.Value?.ToString()))
-            .ToLookup(note => mirror.Notes.ContainsKey(note.Key));
-        var added = known[false].Take(NotesMax - mirror.Notes.Count);
-        await link.NoteAsync([.. notes, .. known[true], .. added, .. ended], cancellationToken).ConfigureAwait(false);
-        return [.. problems, .. outcome.Problems];
+        var now = view with { Mirror = mirror };
+        unread.AddRange(now.Unready);
+        var look = await LookAsync(now, cancellationToken).ConfigureAwait(false);
+        var comparison = await CompareAsync(groups, now, look, cancellationToken).ConfigureAwait(false);
+
+        // A group that is held back at the end of the copy is as far behind as the records are.
+        var held = groups.SelectMany(group => group.Offsets)
+            .Where(pair => pair.Value.Offset > look.Ends.GetValueOrDefault(pair.Key, long.MaxValue))
+            .Select(pair => pair.Key).ToHashSet();
+        var lagMs = mirror.Topics.SelectMany(topic => topic.Partitions).Where(one => held.Contains(one.Partition))
+            .Max(one => one.LagMs);
+        return new Comparison([.. unread, .. comparison.Differences], ApplyAsync) { LagMs = lagMs ?? 0 };
+
+        async Task<List<Difference>> ApplyAsync()
+        {
+            var left = await comparison.ApplyAsync().ConfigureAwait(false);
+            await link.NoteAsync(ChangedNotes(mirror, groups, look), cancellationToken).ConfigureAwait(false);
+            return [.. unread, .. left];
+        }
     }
 
-    /// <summary>Gives groups here what they have at the source in some topics.</summary>
-    public async Task<GroupOutcome> CopyAsync(
-        List<GroupPositions> groups, HashSet<string> topics, MirrorView view, CancellationToken cancellationToken)
+    /// <summary>Compares the groups here with what the caller has read of them at the source.</summary>
+    public async Task<Comparison> CompareAsync(
+        List<GroupPositions> groups, MirrorView view, CancellationToken cancellationToken)
     {
-        foreach (var gone in _before.Keys.Except(groups.Select(group => group.Id)))
-        {
-            _before.TryRemove(gone, out _);
-        }
-
-        var known = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var look = new Look(
-            EndsOf(view.Mirror), known.ToDictionary(group => group.GroupId), MirrorNotes.Groups.Of(view.Mirror));
-        look.Outcome.Problems.AddRange(await MirrorLink.ForEachAsync(
-            groups.Where(group => group.Offsets.Count > 0),
-            group => CopyAsync(group, look, cancellationToken),
-            cancellationToken).ConfigureAwait(false));
-
-        // Offsets also go with their topic, and then these are the only ones. The next look shows whether it is there.
-        var followed = view.Followed.Select(topic => topic.Name).Where(topics.Contains).ToHashSet();
-        var read = groups.ToDictionary(group => group.Id, GroupNote.DigestsOf);
-        var lacking = (
-            from name in look.Notes.Keys
-            let parts = name.Split('/', 2)
-            where followed.Contains(parts[0]) && read.GetValueOrDefault(parts[^1])?.ContainsKey(parts[0]) == false
-            select (Name: name, Topic: parts[0], Group: parts[^1])).ToList();
-        var sure = lacking.Where(one => _lacking.Contains(one.Name)).ToLookup(one => one.Group, one => one.Topic);
-        _lacking = [.. lacking.Select(one => one.Name)];
-        look.Outcome.Problems.AddRange(await MirrorLink
-            .ForEachAsync(sure, gone => ForgetAsync(gone.Key, [.. gone], look, cancellationToken), cancellationToken)
-            .ConfigureAwait(false));
-        return look.Outcome;
+        var look = await LookAsync(view, cancellationToken).ConfigureAwait(false);
+        return await CompareAsync(groups, view, look, cancellationToken).ConfigureAwait(false);
     }
 
     // Only a partition that copies is known to have the source's records at the source's offsets.
@@ -171,11 +149,94 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         .Where(partition => partition is { State: MirrorState.Mirroring, EndOffset: not null })
         .ToDictionary(partition => partition.Partition, partition => partition.EndOffset!.Value);
 
-    private async Task CopyAsync(GroupPositions source, Look look, CancellationToken cancellationToken)
+    private async Task<Look> LookAsync(MirrorView view, CancellationToken cancellationToken)
+    {
+        var known = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        return new(EndsOf(view.Mirror), known.ToDictionary(group => group.GroupId), MirrorNotes.Groups.Of(view.Mirror));
+    }
+
+    private async Task<Comparison> CompareAsync(
+        List<GroupPositions> groups, MirrorView view, Look look, CancellationToken cancellationToken)
+    {
+        foreach (var gone in _before.Keys.Except(groups.Select(group => group.Id)))
+        {
+            _before.TryRemove(gone, out _);
+        }
+
+        // Offsets also go with their topic, and then these are the only ones. The next look shows whether it is there.
+        var followed = view.Followed.Select(topic => topic.Name).ToHashSet();
+        var read = groups.ToDictionary(group => group.Id, GroupNote.DigestsOf);
+        var lacking = (
+            from name in look.Notes.Keys
+            let parts = name.Split('/', 2)
+            where followed.Contains(parts[0]) && read.GetValueOrDefault(parts[^1])?.ContainsKey(parts[0]) == false
+            select (Name: name, Topic: parts[0], Group: parts[^1])).ToList();
+        var sure = lacking.Where(one => _lacking.Contains(one.Name)).ToLookup(one => one.Group, one => one.Topic);
+        var differences = lacking.Where(one => !_lacking.Contains(one.Name)).Select(one => new Difference(
+            $"group {one.Group} seems to have lost its offsets in {one.Topic} at the source",
+            DifferenceKind.Pending)).ToList();
+        _lacking = [.. lacking.Select(one => one.Name)];
+
+        ConcurrentQueue<(Difference? Difference, Func<Task> RepairAsync)> findings = [];
+        var compared = groups.Where(group => group.Offsets.Count > 0 || sure.Contains(group.Id));
+        differences.AddRange(
+            Difference.Of(await MirrorLink.ForEachAsync(compared, FindAsync, cancellationToken).ConfigureAwait(false)));
+        var found = findings.Select(one => one.Difference).OfType<Difference>()
+            .OrderBy(one => one.Text, StringComparer.Ordinal).ToList();
+        return new Comparison([.. differences, .. found], async () =>
+        [
+            .. differences,
+            .. found.Where(one => one.Kind != DifferenceKind.Open),
+            .. Difference.Of(await MirrorLink.ForEachAsync(findings, one => one.RepairAsync(), cancellationToken)
+                .ConfigureAwait(false)),
+        ]);
+
+        async Task FindAsync(GroupPositions source)
+        {
+            var id = source.Id;
+            var here = await GroupPositions.ReadAsync(link.Here, source.Group, cancellationToken).ConfigureAwait(false);
+            var commit = Plan(source, _before.GetValueOrDefault(id), here, look);
+            findings.Enqueue((
+                OffsetRules.Compare(source, here, commit, look.HasMembers(id)),
+                () => CopyAsync(source, here, commit, look, cancellationToken)));
+            if (sure.Contains(id))
+            {
+                var digests = GroupNote.DigestsOf(here);
+                var copies = here.In(topic => sure[id].Contains(topic) && !look.HasMembers(id)
+                    && look.NoteOf(topic, id).IsMereCopy(digests[topic]));
+                findings.Enqueue((
+                    copies.Offsets.Count > 0 ? new($"the source has deleted offsets of group {id}") : null,
+                    () => ForgetAsync(copies, [.. sure[id]], look, cancellationToken)));
+            }
+        }
+    }
+
+    private List<KeyValuePair<string, string?>> ChangedNotes(
+        MirrorDescription mirror, List<GroupPositions> groups, Look look)
+    {
+        var noted = MirrorNotes.HeldBack.Of(mirror);
+        var held = groups
+            .SelectMany(group => group.Offsets.GroupBy(pair => GroupNote.NameOf(pair.Key.Topic, group.Id)))
+            .Where(read => read.All(pair => look.Ends.ContainsKey(pair.Key)))
+            .Select(read => (read.Key, IsHeld: read.Any(pair => pair.Value.Offset > look.Ends[pair.Key])))
+            .Where(read => read.IsHeld != noted.ContainsKey(read.Key) && isCopying(read.Key.Split('/')[0]))
+            .Select(read => MirrorNotes.HeldBack.Set(read.Key, read.IsHeld ? "" : null));
+        var ended = look.Notes.Keys.Where(name => !isCopying(name.Split('/')[0]))
+            .Select(name => MirrorNotes.Groups.Set(name, null));
+        var known = look.Changed.OrderBy(note => note.Key, StringComparer.Ordinal)
+            .Select(note => MirrorNotes.Groups.Set(note.Key, note.Value?.ToString()))
+            .ToLookup(note => mirror.Notes.ContainsKey(note.Key));
+        return [.. held, .. known[true], .. known[false].Take(NotesMax - mirror.Notes.Count), .. ended];
+    }
+
+    private async Task CopyAsync(
+        GroupPositions source,
+        GroupPositions here,
+        GroupPositions commit,
+        Look look,
+        CancellationToken cancellationToken)
     {
         var before = _before.GetValueOrDefault(source.Id);
-        var here = await GroupPositions.ReadAsync(link.Here, source.Group, cancellationToken).ConfigureAwait(false);
-        var commit = Plan(source, before, here, look);
         if (commit.Offsets.Any(pair => pair.Value.Offset < here.Find(pair.Key)?.Offset))
         {
             // A promotion may have copied newer offsets since these were read.
@@ -186,19 +247,10 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             commit = Plan(source, before, here, look);
         }
 
-        var isWritten = await commit.TryWriteAsync(link.Here, cancellationToken).ConfigureAwait(false);
+        var isWritten = await commit.In(isCopying).TryWriteAsync(link.Here, cancellationToken).ConfigureAwait(false);
         var copied = source.Offsets.Where(pair => look.Ends.ContainsKey(pair.Key))
             .UnionBy(before?.Offsets.AsEnumerable() ?? [], pair => pair.Key);
         _before[source.Id] = source with { Offsets = copied.ToDictionary() };
-        if (isWritten && commit.Offsets.Count > 0)
-        {
-            look.Outcome.Moved.Add(source.Id);
-        }
-        else if (source.Offsets.Any(pair => pair.Value.Offset != here.Find(pair.Key)?.Offset))
-        {
-            look.Outcome.Kept.Add(source.Id);
-        }
-
         var digests = GroupNote.DigestsOf(source);
         foreach (var topic in source.Offsets.GroupBy(pair => pair.Key.Topic)
             .Where(topic => topic.All(pair => look.Ends.ContainsKey(pair.Key))))
@@ -228,25 +280,18 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             }
         }
 
-        return (source with { Offsets = offsets }).In(isCopying);
+        return source with { Offsets = offsets };
     }
 
-    private async Task ForgetAsync(string id, List<string> topics, Look look, CancellationToken cancellationToken)
+    private async Task ForgetAsync(
+        GroupPositions copies, List<string> topics, Look look, CancellationToken cancellationToken)
     {
-        if (look.Known.TryGetValue(id, out var group) && !look.HasMembers(id))
+        if (copies.In(isCopying) is { Offsets.Count: > 0 } deleted)
         {
-            var here = await GroupPositions.ReadAsync(link.Here, group, cancellationToken).ConfigureAwait(false);
-            var digests = GroupNote.DigestsOf(here);
-            var copies = here.In(topic => topics.Contains(topic) && isCopying(topic)
-                && look.NoteOf(topic, id).IsMereCopy(digests[topic]));
-            if (copies.Offsets.Count > 0)
-            {
-                await copies.DeleteAsync(link.Here, cancellationToken).ConfigureAwait(false);
-                look.Outcome.Moved.Add(id);
-            }
+            await deleted.DeleteAsync(link.Here, cancellationToken).ConfigureAwait(false);
         }
 
-        topics.ForEach(topic => look.Note(topic, id, null));
+        topics.ForEach(topic => look.Note(topic, copies.Id, null));
     }
 
     /// <summary>This cluster as one round of copying sees it, and what comes of that round.</summary>
@@ -255,7 +300,8 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         Dictionary<string, GroupListing> Known,
         Dictionary<string, string> Notes)
     {
-        public GroupOutcome Outcome { get; } = new([], [], [], []);
+        /// <summary>The notes that have changed; null for one that goes.</summary>
+        public ConcurrentDictionary<string, GroupNote?> Changed { get; } = [];
 
         public bool HasRun(string group) => Known.GetValueOrDefault(group) is { ProtocolType.Length: > 0 };
 
@@ -269,7 +315,7 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             var name = GroupNote.NameOf(topic, group);
             if (Notes.GetValueOrDefault(name) != note?.ToString())
             {
-                Outcome.Notes[name] = note;
+                Changed[name] = note;
             }
         }
     }

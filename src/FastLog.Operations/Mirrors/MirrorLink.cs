@@ -12,15 +12,21 @@ public sealed record MirrorLink(string Name, AdminClient Here, AdminClient Sourc
 {
     private const int RequestsAtOnceMax = 16;
 
+    /// <summary>The clock for pauses and for the age of comparisons.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Looks at both sides.</summary>
     /// <exception cref="KafkaException">One does not answer, or another cluster is in the source's place.</exception>
     public async Task<MirrorView> LookAsync(CancellationToken cancellationToken)
     {
+        // The copies come before the topics, or a copy that is deleted in between would seem to be an original.
+        var readAt = Time.GetTimestamp();
+        var copies = await SourceCopies.ReadAsync(this, cancellationToken).ConfigureAwait(false);
         var topics = await Source.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
         var clusterId = (await Source.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).ClusterId ?? "";
         var mirror = await Here.DescribeMirrorAsync(Name, cancellationToken).ConfigureAwait(false);
         return clusterId == mirror.SourceClusterId
-            ? new MirrorView(mirror, topics.ToDictionary(topic => topic.Name))
+            ? new MirrorView(mirror, topics.ToDictionary(topic => topic.Name)) { Copies = copies, ReadAt = readAt }
             : throw new KafkaException(
                 ErrorCode.InconsistentClusterId,
                 $"mirror {Name} copies cluster {mirror.SourceClusterId}, but the source is now cluster {clusterId}");
@@ -48,24 +54,25 @@ public sealed record MirrorLink(string Name, AdminClient Here, AdminClient Sourc
     internal static async Task<List<string>> ForEachAsync<T>(
         IEnumerable<T> items, Func<T, Task> work, CancellationToken cancellationToken)
     {
-        ConcurrentBag<string> problems = [];
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = RequestsAtOnceMax,
-            CancellationToken = cancellationToken,
-        };
-        await Parallel.ForEachAsync(items, options, TryAsync).ConfigureAwait(false);
+        ConcurrentQueue<string> problems = [];
+        var waiting = new ConcurrentQueue<T>(items);
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(waiting.Count, RequestsAtOnceMax)).Select(_ => WorkAsync()))
+            .ConfigureAwait(false);
         return [.. problems.Distinct().Order(StringComparer.Ordinal)];
 
-        async ValueTask TryAsync(T item, CancellationToken _)
+        async Task WorkAsync()
         {
-            try
+            while (waiting.TryDequeue(out var item))
             {
-                await work(item).ConfigureAwait(false);
-            }
-            catch (KafkaException e)
-            {
-                problems.Add(e.Message);
+                cancellationToken.ThrowIfCancellationRequested();
+                try
+                {
+                    await work(item).ConfigureAwait(false);
+                }
+                catch (KafkaException e)
+                {
+                    problems.Enqueue(e.Message);
+                }
             }
         }
     }

@@ -9,7 +9,7 @@ public sealed class MirrorNotes(string prefix)
 {
     private const int AtOnceMax = 1_000;
 
-    /// <summary>By the part of the sync: why it fails.</summary>
+    /// <summary>By the part of the sync: why it fails. Only brokers of an earlier release write these.</summary>
     public static MirrorNotes Problems { get; } = new("problem.");
 
     /// <summary>By topic: how it was switched. It is not copied again, even if it is deleted here.</summary>
@@ -24,8 +24,11 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>By topic: it could not be cut after a drill. It is copied again once it is deleted here.</summary>
     internal static MirrorNotes Drilled { get; } = new("drilled.");
 
-    /// <summary>The ACLs that the mirror created, which are the only ones that it deletes.</summary>
+    /// <summary>The ACLs here that belong to the source, each with its route there.</summary>
     public static MirrorNotes Acls { get; } = new("acl.");
+
+    /// <summary>By topic: its route to a source that has it only as a copy. See <see cref="SourceCopies"/>.</summary>
+    internal static MirrorNotes Routes { get; } = new("route.");
 
     /// <summary>Sets and removes notes of a mirror.</summary>
     public static async Task WriteAsync(

@@ -42,6 +42,9 @@ public sealed class MirrorPlan
     /// <summary>What will not follow.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>The topics of tools that are not copied because no pattern was given.</summary>
+    internal List<string> LeftOut { get; } = [];
+
     /// <summary>Asks both clusters.</summary>
     /// <param name="link">The clusters.</param>
     /// <param name="settings">What is to follow.</param>
@@ -57,8 +60,12 @@ public sealed class MirrorPlan
         CancellationToken cancellationToken)
     {
         var plan = new MirrorPlan(link, settings, change);
-        var topics = (await link.Source.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
-            .Where(settings.Selects).ToList();
+        var copies = await SourceCopies.ReadAsync(link, cancellationToken).ConfigureAwait(false);
+        var all = await link.Source.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+        var chosen = all.Where(settings.Selects).ToLookup(topic => copies.IsFromHere(topic.Name));
+        var topics = chosen[false].ToList();
+        plan.Warnings.AddRange(chosen[true].Select(topic => TopicRules.Circular(topic.Name)));
+        plan.LeftOut.AddRange(all.Where(settings.OmitsByDefault).Select(topic => topic.Name));
         await link.Here.AlterMirrorAsync(link.Name, change with { ValidateOnly = true }, cancellationToken)
             .ConfigureAwait(false);
         if (await link.Source.ListUnreadableTopicsAsync(topics.Select(topic => topic.Name), cancellationToken)

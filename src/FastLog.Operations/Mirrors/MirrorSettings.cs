@@ -16,6 +16,9 @@ public sealed record MirrorSettings
     /// <summary>A regular expression that the whole name of a topic must match.</summary>
     public string Topics { get; init; } = All;
 
+    /// <summary>Whether the operator has given that pattern. A given ".*" also chooses the topics of tools.</summary>
+    public bool IsPatternGiven { get; init; }
+
     /// <summary>One that it must not match.</summary>
     public string Exclude { get; init; } = "";
 
@@ -25,6 +28,9 @@ public sealed record MirrorSettings
     /// <summary>The replicas of new topics; null for as many as at the source, if there are enough brokers.</summary>
     public short? ReplicationFactor { get; init; }
 
+    /// <summary>Whether the configs of topics follow.</summary>
+    public bool TopicConfigs { get; init; } = true;
+
     /// <summary>Whether the offsets of groups follow.</summary>
     public bool Groups { get; init; } = true;
 
@@ -33,6 +39,8 @@ public sealed record MirrorSettings
 
     /// <summary>How often the source is asked for all that is not a record.</summary>
     public int SyncIntervalMs { get; init; } = 5_000;
+
+    private bool IsDefault => Topics == All && !IsPatternGiven;
 
     /// <summary>The settings in a mirror's notes. A mirror without any follows nothing but its records.</summary>
     public static MirrorSettings In(IReadOnlyDictionary<string, string> notes) => notes.TryGetValue(Note, out var json)
@@ -49,10 +57,14 @@ public sealed record MirrorSettings
 
     /// <summary>Whether the patterns choose a topic.</summary>
     public bool Selects(string topic) =>
-        (Topics == All ? !Matches(topic, OfTools) : Matches(topic, Topics)) && !Matches(topic, Exclude);
+        (IsDefault ? !Matches(topic, OfTools) : Matches(topic, Topics)) && !Matches(topic, Exclude);
 
     /// <summary>The same, but never a topic that belongs to the source's brokers.</summary>
     public bool Selects(TopicMetadata topic) => !topic.IsInternal && Selects(topic.Name);
+
+    /// <summary>Whether a topic is left out only because no pattern was given.</summary>
+    internal bool OmitsByDefault(TopicMetadata topic) =>
+        IsDefault && !Selects(topic) && (this with { IsPatternGiven = true }).Selects(topic);
 
     private static bool Matches(string topic, string pattern)
     {

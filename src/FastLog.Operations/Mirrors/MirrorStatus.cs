@@ -14,12 +14,24 @@ public record MirrorStatus(
     string Name, MirrorState State, int Partitions, long? LagRecords, long? LagMs, IReadOnlyList<string> Problems)
 {
     private const int ProblemsMax = 10;
+    private const long LagMsMax = 300_000;
+
+    // A mirror with a long interval may miss this many rounds before its last comparison is too old.
+    private const int MissedRoundsMax = 20;
 
     private static readonly MirrorState[] ByUrgency =
     [
         MirrorState.Failed, MirrorState.Paused, MirrorState.Waiting, MirrorState.Switching, MirrorState.Mirroring,
         MirrorState.Switched,
     ];
+
+    /// <summary>How long ago the last complete comparison of its topics, configs, groups, ACLs and schemas began. All
+    /// that differed then is repaired, or among the problems. Null for a topic, and while there is none.</summary>
+    public long? ComparedMs { get; init; }
+
+    /// <summary>Whether it is known to be in sync but for its lag, or has done its work.</summary>
+    internal bool IsHealthy =>
+        this is { State: MirrorState.Mirroring or MirrorState.Switched, Problems: [], LagMs: not > LagMsMax };
 
     /// <summary>Whether a mirror has done its work: nothing follows any more, not even a new topic.</summary>
     public static bool IsSwitched(MirrorDescription mirror) =>
@@ -30,15 +42,17 @@ public record MirrorStatus(
     {
         var status = Of(mirror.Name, [.. mirror.Topics.SelectMany(topic => topic.Partitions)]);
         var isSwitched = IsSwitched(mirror);
-        var ofSync = MirrorNotes.Problems.Of(mirror).Where(_ => !isSwitched && !mirror.IsPaused)
-            .SelectMany(part => part.Value.Split('\n'), (part, line) => $"{part.Key}: {line}");
+        var ages = mirror.Comparisons.Select(part => part.AgeMs).ToList();
+        var comparedMs = isSwitched || ages.Contains(null) ? null : ages.Max();
+        var ofSync = isSwitched || mirror.IsPaused ? [] : DifferencesOf(mirror).Concat(JudgeAge(mirror, comparedMs));
         return status with
         {
             State = status.Partitions > 0 ? status.State
                 : isSwitched ? MirrorState.Switched
                 : mirror.IsPaused ? MirrorState.Paused
                 : MirrorState.Mirroring,
-            Problems = [.. status.Problems, .. ofSync.Order(StringComparer.Ordinal)],
+            Problems = [.. status.Problems, .. ofSync],
+            ComparedMs = comparedMs,
         };
     }
 
@@ -58,5 +72,29 @@ public record MirrorStatus(
             lags.Count == 0 || lags.Contains(null) ? null : lags.Sum(),
             copying.Max(one => one.LagMs),
             [.. problems.Take(ProblemsMax)]);
+    }
+
+    /// <summary>What the sync could not repair or read.</summary>
+    internal static IEnumerable<string> DifferencesOf(MirrorDescription mirror) => mirror.Comparisons.Count > 0
+        ? mirror.Comparisons.SelectMany(part => part.Differences, (part, text) => $"{part.Part}: {text}")
+        : MirrorNotes.Problems.Of(mirror)
+            .SelectMany(part => part.Value.Split('\n'), (part, text) => $"{part.Key}: {text}");
+
+    /// <summary>Why the last comparison proves too little, if it does.</summary>
+    private static IEnumerable<string> JudgeAge(MirrorDescription mirror, long? comparedMs)
+    {
+        var cause = mirror.Comparisons.Count == 0
+            ? ": the active broker with the lowest id reports no sync"
+            : mirror.Comparisons.Where(part => part.Pending is not null).Select(part => $": {part.Pending}")
+                .FirstOrDefault();
+        var intervalMs = (long)MirrorSettings.In(mirror.Notes).SyncIntervalMs;
+        if (comparedMs is null)
+        {
+            yield return $"no comparison with the source is complete yet{cause}";
+        }
+        else if (comparedMs > Math.Max(LagMsMax, MissedRoundsMax * intervalMs))
+        {
+            yield return $"the last complete comparison with the source is {comparedMs / 60_000} min old{cause}";
+        }
     }
 }

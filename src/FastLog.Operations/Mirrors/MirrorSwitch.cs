@@ -13,7 +13,7 @@ public sealed record SwitchedPartition(string Topic, int Partition, long SwitchO
 /// <summary>A transaction that was open in a partition when it was switched.</summary>
 public sealed record AbortedTransaction(string Topic, int Partition, long ProducerId, long FirstOffset);
 
-/// <summary>A group that had read more of a topic at the source than was copied.</summary>
+/// <summary>A group whose offsets in a topic lay outside of the copy, and now stand within it.</summary>
 public sealed record MovedGroup(string Group, string Topic);
 
 /// <summary>What a promotion or a failover has done.</summary>
@@ -21,7 +21,17 @@ public sealed record SwitchReport(
     IReadOnlyList<SwitchedPartition> Partitions,
     IReadOnlyList<AbortedTransaction> Aborted,
     IReadOnlyList<MovedGroup> MovedBack,
-    IReadOnlyList<string> Warnings);
+    IReadOnlyList<string> Warnings)
+{
+    /// <summary>The groups that stood below the start of a log.</summary>
+    public IReadOnlyList<MovedGroup> MovedForward { get; init; } = [];
+
+    /// <summary>The age of the last complete comparison at the switch; null if none is known.</summary>
+    public long? ComparedMs { get; init; }
+
+    /// <summary>What the sync had not been able to repair or to read before a failover.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
+}
 
 /// <summary>How far a switch is, for whoever shows that.</summary>
 public sealed class SwitchProgress
@@ -58,12 +68,22 @@ public static class MirrorSwitch
     /// <param name="kind">What is noted of it.</param>
     /// <param name="progress">Is told what it waits for.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    public static async Task<SwitchReport> RunAsync(
+    public static Task<SwitchReport> RunAsync(
         AdminClient here,
         string name,
         IReadOnlyList<MirroredTopic> topics,
         string kind,
         SwitchProgress progress,
+        CancellationToken cancellationToken) =>
+        RunAsync(here, name, topics, kind, progress, TimeProvider.System, cancellationToken);
+
+    internal static async Task<SwitchReport> RunAsync(
+        AdminClient here,
+        string name,
+        IReadOnlyList<MirroredTopic> topics,
+        string kind,
+        SwitchProgress progress,
+        TimeProvider time,
         CancellationToken cancellationToken)
     {
         var names = topics.Select(topic => topic.Name).ToHashSet();
@@ -84,15 +104,46 @@ public static class MirrorSwitch
             {
                 var movedBack = MirrorNotes.HeldBack.Of(mirror).Keys.Order(StringComparer.Ordinal)
                     .Select(note => note.Split('/', 2)).Select(parts => new MovedGroup(parts[1], parts[0]));
-                return ReportOf(topics, partitions, [.. movedBack.Where(group => names.Contains(group.Topic))]);
+                var report = ReportOf(topics, partitions, [.. movedBack.Where(group => names.Contains(group.Topic))]);
+                return await SettleAsync(here, mirror, names, report, cancellationToken).ConfigureAwait(false);
             }
 
             progress.Obstacles = closed.ConvertAll(one =>
                 $"{one.Partition} is not open yet: {one.Problem ?? "its in-sync replicas must confirm the switch"}");
-            await Task.Delay(LookPeriod, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(LookPeriod, time, cancellationToken).ConfigureAwait(false);
         }
 
         throw refused.Values.First();
+    }
+
+    /// <summary>Puts the groups within their logs, and says what still depends on the source.</summary>
+    private static async Task<SwitchReport> SettleAsync(
+        AdminClient here,
+        MirrorDescription mirror,
+        HashSet<string> topics,
+        SwitchReport report,
+        CancellationToken cancellationToken)
+    {
+        List<string> problems;
+        try
+        {
+            (var forward, var back, problems) =
+                await GroupBounds.EnforceAsync(here, topics, cancellationToken).ConfigureAwait(false);
+            report = report with { MovedForward = forward, MovedBack = [.. report.MovedBack.Union(back)] };
+        }
+        catch (KafkaException e)
+        {
+            problems = [e.Message];
+        }
+
+        var warnings = problems.ConvertAll(problem =>
+            $"a group may stand outside of its log, so run this again before its consumers start: {problem}");
+        if (mirror.Topics.Any(topic => topic is { Name: InternalTopics.Schemas, IsCopying: true }))
+        {
+            warnings.Add($"the schema registry here stays read-only until {InternalTopics.Schemas} is switched too");
+        }
+
+        return report with { Warnings = warnings };
     }
 
     private static SwitchReport ReportOf(

@@ -28,6 +28,38 @@ internal static class OffsetRules
         return livesAtSource && differs ? wanted : null;
     }
 
+    /// <summary>The offsets of a group that lie outside of their logs, each moved to the nearer end.</summary>
+    public static GroupPositions Within(
+        GroupPositions here, Dictionary<TopicAndPartition, long> starts, Dictionary<TopicAndPartition, long> ends)
+    {
+        var moved =
+            from pair in here.Offsets
+            where ends.ContainsKey(pair.Key)
+            let offset = Math.Min(Math.Max(pair.Value.Offset, starts[pair.Key]), ends[pair.Key])
+            where offset != pair.Value.Offset
+            select (pair.Key, new OffsetAndMetadata(offset, Metadata: pair.Value.Metadata));
+        return here with { Offsets = moved.ToDictionary() };
+    }
+
+    /// <summary>How a group differs; null if it does not.</summary>
+    /// <param name="source">Its offsets at the source.</param>
+    /// <param name="here">Those here.</param>
+    /// <param name="commit">Those that it is to get here.</param>
+    /// <param name="hasMembers">Whether it has members here, which are left alone.</param>
+    public static Difference? Compare(
+        GroupPositions source, GroupPositions here, GroupPositions commit, bool hasMembers)
+    {
+        var isOpen = commit.Offsets.Count > 0 && !hasMembers;
+        var others = isOpen ? commit.Offsets : source.Offsets.Where(pair => pair.Value.Offset != OffsetIn(pair.Key));
+        return others.Select(pair => new Difference(
+            $"group {source.Id} {(isOpen ? "has" : "keeps")} offset {OffsetIn(pair.Key)} in {pair.Key} here, and has "
+                + $"{source.Find(pair.Key)?.Offset ?? pair.Value.Offset} at the source"
+                + (isOpen ? "" : ": it has read here, or has committed beyond the end of the copy"),
+            isOpen ? DifferenceKind.Open : DifferenceKind.Notice)).FirstOrDefault();
+
+        long OffsetIn(TopicAndPartition partition) => here.Find(partition)?.Offset ?? -1;
+    }
+
     /// <summary>The partitions that were added to a share group's topics since it last ran. The source would give it
     /// all their records, but here they may be as old as their topics.</summary>
     public static IEnumerable<TopicAndPartition> UnseenPartitions(

@@ -16,12 +16,13 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(250);
 
-    private readonly TopicSync _topics = new(link);
+    private readonly MirrorParts _parts = new(link, _ => true);
     private readonly GroupSync _groups = new(link, _ => true);
     private readonly List<string> _warnings = [];
     private Dictionary<TopicAndPartition, long> _sourceEnds = [];
     private Dictionary<string, GroupPositions> _sourceGroups = [];
     private bool _hasBeenClear;
+    private long? _comparedAt;
 
     /// <summary>For how long no record and no offset may have come to the source.</summary>
     public TimeSpan QuietTime { get; init; }
@@ -35,13 +36,14 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
     {
         // A source that is down from the start is told at once; later outages are waited out.
         await link.LookAsync(cancellationToken).ConfigureAwait(false);
-        var (topics, problems) = await WaitAsync(cancellationToken).ConfigureAwait(false);
+        var topics = await WaitAsync(cancellationToken).ConfigureAwait(false);
+        var comparedMs = _comparedAt is { } at ? (long?)link.Time.GetElapsedTime(at).TotalMilliseconds : null;
         var report = await MirrorSwitch
-            .RunAsync(link.Here, link.Name, topics, MirrorSwitch.Planned, progress, cancellationToken)
+            .RunAsync(link.Here, link.Name, topics, MirrorSwitch.Planned, progress, link.Time, cancellationToken)
             .ConfigureAwait(false);
-        var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
-        problems.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
-        problems.AddRange(view.Missing.Where(_ => names.Count == 0).Select(one => $"topic {one.Name} is not copied"));
+        var view = await link.LookAsync(cancellationToken).ConfigureAwait(false) with { Names = names };
+        var problems = topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>().ToList();
+        problems.AddRange(view.Missing.Select(one => $"topic {one.Name} is not copied"));
         var ends = await AskAsync(link.Source, StartPosition.Latest, topics, problems, cancellationToken)
             .ConfigureAwait(false);
         var partitions = report.Partitions.Select(one => one with
@@ -53,36 +55,34 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         var late = partitions.Where(one => one.NotCopied > 0).Select(one =>
             $"{one.Topic}-{one.Partition} was written to at the source after the switch: stop that producer, and "
             + $"bring over the records from offset {one.SwitchOffset} on");
-        return new SwitchReport(partitions, report.Aborted, [], [.. late, .. _warnings, .. problems]);
+        List<string> warnings = [.. late, .. _warnings, .. problems, .. report.Warnings];
+        return new SwitchReport(partitions, report.Aborted, [], warnings)
+        {
+            MovedForward = report.MovedForward,
+            ComparedMs = comparedMs,
+        };
     }
 
-    private async Task<(List<MirroredTopic> Topics, List<string> ConfigProblems)> WaitAsync(
-        CancellationToken cancellationToken)
+    private async Task<List<MirroredTopic>> WaitAsync(CancellationToken cancellationToken)
     {
-        List<string> problems = [];
         for (var wasClear = false; ;)
         {
             List<string> obstacles = [];
             try
             {
-                var view = await link.LookAsync(cancellationToken).ConfigureAwait(false);
+                var view = await link.LookAsync(cancellationToken).ConfigureAwait(false) with { Names = names };
                 var chosen = MirrorSwitch.Choose(view.Mirror, names);
                 var copying = chosen.FindAll(topic => topic.IsCopying);
                 if (copying.Count == 0 && chosen.Count > 0)
                 {
-                    return (chosen, problems);
+                    return chosen;
                 }
 
                 await FindObstaclesAsync(view, copying, obstacles, cancellationToken).ConfigureAwait(false);
                 if (wasClear && obstacles.Count == 0)
                 {
-                    return (chosen, problems);
-                }
-
-                if (obstacles.Count == 0)
-                {
-                    problems = await _topics.CopyConfigsAsync(copying, view.Settings, cancellationToken)
-                        .ConfigureAwait(false);
+                    _comparedAt = view.ReadAt;
+                    return chosen;
                 }
             }
             catch (KafkaException e) when (e.IsRetriable || e.ErrorCode == ErrorCode.BrokerNotAvailable)
@@ -93,7 +93,7 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             wasClear = obstacles.Count == 0;
             _hasBeenClear |= wasClear;
             progress.Obstacles = wasClear ? [$"the source must rest for {QuietTime.TotalSeconds} s"] : obstacles;
-            await Task.Delay(wasClear ? QuietTime : LookPeriod, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(wasClear ? QuietTime : LookPeriod, link.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -106,23 +106,13 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         }
 
         _warnings.Clear();
-        if (view.Settings.Acls && MirrorNotes.Problems.Of(view.Mirror).TryGetValue(MirrorSync.AclsPart, out var why))
-        {
-            _warnings.Add($"the ACLs have not followed: {why}");
-        }
-
-        if (names.Count == 0)
-        {
-            var (absent, taken) = await _topics.FindMissingAsync(view, cancellationToken).ConfigureAwait(false);
-            obstacles.AddRange(absent.Select(topic => $"topic {topic.Name} is not copied yet"));
-            obstacles.AddRange(taken.Select(topic => TopicRules.Conflict(topic.Name)));
-        }
-
+        var parts = MirrorParts.Names.Except([MirrorParts.Groups]);
+        var differences = await _parts.FindAsync(parts, view, applies: true, cancellationToken).ConfigureAwait(false);
         var ofGroups = view.Settings.Groups
             ? await CopyGroupsAsync(view, [.. topics.Select(topic => topic.Name)], cancellationToken)
                 .ConfigureAwait(false)
             : [];
-        obstacles.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
+        obstacles.AddRange(ObstaclesAmong(differences.Where(one => one.Kind != DifferenceKind.Pending)));
         var starts = await AskAsync(link.Here, StartPosition.Earliest, topics, ofGroups, cancellationToken)
             .ConfigureAwait(false);
         var sourceStarts = await AskAsync(link.Source, StartPosition.Earliest, topics, ofGroups, cancellationToken)
@@ -152,6 +142,15 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
 
         _sourceEnds = ends;
         obstacles.AddRange([.. ofGroups.Except(obstacles)]);
+        obstacles.AddRange(ObstaclesAmong(differences.Where(one => one.Kind == DifferenceKind.Pending)));
+    }
+
+    /// <summary>Keeps the notices as warnings, and returns the other differences.</summary>
+    private List<string> ObstaclesAmong(IEnumerable<Difference> differences)
+    {
+        var texts = differences.ToLookup(one => one.Kind == DifferenceKind.Notice, one => one.Text);
+        _warnings.AddRange(texts[true].Distinct());
+        return [.. texts[false].Distinct()];
     }
 
     private async Task<Dictionary<TopicAndPartition, long>> AskAsync(
@@ -188,20 +187,15 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             await GroupSync.ReadAsync(link.Source, listed, topics, cancellationToken).ConfigureAwait(false);
         var undescribed = await MirrorLink.ForEachAsync(groups, JudgeAsync, cancellationToken).ConfigureAwait(false);
         _sourceGroups = groups.ToDictionary(group => group.Id);
-        var outcome = await _groups.CopyAsync(groups, topics, view, cancellationToken).ConfigureAwait(false);
-        _warnings.AddRange(outcome.Kept.Order(StringComparer.Ordinal).Select(group =>
-            $"group {group} keeps other offsets than it has at the source, as it does when it has read here"));
-
-        // The groups of a coordinator that is down are missing from the list without an error.
-        var offline = (await OffsetsTopic.PartitionsAsync(link.Source, cancellationToken).ConfigureAwait(false))
-            .Where(partition => partition.LeaderId < 0)
-            .Select(partition => $"{InternalTopics.ConsumerOffsets}-{partition.Index} has no leader");
+        var comparison = await _groups.CompareAsync(groups, view, cancellationToken).ConfigureAwait(false);
+        var left = await comparison.ApplyAsync().ConfigureAwait(false);
+        var offline = GroupSync.Uncoordinated(
+            await OffsetsTopic.PartitionsAsync(link.Source, cancellationToken).ConfigureAwait(false));
         return
         [
             .. busy.OfType<string>().Order(StringComparer.Ordinal),
             .. unasked.Union(unread).Concat(undescribed).Concat(offline).Select(problem => $"at the source, {problem}"),
-            .. outcome.Problems,
-            .. outcome.Moved.Select(group => $"the offsets of group {group} are being copied"),
+            .. ObstaclesAmong([.. left, .. comparison.Differences]),
         ];
 
         async Task FindPendingAsync(GroupListing group)

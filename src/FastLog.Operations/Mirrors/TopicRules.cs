@@ -8,59 +8,69 @@ namespace FastLog.Operations.Mirrors;
 internal static class TopicRules
 {
     private const string MinInSync = "min.insync.replicas";
-    private const string SegmentBytes = "segment.bytes";
     private const string Tiered = "remote.storage.enable";
-    private const string OldTimestampBound = "message.timestamp.difference.max.ms";
-    private const int SegmentBytesMin = 1 << 20;
 
     private static readonly Dictionary<string, string> Endless =
         new() { ["retention.ms"] = "-1", ["retention.bytes"] = "-1" };
 
-    private static readonly string[] TimestampBounds =
-        ["message.timestamp.before.max.ms", "message.timestamp.after.max.ms"];
-
-    private static readonly string[] Retention =
-    [
-        "cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms",
-        "max.compaction.lag.ms",
-    ];
-
-    // What is kept and what is accepted. The source's defaults count too: a shorter one here would delete history.
-    private static readonly string[] Effective =
-        [.. Retention, "max.message.bytes", "compression.type", "message.timestamp.type", .. TimestampBounds];
-
-    // Tuning, which counts only where it was set for the topic.
-    private static readonly string[] Explicit =
-    [
-        SegmentBytes, "segment.ms", "segment.jitter.ms", "min.cleanable.dirty.ratio", "compression.gzip.level",
-        "compression.lz4.level", "compression.zstd.level",
-    ];
-
-    /// <summary>The configs that a copy is to have.</summary>
-    public static Dictionary<string, string> Configs(IReadOnlyList<ConfigEntry> source, MirrorSettings settings)
+    /// <summary>How the topics and partitions of a mirror differ from the source's.</summary>
+    /// <param name="view">The mirror.</param>
+    /// <param name="taken">The topics of this cluster that are not the mirror's.</param>
+    public static List<Difference> Compare(MirrorView view, HashSet<string> taken)
     {
-        var configs = source
-            .Where(entry => entry.Value is not null && (Effective.Contains(entry.Name)
-                || (entry.Source == ConfigSource.DynamicTopic && Explicit.Contains(entry.Name))))
-            .ToDictionary(entry => entry.Name, entry => entry.Value!);
-
-        // Kafka had one bound for both directions until 3.6, and allowed tiny segments until 4.0.
-        if (ValueOf(source, OldTimestampBound) is { } bound)
-        {
-            Array.ForEach(TimestampBounds, name => configs.TryAdd(name, bound));
-        }
-
-        if (NumberOf(configs.GetValueOrDefault(SegmentBytes)) < SegmentBytesMin)
-        {
-            configs[SegmentBytes] = $"{SegmentBytesMin}";
-        }
-
-        return WithoutTiersIfCompacted(settings.Configs.UnionBy(configs, config => config.Key).ToDictionary());
+        var followed = view.Followed.Select(topic => topic.Name).ToHashSet();
+        var ofCopies =
+            from topic in view.Copying
+            let text = PromotionRules.Obstacle(topic, view)
+            where text is not null
+            let there = view.SourceTopics.GetValueOrDefault(topic.Name)
+            select followed.Contains(topic.Name) && there!.Partitions.Count > topic.Partitions.Count
+                ? new TopicDifference(text, there, IsAbsent: false)
+                : new Difference(text);
+        var ofMissing = view.Missing.Select(topic =>
+            !taken.Contains(topic.Name) ? new TopicDifference($"topic {topic.Name} is not copied yet", topic, true)
+            : new Difference(view.Copies.WasSwitched(topic.Name) ? Unreversed(topic.Name) : Conflict(topic.Name)));
+        return [.. ofCopies, .. ofMissing];
     }
 
-    /// <summary>The keys that <see cref="Configs"/> and <see cref="Changes"/> go by.</summary>
+    /// <summary>How the configs of a copy differ from those that it is to have.</summary>
+    public static List<Difference> CompareConfigs(
+        string topic, IReadOnlyList<ConfigEntry> source, IReadOnlyList<ConfigEntry> here, MirrorSettings settings)
+    {
+        var wanted = Configs(source, settings);
+        var removed = here
+            .Where(entry => settings.TopicConfigs && entry.Source == ConfigSource.DynamicTopic
+                && SourceConfigs.Tuning.Contains(entry.Name) && !wanted.ContainsKey(entry.Name))
+            .Select(entry => new ConfigChange(entry.Name, ConfigChangeKind.Delete, null));
+        List<Difference> differences = [.. Changes(wanted, here).Concat(removed)
+            .Select(change => new ConfigDifference(topic, change, ValueOf(here, change.Name)))];
+        if (CannotCompact(wanted, here))
+        {
+            differences.Add(new($"topic {topic} is compacted at the source and tiered here, so it keeps all records: "
+                + "delete it here, and it is copied again"));
+        }
+
+        return differences;
+    }
+
+    /// <summary>The accepted changes that would delete records if they came without the refused ones: retention
+    /// without its cleanup policy, or a policy without its retention.</summary>
+    public static List<ConfigDifference> Withheld(
+        List<ConfigDifference> accepted, IEnumerable<ConfigDifference> refused)
+    {
+        var keys = refused.Select(one => one.Change.Name).Intersect(SourceConfigs.Retention).ToList();
+        return accepted.FindAll(one => keys.Contains(SourceConfigs.Policy)
+            ? SourceConfigs.Retention.Contains(one.Change.Name)
+            : keys.Count > 0 && one.Change.Name == SourceConfigs.Policy);
+    }
+
+    /// <summary>The configs that a copy is to have.</summary>
+    public static Dictionary<string, string> Configs(IReadOnlyList<ConfigEntry> source, MirrorSettings settings) =>
+        WithoutTiersIfCompacted(settings.Configs.UnionBy(SourceConfigs.Of(source), one => one.Key).ToDictionary());
+
+    /// <summary>The keys that <see cref="CompareConfigs"/> goes by.</summary>
     public static string[] KeysOf(MirrorSettings settings) =>
-        [.. Effective, .. Explicit, OldTimestampBound, Tiered, .. settings.Configs.Keys];
+        [.. SourceConfigs.Keys.Append(Tiered).Union(settings.Configs.Keys)];
 
     /// <summary>Whether the source has become compacted, which its tiered copy cannot.</summary>
     public static bool CannotCompact(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
@@ -69,7 +79,8 @@ internal static class TopicRules
     /// <summary>What must change so that a copy has them. One that cannot compact keeps all records.</summary>
     public static List<ConfigChange> Changes(Dictionary<string, string> wanted, IReadOnlyList<ConfigEntry> here) =>
     [
-        .. (CannotCompact(wanted, here) ? Endless : wanted).Where(config => ValueOf(here, config.Key) != config.Value)
+        .. (CannotCompact(wanted, here) ? Endless : wanted)
+            .Where(config => !SourceConfigs.AreSame(ValueOf(here, config.Key), config.Value))
             .Select(config => new ConfigChange(config.Key, ConfigChangeKind.Set, config.Value)),
     ];
 
@@ -108,12 +119,12 @@ internal static class TopicRules
         {
             _ when here.Mirrored is { State: not MirrorState.Switched } => (null, $"topic {name} is mirrored already"),
             _ when there.Mirrored is { State: not MirrorState.Switched } copy && copy.SourceClusterId == here.ClusterId
-                => (null, $"topic {name} is not copied, because the source copies it from here: promote it there"),
+                => (null, Circular(name)),
             _ when ends.Length > there.Topic.Partitions.Count => (null, Conflict(name)),
             _ when isOurs && here.SwitchKind != MirrorSwitch.Failover =>
                 (null, $"topic {name} stays as it is: it was promoted here, or switched by another mirror"),
             { } common when reverses => ([.. common.Zip(ends, Math.Min)], null),
-            { } => (null, $"topic {name} is not copied, because it was switched: see 'fastlog mirror reverse'"),
+            { } => (null, Unreversed(name)),
             _ => ends.Max() == 0 ? (ends, null) : (null, Conflict(name)),
         };
     }
@@ -126,14 +137,20 @@ internal static class TopicRules
     /// <summary>The configs that a topic gets with its cut: those that say which records stay. The sync brings
     /// configs later than records, which the topic's earlier retention would delete meanwhile.</summary>
     public static Dictionary<string, string> RetentionOf(IReadOnlyList<ConfigEntry> source, MirrorSettings settings) =>
-        Configs(source, settings).Concat(Endless).IntersectBy(Retention, config => config.Key).ToDictionary();
+        Configs(source, settings).Concat(Endless).IntersectBy(SourceConfigs.Retention, one => one.Key).ToDictionary();
 
     /// <summary>Why a topic of the source is not copied.</summary>
     public static string Conflict(string topic) =>
         $"topic {topic} is not copied, because it exists here: leave it out with --exclude, "
         + "or delete it here if you do not need its records, after stopping the clients that would create it again";
 
+    public static string Circular(string topic) =>
+        $"topic {topic} is not copied, because the source copies it from here: promote it there";
+
     public static bool IsCompacted(IReadOnlyList<ConfigEntry> configs) => Compacts(ValueOf(configs, "cleanup.policy"));
+
+    private static string Unreversed(string topic) =>
+        $"topic {topic} is not copied, because it was switched: see 'fastlog mirror reverse'";
 
     private static string? ValueOf(IReadOnlyList<ConfigEntry> configs, string name) =>
         configs.FirstOrDefault(entry => entry.Name == name)?.Value;
@@ -169,6 +186,9 @@ internal static class TopicRules
     private static long? NumberOf(string? text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
+
+/// <summary>A topic that the sync creates here, or to which it adds partitions.</summary>
+internal sealed record TopicDifference(string Text, TopicMetadata Topic, bool IsAbsent) : Difference(Text);
 
 /// <summary>A topic on one of two clusters, and what that cluster knows of where it came from.</summary>
 internal sealed record TopicSide(

@@ -4,94 +4,32 @@ using FastLog.Protocol;
 
 namespace FastLog.Operations.Mirrors;
 
-/// <summary>Lets new topics, new partitions and configs follow the source. It never deletes a topic: a listing that
-/// lacks one may only be stale.</summary>
+/// <summary>Lets new topics and new partitions follow the source. It never deletes a topic: a listing that lacks
+/// one may only be stale.</summary>
 internal sealed class TopicSync(MirrorLink link)
 {
     private const int PartitionsAtOnceMax = 5_000;
-    private const int ConfigsPerRoundMax = 100;
 
-    // By the number of each slice of the topics: what went wrong with its configs when it last had its turn.
-    private readonly Dictionary<long, List<string>> _configProblems = [];
-    private long _roundsCount;
-
-    /// <summary>Adds the topics and partitions that are missing, and returns the problems.</summary>
-    public async Task<List<string>> FollowTopicsAsync(MirrorView view, CancellationToken cancellationToken)
+    public async Task<Comparison> CompareAsync(MirrorView view, CancellationToken cancellationToken)
     {
-        var problems = await MirrorLink.ForEachAsync(
-            view.Followed.Where(topic => CountOf(topic) > topic.Partitions.Count),
-            topic => link.Here.CreatePartitionsAsync(topic.Name, CountOf(topic), false, cancellationToken),
-            cancellationToken).ConfigureAwait(false);
-        var (absent, taken) = await FindMissingAsync(view, cancellationToken).ConfigureAwait(false);
-        if (absent.Count > 0)
+        var differences = TopicRules.Compare(view, await FindTakenAsync(view, cancellationToken).ConfigureAwait(false));
+        return new Comparison(differences, ApplyAsync);
+
+        async Task<List<Difference>> ApplyAsync()
         {
-            var (copies, _) = await PlanAsync(absent, view.Settings, [], cancellationToken).ConfigureAwait(false);
-            problems.AddRange(await AddAsync(copies, view.Settings, cancellationToken).ConfigureAwait(false));
-        }
-
-        return [.. problems, .. taken.Select(topic => TopicRules.Conflict(topic.Name))];
-
-        int CountOf(MirroredTopic topic) => view.SourceTopics[topic.Name].Partitions.Count;
-    }
-
-    /// <summary>The missing topics: those that can be created, and those whose name is taken here.</summary>
-    public async Task<(List<TopicMetadata> Absent, List<TopicMetadata> Taken)> FindMissingAsync(
-        MirrorView view, CancellationToken cancellationToken)
-    {
-        if (!view.Missing.Any())
-        {
-            return ([], []);
-        }
-
-        // The mirror is asked last, so that a topic that it has just got is not taken for another's.
-        var here = await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
-        var mirror = await link.Here.DescribeMirrorAsync(link.Name, cancellationToken).ConfigureAwait(false);
-        var others = here.Select(topic => topic.Name).Except(mirror.Topics.Select(topic => topic.Name)).ToHashSet();
-        var missing = view.Missing.ToLookup(topic => others.Contains(topic.Name));
-        return ([.. missing[false]], [.. missing[true]]);
-    }
-
-    /// <summary>Copies the configs of the topics whose turn it is, and returns the problems of all.</summary>
-    public async Task<List<string>> FollowConfigsAsync(MirrorView view, CancellationToken cancellationToken)
-    {
-        var slices = view.Followed.Chunk(ConfigsPerRoundMax).DefaultIfEmpty([]).ToArray();
-        var turn = _roundsCount++ % slices.Length;
-        _configProblems[turn] =
-            await CopyConfigsAsync(slices[turn], view.Settings, cancellationToken).ConfigureAwait(false);
-        return [.. _configProblems.Where(slice => slice.Key < slices.Length).SelectMany(slice => slice.Value)];
-    }
-
-    /// <summary>Copies the configs of some topics, and returns the problems.</summary>
-    public async Task<List<string>> CopyConfigsAsync(
-        IEnumerable<MirroredTopic> topics, MirrorSettings settings, CancellationToken cancellationToken)
-    {
-        var (names, keys) = (topics.Select(topic => topic.Name).ToList(), TopicRules.KeysOf(settings));
-        var theirs = await link.Source.DescribeTopicConfigsAsync(names, keys, cancellationToken).ConfigureAwait(false);
-        var ours = await link.Here.DescribeTopicConfigsAsync(names, keys, cancellationToken).ConfigureAwait(false);
-        return await MirrorLink.ForEachAsync(names, CopyAsync, cancellationToken).ConfigureAwait(false);
-
-        async Task CopyAsync(string name)
-        {
-            // Asked for alone, a topic that was left out says why.
-            var there = theirs.GetValueOrDefault(name)
-                ?? await ConfigsAsync(link.Source, name, cancellationToken).ConfigureAwait(false);
-            var here = ours.GetValueOrDefault(name)
-                ?? await ConfigsAsync(link.Here, name, cancellationToken).ConfigureAwait(false);
-            var wanted = TopicRules.Configs(there, settings);
-            if (TopicRules.Changes(wanted, here) is { Count: > 0 } changes)
+            var repairs = differences.OfType<TopicDifference>().ToLookup(one => one.IsAbsent, one => one.Topic);
+            var problems = await MirrorLink.ForEachAsync(
+                repairs[false],
+                topic => link.Here.CreatePartitionsAsync(topic.Name, topic.Partitions.Count, false, cancellationToken),
+                cancellationToken).ConfigureAwait(false);
+            if (repairs[true].ToList() is [_, ..] absent)
             {
-                await link.Here
-                    .IncrementalAlterConfigsAsync(ConfigResourceType.Topic, name, changes, false, cancellationToken)
-                    .ConfigureAwait(false);
+                var (copies, _) = await PlanAsync(absent, view.Settings, [], cancellationToken).ConfigureAwait(false);
+                problems.AddRange(await AddAsync(copies, view.Settings, cancellationToken).ConfigureAwait(false));
             }
 
-            if (TopicRules.CannotCompact(wanted, here))
-            {
-                throw new KafkaException(
-                    ErrorCode.InvalidConfig,
-                    $"topic {name} is compacted at the source and tiered here, so it keeps all records: "
-                    + "delete it here, and it is copied again");
-            }
+            await link.NoteAsync(ChangedRoutes(view), cancellationToken).ConfigureAwait(false);
+            return [.. differences.Where(one => one is not TopicDifference), .. Difference.Of(problems)];
         }
     }
 
@@ -106,7 +44,7 @@ internal sealed class TopicSync(MirrorLink link)
         var brokers = await link.Here.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
         ConcurrentDictionary<string, IReadOnlyList<ConfigEntry>> configs = [];
         var problems = await MirrorLink.ForEachAsync(
-            topics.Select(topic => topic.Name),
+            topics.Select(topic => topic.Name).Where(_ => settings.TopicConfigs),
             async name =>
                 configs[name] = await ConfigsAsync(link.Source, name, cancellationToken).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false);
@@ -152,4 +90,28 @@ internal sealed class TopicSync(MirrorLink link)
     public static Task<IReadOnlyList<ConfigEntry>> ConfigsAsync(
         AdminClient admin, string topic, CancellationToken cancellationToken) =>
         admin.DescribeConfigsAsync(ConfigResourceType.Topic, topic, cancellationToken);
+
+    private static IEnumerable<KeyValuePair<string, string?>> ChangedRoutes(MirrorView view)
+    {
+        // The route of a topic that the source has lost stays, since the copy still came that way.
+        var noted = MirrorNotes.Routes.Of(view.Mirror);
+        return from topic in view.Copying.Where(view.HasSource)
+               let route = view.Copies.RouteOf(topic.Name)
+               where route != noted.GetValueOrDefault(topic.Name, "")
+               select MirrorNotes.Routes.Set(topic.Name, route.Length > 0 ? route : null);
+    }
+
+    /// <summary>The topics here that are not the mirror's, if it lacks any of the source's.</summary>
+    private async Task<HashSet<string>> FindTakenAsync(MirrorView view, CancellationToken cancellationToken)
+    {
+        if (!view.Missing.Any())
+        {
+            return [];
+        }
+
+        // The mirror is asked last, so that a topic that it has just got is not taken for another's.
+        var here = await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
+        var mirror = await link.Here.DescribeMirrorAsync(link.Name, cancellationToken).ConfigureAwait(false);
+        return [.. here.Select(topic => topic.Name).Except(mirror.Topics.Select(topic => topic.Name))];
+    }
 }

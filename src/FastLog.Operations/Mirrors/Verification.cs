@@ -35,6 +35,11 @@ public sealed class Verification(MirrorLink link)
 {
     private const int ReadBytesMax = 1 << 20;
     private const int LostConnectionsMax = 15;
+    private const int PassesMax = 3;
+
+    // For how many of its rounds the sync is given time to repair a difference, and for how long at most.
+    private const int RepairRoundsCount = 3;
+    private const long RepairMsMax = 60_000;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
@@ -49,6 +54,37 @@ public sealed class Verification(MirrorLink link)
 
     /// <summary>How many are to be.</summary>
     public long TotalCount { get; private set; }
+
+    /// <summary>Compares all that is not a record, and changes nothing. The source goes on changing, so only those
+    /// differences count that stay as they are while the sync has had time to repair them.</summary>
+    internal async Task<List<Difference>> FindDifferencesAsync(
+        IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    {
+        var (parts, startedAt) = (new MirrorParts(link, _ => false), link.Time.GetTimestamp());
+        for (List<Difference>? before = null; ;)
+        {
+            var view = await link.LookAsync(cancellationToken).ConfigureAwait(false) with { Names = names };
+            if (MirrorStatus.IsSwitched(view.Mirror))
+            {
+                return [];
+            }
+
+            var found = await parts.FindAsync(MirrorParts.Names, view, applies: false, cancellationToken)
+                .ConfigureAwait(false);
+            var lasting = found.FindAll(one => before?.Contains(one) != false);
+            var waitMs = Math.Min(RepairMsMax, (RepairRoundsCount * (long)view.Settings.SyncIntervalMs) + 1_000);
+            if (lasting.Count == 0 || (before is not null && (view.Mirror.IsPaused
+                || lasting.TrueForAll(one => one.Kind == DifferenceKind.Notice)
+                || link.Time.GetElapsedTime(startedAt).TotalMilliseconds > waitMs)))
+            {
+                // The topics of a paused mirror do not copy, as its operator knows.
+                return lasting.FindAll(one => !view.Mirror.IsPaused || one.Kind != DifferenceKind.Pending);
+            }
+
+            before = lasting;
+            await Task.Delay(RetryPause, link.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Compares some topics, or all for no names. A partition that fails does not stop the others.</summary>
     public async Task<List<VerifiedPartition>> RunAsync(
@@ -73,7 +109,7 @@ public sealed class Verification(MirrorLink link)
             try
             {
                 results.Add(range.StartOffset < range.EndOffset
-                    ? await CompareAsync(range, mayRepeat: true, cancellationToken).ConfigureAwait(false)
+                    ? await CompareAsync(range, pass: 1, [], cancellationToken).ConfigureAwait(false)
                     : range);
             }
             catch (Exception e) when (e is KafkaException or RecordFormatException)
@@ -142,17 +178,17 @@ public sealed class Verification(MirrorLink link)
     }
 
     private async Task<VerifiedPartition> CompareAsync(
-        VerifiedPartition range, bool mayRepeat, CancellationToken cancellationToken)
+        VerifiedPartition range, int pass, HashSet<UInt128> watched, CancellationToken cancellationToken)
     {
         var partition = new TopicAndPartition(range.Topic, range.Partition);
         Side[] sides = [new(link.Source, partition, cancellationToken), new(link.Here, partition, cancellationToken)];
         var policies = await Task.WhenAll(sides.Select(side => side.IsCompactedAsync())).ConfigureAwait(false);
-        var comparison = new CopyComparison(policies.Contains(true));
+        var comparison = new CopyComparison(policies[0], policies[1], watched);
         var offset = range.StartOffset;
         while (offset < range.EndOffset && comparison.Difference is null)
         {
             var reached = await StepAsync(sides, comparison, offset, range.EndOffset).ConfigureAwait(false);
-            Interlocked.Add(ref _doneCount, mayRepeat ? reached - offset : 0);
+            Interlocked.Add(ref _doneCount, pass == 1 ? reached - offset : 0);
             offset = reached;
         }
 
@@ -163,15 +199,20 @@ public sealed class Verification(MirrorLink link)
             for (var next = offset; next < end && comparison.HasDoubts;)
             {
                 var reached = await side.ReadAsync(next).ConfigureAwait(false);
-                side.Between(next, reached).ForEach(comparison.Explain);
+                side.Between(next, reached).ForEach(batch => comparison.Explain(batch, side == sides[0]));
                 next = reached;
             }
         }
 
         // A cleaner that overtakes the reader can remove a record behind it, and the tombstone ahead of it.
-        if (comparison.HasDoubts && mayRepeat)
+        // So a doubt must come twice, and that of a lone tombstone can only come from the second pass on.
+        var repeats = pass == 1
+            ? comparison.HasDoubts || comparison.LoneTombstones.Count > 0
+            : comparison.HasDoubts && watched.Count > 0;
+        if (repeats && comparison.Difference is null && pass < PassesMax)
         {
-            return await CompareAsync(range, mayRepeat: false, cancellationToken).ConfigureAwait(false);
+            watched.UnionWith(comparison.LoneTombstones);
+            return await CompareAsync(range, pass + 1, watched, cancellationToken).ConfigureAwait(false);
         }
 
         comparison.Finish();

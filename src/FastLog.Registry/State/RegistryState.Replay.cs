@@ -42,6 +42,17 @@ internal sealed partial record RegistryState
     public RegistryState SkipTo(long offset) =>
         this with { EndOffset = offset, MissingCount = MissingCount + offset - EndOffset };
 
+    /// <summary>Passes the end of the records of a mirror's source. Topics are copied independently, so records here
+    /// may carry ids whose schemas never arrived. Those must not come to mean other schemas.</summary>
+    /// <remarks>An earlier switch may have left no trace here: that of a drill, or one whose marker was not copied.
+    /// So the ids also rise with the time of the switch, by one for each second. Half of them stay for a wrong clock.
+    /// </remarks>
+    public RegistryState AfterSwitch(long unixMs) => this with
+    {
+        ReservedId = Math.Max(
+            (long)HighestPossibleId + SwitchMargin, Math.Min((unixMs / 1_000) - FirstSwitchSecond, int.MaxValue / 2)),
+    };
+
     private static ImmutableDictionary<TKey, ImmutableList<StoredSchema>> Replace<TKey>(
         ImmutableDictionary<TKey, ImmutableList<StoredSchema>> index,
         Func<StoredSchema, TKey> keyOf,

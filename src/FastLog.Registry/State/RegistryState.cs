@@ -13,6 +13,12 @@ internal sealed partial record RegistryState
     /// <summary>About what a version takes in the indexes.</summary>
     private const int VersionBytes = 700;
 
+    /// <summary>How many ids a mirror's source may have given that were never copied.</summary>
+    private const int SwitchMargin = 100_000;
+
+    /// <summary>The first second of 2020, in Unix time.</summary>
+    private const long FirstSwitchSecond = 1_577_836_800;
+
     public static RegistryState Empty { get; } = new();
 
     public MemoryBudget Budget { get; init; } = MemoryBudget.OfProcess;
@@ -34,8 +40,11 @@ internal sealed partial record RegistryState
     /// </summary>
     public long MissingCount { get; private init; }
 
+    /// <summary>The ids up to this one are left to the cluster from which the topic was switched.</summary>
+    public long ReservedId { get; private init; }
+
     /// <summary>No record carries a higher id.</summary>
-    public int HighestPossibleId => int.CreateSaturating(HighestId + MissingCount);
+    public int HighestPossibleId => int.CreateSaturating(Math.Max(HighestId + MissingCount, ReservedId));
 
     /// <summary>The versions of each subject, the oldest first, soft-deleted ones among them.</summary>
     public ImmutableSortedDictionary<string, Versions> BySubject { get; private init; } =

@@ -1,6 +1,7 @@
 using System.Text;
 using FastLog.Records;
 using FastLog.Registry.State;
+using FastLog.Storage.Producers;
 
 namespace FastLog.Registry.Store;
 
@@ -51,5 +52,25 @@ internal static class SchemaBatches
         }
 
         return (records, offset);
+    }
+
+    /// <summary>The markers with which the switch of a mirror has ended the records of its source.
+    /// Compaction keeps them. Those without a timestamp only bridge deleted offsets.</summary>
+    public static Queue<RecordBatchHeader> FindSwitches(ReadOnlySpan<byte> batches, long offset)
+    {
+        Queue<RecordBatchHeader> switches = [];
+        while (!batches.IsEmpty)
+        {
+            var batch = new RecordBatchView(batches);
+            var header = batch.Header;
+            if (ProducerReset.Matches(header) && header.MaxTimestamp > 0 && header.BaseOffset >= offset)
+            {
+                switches.Enqueue(header);
+            }
+
+            batches = batches[batch.Bytes.Length..];
+        }
+
+        return switches;
     }
 }

@@ -246,8 +246,10 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
         }
 
         var (records, nextOffset) = SchemaBatches.Unpack(read.Batches.Span, state.EndOffset);
+        var switches = SchemaBatches.FindSwitches(read.Batches.Span, state.EndOffset);
         foreach (var (offset, record) in records)
         {
+            PassSwitchesBefore(offset);
             state = state.SkipTo(offset).Apply(record, out var problem) with { EndOffset = offset + 1 };
             if (problem is not null)
             {
@@ -255,6 +257,15 @@ internal sealed class SchemaStore(ISchemaTopic topic, TimeProvider time, ILogger
             }
         }
 
+        PassSwitchesBefore(nextOffset);
         return state.SkipTo(read.Batches.IsEmpty ? read.EndOffset : nextOffset) with { TopicId = read.TopicId };
+
+        void PassSwitchesBefore(long offset)
+        {
+            for (; switches.TryPeek(out var marker) && marker.BaseOffset < offset; switches.Dequeue())
+            {
+                state = state.SkipTo(marker.BaseOffset).AfterSwitch(marker.MaxTimestamp);
+            }
+        }
     }
 }

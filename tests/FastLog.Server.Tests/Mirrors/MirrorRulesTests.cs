@@ -21,19 +21,25 @@ public sealed class MirrorRulesTests
     [InlineData(true, "a1|a2|c1", "a1|.|c1", "only the source has offset 1")]
     [InlineData(true, ".|.|c1", "a1|.|c1", "only the copy has offset 0")]
     [InlineData(true, "a1|!a2", ".|!a2", "only the source has offset 0")]
-    public void Logs_are_equal_if_compaction_explains_all_that_one_lacks(
-        bool isCompacted, string source, string copy, string? difference)
-    {
-        var comparison = new CopyComparison(isCompacted);
-        comparison.Compare(Log(source), Log(copy));
-        comparison.Finish();
-        Assert.Equal(difference, comparison.Difference?.Split(',')[0]);
-    }
+    [InlineData(true, "a1|.|c1", "a1|a|c1", "only the copy has offset 1")]
+    [InlineData(true, "a1|a|c1", "a1|.|c1", "only the source has offset 1")]
+    [InlineData(true, "a1|.|c1", ".|a|c1", "only the copy has offset 1")]
+    [InlineData(true, "a1|.|a2", "a1|a|a2", null)]
+    [InlineData(true, "a1|a|.", "a1|a|a", null)]
+    public void Logs_are_equal_if_they_read_as_the_same_table(
+        bool isCompacted, string source, string copy, string? difference) =>
+        Assert.Equal(difference, Compare(isCompacted, isCompacted, source, copy));
+
+    [Theory]
+    [InlineData(".|a2", "a1|a2", "only the copy has offset 0")]
+    [InlineData("a1|a2", ".|a2", null)]
+    public void A_compacted_copy_does_not_excuse_a_source_that_is_not(string source, string copy, string? difference) =>
+        Assert.Equal(difference, Compare(sourceCompacts: false, copyCompacts: true, source, copy));
 
     [Fact]
     public void A_flipped_bit_under_an_equal_checksum_is_a_difference()
     {
-        var (batch, comparison) = (Log("a1")[0], new CopyComparison(isCompacted: false));
+        var (batch, comparison) = (Log("a1")[0], new CopyComparison(false, false));
         var bytes = batch.Bytes.ToArray();
         bytes[^2] ^= 1;
         comparison.Compare([batch], [batch with { Bytes = bytes }]);
@@ -184,6 +190,16 @@ public sealed class MirrorRulesTests
 
         long[]? Cuts(MirroredTopic there, long end) =>
             TopicRules.TakeOver(new("a", topic, null), new("b", topic, there), [end], reverses: true).Cuts;
+    }
+
+    private static string? Compare(bool sourceCompacts, bool copyCompacts, string source, string copy)
+    {
+        var first = new CopyComparison(sourceCompacts, copyCompacts);
+        first.Compare(Log(source), Log(copy));
+        var second = new CopyComparison(sourceCompacts, copyCompacts, first.LoneTombstones);
+        second.Compare(Log(source), Log(copy));
+        second.Finish();
+        return second.Difference?.Split(',')[0];
     }
 
     private static List<StoredBatch> Log(string text)

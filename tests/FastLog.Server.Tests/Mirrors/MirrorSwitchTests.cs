@@ -255,6 +255,7 @@ public sealed class MirrorSwitchTests : TwoSites
         var json = await shell.SucceedAsync("fastlog mirror describe m --json");
         Assert.DoesNotContain("sesame", json);
         Assert.Equal(3, (int)JsonNode.Parse(json)!["offsets"]![0]!["end"]!);
+        await Here.UntilComparedAsync();
         Assert.Matches("ok +mirror +m: mirroring, 0 record", (await shell.RunAsync("fastlog cluster health")).Output);
         await ExpectAsync("mirror verify m", 2, "add --source-config");
         await ExpectAsync("mirror verify m --source-config login", 0, "3 equal records");

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using FastLog.Client;
 using FastLog.Operations.Mirrors;
 using FastLog.Protocol;
@@ -34,7 +35,8 @@ public sealed class MirrorSyncTests : TwoSites
 
         await Source.SetAsync("retention.ms", "888888888");
         await Wait.UntilAsync(async () => await Here.ConfigAsync("retention.ms") == "888888888");
-        Assert.Empty(MirrorStatus.Of(await Here.DescribeAsync()).Problems);
+        await Here.UntilComparedAsync();
+        Assert.Empty(await Here.ProblemsAsync());
         await Source.WriteAsync(2, "new");
         await Source.Admin.CreatePartitionsAsync("t", 2);
         await Source.CommitAsync(2);
@@ -160,7 +162,8 @@ public sealed class MirrorSyncTests : TwoSites
         Assert.Contains("\"id\":1", await RegisterAsync(Here, "int"));
         Assert.Contains("read-only", await RegisterAsync(Here, "long"));
         await PromoteAsync();
-        Assert.Contains("\"version\":1", await RegisterAsync(Here, "long"));
+        var id = (int)JsonNode.Parse(await RegisterAsync(Here, "long"))!["id"]!;
+        Assert.InRange(id, 100_000, int.MaxValue / 2);
 
         await RegisterAsync(Source, "float");
         await Source.MirrorAsync(Here, reverses: true);

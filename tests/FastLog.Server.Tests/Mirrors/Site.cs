@@ -1,9 +1,11 @@
+using System.Diagnostics;
 using System.Text;
 using FastLog.Client;
 using FastLog.Hosting;
 using FastLog.Network;
 using FastLog.Operations.Mirrors;
 using FastLog.Protocol;
+using FastLog.Security.Authorization;
 using FastLog.Server.Tests.Advice;
 
 namespace FastLog.Server.Tests.Mirrors;
@@ -80,6 +82,19 @@ internal sealed class Site : IAsyncDisposable
 
     public Task UntilProblemAsync(string text) => Wait.UntilAsync(
         async () => MirrorStatus.Of(await DescribeAsync()).Problems.Any(problem => problem.Contains(text)), text);
+
+    public async Task<IReadOnlyList<string>> ProblemsAsync() => MirrorStatus.Of(await DescribeAsync()).Problems;
+
+    /// <summary>Waits for a complete comparison that begins after this call.</summary>
+    public Task UntilComparedAsync()
+    {
+        var watch = Stopwatch.StartNew();
+        return Wait.UntilAsync(
+            async () => watch.ElapsedMilliseconds > MirrorStatus.Of(await DescribeAsync()).ComparedMs);
+    }
+
+    public Task UntilAclsAsync(params AclBinding[] acls) =>
+        Wait.UntilAsync(async () => (await Admin.DescribeAclsAsync(new())).ToHashSet().SetEquals(acls));
 
     public async Task WriteAsync(int count, string topic = "t")
     {

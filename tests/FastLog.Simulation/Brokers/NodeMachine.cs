@@ -13,6 +13,7 @@ using FastLog.Simulation.Tiering;
 using FastLog.Storage;
 using FastLog.Tiering;
 using FastLog.Tiering.Stores;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Simulation.Brokers;
 
@@ -61,6 +62,9 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
 
     /// <summary>How much longer than usual a sync takes, that of its metadata too.</summary>
     public int SlowSyncMs { get; set; }
+
+    /// <summary>Starts what the executable runs beside a node once it serves.</summary>
+    public Func<BrokerServer, ILoggerFactory, IAsyncDisposable>? StartBeside { get; set; }
 
     public override string Host => cluster.Plan.HostOf(Id);
 
@@ -231,11 +235,13 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
             var server = await BrokerServer.OpenAsync(Config, Disk, new NodeLog(World, this, HasCause), Clock);
             Observe(server);
             await TryJoinAsync(server);
+            var beside = IsServing ? StartBeside?.Invoke(server, new NodeLog(World, this, HasCause)) : null;
             if (await Task.WhenAny(server.Failed, _stopAsked.Task) == server.Failed)
             {
                 throw new IOException(await server.Failed);
             }
 
+            await (beside?.DisposeAsync() ?? default);
             await (await _stopAsked.Task ? server.DisposeAsync().AsTask() : server.AbortAsync());
             After(0, base.Stop);
         }

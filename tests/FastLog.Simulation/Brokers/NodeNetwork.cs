@@ -7,7 +7,7 @@ using FastLog.Simulation.Machines;
 namespace FastLog.Simulation.Brokers;
 
 /// <summary>The simulated network as one run of a node sees it.</summary>
-internal sealed class NodeNetwork(BrokerCluster cluster, NodeMachine machine) : INetwork
+internal sealed class NodeNetwork(BrokerCluster cluster, SimulatedMachine machine) : INetwork
 {
     public IReadOnlyList<IAcceptor> Listen(string host, int port, NetworkOptions options)
     {
@@ -37,7 +37,7 @@ internal sealed class NodeNetwork(BrokerCluster cluster, NodeMachine machine) : 
         }
     }
 
-    private sealed class Acceptor(SimulatedNetwork network, NodeMachine machine, int port) : IAcceptor
+    private sealed class Acceptor(SimulatedNetwork network, SimulatedMachine machine, int port) : IAcceptor
     {
         private readonly Queue<NodeSocket> _backlog = new();
         private TaskCompletionSource? _added;

@@ -1,6 +1,9 @@
 using System.Runtime.CompilerServices;
+using FastLog.Protocol;
+using FastLog.Protocol.Messages;
 using FastLog.Replication.Mirroring;
 using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Machines;
 
 namespace FastLog.Simulation.Mistakes;
 
@@ -37,4 +40,16 @@ internal sealed class WriteBeforeSwitch : MirrorMistake
 {
     protected override void OnSwitching(MirroredPartition mirrored) =>
         mirrored.Append(new(TestBatches.Make(baseOffset: mirrored.Partition.Log.LogEndOffset)));
+}
+
+/// <summary>The sync takes a revocation for done that has deleted nothing.</summary>
+internal sealed class RevocationDropped : BrokerMistake
+{
+    public override void Ask(SimulatedMachine caller, IRequest request)
+    {
+        if (caller is NodeMachine && request is DeleteAclsRequest deletion)
+        {
+            deletion.Filters[0].PrincipalFilter = "User:nobody";
+        }
+    }
 }

@@ -8,22 +8,21 @@ namespace FastLog.Server.Commands.Health;
 /// <summary>The line of <c>cluster health</c> on a mirror.</summary>
 internal static class MirrorChecks
 {
-    private const long LagMsMax = 300_000;
-
     /// <summary>Only a partition that needs an operator is a failure: with all else this cluster is sound.</summary>
     public static HealthCheck Of(MirrorStatus mirror)
     {
         var status = mirror switch
         {
             { State: MirrorState.Failed } => HealthStatus.Failed,
-            { State: MirrorState.Mirroring or MirrorState.Switched, Problems: [], LagMs: not > LagMsMax } =>
-                HealthStatus.Ok,
+            { IsHealthy: true } => HealthStatus.Ok,
             _ => HealthStatus.Warning,
         };
+        var more = mirror.Problems.Count > 1 ? $" (and {mirror.Problems.Count - 1} more)" : "";
         return new HealthCheck(
             "mirror",
             status,
-            string.Join("; ", mirror.Problems.Take(1).Prepend($"{mirror.Name}: {MirrorOutput.Sentence(mirror)}")),
-            status == HealthStatus.Ok ? null : $"'fastlog mirror describe {mirror.Name}' shows its topics.");
+            string.Join("; ", mirror.Problems.Take(1).Prepend($"{mirror.Name}: {MirrorOutput.Sentence(mirror)}"))
+                + more,
+            status == HealthStatus.Ok ? null : $"'fastlog mirror describe {mirror.Name}' shows its topics and problems.");
     }
 }

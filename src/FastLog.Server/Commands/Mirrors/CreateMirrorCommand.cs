@@ -1,6 +1,5 @@
 using System.CommandLine;
 using FastLog.Client;
-using FastLog.Hosting.Mirrors;
 using FastLog.Operations.Mirrors;
 using FastLog.Server.Commands.Output;
 
@@ -52,7 +51,10 @@ internal static class CreateMirrorCommand
                 : $"mirror {name} is copying: 'fastlog mirror describe {name}' shows how far it is";
             MirrorCommand.Print(
                 parsed,
-                new Document(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes),
+                new Document(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes)
+                {
+                    LeftOut = plan.LeftOut,
+                },
                 (document, writer) => Write(document, ending, writer));
             return plan.Warnings.Count > 0 ? CommandLine.WarningExitCode : 0;
         });
@@ -64,7 +66,8 @@ internal static class CreateMirrorCommand
     {
         try
         {
-            var acls = await new AclSync(link).ReadAsync(settings.Selects, cancellationToken).ConfigureAwait(false);
+            var acls = await new AclSync(link, _ => false).ReadAsync(settings.Selects, cancellationToken)
+                .ConfigureAwait(false);
             return acls.Source.Count;
         }
         catch (KafkaException e)
@@ -88,6 +91,11 @@ internal static class CreateMirrorCommand
         writer.WriteLine();
         writer.WriteLine($"from cluster {ShownText.Of(plan.SourceClusterId ?? "")}: {plan.Topics.Count} topic(s), "
             + $"the offsets of {plan.Groups.Count} group(s), {plan.Acls} ACL(s)");
+        if (plan.LeftOut.Count > 0)
+        {
+            writer.WriteLine($"left out unless --topics chooses them: {ShownText.Of(string.Join(", ", plan.LeftOut))}");
+        }
+
         MirrorOutput.WriteWarnings(plan.Warnings, writer);
         writer.WriteLine(ending);
     }
@@ -99,5 +107,8 @@ internal static class CreateMirrorCommand
         List<string> Groups,
         int Acls,
         List<string> Warnings,
-        bool Executed);
+        bool Executed)
+    {
+        public required List<string> LeftOut { get; init; }
+    }
 }

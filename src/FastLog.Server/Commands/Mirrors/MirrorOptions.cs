@@ -37,6 +37,9 @@ internal sealed class MirrorOptions(bool needsSource)
     private readonly Option<long?> _throttle =
         Of<long?>("--throttle", "BYTES", "Copy at most this many bytes per second to each broker; 0 for no limit.");
 
+    private readonly Option<bool?> _topicConfigs = Of<bool?>(
+        "--topic-configs", "true|false", "Whether the configs of topics follow: true (the default) or false.");
+
     private readonly Option<bool?> _groups =
         Of<bool?>("--groups", "true|false", "Whether the offsets of groups follow: true (the default) or false.");
 
@@ -51,8 +54,8 @@ internal sealed class MirrorOptions(bool needsSource)
     /// <summary>The options, for one command.</summary>
     public Option[] All =>
     [
-        _from, SourceConfig.Option(), _topics, _exclude, _configs, _replicationFactor, _throttle, _groups, _acls,
-        _interval,
+        _from, SourceConfig.Option(), _topics, _exclude, _configs, _replicationFactor, _throttle, _topicConfigs,
+        _groups, _acls, _interval,
     ];
 
     /// <summary>The settings that a command line asks for, and the request that creates or updates a mirror.</summary>
@@ -63,10 +66,12 @@ internal sealed class MirrorOptions(bool needsSource)
         var settings = new MirrorSettings
         {
             Topics = parsed.GetValue(_topics) ?? old.Topics,
+            IsPatternGiven = parsed.GetValue(_topics) is not null || old.IsPatternGiven,
             Exclude = parsed.GetValue(_exclude) ?? old.Exclude,
             Configs = (parsed.GetValue(_configs) ?? []).Select(ConfigOf).UnionBy(old.Configs, config => config.Key)
                 .Where(config => config.Value.Length > 0).ToDictionary(),
             ReplicationFactor = parsed.GetValue(_replicationFactor) ?? old.ReplicationFactor,
+            TopicConfigs = parsed.GetValue(_topicConfigs) ?? old.TopicConfigs,
             Groups = parsed.GetValue(_groups) ?? old.Groups,
             Acls = parsed.GetValue(_acls) ?? old.Acls,
             SyncIntervalMs = parsed.GetValue(_interval) ?? old.SyncIntervalMs,

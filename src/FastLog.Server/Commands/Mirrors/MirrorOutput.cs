@@ -14,6 +14,7 @@ internal sealed record MirrorDocument : MirrorStatus
     {
         (Source, SourceClusterId, SourceConfig) = (mirror.BootstrapServers, mirror.SourceClusterId, mirror.Properties);
         (Throttle, Settings) = (mirror.BytesPerSecond, MirrorSettings.In(mirror.Notes));
+        Comparisons = mirror.Comparisons;
         Topics = topics.ConvertAll(topic => Of(topic.Name, topic.Partitions));
         Offsets = [.. topics.SelectMany(topic => topic.Partitions).Select(one => new PartitionRow(
             one.Partition.Topic,
@@ -35,6 +36,8 @@ internal sealed record MirrorDocument : MirrorStatus
 
     public MirrorSettings Settings { get; }
 
+    public IReadOnlyList<MirrorComparison> Comparisons { get; }
+
     public List<MirrorStatus> Topics { get; }
 
     public List<PartitionRow> Offsets { get; }
@@ -48,7 +51,7 @@ internal static class MirrorOutput
 {
     public static string Word(MirrorState state) => JsonNamingPolicy.CamelCase.ConvertName(state.ToString());
 
-    /// <summary>The state and the lag in a few words.</summary>
+    /// <summary>The state, the lag and the age of the comparison in a few words.</summary>
     public static string Sentence(MirrorStatus status) => status switch
     {
         { LagRecords: { } records, LagMs: { } ms } =>
@@ -56,7 +59,7 @@ internal static class MirrorOutput
         { State: MirrorState.Switching or MirrorState.Switched } => Word(status.State),
         { Partitions: 0 } => $"{Word(status.State)}, no topics",
         _ => $"{Word(status.State)}, lag unknown",
-    };
+    } + (status.ComparedMs is { } ageMs ? $", compared {Age.Show(ageMs)} ago" : "");
 
     public static void WriteTable(string header, IEnumerable<MirrorStatus> rows, TextWriter writer)
     {
@@ -78,8 +81,8 @@ internal static class MirrorOutput
         Line("security", string.Join(' ', mirror.SourceConfig.Select(one => $"{one.Key}={one.Value ?? "[hidden]"}")));
         Line("topics", settings.Topics);
         Line("exclude", settings.Exclude);
-        Line("syncs", $"topics, configs{(settings.Groups ? ", groups" : "")}{(settings.Acls ? ", ACLs" : "")}, "
-            + $"every {Age.Show(settings.SyncIntervalMs)}");
+        Line("syncs", $"topics{(settings.TopicConfigs ? ", configs" : "")}{(settings.Groups ? ", groups" : "")}"
+            + $"{(settings.Acls ? ", ACLs" : "")}, every {Age.Show(settings.SyncIntervalMs)}");
         Line("configs", string.Join(' ', settings.Configs.Select(config => $"{config.Key}={config.Value}")));
         Line("throttle", mirror.Throttle > 0 ? $"{ByteSize.Show(mirror.Throttle)}/s to each broker" : "");
         writer.WriteLine();

@@ -61,9 +61,14 @@ internal static class SwitchCommands
             var mirror =
                 await here.DescribeMirrorAsync(MirrorCommand.NameIn(parsed), cancellationToken).ConfigureAwait(false);
             var chosen = MirrorSwitch.Choose(mirror, parsed.GetValue(topics) ?? []);
-            return await MirrorSwitch
+            var report = await MirrorSwitch
                 .RunAsync(here, mirror.Name, chosen, MirrorSwitch.Failover, progress, cancellationToken)
                 .ConfigureAwait(false);
+            return report with
+            {
+                ComparedMs = MirrorStatus.Of(mirror).ComparedMs,
+                Differences = [.. MirrorStatus.DifferencesOf(mirror)],
+            };
         });
         return command;
     }
@@ -131,6 +136,22 @@ internal static class SwitchCommands
         {
             writer.WriteLine($"moved group {ShownText.Of(moved.Key)} back: "
                 + $"it had read more of {string.Join(", ", moved)} than was copied");
+        }
+
+        foreach (var moved in report.MovedForward.GroupBy(one => one.Group, one => one.Topic))
+        {
+            writer.WriteLine($"moved group {ShownText.Of(moved.Key)} forward to the start of "
+                + $"{string.Join(", ", moved)}: the records before it are deleted");
+        }
+
+        if (report.ComparedMs is { } ageMs)
+        {
+            writer.WriteLine($"topics, configs, groups, ACLs and schemas were compared {Age.Show(ageMs)} before");
+        }
+
+        foreach (var difference in report.Differences)
+        {
+            writer.WriteLine($"not in sync: {ShownText.Of(difference)}");
         }
 
         MirrorOutput.WriteWarnings(report.Warnings, writer);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using FastLog.Cluster.Health;
 using FastLog.Operations.Mirrors;
+using FastLog.Protocol;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Output;
 
@@ -16,18 +17,28 @@ internal static class VerifyMirrorCommand
     {
         var topics = MirrorCommand.Topics();
         var command = MirrorCommand.Named(
-            "verify", "Read both sides, and compare them by checksum.", topics, SourceConfig.Option());
+            "verify", "Compare the records, configs, groups and ACLs of both sides.", topics, SourceConfig.Option());
         command.SetRun(async (parsed, cancellationToken) =>
         {
             try
             {
-                var partitions =
+                var (partitions, differences, mirror) =
                     await VerifyAsync(parsed, parsed.GetValue(topics) ?? [], cancellationToken).ConfigureAwait(false);
                 var nothing = HealthCheck.Warning("verify", "the mirror has no topics", "Check its patterns.");
-                var report =
-                    CheckReport.Of([.. partitions.GroupBy(one => one.Topic).SelectMany(Judge).DefaultIfEmpty(nothing)]);
-                MirrorCommand.Print(
-                    parsed, new { report.Status, Partitions = partitions }, (_, writer) => report.Write(false, writer));
+                var report = CheckReport.Of([
+                    .. partitions.GroupBy(one => one.Topic).SelectMany(Judge).DefaultIfEmpty(nothing),
+                    .. Judge(differences, mirror),
+                ]);
+                var texts = differences.ToLookup(one => one.Kind == DifferenceKind.Notice, one => one.Text);
+                var document = new
+                {
+                    report.Status,
+                    Partitions = partitions,
+                    Differences = texts[false],
+                    Warnings = texts[true],
+                    mirror.ComparedMs,
+                };
+                MirrorCommand.Print(parsed, document, (_, writer) => report.Write(false, writer));
                 return report.ExitCode();
             }
             catch (OperationCanceledException)
@@ -38,7 +49,7 @@ internal static class VerifyMirrorCommand
         return command;
     }
 
-    private static async Task<List<VerifiedPartition>> VerifyAsync(
+    private static async Task<(List<VerifiedPartition>, List<Difference>, MirrorStatus)> VerifyAsync(
         ParseResult parsed, string[] topics, CancellationToken cancellationToken)
     {
         await using var here = ClientCommand.Connect(parsed);
@@ -51,7 +62,19 @@ internal static class VerifyMirrorCommand
                 + $"{ByteSize.Show(verification.ReadBytes)}, {ByteSize.Show((long)rate)}/s",
             () => verification.ReadBytes,
             plainPeriodMs: PlainProgressMs);
-        return await verification.RunAsync(topics, cancellationToken).ConfigureAwait(false);
+        var partitions = await verification.RunAsync(topics, cancellationToken).ConfigureAwait(false);
+        var differences = await verification.FindDifferencesAsync(topics, cancellationToken).ConfigureAwait(false);
+        mirror = await here.DescribeMirrorAsync(mirror.Name, cancellationToken).ConfigureAwait(false);
+        return (partitions, differences, MirrorStatus.Of(mirror));
+    }
+
+    private static IEnumerable<HealthCheck> Judge(List<Difference> differences, MirrorStatus mirror)
+    {
+        var age = mirror.ComparedMs is { } ageMs ? $"; the sync compared them {Age.Show(ageMs)} ago" : "";
+        var equal = HealthCheck.Ok("sync", $"topics, configs, groups, ACLs and schemas do not differ{age}");
+        var checks = differences.Select(one => new HealthCheck(
+            "sync", one.Kind == DifferenceKind.Notice ? HealthStatus.Warning : HealthStatus.Failed, one.Text));
+        return mirror.State == MirrorState.Switched ? checks : checks.DefaultIfEmpty(equal);
     }
 
     private static IEnumerable<HealthCheck> Judge(IGrouping<string, VerifiedPartition> topic)

@@ -1,0 +1,115 @@
+using FastLog.Security.Authorization;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>An ACL that only one side has, and that the sync creates or deletes here.</summary>
+internal sealed record AclDifference(AclBinding Acl, bool IsAtSource)
+    : Difference(IsAtSource ? $"the copy lacks the ACL '{Acl}'" : $"the source has revoked the ACL '{Acl}'")
+{
+    /// <summary>Whatever takes a right away comes first: new denials, revoked grants, new grants, revoked denials.
+    /// </summary>
+    public int Rank => Acl.Permission == AclPermissionType.Deny ? (IsAtSource ? 0 : 3) : (IsAtSource ? 2 : 1);
+}
+
+/// <summary>The names of some topics, groups or transactional ids, by the cluster on which they live.</summary>
+internal sealed record Residents(HashSet<string> Here, HashSet<string> AtSource);
+
+/// <summary>Decides who owns an ACL, and compares the ACLs of both sides. It asks nobody.</summary>
+/// <remarks>An ACL belongs to the cluster on which its resources live. Of those that belong to the source, the sync
+/// deletes only the ones that it has noted as the source's.</remarks>
+/// <param name="view">The mirror.</param>
+/// <param name="residents">The resources by their type.</param>
+/// <param name="taken">The topics of this cluster that the mirror does not copy.</param>
+internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Residents> residents, HashSet<string> taken)
+{
+    private enum Owner
+    {
+        Source,
+        Here,
+
+        /// <summary>It covers resources on both sides, so neither side may change it for the other.</summary>
+        Both,
+
+        /// <summary>It is about nothing that this mirror copies.</summary>
+        Other,
+    }
+
+    /// <summary>The topic that an ACL names; null for patterns and for other resources.</summary>
+    public static string? TopicOf(AclBinding acl) =>
+        acl.ResourceType == AclResourceType.Topic && NamesOne(acl) ? acl.ResourceName : null;
+
+    /// <summary>Whether an ACL is about applications. Those that administer the source stay there.</summary>
+    public static bool Follows(AclBinding acl, Func<string, bool> isFollowed) => TopicOf(acl) is { } topic
+        ? isFollowed(topic)
+        : acl.ResourceType is AclResourceType.Topic or AclResourceType.Group or AclResourceType.TransactionalId;
+
+    /// <summary>The differences, and the changes of notes on ACLs that stay as they are.</summary>
+    /// <param name="source">The source's ACLs.</param>
+    /// <param name="here">This cluster's.</param>
+    /// <param name="isFromHere">Whether the source has an ACL only as a copy of this cluster's.</param>
+    public (List<Difference> Differences, List<KeyValuePair<string, string?>> Notes) Compare(
+        IReadOnlyList<AclBinding> source, IReadOnlyList<AclBinding> here, Func<AclBinding, bool> isFromHere)
+    {
+        var (theirs, ours, noted) = (source.ToHashSet(), here.ToHashSet(), MirrorNotes.Acls.Of(view.Mirror));
+        var isReversed = view.Mirror.Topics.Any(topic => topic.IsCopying && view.Copies.WasSwitched(topic.Name));
+        List<Difference> differences = [];
+        List<KeyValuePair<string, string?>> notes = [];
+        foreach (var acl in source.Union(here).Where(acl => TopicOf(acl) is not { } topic || view.Concerns(topic)))
+        {
+            var (owner, route) = (OwnerOf(acl), noted.GetValueOrDefault($"{acl}"));
+            var isRevoked = !theirs.Contains(acl) && (route is not null || view.Copies.WasSwitched(acl));
+            var isNew = !ours.Contains(acl) && !isFromHere(acl) && !GrantsOnTakenTopic(acl);
+            if (owner == Owner.Here && route is not null)
+            {
+                notes.Add(MirrorNotes.Acls.Set($"{acl}", null));
+            }
+            else if (owner == Owner.Both && (isRevoked || isNew))
+            {
+                differences.Add(new($"only {(isNew ? "the source" : "this cluster")} has the ACL '{acl}'. It also "
+                    + "covers what lives here, so it does not follow: make both sides alike yourself"));
+            }
+            else if (owner == Owner.Source && (isRevoked || isNew))
+            {
+                differences.Add(new AclDifference(acl, isNew));
+            }
+            else if (owner == Owner.Source && isReversed && !theirs.Contains(acl))
+            {
+                differences.Add(new(
+                    $"only this cluster has the ACL '{acl}': delete it if it was revoked", DifferenceKind.Notice));
+            }
+            else if (owner == Owner.Source && ours.Contains(acl) && !isFromHere(acl)
+                && (route is not null || isReversed) && route != view.Copies.RouteOf(acl))
+            {
+                // After a reversal, the ACLs that both sides have belong to the new source.
+                notes.Add(MirrorNotes.Acls.Set($"{acl}", view.Copies.RouteOf(acl)));
+            }
+        }
+
+        return (differences, notes);
+    }
+
+    private static bool NamesOne(AclBinding acl) =>
+        acl.PatternType == AclPatternType.Literal && acl.ResourceName != AclBinding.Wildcard;
+
+    private static bool Covers(AclBinding acl, HashSet<string> names) =>
+        NamesOne(acl) ? names.Contains(acl.ResourceName)
+        : acl.PatternType == AclPatternType.Literal ? names.Count > 0
+        : names.Any(name => name.StartsWith(acl.ResourceName, StringComparison.Ordinal));
+
+    // The source's users get no rights on a topic that only has the same name. Denials follow, because wildcards do.
+    private bool GrantsOnTakenTopic(AclBinding acl) =>
+        acl.Permission == AclPermissionType.Allow && TopicOf(acl) is { } topic && taken.Contains(topic);
+
+    private Owner OwnerOf(AclBinding acl)
+    {
+        if (!residents.TryGetValue(acl.ResourceType, out var names))
+        {
+            return Owner.Other;
+        }
+
+        // The patterns say only what is added: a topic that they no longer choose goes on copying.
+        return Covers(acl, names.Here) ? (Covers(acl, names.AtSource) ? Owner.Both : Owner.Here)
+            : Follows(acl, topic => names.AtSource.Contains(topic) || view.Settings.Selects(topic)) ? Owner.Source
+            : Owner.Other;
+    }
+}

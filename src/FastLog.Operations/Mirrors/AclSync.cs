@@ -1,0 +1,160 @@
+using FastLog.Client;
+using FastLog.Protocol;
+using FastLog.Security.Authorization;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>Reads the ACLs of both sides, and makes the changes that <see cref="AclRules"/> finds.</summary>
+/// <param name="link">The clusters.</param>
+/// <param name="isCopying">Whether a topic is still copied. It is asked right before each change.</param>
+internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
+{
+    private const int CreationsAtOnceMax = 1_000;
+
+    private SourceCopies _copiesBefore = SourceCopies.None;
+
+    /// <summary>The source's ACLs that follow, and this cluster's. Both are empty if the source has no authorizer.
+    /// </summary>
+    /// <exception cref="KafkaException">One side refuses, or only the source has an authorizer.</exception>
+    public async Task<(List<AclBinding> Source, IReadOnlyList<AclBinding> Here)> ReadAsync(
+        Func<string, bool> isFollowed, CancellationToken cancellationToken)
+    {
+        // This cluster comes first. Otherwise an ACL that a promotion revokes in between would seem to be missing.
+        var here = await MirrorLink.IfSecuredAsync(link.Here.DescribeAclsAsync(new(), cancellationToken))
+            .ConfigureAwait(false);
+        var all = await MirrorLink.IfSecuredAsync(link.Source.DescribeAclsAsync(new(), cancellationToken))
+            .ConfigureAwait(false);
+        var source = all?.Where(acl => AclRules.Follows(acl, isFollowed)).ToList();
+        return source is { Count: > 0 } && here is null
+            ? throw new KafkaException(
+                ErrorCode.SecurityDisabled, "the source has ACLs, but authorizer.class.name is not set here")
+            : (source ?? [], source is null ? [] : here ?? []);
+    }
+
+    public async Task<Comparison> CompareAsync(MirrorView view, CancellationToken cancellationToken)
+    {
+        if (!view.Settings.Acls)
+        {
+            return Comparison.Of();
+        }
+
+        var copied = view.Mirror.Topics.Where(topic => topic.IsCopying).Select(topic => topic.Name).ToHashSet();
+        var (source, here) = await ReadAsync(
+            topic => copied.Contains(topic) || view.Settings.Selects(topic), cancellationToken).ConfigureAwait(false);
+
+        // A mirror at the source notes an ACL before it creates it, and until it has deleted it. So an ACL that it had
+        // at the reading is noted before or after. The look before covers a broker whose metadata is a moment older.
+        var after = view.Copies == SourceCopies.None
+            ? view.Copies
+            : await SourceCopies.ReadAsync(link, cancellationToken).ConfigureAwait(false);
+        SourceCopies[] looks = [_copiesBefore, view.Copies, after];
+        _copiesBefore = after;
+        var mayBeTaken = source.Except(here).Any(acl => !AclRules.Follows(acl, copied.Contains));
+        var topics = mayBeTaken ? await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false) : [];
+        var residents = await FindResidentsAsync(view, copied, [.. source, .. here], cancellationToken)
+            .ConfigureAwait(false);
+        var (differences, notes) = new AclRules(view, residents, [.. topics.Select(one => one.Name).Except(copied)])
+            .Compare(source, here, acl => looks.Any(copies => copies.IsFromHere(acl)));
+        return new Comparison(differences, ApplyAsync);
+
+        async Task<List<Difference>> ApplyAsync()
+        {
+            await link.NoteAsync(notes, cancellationToken).ConfigureAwait(false);
+            var left = differences.FindAll(one => one is not AclDifference);
+            foreach (var some in differences.OfType<AclDifference>().GroupBy(one => one.Rank).OrderBy(rank => rank.Key)
+                .SelectMany(rank => rank.Chunk(CreationsAtOnceMax)))
+            {
+                if (!copied.All(isCopying))
+                {
+                    return [.. left, new("a switch has given ACLs another owner", DifferenceKind.Pending)];
+                }
+
+                var changing = some[0].IsAtSource
+                    ? CreateAsync(some, view.Copies, cancellationToken)
+                    : MirrorLink.ForEachAsync(some, one => DeleteAsync(one, cancellationToken), cancellationToken);
+                left.AddRange(Difference.Of(await changing.ConfigureAwait(false)));
+            }
+
+            return left;
+        }
+    }
+
+    private static async Task NameFailureAsync(AclDifference difference, Task changing)
+    {
+        try
+        {
+            await changing.ConfigureAwait(false);
+        }
+        catch (KafkaException e)
+        {
+            throw new KafkaException(e.ErrorCode, $"{difference.Text}: {e.Message}", e);
+        }
+    }
+
+    private async Task<Dictionary<AclResourceType, Residents>> FindResidentsAsync(
+        MirrorView view, HashSet<string> copied, List<AclBinding> acls, CancellationToken cancellationToken)
+    {
+        var switched = MirrorNotes.Switched.Of(view.Mirror).Keys;
+        var topics = new Residents([.. switched.Concat(view.Copies.TopicsFromHere).Except(copied)], copied);
+        var (groups, producers) = (new Residents([], []), new Residents([], []));
+        if (topics.Here.Count > 0 && acls.Exists(acl => acl.ResourceType == AclResourceType.Group))
+        {
+            var listed = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+            var (read, problems) = await GroupSync
+                .ReadAsync(link.Here, listed, [.. topics.Here, .. copied], cancellationToken).ConfigureAwait(false);
+            groups = problems is [var problem, ..]
+                ? throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem)
+                : new(ReadersOf(topics.Here), ReadersOf(copied));
+
+            HashSet<string> ReadersOf(HashSet<string> names) =>
+                [.. read.Where(group => group.In(names.Contains).Offsets.Count > 0).Select(group => group.Id)];
+        }
+
+        // Transactional ids are not copied, so one that this cluster knows has been used here.
+        if (switched.Count > 0 && acls.Exists(acl => acl.ResourceType == AclResourceType.TransactionalId))
+        {
+            var listed =
+                await link.Here.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+            producers.Here.UnionWith(listed.Select(one => one.TransactionalId));
+            producers.AtSource.UnionWith(acls
+                .Where(acl => acl.ResourceType == AclResourceType.TransactionalId).Select(acl => acl.ResourceName)
+                .Except(producers.Here));
+        }
+
+        return new()
+        {
+            [AclResourceType.Topic] = topics,
+            [AclResourceType.Group] = groups,
+            [AclResourceType.TransactionalId] = producers,
+        };
+    }
+
+    private async Task<List<string>> CreateAsync(
+        AclDifference[] missing, SourceCopies copies, CancellationToken cancellationToken)
+    {
+        // The note comes first: an ACL that nobody remembers would never be revoked.
+        var notes = missing.Select(one => MirrorNotes.Acls.Set($"{one.Acl}", copies.RouteOf(one.Acl)));
+        await link.NoteAsync(notes, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await link.Here.CreateAclsAsync([.. missing.Select(one => one.Acl)], cancellationToken)
+                .ConfigureAwait(false);
+            return [];
+        }
+        catch (KafkaException e) when (!e.IsRetriable)
+        {
+            // The error does not say which ACLs are refused.
+            return await MirrorLink.ForEachAsync(
+                missing,
+                one => NameFailureAsync(one, link.Here.CreateAclsAsync([one.Acl], cancellationToken)),
+                cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task DeleteAsync(AclDifference revoked, CancellationToken cancellationToken)
+    {
+        await NameFailureAsync(revoked, link.Here.DeleteAclsAsync(AclFilter.Exactly(revoked.Acl), cancellationToken))
+            .ConfigureAwait(false);
+        await link.NoteAsync([MirrorNotes.Acls.Set($"{revoked.Acl}", null)], cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,36 @@
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>One way in which a copy is not like its source.</summary>
+/// <param name="Text">What differs, and what the operator can do if the sync cannot repair it.</param>
+/// <param name="Kind">What it means for the mirror.</param>
+internal record Difference(string Text, DifferenceKind Kind = DifferenceKind.Open)
+{
+    public static List<Difference> Of(IEnumerable<string> texts) => [.. texts.Select(text => new Difference(text))];
+}
+
+/// <summary>What a difference means for a mirror.</summary>
+internal enum DifferenceKind
+{
+    /// <summary>The mirror is not in sync until it is repaired.</summary>
+    Open,
+
+    /// <summary>Something could not be compared yet, so the comparison does not count as complete.</summary>
+    Pending,
+
+    /// <summary>The item belongs to this cluster and stays as it is, but the operator should know before a switch.
+    /// </summary>
+    Notice,
+}
+
+/// <summary>What one part of the sync has found by reading both clusters. Nothing has been changed yet.</summary>
+/// <param name="Differences">All differences.</param>
+/// <param name="ApplyAsync">Repairs those that can be repaired, and returns the others.</param>
+internal sealed record Comparison(List<Difference> Differences, Func<Task<List<Difference>>> ApplyAsync)
+{
+    /// <summary>How much older than the reading the state is that the copy has afterwards.</summary>
+    public long LagMs { get; init; }
+
+    /// <summary>A comparison that has found nothing to repair.</summary>
+    public static Comparison Of(params List<Difference> differences) =>
+        new(differences, () => Task.FromResult(differences));
+}

@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using FastLog.Client;
+using FastLog.Operations.Groups;
+
+namespace FastLog.Operations.Mirrors;
+
+/// <summary>Puts every group within the logs of topics that have been switched. The start of a copy follows the source
+/// at once and offsets only with the next sync, so a group can stand below it. Its consumers would then reset, by
+/// default to the end, and skip all that they had not read.</summary>
+internal static class GroupBounds
+{
+    /// <returns>The groups that were moved forward and back, and why others could not be checked or moved.</returns>
+    public static async Task<(List<MovedGroup> Forward, List<MovedGroup> Back, List<string> Problems)> EnforceAsync(
+        AdminClient here, HashSet<string> topics, CancellationToken cancellationToken)
+    {
+        // A share group begins at the start of the log by itself.
+        var listed = await here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var (groups, problems) = await GroupSync
+            .ReadAsync(here, listed.Where(group => group.Type != GroupPositions.ShareType), topics, cancellationToken)
+            .ConfigureAwait(false);
+        problems.AddRange(GroupSync.Uncoordinated(
+            await OffsetsTopic.PartitionsAsync(here, cancellationToken).ConfigureAwait(false)));
+
+        // The ends are asked for after the offsets, or a group that reads on would seem to be beyond them.
+        var survey = new OffsetSurvey(here, groups.SelectMany(group => group.Offsets.Keys).Distinct());
+        var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
+        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        problems.AddRange(survey.Missing.Select(missing => missing.Message!));
+        ConcurrentQueue<(MovedGroup Group, bool IsForward)> moves = [];
+        problems.AddRange(await MirrorLink.ForEachAsync(groups, MoveAsync, cancellationToken).ConfigureAwait(false));
+        var moved = moves.Distinct().OrderBy(one => one.Group.Group, StringComparer.Ordinal)
+            .ToLookup(one => one.IsForward, one => one.Group);
+        return ([.. moved[true]], [.. moved[false]], problems);
+
+        async Task MoveAsync(GroupPositions group)
+        {
+            var within = OffsetRules.Within(group, starts, ends);
+            if (!await within.TryWriteAsync(here, cancellationToken).ConfigureAwait(false))
+            {
+                throw new KafkaException(
+                    Protocol.ErrorCode.NonEmptyGroup,
+                    $"group {group.Id} stands outside of {within.Offsets.Keys.First()}, and has members here");
+            }
+
+            foreach (var (partition, offset) in within.Offsets)
+            {
+                moves.Enqueue((new(group.Id, partition.Topic), offset.Offset > group.Offsets[partition].Offset));
+            }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using FastLog.Client;
+using FastLog.Operations.Mirrors;
+using FastLog.Security.Authorization;
+
+namespace FastLog.Server.Tests.Mirrors;
+
+public sealed class ComparisonRulesTests
+{
+    private static readonly MirrorDescription Mirror = new(
+        "m", "", "a", new Dictionary<string, string?>(), 0, false, new Dictionary<string, string>(), []);
+
+    [Fact]
+    public void Only_a_recent_and_complete_comparison_makes_a_mirror_healthy()
+    {
+        var clock = new ManualClock();
+        var ledger = new SyncLedger(clock);
+        Assert.Contains("reports no sync", Assert.Single(MirrorStatus.Of(Mirror).Problems));
+        Assert.False(Status().IsHealthy);
+
+        RecordAll();
+        Assert.Equal((true, 0), (Status().IsHealthy, Status().ComparedMs));
+
+        clock.Advance(TimeSpan.FromMinutes(6));
+        RecordAll(new Difference("topic t is not ready", DifferenceKind.Pending));
+        Assert.EndsWith("is 6 min old: topic t is not ready", Assert.Single(Status().Problems));
+
+        // Neither a failure nor an incomplete comparison shows that a difference is gone.
+        ledger.Record(MirrorParts.Acls, clock.GetTimestamp(), [new("refused")]);
+        ledger.RecordFailure(MirrorParts.Acls, "no answer");
+        RecordAll(new Difference("", DifferenceKind.Pending));
+        Assert.Equal("acls: refused", Status().Problems[0]);
+
+        RecordAll(new Difference("a group has moved here", DifferenceKind.Notice));
+        Assert.True(Status().IsHealthy);
+
+        MirrorStatus Status() => MirrorStatus.Of(Mirror with { Comparisons = ledger.Describe() });
+
+        void RecordAll(params List<Difference> left) =>
+            MirrorParts.Names.ToList().ForEach(part => ledger.Record(part, clock.GetTimestamp(), left));
+    }
+
+    [Theory]
+    [InlineData("delete.retention.ms=-1", "delete.retention.ms=3153600000000")]
+    [InlineData("", "delete.retention.ms=3153600000000")]
+    [InlineData("", "message.timestamp.after.max.ms=9223372036854775807")]
+    [InlineData("segment.ms=-1", "segment.ms=9223372036854775807")]
+    [InlineData("segment.bytes=8589934592", "segment.bytes=2147483647")]
+    [InlineData("min.cleanable.dirty.ratio=-1", "min.cleanable.dirty.ratio=0")]
+    [InlineData("compression.type=none", "compression.type=producer")]
+    [InlineData("cleanup.policy=none", "cleanup.policy=")]
+    [InlineData("retention.ms=-5", "retention.ms=-1")]
+    [InlineData(
+        "message.timestamp.difference.max.ms=9 message.timestamp.after.max.ms=9223372036854775807",
+        "message.timestamp.after.max.ms=9")]
+    [InlineData(
+        "message.timestamp.difference.max.ms=9 message.timestamp.after.max.ms=5", "message.timestamp.after.max.ms=5")]
+    public void A_config_of_another_broker_gets_the_value_with_the_same_effect(string source, string expected)
+    {
+        var configs = SourceConfigs.Of(Described($"{source} cleanup.policy=compact"));
+
+        Assert.Contains(expected, configs.Select(config => $"{config.Key}={config.Value}"));
+        Assert.All(configs, one => Assert.Null(
+            Configs.TopicConfigDefinitions.Catalog.Find(one.Key)!.WhyRefused(one.Value)));
+    }
+
+    [Fact]
+    public void Values_that_mean_the_same_do_not_differ()
+    {
+        var source = Described("min.cleanable.dirty.ratio=1.0E-4 compression.type=lz4");
+        Assert.Empty(TopicRules.CompareConfigs(
+            "t", source, Described("min.cleanable.dirty.ratio=0.0001 compression.type=lz4"), new()));
+        Assert.True(SourceConfigs.AreSame("compact, delete", "delete,compact"));
+        Assert.False(SourceConfigs.AreSame("9223372036854775807", "9223372036854775806"));
+    }
+
+    [Theory]
+    [InlineData("cleanup.policy", "retention.ms")]
+    [InlineData("delete.retention.ms", "cleanup.policy")]
+    [InlineData("max.message.bytes", null)]
+    public void No_config_deletes_records_because_another_was_refused(string refused, string? withheld)
+    {
+        string[] keys = ["cleanup.policy", "retention.ms", "compression.type"];
+
+        var found = TopicRules.Withheld([.. keys.Except([refused]).Select(Of)], [Of(refused)]);
+
+        Assert.Equal(withheld, found.SingleOrDefault()?.Change.Name);
+
+        static ConfigDifference Of(string key) => new("t", new(key, ConfigChangeKind.Set, "1"), null);
+    }
+
+    [Fact]
+    public void What_takes_a_right_away_comes_before_what_gives_one()
+    {
+        var (grant, denial) = (Acls.Read("t"), Acls.Read("t") with { Permission = AclPermissionType.Deny });
+        AclDifference[] order = [new(denial, true), new(grant, false), new(grant, true), new(denial, false)];
+
+        Assert.Equal(order, order.Reverse().OrderBy(one => one.Rank));
+    }
+
+    private static List<ConfigEntry> Described(string text) =>
+    [
+        .. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(config => config.Split('='))
+            .Select(pair => new ConfigEntry(pair[0], pair[1], ConfigSource.DynamicTopic, false, false)),
+    ];
+}
