@@ -95,6 +95,20 @@ public sealed class TakeOverTests
     }
 
     [Fact]
+    public void Each_switch_of_a_mirror_begins_above_the_ids_of_the_source_and_of_a_drill()
+    {
+        const long DrillMs = 1_800_000_000_000;
+        var registration = new Registration("b", new SchemaContent(new(SchemaType.Avro, "\"long\"")));
+        var copied = Replay([Schema("a", 1, 7, "int")]);
+
+        Assert.Equal(100_008, NextId(copied.AfterSwitch(unixMs: 1)));
+        Assert.Equal(NextId(copied.AfterSwitch(DrillMs)) + 3_600, NextId(copied.AfterSwitch(DrillMs + 3_600_000)));
+        Assert.InRange(NextId(copied.AfterSwitch(long.MaxValue)), 100_008, (int.MaxValue / 2) + 1);
+
+        int NextId(RegistryState state) => registration.Decide(state).Answer.Id;
+    }
+
+    [Fact]
     public void Records_are_written_byte_for_byte_as_confluent_has_its_keys()
     {
         var state = RegistryState.Empty;

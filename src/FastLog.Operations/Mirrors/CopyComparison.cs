@@ -128,7 +128,8 @@ internal sealed class CopyComparison(bool sourceCompacts, bool copyCompacts, IRe
 
         if (there.Header.Crc != here.Header.Crc)
         {
-            return sourceCompacts || copyCompacts ? CompareRecords(there, here) : $"the batches at offset {offset} differ";
+            var mayDiffer = sourceCompacts || copyCompacts;
+            return mayDiffer ? CompareRecords(there, here) : $"the batches at offset {offset} differ";
         }
 
         if (there.IsAborted != here.IsAborted && here.Header.RecordsCount > 0)

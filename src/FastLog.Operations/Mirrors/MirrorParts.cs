@@ -52,12 +52,16 @@ internal sealed class MirrorParts
             }
             catch (KafkaException e)
             {
-                differences = [new(Unread(name, e.Message))];
+                differences = [new(Unread(name, e))];
             }
 
             return differences.Select(one => one.Kind == DifferenceKind.Open ? new($"{name}: {one.Text}") : one);
         }
     }
+
+    /// <summary>Why a part was not compared. A failure that passes by itself needs no advice.</summary>
+    public static string Unread(string name, KafkaException failure) =>
+        failure.IsRetriable ? failure.Message : Unread(name, failure.Message);
 
     /// <summary>Why a part was not compared, and how to do without it.</summary>
     public static string Unread(string name, string cause) => name switch

@@ -202,7 +202,7 @@ public sealed class MirrorSwitchTests : TwoSites
         await Here.Admin.CreateTopicAsync(new("taken"));
         await Source.WriteAsync(1, "taken");
 
-        var promoting = await PromoteUntilAsync(TopicRules.Conflict("taken"));
+        var promoting = await PromoteUntilAsync($"topics: {TopicRules.Conflict("taken")}");
         await Here.Admin.DeleteTopicAsync("taken");
 
         Assert.Contains(new("taken", 0, 1, 0), (await promoting).Partitions);

@@ -23,6 +23,6 @@ internal static class MirrorChecks
             status,
             string.Join("; ", mirror.Problems.Take(1).Prepend($"{mirror.Name}: {MirrorOutput.Sentence(mirror)}"))
                 + more,
-            status == HealthStatus.Ok ? null : $"'fastlog mirror describe {mirror.Name}' shows its topics and problems.");
+            status == HealthStatus.Ok ? null : $"'fastlog mirror describe {mirror.Name}' shows the details.");
     }
 }
