@@ -264,7 +264,7 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         }
     }
 
-    private GroupPositions Plan(GroupPositions source, GroupPositions? before, GroupPositions here, Look look)
+    private static GroupPositions Plan(GroupPositions source, GroupPositions? before, GroupPositions here, Look look)
     {
         var hasMoved = GroupNote.DigestsOf(source).ToDictionary(
             topic => topic.Key,
