@@ -120,7 +120,7 @@ public sealed class MirrorSync
         }
         catch (Exception e)
         {
-            problems = [e is KafkaException known ? MirrorParts.Unread(name, known) : $"{e.GetType().Name}: {e.Message}"];
+            problems = [e is KafkaException why ? MirrorParts.Unread(name, why) : $"{e.GetType().Name}: {e.Message}"];
             Ledger.RecordFailure(name, problems[0]);
         }
 #pragma warning restore CA1031
