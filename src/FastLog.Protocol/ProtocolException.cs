@@ -47,6 +47,10 @@ public sealed class ProtocolException : Exception
         throw new ProtocolException($"{what} is null where the version does not allow it");
 
     [DoesNotReturn]
+    internal static void ThrowTooMuchText() =>
+        throw new ProtocolException("the message has more text than the memory limit allows");
+
+    [DoesNotReturn]
     internal static void ThrowVarint() =>
         throw new ProtocolException("a variable-length integer does not fit 32 bits");
 

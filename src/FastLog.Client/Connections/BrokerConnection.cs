@@ -48,6 +48,8 @@ public sealed class BrokerConnection : IAsyncDisposable
             Logger = options.Logger,
             ContinuesOnReadLoop = continuesOnReadLoop,
             TimeProvider = options.TimeProvider,
+            Limits = AnswerLimits.OfProcess,
+            IsAnyServer = true,
         };
         try
         {

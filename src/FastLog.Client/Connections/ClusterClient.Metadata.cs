@@ -51,9 +51,7 @@ internal sealed partial class ClusterClient
                     : throw KafkaException.For(answer.ErrorCode, connection.Endpoint.ToString());
             },
             cancellationToken).ConfigureAwait(false);
-        FrozenDictionary<string, ErrorCode> errors = response.Topics
-            .Where(topic => topic.ErrorCode != ErrorCode.None && topic.Name is not null)
-            .ToFrozenDictionary(topic => topic.Name!, topic => topic.ErrorCode, StringComparer.Ordinal);
+        FrozenDictionary<string, ErrorCode> errors = ErrorsOf(response);
         Remember(ToMetadata(response), errors, source);
         return errors;
     }
@@ -159,13 +157,19 @@ internal sealed partial class ClusterClient
         }
     }
 
-    private static ClusterMetadata ToMetadata(MetadataResponse response) => new(
+    internal static FrozenDictionary<string, ErrorCode> ErrorsOf(MetadataResponse response) => response.Topics
+        .Where(topic => topic.ErrorCode != ErrorCode.None && topic.Name is not null)
+        .DistinctBy(topic => topic.Name)
+        .ToFrozenDictionary(topic => topic.Name!, topic => topic.ErrorCode, StringComparer.Ordinal);
+
+    internal static ClusterMetadata ToMetadata(MetadataResponse response) => new(
         response.ClusterId,
         response.ControllerId,
-        response.Brokers.Select(broker =>
+        response.Brokers.DistinctBy(broker => broker.NodeId).Select(broker =>
             new BrokerMetadata(broker.NodeId, new BrokerEndpoint(broker.Host, broker.Port), broker.Rack)),
         response.Topics
             .Where(topic => topic.ErrorCode == ErrorCode.None && topic.Name is not null && IsComplete(topic))
+            .DistinctBy(topic => topic.Name)
             .Select(ToMetadata));
 
     private static bool IsComplete(MetadataResponse.MetadataResponseTopic topic) =>

@@ -65,9 +65,16 @@ public sealed partial class FetchedRecords
     private ControlRecordType MarkerOf(RecordBatchView batch)
     {
         RecordEnumerator records = Unpack(batch);
-        return records.MoveNext() && ControlRecord.TryReadKey(records.Current.Key, out ControlRecordType type)
-            ? type
-            : throw Corrupt(batch.Header.BaseOffset, "a control batch without a control record");
+        try
+        {
+            return records.MoveNext() && ControlRecord.TryReadKey(records.Current.Key, out ControlRecordType type)
+                ? type
+                : throw Corrupt(batch.Header.BaseOffset, "a control batch without a control record");
+        }
+        catch (RecordFormatException e)
+        {
+            throw Corrupt(batch.Header.BaseOffset, e.Message, e);
+        }
     }
 
     /// <summary>Walks the batches with records to be shown.</summary>

@@ -33,13 +33,16 @@ public ref partial struct MessageReader
     /// <summary>From here on all arrays together may have so many elements.</summary>
     public void LimitElements(long countMax) => _elementsLeft = countMax;
 
+    /// <summary>From here on all strings together may have so many bytes.</summary>
+    internal void LimitText(long bytesMax) => _textBytesLeft = bytesMax;
+
     private void RequireElements(int count, int minElementBytes)
     {
         RequireRemaining((long)count * minElementBytes);
         _elementsLeft -= count;
         if (_elementsLeft < 0)
         {
-            throw new ProtocolException("the request has more entries than the broker's memory limit allows");
+            throw new ProtocolException("the message has more entries than the memory limit allows");
         }
     }
 

@@ -115,6 +115,11 @@ public ref partial struct MessageReader
         }
 
         RequireRemaining(length);
+        if ((_textBytesLeft -= length) < 0)
+        {
+            ProtocolException.ThrowTooMuchText();
+        }
+
         if (TryTake(length, out ReadOnlySpan<byte> utf8))
         {
             return ToText(utf8);

@@ -21,6 +21,7 @@ public ref partial struct MessageReader
     private long _consumedBefore;
     private int _index;
     private long _elementsLeft = long.MaxValue;
+    private long _textBytesLeft = long.MaxValue;
 
     /// <summary>A reader at the start of <paramref name="sequence"/>.</summary>
     /// <param name="sequence">The input; it has to outlive what is decoded from it.</param>

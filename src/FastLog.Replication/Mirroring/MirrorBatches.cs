@@ -10,14 +10,22 @@ namespace FastLog.Replication.Mirroring;
 /// <summary>What a mirror does with the source's batches, and the few that it writes itself.</summary>
 internal static class MirrorBatches
 {
+    /// <summary>No real log comes near this offset, and beyond it sums of offsets could overflow.</summary>
+    public const long OffsetMax = long.MaxValue / 2;
+
     // Any other would date a segment whose records have none, and retention would go by it.
     private const long NoTimestamp = -1;
 
-    /// <summary>The whole batches before the first that is cut short or of another format.</summary>
+    /// <summary>The whole batches before the first that is cut short, of another format, at an impossible offset, or
+    /// too far from the first to share a segment with it.</summary>
     public static ReadOnlySequence<byte> Storable(in ReadOnlySequence<byte> records)
     {
         var rest = records;
-        while (FetchedBatches.TryReadWhole(rest, out var header) && header.Magic == RecordBatchHeader.CurrentMagic)
+        long? firstOffset = null;
+        while (FetchedBatches.TryReadWhole(rest, out var header)
+            && header is { Magic: RecordBatchHeader.CurrentMagic, BaseOffset: >= 0 and <= OffsetMax }
+            && header.LastOffsetDelta >= 0
+            && header.LastOffset - (firstOffset ??= header.BaseOffset) <= int.MaxValue)
         {
             rest = rest.Slice(header.TotalSizeInBytes);
         }
@@ -68,17 +76,23 @@ internal static class MirrorBatches
         }
 
         // A log that has had a gap can no longer tell a lost segment by it.
+        return [.. Empty(firstOffset, endOffset - 1), .. reset];
+    }
+
+    /// <summary>A batch without records that takes some offsets, or as many of them as one batch can.</summary>
+    public static byte[] Empty(long firstOffset, long endOffset)
+    {
         var empty = new byte[RecordBatchHeader.SizeInBytes];
         new RecordBatchHeader
         {
             BaseOffset = firstOffset,
-            LastOffsetDelta = (int)(endOffset - firstOffset - 2),
+            LastOffsetDelta = (int)Math.Min(endOffset - firstOffset - 1, int.MaxValue - 1),
             MaxTimestamp = NoTimestamp,
             ProducerId = RecordBatchHeader.NoProducerId,
             ProducerEpoch = RecordBatchHeader.NoProducerEpoch,
             BaseSequence = RecordBatchHeader.NoSequence,
         }.WriteEmptyBatchTo(empty);
-        return [.. empty, .. reset];
+        return empty;
     }
 
     private static byte[] Abort(long offset, long producerId, short epoch, long timestampMs)

@@ -16,6 +16,7 @@ namespace FastLog.Security.Connecting;
 public sealed partial class NodeConnection : IAsyncDisposable
 {
     private const short ApiVersionsVersionMax = 4;
+    private const short ApiVersionsWithFeatures = 3;
 
     private static readonly string SoftwareVersion =
         typeof(NodeConnection).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
@@ -28,10 +29,11 @@ public sealed partial class NodeConnection : IAsyncDisposable
     private ApiVersionTable? _versions;
     private int _correlationId;
 
-    private NodeConnection(OutgoingConnection connection, NodeAddress address, string clientId)
+    private NodeConnection(OutgoingConnection connection, NodeAddress address, NodeConnectionOptions options)
     {
         _connection = connection;
-        _clientId = clientId;
+        _clientId = options.ClientId;
+        Limits = options.Limits;
         Address = address;
     }
 
@@ -44,6 +46,9 @@ public sealed partial class NodeConnection : IAsyncDisposable
     /// <inheritdoc cref="OutgoingConnection.LongestWait"/>
     public TimeSpan LongestWait => _connection.LongestWait;
 
+    /// <summary>What answers may hold. Their size is fixed when the connection opens.</summary>
+    internal AnswerLimits Limits { get; set; }
+
     private ApiVersionTable Versions =>
         _versions ?? throw new InvalidOperationException("the versions are not known yet");
 
@@ -53,13 +58,23 @@ public sealed partial class NodeConnection : IAsyncDisposable
     /// <param name="pool">Where received and sent bytes live; stays the caller's.</param>
     /// <param name="cancellationToken">Gives the attempt up.</param>
     /// <exception cref="RequestFailedException">The broker cannot be reached, or speaks nothing in common.</exception>
-    public static async Task<NodeConnection> OpenAsync(
+    public static Task<NodeConnection> OpenAsync(
         NodeAddress address,
         NodeConnectionOptions options,
         PinnedBlockPool pool,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
+        return OpenAsync(address, options, pool, ApiVersionsVersionMax, cancellationToken);
+    }
+
+    private static async Task<NodeConnection> OpenAsync(
+        NodeAddress address,
+        NodeConnectionOptions options,
+        PinnedBlockPool pool,
+        short firstVersion,
+        CancellationToken cancellationToken)
+    {
         OutgoingConnectionOptions connectionOptions = new()
         {
             ChannelBuilder = ChannelsOf(options),
@@ -68,6 +83,7 @@ public sealed partial class NodeConnection : IAsyncDisposable
             ContinuesOnReadLoop = options.ContinuesOnReadLoop,
             FollowsHost = options.FollowsHost,
             HasSmallRequests = options.HasSmallRequests,
+            ResponseBytesMax = options.Limits.BytesMax,
         };
         NodeConnection connection;
         try
@@ -77,7 +93,12 @@ public sealed partial class NodeConnection : IAsyncDisposable
                     address.Host, address.Port, connectionOptions, pool, options.TimeProvider, cancellationToken)
                     .ConfigureAwait(false),
                 address,
-                options.ClientId);
+                options);
+        }
+        catch (ArgumentException e)
+        {
+            // The address may come from a server's metadata.
+            throw new RequestFailedException(ErrorCode.NetworkException, $"cannot reach {address}: {e.Message}", e);
         }
         catch (ConnectionLostException e)
         {
@@ -97,7 +118,8 @@ public sealed partial class NodeConnection : IAsyncDisposable
 
         try
         {
-            connection._versions = await connection.NegotiateAsync(cancellationToken).ConfigureAwait(false);
+            connection._versions = await connection.NegotiateAsync(firstVersion, cancellationToken)
+                .ConfigureAwait(false);
             if (options.Security.Login is { } login)
             {
                 await connection.LoginAsync(login, options, cancellationToken).ConfigureAwait(false);
@@ -108,6 +130,12 @@ public sealed partial class NodeConnection : IAsyncDisposable
         catch (RequestFailedException e) when (e.InnerException is ConnectionLostException { IsClosedByPeer: true })
         {
             await connection.DisposeAsync().ConfigureAwait(false);
+            if (options.IsAnyServer && firstVersion > 0 && connection._versions is null)
+            {
+                // Some servers, such as Azure Event Hubs, close the connection instead of refusing a new version.
+                return await OpenAsync(address, options, pool, 0, cancellationToken).ConfigureAwait(false);
+            }
+
             var wanted = options.Security.Protocol.UsesTls()
                 ? "a certificate of this client: ssl.keystore.location"
                 : "TLS: security.protocol=SSL";
@@ -187,6 +215,8 @@ public sealed partial class NodeConnection : IAsyncDisposable
         try
         {
             var reader = new MessageReader(frame.Payload, _strings);
+            reader.LimitElements(Limits.EntriesMax);
+            reader.LimitText(Limits.TextBytesMax);
             ResponseHeader.Decode(ref reader, response.ApiKey, version);
             response.Decode(ref reader, version);
         }
@@ -268,9 +298,10 @@ public sealed partial class NodeConnection : IAsyncDisposable
     }
 
     /// <summary>Asks for the broker's versions; a broker that does not know ours names its own (KIP-35).</summary>
-    private async Task<ApiVersionTable> NegotiateAsync(CancellationToken cancellationToken)
+    private async Task<ApiVersionTable> NegotiateAsync(short firstVersion, CancellationToken cancellationToken)
     {
-        var version = ApiVersionsVersionMax;
+        var version = firstVersion;
+        var mayRise = firstVersion < ApiVersionsWithFeatures;
         while (true)
         {
             ApiVersionsRequest request = new()
@@ -283,6 +314,13 @@ public sealed partial class NodeConnection : IAsyncDisposable
             // Whatever version was asked for, this error comes in version 0.
             var isRefused = version > 0 && IsVersionRefused(frame);
             Decode(frame, response, isRefused ? (short)0 : version);
+            if (mayRise && response.ApiKeys.Any(OffersFeatures))
+            {
+                // The first connection may have been closed for another reason, and version 0 lacks the features.
+                (version, mayRise) = (ApiVersionsWithFeatures, false);
+                continue;
+            }
+
             if (!isRefused)
             {
                 return response.ErrorCode == ErrorCode.None
@@ -293,6 +331,9 @@ public sealed partial class NodeConnection : IAsyncDisposable
             version = FallbackVersion(response, version);
         }
     }
+
+    private static bool OffersFeatures(ApiVersionsResponse.ApiVersion api) =>
+        api is { ApiKey: (short)ApiKey.ApiVersions, MaxVersion: >= ApiVersionsWithFeatures };
 
     private static bool IsVersionRefused(ResponseFrame frame)
     {
