@@ -36,6 +36,10 @@ public sealed class DashboardTests
     }
 
     [Fact]
+    public void Every_metric_of_the_dashboard_is_read_from_the_chosen_cluster() => Assert.All(
+        Queries(), query => Assert.DoesNotMatch(@"\b(fastlog|process|dotnet)_\w+\b(?!\{job=""\$job"")", query));
+
+    [Fact]
     public void A_name_that_nobody_tells_is_found_in_a_query() =>
         Assert.Equal(
             ["fastlog_nonsense_total", "other_bytes"],

@@ -50,7 +50,7 @@ internal sealed class Api
         ApiKey key,
         ApiRight rights,
         Func<ControllerService, RequestHandler<TRequest, TResponse>> handler,
-        Func<NodeService, RequestHandler>? first = null)
+        Func<NodeService, RequestHandler?>? first = null)
         where TRequest : class, IRequest<TResponse>, new()
         where TResponse : class, IResponse, new() => new(key, rights)
         {

@@ -1,4 +1,5 @@
 using FastLog.Broker.Listeners;
+using FastLog.Broker.Mirrors;
 using FastLog.Protocol;
 using static FastLog.Broker.Authorization.Needs;
 using static FastLog.Security.Authorization.AclOperation;
@@ -38,6 +39,7 @@ internal static class TopicApis
             ApiKey.CreatePartitions,
             Parts(Topic(Alter)),
             active => active.PartitionQuotas.Before(
-                new CreatePartitionsHandler(active.Node.Controller), strictVersionMin: 3)),
+                new CreatePartitionsHandler(active.Node.Controller), strictVersionMin: 3),
+            first: service => service is ClientService broker ? new MirroredPartitionsHandler(broker) : null),
     ];
 }

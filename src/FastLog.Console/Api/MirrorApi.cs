@@ -2,14 +2,15 @@ using FastLog.Client;
 using FastLog.Operations.Mirrors;
 using FastLog.Protocol;
 using FastLog.WebConsole.Sessions;
+using FastLog.WebConsole.Views;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
 namespace FastLog.WebConsole.Api;
 
-/// <summary>A mirror, and the brokers that it copies from.</summary>
-internal sealed record ShownMirror(string Source, bool Paused, MirrorStatus Status);
+/// <summary>A mirror, the brokers that it copies from, and its lag since this session first asked.</summary>
+internal sealed record ShownMirror(string Source, bool Paused, MirrorStatus Status, IEnumerable<MirrorSample> History);
 
 /// <summary>Whether a mirror is to stop copying for now. Resuming also lets failed partitions try again.</summary>
 internal sealed record MirrorPause(bool Paused);
@@ -33,12 +34,15 @@ internal static class MirrorApi
         return query.Cut(listing.Mirrors.Select(MirrorStatus.Of), mirror => mirror.Name);
     }
 
-    /// <summary>Tells a mirror's source, state, lag and problems.</summary>
+    /// <summary>Tells a mirror's source, state, lag and problems. Its history has the samples after 'afterMs'.
+    /// </summary>
     public static async Task<ShownMirror> DescribeAsync(
-        Session session, string name, CancellationToken cancellationToken)
+        Session session, string name, CancellationToken cancellationToken, long afterMs = 0)
     {
         var mirror = await session.Admin.DescribeMirrorAsync(name, cancellationToken);
-        return new ShownMirror(mirror.BootstrapServers, mirror.IsPaused, MirrorStatus.Of(mirror));
+        var status = MirrorStatus.Of(mirror);
+        var history = session.MirrorLags.Watch(status, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        return new(mirror.BootstrapServers, mirror.IsPaused, status, history.Where(sample => sample.AtMs > afterMs));
     }
 
     /// <summary>Pauses a mirror, or resumes it.</summary>

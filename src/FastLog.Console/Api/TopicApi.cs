@@ -76,7 +76,8 @@ internal static class TopicApi
             "rate" => topics.OrderByDescending(topic => topic.RecordsPerSecond),
             _ => throw new FormatException("'sort' must be name, size, partitions, records or rate."),
         };
-        return query.Cut(sorted, topic => topic.Name);
+        var (page, copies) = (query.Cut(sorted, topic => topic.Name), await session.CopiesAsync());
+        return page.With(page.Items.Select(topic => topic with { Mirror = copies.GetValueOrDefault(topic.Name) }));
     }
 
     /// <summary>Creates a topic.</summary>
@@ -97,7 +98,9 @@ internal static class TopicApi
         var leaders = metadata.Partitions.Select(partition => partition.LeaderId).Where(id => id >= 0).Distinct();
         var sizes = new ReplicaSizes(
             await ClusterView.ReadDirectoriesAsync(admin, leaders, [topic], cancellationToken));
-        return new(ClusterView.RowOf(metadata, sizes), page.With(page.Items.Select(partition => new PartitionRow(
+        var mirror = (await session.CopiesAsync()).GetValueOrDefault(topic);
+        var row = ClusterView.RowOf(metadata, sizes) with { Mirror = mirror };
+        return new(row, page.With(page.Items.Select(partition => new PartitionRow(
             partition.Index,
             partition.LeaderId,
             partition.Replicas,
@@ -137,6 +140,7 @@ internal static class TopicApi
     public static async Task<RecordDeletion> EmptyAsync(Session session, string topic, bool force = false)
     {
         InternalTopics.Protect(topic, force, Force);
+        await TopicMirrors.ProtectAsync(session.Admin, topic, session.Ended);
         var plan = await RecordDeletion.PlanAsync(session.Admin, (topic, []), StartPosition.Latest, session.Ended);
         return await plan.ExecuteAsync(session.Admin, session.Ended);
     }

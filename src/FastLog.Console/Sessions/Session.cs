@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using FastLog.Client;
+using FastLog.Operations;
 using FastLog.Operations.Groups;
+using FastLog.Operations.Mirrors;
 using FastLog.Operations.Moves;
 using FastLog.Schemas.Rest;
 using FastLog.WebConsole.Api;
@@ -21,6 +23,7 @@ internal sealed class Session(string? user, ConsumerOptions options)
     private readonly Cached<IReadOnlyList<GroupListing>> _groups = new(groups => groups.Count);
     private readonly Cached<IReadOnlyList<SurveyedGroup>> _lags = new(groups => groups.Count);
     private readonly Cached<TopicActivity> _activity = new(activity => activity.Cost);
+    private readonly Cached<Dictionary<string, MirrorStatus>> _copies = new(copies => copies.Count);
 
     // A client remembers the topics that it has listed, which would slow down every later request of Admin.
     private readonly AdminClient _listing = new(options);
@@ -40,6 +43,8 @@ internal sealed class Session(string? user, ConsumerOptions options)
     public SchemaRegistryClient? Registry { get; init; }
 
     public LagHistory Lags { get; } = new();
+
+    public MirrorHistory MirrorLags { get; } = new();
 
     public BackgroundMove Move { get; } = new(options);
 
@@ -76,6 +81,10 @@ internal sealed class Session(string? user, ConsumerOptions options)
     public Task<IReadOnlyList<SurveyedGroup>> LagsAsync() =>
         _lags.GetAsync(() => GroupSurvey.ReadAsync(_surveying, Ended));
 
+    /// <summary>The topics that are read-only copies, each with its mirror.</summary>
+    public Task<Dictionary<string, MirrorStatus>> CopiesAsync() =>
+        _copies.GetAsync(() => TopicMirrors.ReadAsync(Admin, Ended));
+
     public Task<TopicActivity> ActivityAsync() => _activity.GetAsync(async () => _lastActivity =
         await TopicActivity.ReadAsync(_surveying, (await ClusterAsync()).Metadata, _lastActivity, Ended));
 
@@ -98,6 +107,7 @@ internal sealed class Session(string? user, ConsumerOptions options)
         _groups.Expire();
         _lags.Expire();
         _activity.Expire();
+        _copies.Expire();
     }
 
     public async ValueTask DisposeAsync()

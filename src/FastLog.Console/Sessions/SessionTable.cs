@@ -74,6 +74,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
             else
             {
                 await session.Lags.SampleAsync(session.Admin, cancellationToken);
+                await session.MirrorLags.SampleAsync(session.Admin, cancellationToken);
             }
         }
     }

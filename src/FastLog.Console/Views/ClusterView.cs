@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Operations.Mirrors;
 using FastLog.Operations.Moves;
 
 namespace FastLog.WebConsole.Views;
@@ -21,6 +22,10 @@ internal sealed record TopicRow(
     /// <summary>What it has in the object store. Only a tiered topic has this.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? RemoteBytes { get; init; }
+
+    /// <summary>The name of its mirror, with this topic's state and lag. Only a read-only copy has this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MirrorStatus? Mirror { get; init; }
 }
 
 /// <summary>A broker, and what it holds of the topics that the user may see.</summary>

@@ -22,6 +22,22 @@ public sealed partial class ControllerState
                 .Select(one => KeyValuePair.Create(one.Name, one.Value!))),
     };
 
+    /// <summary>Null unless a request would have stored secrets sent to an address that they were not given for.
+    /// </summary>
+    internal static Refusal? CheckSecretsStay(MirrorImage mirror, AlterMirrorRequest request)
+    {
+        var known = HostAndPort.TryParseList(mirror.BootstrapServers) ?? [];
+        var hasSecrets = mirror.Properties.Keys.Any(
+            key => !MirrorImage.MayShow(key) || key.StartsWith("sasl.", StringComparison.Ordinal));
+        return hasSecrets && request is { Properties: null, BootstrapServers: { } servers }
+            && (HostAndPort.TryParseList(servers) ?? []).Except(known).Any()
+                ? new(
+                    ErrorCode.InvalidRequest,
+                    $"The login of mirror '{mirror.Name}' goes only to the addresses that it was given for. Give the "
+                    + "source's properties again with the new address (--source-config FILE).")
+                : null;
+    }
+
     /// <summary>Null when all nodes can read the records of mirrors.</summary>
     internal static Refusal? CheckMirrorsAreKnown(MetadataImage image)
     {
@@ -96,7 +112,9 @@ public sealed partial class ControllerState
             : action == MirrorAction.Delete && CopiedBy(image, mirror!).FirstOrDefault() is { } copied
                 ? $"Mirror '{request.Name}' still copies '{copied.Name}'. Promote, fail over or delete its topics."
             : null;
-        return fault is null ? CheckMirrorsAreKnown(image) : new(ErrorCode.InvalidRequest, fault);
+        return fault is not null ? new(ErrorCode.InvalidRequest, fault)
+            : (action == MirrorAction.Update ? CheckSecretsStay(mirror!, request) : null)
+                ?? CheckMirrorsAreKnown(image);
     }
 
     private static IEnumerable<TopicImage> CopiedBy(MetadataImage image, MirrorImage mirror) =>

@@ -83,6 +83,11 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
             return null;
         }
 
+        if (ControllerState.CheckSecretsStay(mirror, request) is { } leak)
+        {
+            return new() { ErrorCode = leak.Error, ErrorMessage = leak.Message };
+        }
+
         try
         {
             var dialer = DialerOf(ControllerState.Updated(mirror, request));
@@ -112,6 +117,33 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         await _starts.DisposeAsync().ConfigureAwait(false);
         await DropSourcesAsync(_ => true).ConfigureAwait(false);
         _blocks.Dispose();
+    }
+
+    /// <summary>Asks the sources whether copies may have so many partitions: nothing could fill any further ones.
+    /// </summary>
+    /// <returns>Why not, for each topic that may not.</returns>
+    internal async Task<Dictionary<string, string>> CheckPartitionsAsync(IEnumerable<(string Topic, int Count)> wanted)
+    {
+        var image = _metadata.Current;
+        Dictionary<string, string> refusals = [];
+        foreach (var ofMirror in
+            from one in wanted
+            let topic = image.FindTopic(one.Topic)
+            where topic is { Mirror.IsCopying: true } && one.Count > topic.PartitionsCount
+            group one by image.Mirrors[topic.Mirror!.MirrorId])
+        {
+            var (listing, problem) = await ListAsync(ofMirror.Key, [.. ofMirror.Select(one => one.Topic).Distinct()])
+                .ConfigureAwait(false);
+            var counts = listing.Topics.ToLookup(topic => topic.Name, topic => topic.Partitions.Count);
+            foreach (var (topic, _) in ofMirror.Where(one => one.Count > counts[one.Topic].FirstOrDefault()))
+            {
+                refusals[topic] = $"The topic is a read-only copy of mirror '{ofMirror.Key.Name}', and "
+                    + (problem ?? $"the source has {counts[topic].FirstOrDefault()} partition(s)")
+                    + ". Add partitions at the source, and they follow; or switch first with 'fastlog mirror promote'.";
+            }
+        }
+
+        return refusals;
     }
 
     /// <summary>The broker has read the metadata and opened its logs.</summary>
@@ -232,6 +264,24 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         .Select(index => _replicas.Find(topic.Id, index))
         .OfType<Partition>()
         .Where(partition => partition is { IsMirrored: true, Failure: ErrorCode.None });
+
+    private async Task<(MetadataResponse Listing, string? Problem)> ListAsync(MirrorImage mirror, string[] topics)
+    {
+        try
+        {
+            var dialer = DialerOf(mirror);
+            var addresses = _sources.GetValueOrDefault(mirror.Id)?.Addresses ?? dialer.Bootstrap;
+            var (connection, listing) =
+                await dialer.OpenAsync(addresses, topics, CancellationToken.None).ConfigureAwait(false);
+            await connection.DisposeAsync().ConfigureAwait(false);
+            return (listing, null);
+        }
+        catch (RequestFailedException)
+        {
+            // The reason names the source, which only those may see who may describe the cluster.
+            return (new(), "its source does not answer");
+        }
+    }
 
     private SourceDialer DialerOf(MirrorImage mirror) => new(mirror, _config, _blocks, _context.Time, _logger);
 }

@@ -14,6 +14,12 @@ internal static class MirrorAdvice
     public const string EpochFell = "The source starts behind this copy's end and its leader epoch has fallen, so "
         + "its topic was probably recreated. " + KeepOrCopy;
 
+    public const string OverQuota = "A quota at the source holds the records back. Raise consumer_byte_rate there for "
+        + "the mirror's user or client id.";
+
+    public const string Stalled = "The copy is behind and does not advance. Check that a consumer can read the source "
+        + "from the copy's end, and that the followers here keep up.";
+
     private const string Keep = "The records here are kept: go on with them by 'fastlog mirror failover'";
     private const string KeepOrCopy = Keep + ", or delete the topic here to have it copied again.";
 

@@ -43,9 +43,14 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     /// <summary>Why it does not copy now; null when it does.</summary>
     public string? Problem { get; private set; } = "The source has not answered yet.";
 
-    private PartitionLog Log => Replica.Log;
+    /// <summary>The pace of the connection that has last asked for it.</summary>
+    public SourcePace? Pace { get; set; }
 
-    private bool IsCurrent => owner.IsCopiedBy(this);
+    public bool IsCurrent => owner.IsCopiedBy(this);
+
+    public bool IsCompacted => Log.Config.IsCompacted;
+
+    private PartitionLog Log => Replica.Log;
 
     // The only hint where there is neither a topic id nor a batch to compare, and records here to lose.
     private bool MayBeRecreated => !HasTopicId && HasRecords
@@ -191,10 +196,11 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     {
         var (records, sourceEnd) = (MirrorBatches.Storable(data.Records.Bytes), data.HighWatermark);
         var end = Log.LogEndOffset;
-        if (!RecordBatchHeader.TryRead(records, out var first))
+        var hasBatch = RecordBatchHeader.TryRead(records, out var first);
+        if (!hasBatch && askedOffset >= end)
         {
             // Other partitions may have filled the answer.
-            return askedOffset == end || (askedOffset > end && askedOffset == sourceEnd && TryBridge(askedOffset));
+            return askedOffset == end || (askedOffset == sourceEnd && TryBridge(askedOffset));
         }
 
         var (news, known) = (records, (RecordBatchHeader?)null);
@@ -205,6 +211,11 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
         try
         {
+            if (!hasBatch && !IsGap(askedOffset, end))
+            {
+                return false;
+            }
+
             if (known is { } theirs && !TryCompare(theirs, end))
             {
                 return false;
@@ -213,7 +224,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
             var start = Math.Max(Log.LogStartOffset, data.LogStartOffset);
             if (askedOffset < end && !_agreement.OnCompared(askedOffset, known?.NextOffset, !news.IsEmpty, start, end))
             {
-                Problem = "The copy is being compared with the source.";
+                (Problem, _leavesSession) = ("The copy is being compared with the source.", true);
                 return false;
             }
 
@@ -225,6 +236,13 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         {
             return Succeeds(failure.Message);
         }
+    }
+
+    // Where this log has an empty batch, the source may have none to compare.
+    private bool IsGap(long offset, long end)
+    {
+        using var own = Log.ReadBatches(offset, end, readBytesMax: 0);
+        return own.MoveNext() && own.Header is { RecordsCount: 0, HasProducerId: false };
     }
 
     private bool TryCompare(in RecordBatchHeader theirs, long end)

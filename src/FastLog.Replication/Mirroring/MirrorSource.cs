@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
@@ -15,6 +16,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     private const int LookMs = 100;
     private const int RetryMsMax = 2_000;
     private const int RefreshMs = 15_000;
+    private const int OverdueMs = 1_000;
 
     private readonly SourceDialer _dialer;
     private readonly Action _onListed;
@@ -23,6 +25,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     private readonly TokenBucket _throttle = new(fillMs: 1_000);
     private readonly SortedDictionary<bool, ReplicaFetchers> _fetchers = [];
     private readonly Dictionary<NodeAddress, long> _askedTurns = [];
+    private readonly ConcurrentDictionary<(Guid TopicId, int Index), MirrorFollower> _followers = [];
     private volatile Dictionary<int, NodeAddress> _brokers = [];
     private volatile SourceListing _listing = new();
     private volatile string[] _topics;
@@ -54,6 +57,9 @@ internal sealed class MirrorSource : IAsyncDisposable
     /// <summary>After so many more listings, a new one has come from a second broker if there is one.</summary>
     public int ListingsToConfirm => _brokers.Count > 1 ? 4 : 2;
 
+    /// <summary>The brokers that the mirror was given, and those that the source has listed.</summary>
+    public IReadOnlyList<NodeAddress> Addresses => [.. _dialer.Bootstrap.Union(_brokers.Values)];
+
     public SourceNames Names { get; } = new();
 
     public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
@@ -77,6 +83,10 @@ internal sealed class MirrorSource : IAsyncDisposable
         if (!topics.SequenceEqual(_topics))
         {
             (_topics, _retryMs) = (topics, 0);
+            foreach (var stopped in _followers.Where(one => !one.Value.IsCurrent))
+            {
+                _followers.TryRemove(stopped);
+            }
         }
     }
 
@@ -89,6 +99,18 @@ internal sealed class MirrorSource : IAsyncDisposable
             _listings.Wake();
         }
     }
+
+    /// <summary>Asks who leads while a broker's answer is overdue: it may hang, and have a successor.</summary>
+    /// <param name="waitMs">How long the broker may take.</param>
+    /// <returns>To be disposed when the answer has come.</returns>
+    public ITimer ListWhileOverdue(int waitMs) => Context.Time.CreateTimer(
+        static source => ((MirrorSource)source!).ListSoon(),
+        this,
+        TimeSpan.FromMilliseconds((long)waitMs + OverdueMs),
+        TimeSpan.FromMilliseconds(OverdueMs));
+
+    /// <summary>The latest follower of a partition, by the topic id that fetchers use.</summary>
+    public MirrorFollower? FollowerOf(Guid topicId, int index) => _followers.GetValueOrDefault((topicId, index));
 
     /// <summary>Fetches for a partition until it is stopped.</summary>
     public void Add(MirrorFollower follower, in SourcePlace place)
@@ -103,6 +125,7 @@ internal sealed class MirrorSource : IAsyncDisposable
             };
         }
 
+        _followers[(follower.TopicId, follower.Partition.Index)] = follower;
         fetchers.Add(place.LeaderId, follower);
     }
 
@@ -151,12 +174,19 @@ internal sealed class MirrorSource : IAsyncDisposable
     // Another broker each time: one that is cut off from its cluster answers as if nothing had changed.
     private async Task<SourceListing> AskAsync(CancellationToken stopping)
     {
-        NodeAddress[] known = [.. _dialer.Bootstrap.Union(_brokers.Values)];
+        var known = Addresses;
+        foreach (var gone in _askedTurns.Keys.Except(known).ToList())
+        {
+            _askedTurns.Remove(gone);
+        }
+
         var (connection, response) = await _dialer
             .OpenAsync(known.OrderBy(address => _askedTurns.GetValueOrDefault(address)).Select(Note), _topics, stopping)
             .ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
-        _brokers = response.Brokers.ToDictionary(one => one.NodeId, one => new NodeAddress(one.Host, one.Port));
+        Note(connection.Address);
+        _brokers = response.Brokers.DistinctBy(one => one.NodeId)
+            .ToDictionary(one => one.NodeId, one => new NodeAddress(one.Host, one.Port));
         return new(_listing, response, connection.VersionOf(ApiKey.Metadata), Context.NowMs);
 
         NodeAddress Note(NodeAddress address)
@@ -184,6 +214,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     {
         public async Task<ILeaderConnection> ConnectAsync(int brokerId, CancellationToken cancellation)
         {
+            using var alarm = source.ListWhileOverdue(waitMs: 0);
             var (connection, _) = source._brokers.TryGetValue(brokerId, out var address)
                 ? await source._dialer.OpenAsync([address], [], cancellation).ConfigureAwait(false)
                 : throw new IOException($"broker {brokerId} of the source is down");

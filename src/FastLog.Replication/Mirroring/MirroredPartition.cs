@@ -21,6 +21,9 @@ internal sealed partial class MirroredPartition(
     // A copy that was complete so lately has no lag: fetches wait at the source for a while.
     private const int FreshMs = SourceConnection.RestMsMax + 1_000;
 
+    // Longer than a source takes to show a gap at its end, and than the pauses of a usual quota.
+    private const int StalledAfterMsMax = 20_000;
+
     private readonly long _ledSinceMs = context.NowMs;
     private readonly TombstoneWatch _tombstones = new();
     private volatile MirrorFollower? _follower;
@@ -33,6 +36,7 @@ internal sealed partial class MirroredPartition(
     private long _sourceStart;
     private long _sourceEnd = -1;
     private long _completeMs = long.MinValue;
+    private long _advancedMs = context.NowMs;
 
     /// <summary>Held while the log is written: nothing is copied behind the end that a switch reports.</summary>
     public Lock Gate { get; } = new();
@@ -51,6 +55,8 @@ internal sealed partial class MirroredPartition(
     private bool IsCopying => Topic.IsCopying && partition.Failure == ErrorCode.None;
 
     private long UnixMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private int StalledAfterMs => Math.Min(StalledAfterMsMax, context.Options.SocketTimeoutMs);
 
     private bool IsComplete => _follower is { Problem: null } && Log.LogEndOffset >= _sourceEnd;
 
@@ -148,6 +154,7 @@ internal sealed partial class MirroredPartition(
             return $"Offset {Log.LogEndOffset} cannot be appended: {appended.Message ?? error.Message()}";
         }
 
+        _advancedMs = context.NowMs;
         if ((_strides.BytesSince += records.Length) >= StrideBytes)
         {
             _strides = (_strides.Last, Log.LogEndOffset, 0);
@@ -166,6 +173,11 @@ internal sealed partial class MirroredPartition(
     /// <returns>Null, or why not.</returns>
     public string? SkipTo(long offset)
     {
+        if (offset > MirrorBatches.OffsetMax)
+        {
+            return $"The source says that its log starts at offset {offset}, which no log can reach.";
+        }
+
         var end = Log.LogEndOffset;
         var problem = Append(new(MirrorBatches.Bridge(end, offset)));
         if (problem is null && end > 0)
@@ -184,6 +196,8 @@ internal sealed partial class MirroredPartition(
     /// <summary>The source, which agrees with this log, has told where its own starts and ends.</summary>
     public void OnSourceOffsets(long start, long end)
     {
+        // The time without an advance counts from when there is something to copy.
+        _advancedMs = Log.LogEndOffset >= _sourceEnd ? context.NowMs : _advancedMs;
         (_sourceStart, _sourceEnd) = (start, end);
         _completeMs = IsComplete ? context.NowMs : _completeMs;
         NoteSourceEnd(context.NowMs);
@@ -237,13 +251,22 @@ internal sealed partial class MirroredPartition(
             NoteQuiet();
             var lagMs = context.NowMs - (_completeMs == long.MinValue ? _ledSinceMs : _completeMs);
             data.LagMs = IsComplete && lagMs < FreshMs ? 0 : Math.Max(1, lagMs);
-            data.Problem ??= _fault ?? _route.Place.Problem ?? _follower?.Problem;
+            data.Problem ??= _fault ?? _route.Place.Problem ?? FindStall() ?? _follower?.Problem;
             data.State = (sbyte)((_fault ?? Recorded.Fault) is not null || _route.Place.IsLost ? MirrorState.Failed
                 : _route.Source is null ? (MirrorState)data.State
                 : data.Problem is null ? MirrorState.Mirroring
                 : MirrorState.Waiting);
         }
     }
+
+    // A partition that only waits for its turn, while others fill the answers, has not stalled.
+    private string? FindStall() => _follower switch
+    {
+        { Pace: { } pace } when context.NowMs - Math.Max(_advancedMs, pace.BusyUntilMs) < StalledAfterMs => null,
+        { Pace.IsOverQuota: true } when !IsComplete => MirrorAdvice.OverQuota,
+        { Pace: not null, Problem: null } when !IsComplete => MirrorAdvice.Stalled,
+        _ => null,
+    };
 
     private void NoteSourceEnd(long seenMs)
     {

@@ -18,36 +18,62 @@ internal sealed class SourceConnection : LeaderConnection
     // After so much, more is likely to wait, and the next fetch travels while the disk syncs.
     private const int BacklogBytesMin = 512 * 1024;
 
+    // Beside its partitions, an answer may list an aborted transaction for every so many bytes of records.
+    private const int BytesPerAborted = 128;
+    private const int SpareEntriesCount = 1_024;
+
     private readonly MirrorSource _source;
+    private readonly NodeConnection _connection;
     private readonly CancellationToken _stopping;
     private readonly ReadAhead _readAhead;
-    private readonly HashSet<(Guid TopicId, int Index)> _inSession = [];
+    private readonly SourceSession _session = new();
+    private readonly SourcePace _pace = new();
     private long _lastBytes;
     private int _backoffMs;
 
     public SourceConnection(
         MirrorSource source, NodeConnection connection, bool hasTopicIds, CancellationToken stopping)
         : base(connection, connection.VersionOf(ApiKey.Fetch, hasTopicIds ? short.MaxValue : ByNameVersionMax)) =>
-        (_source, _stopping, _readAhead) = (source, stopping, new(connection, FetchVersion));
+        (_source, _connection, _stopping, _readAhead) = (source, connection, stopping, new(connection, FetchVersion));
 
     private bool IsByName => FetchVersion <= ByNameVersionMax;
 
+    private long NowMs => _source.Context.NowMs;
+
+    private int WaitMsMax => _source.Context.Options.SocketTimeoutMs / 2;
+
     public override async ValueTask<IDisposable> FetchAsync(FetchRequest request, FetchResponse response)
     {
-        var pause = TimeSpan.FromMilliseconds(_backoffMs + _source.ThrottleMs);
-        await Task.Delay(pause, _source.Context.Time, _stopping).ConfigureAwait(false);
-        Translate(request);
-        var frame = await SendAsync(request, response).ConfigureAwait(false);
-        var bytes = 0L;
-        foreach (var topic in response.Responses)
+        var throttleMs = _source.ThrottleMs;
+        if (throttleMs > 0)
         {
-            topic.TopicId = IsByName ? _source.Names.IdOf(topic.Topic) : topic.TopicId;
-            bytes += topic.Partitions.Sum(partition => (long)partition.Records.SizeInBytes);
+            _pace.OnBusyUntil(NowMs + (long)throttleMs);
         }
 
+        var pause = TimeSpan.FromMilliseconds(Math.Max(_backoffMs, _pace.PauseMs) + throttleMs);
+        await Task.Delay(pause, _source.Context.Time, _stopping).ConfigureAwait(false);
+        Translate(request);
+        var askedBytes = request.MaxBytes;
+        using var alarm = _source.ListWhileOverdue(request.MaxWaitMs);
+        var frame = await SendAsync(request, response).ConfigureAwait(false);
+        var bytes = Identify(response);
         (_lastBytes, response.HasMore) = (bytes, bytes >= BacklogBytesMin);
         _source.CountFetched(bytes);
         _backoffMs = response.ErrorCode == ErrorCode.None ? 0 : _source.Context.Options.FetchBackoffMs;
+        _pace.OnAnswer(askedBytes, bytes, response.ThrottleTimeMs, _session.OnAnswer(response, NowMs), NowMs);
+        if (IsVoid(response, bytes) && request.MaxWaitMs >= Math.Min(SourcePace.LongWaitMs, WaitMsMax))
+        {
+            try
+            {
+                await FillGapsAsync(request.MaxWaitMs, response).ConfigureAwait(false);
+            }
+            catch
+            {
+                frame.Dispose();
+                throw;
+            }
+        }
+
         return frame;
     }
 
@@ -63,20 +89,17 @@ internal sealed class SourceConnection : LeaderConnection
         _readAhead.Drop();
     }
 
+    // A source sends a batch whatever its size, unless another partition, a quota or an error takes its place.
+    private static bool IsVoid(FetchResponse response, long bytes) =>
+        bytes == 0 && response is { ErrorCode: ErrorCode.None, ThrottleTimeMs: 0 };
+
     // Several partitions overlap by having several fetchers.
     private ValueTask<IDisposable> SendAsync(FetchRequest request, FetchResponse response)
     {
-        if (_inSession.Count == 1 && request.Topics.Count == 1 && _source.Mirror.BytesPerSecond <= 0
+        if (_session.Count == 1 && request.Topics.Count == 1 && _source.Mirror.BytesPerSecond <= 0 && !_pace.IsReduced
             && (_lastBytes > request.MaxBytes / 2 || _readAhead.IsUnderWay))
         {
             return new(_readAhead.FetchAsync(request, response));
-        }
-
-        var options = _source.Context.Options;
-        if (_lastBytes == 0 && request.MaxWaitMs == options.FetchWaitMsMax)
-        {
-            var restMs = Math.Min(_inSession.Count, Math.Min(RestMsMax, options.SocketTimeoutMs / 2));
-            request.MaxWaitMs = Math.Max(request.MaxWaitMs, restMs);
         }
 
         _readAhead.Drop();
@@ -85,28 +108,95 @@ internal sealed class SourceConnection : LeaderConnection
 
     private void Translate(FetchRequest request)
     {
-        if (request.SessionEpoch == 0)
-        {
-            _inSession.Clear();
-        }
-
+        _session.OnRequest(request, NowMs);
         request.ReplicaId = request.ReplicaState.ReplicaId = Consumer;
         request.ReplicaState.ReplicaEpoch = -1;
-        (request.MinBytes, request.MaxBytes) = (1, _source.FetchBytesMax);
+        (request.MinBytes, request.MaxBytes) = (1, _pace.BytesOf(_source.FetchBytesMax));
+        var rests = _lastBytes == 0 && request.MaxWaitMs == _source.Context.Options.FetchWaitMsMax;
+        var waitMs = Math.Max(_pace.WaitMs, rests ? Math.Min(_session.Count, RestMsMax) : 0);
+        request.MaxWaitMs = Math.Max(request.MaxWaitMs, Math.Min(waitMs, WaitMsMax));
         foreach (var topic in request.Topics)
         {
             topic.Topic = _source.Names.NameOf(topic.TopicId);
             foreach (var partition in topic.Partitions)
             {
                 partition.PartitionMaxBytes = request.MaxBytes;
-                _inSession.Add((topic.TopicId, partition.Partition));
+                _source.FollowerOf(topic.TopicId, partition.Partition)?.Pace = _pace;
             }
         }
 
         foreach (var topic in request.ForgottenTopicsData)
         {
             topic.Topic = _source.Names.NameOf(topic.TopicId);
-            _inSession.ExceptWith(topic.Partitions.Select(index => (topic.TopicId, index)));
         }
+
+        // Many connections fetch at a time, so each takes only what its request can explain.
+        var entriesMax = (2L * _session.Count) + (_source.FetchBytesMax / BytesPerAborted) + SpareEntriesCount;
+        _connection.Limits = _connection.Limits with { EntriesMax = entriesMax };
+    }
+
+    /// <summary>Gives the topics of an answer their ids, and returns the size of its records.</summary>
+    private long Identify(FetchResponse response)
+    {
+        var bytes = 0L;
+        foreach (var topic in response.Responses)
+        {
+            topic.TopicId = IsByName ? _source.Names.IdOf(topic.Topic) : topic.TopicId;
+            bytes += topic.Partitions.Sum(partition => (long)partition.Records.SizeInBytes);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>
+    /// Kafka before 4.0 and Redpanda can compact a log's last batches away and keep its end. Kafka 4 leaves an empty
+    /// batch there, and this puts one into the answer. A source that is only slow must not pass for that: the topic
+    /// has to be compacted, and long fetches must have found nothing at the gap's first offset and at its last.
+    /// </summary>
+    private async Task FillGapsAsync(int waitMs, FetchResponse response)
+    {
+        var stuck = _session.Stuck(NowMs)
+            .Where(one => _source.FollowerOf(one.TopicId, one.Index) is { IsCompacted: true })
+            .ToDictionary(one => (one.TopicId, one.Index));
+        if (stuck.Count == 0)
+        {
+            return;
+        }
+
+        var last = new FetchResponse();
+        using var frame = await base.FetchAsync(AskForLastOffsets(stuck.Values, waitMs), last).ConfigureAwait(false);
+        var isVoid = IsVoid(last, Identify(last));
+        foreach (var (topicId, data) in last.Responses.SelectMany(
+            topic => topic.Partitions, (topic, data) => (topic.TopicId, data)))
+        {
+            if (stuck.Remove((topicId, data.PartitionIndex), out var one))
+            {
+                one.HasLastRecord = data.Records.SizeInBytes > 0;
+                if (isVoid && data.ErrorCode == ErrorCode.None && data.HighWatermark == one.SourceEnd)
+                {
+                    data.Records = new(MirrorBatches.Empty(one.Offset, one.SourceEnd));
+                    response.Responses.Add(new() { TopicId = topicId, Partitions = { data } });
+                }
+            }
+        }
+    }
+
+    private FetchRequest AskForLastOffsets(IEnumerable<SourceSession.Entry> partitions, int waitMs)
+    {
+        var request = new FetchRequest { ReplicaId = Consumer, SessionEpoch = -1, MaxWaitMs = waitMs };
+        (request.MinBytes, request.MaxBytes) = (1, 1);
+        foreach (var ofTopic in partitions.GroupBy(one => one.TopicId))
+        {
+            var topic = request.Topics.Add();
+            (topic.TopicId, topic.Topic) = (ofTopic.Key, _source.Names.NameOf(ofTopic.Key));
+            foreach (var one in ofTopic)
+            {
+                var asked = topic.Partitions.Add();
+                (asked.Partition, asked.CurrentLeaderEpoch) = (one.Index, one.LeaderEpoch);
+                (asked.FetchOffset, asked.PartitionMaxBytes) = (one.SourceEnd - 1, 1);
+            }
+        }
+
+        return request;
     }
 }

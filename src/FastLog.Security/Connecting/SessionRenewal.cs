@@ -12,6 +12,9 @@ namespace FastLog.Security.Connecting;
 /// <param name="time">The clock.</param>
 internal sealed class SessionRenewal(OutgoingConnection connection, Func<Task<long>> login, TimeProvider time)
 {
+    // A server may name any number, and a TimeSpan does not hold them all.
+    private const long LifetimeMsMax = 1L << 48;
+
     private readonly Lock _gate = new();
     private readonly Queue<Action> _waiting = [];
     private bool _isRenewing;
@@ -23,7 +26,7 @@ internal sealed class SessionRenewal(OutgoingConnection connection, Func<Task<lo
     public void Begin(long lifetimeMs)
     {
         // Clients that connected together do not come back together.
-        _renewAfter = lifetimeMs == 0
+        _renewAfter = lifetimeMs is <= 0 or > LifetimeMsMax
             ? Timeout.InfiniteTimeSpan
             : TimeSpan.FromMilliseconds(lifetimeMs * (0.85 + (NodeEnvironment.Current.Random.NextDouble() * 0.1)));
         _startedAt = time.GetTimestamp();

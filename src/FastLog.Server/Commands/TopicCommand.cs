@@ -1,5 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Operations;
+using FastLog.Server.Commands.Output;
 using FastLog.Server.Commands.Topics;
 
 namespace FastLog.Server.Commands;
@@ -75,7 +77,8 @@ internal static class TopicCommand
                 topics = [.. topics.Where(topic => states[topic.Name].Any(state => asked.Any(state.Has)))];
             }
 
-            TopicOutput.List(topics, parsed.GetValue(json));
+            var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
+            TopicOutput.List(topics, parsed.GetValue(json), mirrors: mirrors);
         });
         return command;
     }
@@ -106,6 +109,7 @@ internal static class TopicCommand
                 : [.. (await admin.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
                     .Where(topic => !topic.IsInternal || asked.Count > 0)];
             var states = await PartitionState.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false);
+            var mirrors = await TopicMirrors.ReadAsync(admin, cancellationToken).ConfigureAwait(false);
             List<TopicDescription> described = [];
             foreach (var topic in topics)
             {
@@ -114,7 +118,7 @@ internal static class TopicCommand
                 {
                     var description = await TopicDescription.ReadAsync(admin, topic, cancellationToken)
                         .ConfigureAwait(false);
-                    described.Add(description with { States = shown });
+                    described.Add(description with { States = shown, Mirror = mirrors.GetValueOrDefault(topic.Name) });
                 }
             }
 
@@ -134,6 +138,7 @@ internal static class TopicCommand
         command.SetRun(async (parsed, cancellationToken) =>
         {
             await using var admin = ClientCommand.Connect(parsed);
+            var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
             return await SeveralNames.ForEachAsync(parsed, names, DeleteAsync, cancellationToken).ConfigureAwait(false);
 
             async Task DeleteAsync(string name)
@@ -141,6 +146,10 @@ internal static class TopicCommand
                 ForceOption.Protect(parsed, name);
                 await admin.DeleteTopicAsync(name, cancellationToken).ConfigureAwait(false);
                 Console.WriteLine($"deleted topic {name}");
+                if (mirrors.TryGetValue(name, out var mirror))
+                {
+                    Notices.Tell([$"mirror {mirror} copies topic {name} again, unless it is excluded there"]);
+                }
             }
         });
         return command;

@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Operations;
+using FastLog.Operations.Mirrors;
 using FastLog.Operations.Moves;
 using FastLog.Server.Commands.Output;
 
@@ -18,6 +19,10 @@ internal sealed record TopicDescription(
 
     /// <summary>What the leaders of a tiered topic hold; null for other topics.</summary>
     public ReplicaSizes? Sizes { get; init; }
+
+    /// <summary>The mirror that it is a read-only copy of, with the status of this topic; null for other topics.
+    /// </summary>
+    public MirrorStatus? Mirror { get; init; }
 
     /// <summary>Asks for what metadata do not say, and names the leaders that do not answer.</summary>
     public static async Task<TopicDescription> ReadAsync(

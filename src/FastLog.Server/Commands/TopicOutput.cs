@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using FastLog.Client;
+using FastLog.Operations.Mirrors;
 using FastLog.Records;
 using FastLog.Server.Commands.Output;
 
@@ -14,16 +15,28 @@ internal static class TopicOutput
     public static void Created(List<CreatedTopic> topics, bool isJson) => CommandOutput.Write(
         topics.ConvertAll(ToDocument), isJson, static (all, to) => all.ForEach(one => WriteForPeople(one, to)));
 
-    public static void List(IReadOnlyList<TopicMetadata> topics, bool isJson, TextWriter? writer = null) => CommandOutput.Write(
+    public static void List(
+        IReadOnlyList<TopicMetadata> topics,
+        bool isJson,
+        TextWriter? writer = null,
+        IReadOnlyDictionary<string, string>? mirrors = null) => CommandOutput.Write(
         topics.Select(topic => new ListedDocument(
-            topic.Name, UuidText.Format(topic.Id), topic.Partitions.Count, ReplicationFactor(topic), topic.IsInternal)).ToList(),
+            topic.Name,
+            UuidText.Format(topic.Id),
+            topic.Partitions.Count,
+            ReplicationFactor(topic),
+            topic.IsInternal,
+            mirrors?.GetValueOrDefault(topic.Name))).ToList(),
         isJson,
         static (listed, to) =>
         {
             var table = new TextTable().Text("TOPIC").Number("PARTITIONS").Number("REPLICAS").Text("ID");
+            var hasCopies = listed.Exists(topic => topic.Mirror is not null);
+            table = hasCopies ? table.Text("MIRROR") : table;
             foreach (var topic in listed)
             {
-                table.Row(topic.Name, topic.Partitions, topic.ReplicationFactor, topic.TopicId);
+                object?[] cells = [topic.Name, topic.Partitions, topic.ReplicationFactor, topic.TopicId];
+                table.Row(hasCopies ? [.. cells, topic.Mirror] : cells);
             }
 
             table.WriteTo(to);
@@ -56,6 +69,16 @@ internal static class TopicOutput
     {
         writer.WriteLine($"Topic {topic.Name}   id {topic.TopicId}   partitions {topic.PartitionsCount}"
             + $"   replication factor {topic.ReplicationFactor}");
+        if (topic.Mirror is { } mirror)
+        {
+            writer.WriteLine($"  read-only copy of mirror {mirror.Name}: {mirror.State}, "
+                + $"lag {(object?)mirror.LagRecords ?? "unknown"}");
+            foreach (var problem in mirror.Problems)
+            {
+                writer.WriteLine($"    {ShownText.Of(problem)}");
+            }
+        }
+
         foreach (var (name, value) in topic.Configs)
         {
             writer.WriteLine($"  {name}={ShownText.Of(value ?? "")}");
@@ -149,18 +172,31 @@ internal static class TopicOutput
                     state.Outage?.Note,
                     TiersOf(new(topic.Name, state.Partition.Index), state.Partition))),
             ],
-            topic.Partitions.Count);
+            topic.Partitions.Count,
+            description.Mirror is { } mirror ? ToDocument(mirror) : null);
 
         TiersDocument? TiersOf(TopicAndPartition key, PartitionMetadata partition) => description.Sizes is { } sizes
             ? TiersDocument.Of(sizes.TiersOf(key, partition), sizes.Of(key, partition))
             : null;
     }
 
+    private static MirrorDocument ToDocument(MirrorStatus mirror) =>
+        new(mirror.Name, mirror.State.ToString().ToLowerInvariant(), mirror.LagRecords, mirror.LagMs, mirror.Problems);
+
     private static int ReplicationFactor(TopicMetadata topic) => topic.Partitions.Max(partition => partition.Replicas.Count);
 
     private sealed record CreatedDocument(string Name, string TopicId, int Partitions, int ReplicationFactor);
 
-    private sealed record ListedDocument(string Name, string TopicId, int Partitions, int ReplicationFactor, bool Internal);
+    private sealed record ListedDocument(
+        string Name,
+        string TopicId,
+        int Partitions,
+        int ReplicationFactor,
+        bool Internal,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Mirror);
+
+    private sealed record MirrorDocument(
+        string Name, string State, long? LagRecords, long? LagMs, IReadOnlyList<string> Problems);
 
     private sealed record DescribedDocument(
         string Name,
@@ -168,7 +204,8 @@ internal static class TopicOutput
         int ReplicationFactor,
         IReadOnlyDictionary<string, string?> Configs,
         IReadOnlyList<PartitionDocument> Partitions,
-        int PartitionsCount);
+        int PartitionsCount,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] MirrorDocument? Mirror);
 
     // Offsets are null where no leader answers.
     private sealed record PartitionDocument(

@@ -50,7 +50,8 @@ public sealed class MonitoringTests
         var panels = JsonNode.Parse(await File.ReadAllTextAsync(PathOf("tools/grafana/fastlog.json")))!["panels"]!;
         var queries = panels.AsArray().SelectMany(panel => panel!["targets"]?.AsArray() ?? [])
             .Select(target => Regex.Replace((string)target!["expr"]!, @"\$(instance|topic)", ".*"))
-            .Select(query => query.Replace("$__rate_interval", "5m", StringComparison.Ordinal)).ToList();
+            .Select(query => query.Replace("$__rate_interval", "5m", StringComparison.Ordinal))
+            .Select(query => query.Replace("$job", "fastlog", StringComparison.Ordinal)).ToList();
         // Only listeners with TLS have certificates.
         foreach (var query in queries.Concat(Find(Alerts, @"[ (]((?:fastlog|process)_(?!certificate_)\w+)")))
         {

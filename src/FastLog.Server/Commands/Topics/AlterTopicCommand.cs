@@ -1,5 +1,7 @@
 using System.CommandLine;
 using FastLog.Client;
+using FastLog.Operations;
+using FastLog.Server.Commands.Output;
 
 namespace FastLog.Server.Commands;
 
@@ -45,6 +47,7 @@ internal static class AlterTopicCommand
             }
 
             await using var admin = ClientCommand.Connect(parsed);
+            var mirrors = await TopicMirrors.ReadNamesAsync(admin, cancellationToken).ConfigureAwait(false);
             return await SeveralNames.ForEachAsync(parsed, names, AlterAsync, cancellationToken).ConfigureAwait(false);
 
             async Task AlterAsync(string topic)
@@ -57,6 +60,15 @@ internal static class AlterTopicCommand
                 }
 
                 ConfigOutput.Changed(ConfigResourceType.Topic, topic, changes, isDryRun);
+                if (changes.Length > 0 && mirrors.TryGetValue(topic, out var mirror))
+                {
+                    Notices.Tell(
+                    [
+                        $"topic {topic} is a copy, and mirror {mirror} sets back the configs that follow the source: "
+                        + $"keep one with 'fastlog mirror update {mirror} --config KEY=VALUE'",
+                    ]);
+                }
+
                 if (count is not null)
                 {
                     Console.WriteLine($"topic {topic} {(isDryRun ? "could have" : "has")} {count} partitions");

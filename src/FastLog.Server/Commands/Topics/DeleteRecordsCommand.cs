@@ -33,8 +33,9 @@ internal static class DeleteRecordsCommand
         {
             var position = Position(parsed.GetRequiredValue(before));
             await using var admin = ClientCommand.Connect(parsed);
-            var deletion = await RecordDeletion
-                .PlanAsync(admin, TopicPartitions.Parse(parsed.GetRequiredValue(topic)), position, cancellationToken)
+            var chosen = TopicPartitions.Parse(parsed.GetRequiredValue(topic));
+            await TopicMirrors.ProtectAsync(admin, chosen.Topic, cancellationToken).ConfigureAwait(false);
+            var deletion = await RecordDeletion.PlanAsync(admin, chosen, position, cancellationToken)
                 .ConfigureAwait(false);
             if (parsed.GetValue(execute))
             {

@@ -1,12 +1,13 @@
-import { send, useApi } from "../api";
-import { count, duration } from "../format";
+import { get, lastHour, send, usePolled } from "../api";
+import { compact, count, duration } from "../format";
+import { Chart } from "../parts/chart";
 import { Action } from "../parts/forms";
 import { Badge, Heading, Loaded, Missing, Stat, type Tone } from "../parts/layout";
 import { type Column, List } from "../parts/tables";
 import { link } from "../route";
 
 type State = "Mirroring" | "Waiting" | "Paused" | "Failed" | "Switching" | "Switched";
-type Status = {
+export type Status = {
   name: string;
   state: State;
   partitions: number;
@@ -14,6 +15,8 @@ type Status = {
   lagMs: number | null;
   problems: string[];
 };
+type Sample = { atMs: number; lagRecords: number | null; lagMs: number | null };
+type Details = { source: string; paused: boolean; status: Status; history: Sample[] };
 
 const tones: Record<State, Tone> = {
   Mirroring: "good",
@@ -23,6 +26,24 @@ const tones: Record<State, Tone> = {
   Switching: "warn",
   Switched: undefined,
 };
+
+/** Marks a topic that only its mirror may write to. */
+export const CopyBadge = ({ state }: Status) => <Badge tone={tones[state]}>Copy: {state.toLowerCase()}</Badge>;
+
+export const CopyNotice = ({ name, state, lagRecords, problems }: Status) => (
+  <div class={`notice ${tones[state] === "good" ? "" : tones[state]}`} role="status">
+    <div>
+      <p>
+        This topic is a read-only copy of mirror <a href={link("mirrors", { id: name })}>{name}</a>
+        {lagRecords == null ? "" : `, with a lag of ${count(lagRecords)}`}. Its records, partitions and most configs
+        follow the source until you switch.
+      </p>
+      {problems.slice(0, 3).map((problem) => (
+        <p>{problem}</p>
+      ))}
+    </div>
+  </div>
+);
 
 const columns = (title: string, section: string): Column<Status>[] => [
   [title, (row) => <a href={link(section, { id: row.name })}>{row.name}</a>],
@@ -51,7 +72,10 @@ export const Mirrors = () => (
 
 export function Mirror({ id }: { id: string }) {
   const path = `mirrors/${encodeURIComponent(id)}`;
-  const answer = useApi<{ source: string; paused: boolean; status: Status }>(path);
+  const answer = usePolled<Details>(path, async (signal, last) => {
+    const state = await get<Details>(path, { afterMs: last?.history.at(-1)?.atMs }, signal);
+    return { ...state, history: lastHour([...(last?.history ?? []), ...state.history]) };
+  });
   const mirror = answer.data;
   const pause = (paused: boolean) => async () => {
     await send("PUT", path, { paused });
@@ -72,7 +96,7 @@ export function Mirror({ id }: { id: string }) {
         )}
       </Heading>
       <Loaded answer={answer}>
-        {({ status }) => (
+        {({ status, history }) => (
           <>
             <Missing title="Not everything follows the source." reasons={status.problems} />
             <div class="stats">
@@ -83,6 +107,12 @@ export function Mirror({ id }: { id: string }) {
               <Stat label="Lag in records">{count(status.lagRecords)}</Stat>
               <Stat label="Behind">{duration(status.lagMs)}</Stat>
             </div>
+            {status.state !== "Switched" && (
+              <div class="columns">
+                <Chart title="Lag" samples={history} format={compact} series={{ Records: (at) => at.lagRecords }} />
+                <Chart title="Time behind" samples={history} format={duration} series={{ Time: (at) => at.lagMs }} />
+              </div>
+            )}
             <List path={`${path}/topics`} label="topics" columns={columns("Topic", "topics")} empty="No topics." />
           </>
         )}

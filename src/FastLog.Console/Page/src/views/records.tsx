@@ -52,7 +52,7 @@ function Download({ topic, path, query, rows }: { topic: string; path: string; q
   );
 }
 
-export function Records({ topic, path }: { topic: string; path: string }) {
+export function Records({ topic, path, isCopy }: { topic: string; path: string; isCopy: boolean }) {
   const { id: _id, tab: _tab, ...given } = route().query;
   const query: typeof given = { from: "newest", ...given };
   const searches = query.search || query.field;
@@ -106,7 +106,7 @@ export function Records({ topic, path }: { topic: string; path: string }) {
               : !scan.failure &&
                 (searches
                   ? "No record matches. Change the search, or widen the range."
-                  : "No records here. Widen the range, or produce one.")
+                  : `No records here. Widen the range${isCopy ? "" : ", or produce one"}.`)
           }
           columns={[
             [

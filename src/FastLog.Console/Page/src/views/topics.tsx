@@ -8,6 +8,7 @@ import { rescan } from "../scan";
 import type { ClusterState } from "./cluster";
 import { Configs } from "./configs";
 import { GroupState } from "./groups";
+import { CopyBadge, CopyNotice, type Status as MirrorStatus } from "./mirrors";
 import { Produce, Records } from "./records";
 
 type TopicRow = {
@@ -21,6 +22,7 @@ type TopicRow = {
   records: number | null;
   recordsPerSecond: number | null;
   remoteBytes?: number;
+  mirror?: MirrorStatus;
 };
 type UploadLag = { sizeInBytes: number; ageMs: number };
 type Consumer = { id: string; type: string; state: string; lag: number | null };
@@ -52,12 +54,18 @@ const tierColumns: Column<Partition>[] = [
   ["Oldest pending", (row) => ageOf(row.tiers?.pendingAgeMs), "number"],
 ];
 
-function Health({ offline, underReplicated }: TopicRow) {
-  if (offline) return <Badge tone="bad">{offline} offline</Badge>;
-  return underReplicated ? (
-    <Badge tone="warn">{underReplicated} under-replicated</Badge>
+/** A copy is never called in sync: its replicas may be, while its mirror is stuck. */
+function Health({ offline, underReplicated, mirror }: TopicRow) {
+  const trouble = offline ? (
+    <Badge tone="bad">{offline} offline</Badge>
   ) : (
-    <Badge tone="good">In sync</Badge>
+    underReplicated > 0 && <Badge tone="warn">{underReplicated} under-replicated</Badge>
+  );
+  if (!mirror) return trouble || <Badge tone="good">In sync</Badge>;
+  return (
+    <>
+      {trouble} <CopyBadge {...mirror} />
+    </>
   );
 }
 
@@ -202,10 +210,13 @@ export function Topic({ id }: { id: string }) {
         }
       >
         {topic && !topic.internal && (
+          <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
+            <p>All its records are deleted on every broker. This cannot be undone.</p>
+            {topic.mirror && <p>Mirror {topic.mirror.name} copies it again, unless you exclude it there first.</p>}
+          </Action>
+        )}
+        {topic && !topic.internal && !topic.mirror && (
           <>
-            <Action label="Delete" title={`Delete ${id}`} confirm={id} run={remove}>
-              <p>All its records are deleted on every broker. This cannot be undone.</p>
-            </Action>
             <Action label="Empty" title={`Empty ${id}`} confirm={id} run={empty}>
               <p>
                 All its records are deleted. The topic, its configuration and its groups' offsets stay. This cannot be
@@ -227,12 +238,13 @@ export function Topic({ id }: { id: string }) {
           </>
         )}
       </Heading>
+      {topic?.mirror && <CopyNotice {...topic.mirror} />}
       <Loaded answer={answer}>
         {({ topic, partitions }) => (
           <Tabs
             keep={{ id }}
             tabs={{
-              Records: <Records topic={id} path={`${path}/records`} />,
+              Records: <Records topic={id} path={`${path}/records`} isCopy={!!topic.mirror} />,
               Partitions: (
                 <>
                   <Partitions topic={topic} paged={partitions} />
