@@ -34,7 +34,7 @@ internal sealed class Campaign(string folder)
 
         for (var reportAt = TimeSpan.Zero; clock.Elapsed < length;)
         {
-            // The targets share the time evenly, however fast each is.
+            // The targets share the processor time evenly, however fast each is.
             Try(_mutator.Mutate(_lanes.MinBy(lane => lane.Time)!.Corpus));
             if (clock.Elapsed >= reportAt)
             {
@@ -55,9 +55,9 @@ internal sealed class Campaign(string folder)
         _running = input;
         RandomAccess.Write(_runningFile.SafeFileHandle, input, 0);
         RandomAccess.SetLength(_runningFile.SafeFileHandle, input.Length);
-        var start = Stopwatch.GetTimestamp();
+        var start = ProcessorTime;
         var failure = Targets.Run(input);
-        lane.Time += Stopwatch.GetElapsedTime(start);
+        lane.Time += ProcessorTime - start;
         lane.ExecutionsCount++;
         var isNew = _coverage.TakeNews();
         if (failure is not null)

@@ -10,8 +10,11 @@ public sealed partial class AdminClient
 {
     private const short LastFetchVersionWithNames = 12;
     private const int BatchWaitMs = 500;
+    private const int BatchWaitMsMax = 8_000;
 
-    /// <summary>Reads at least one batch of a partition, markers and aborted records included.</summary>
+    /// <summary>Reads at least one batch of a partition, markers and aborted records included. Where compaction has
+    /// left no batch up to the log's end, as it can before Kafka 4.0, an empty batch stands for those offsets.
+    /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="offset">Where to begin, below the last stable offset. The first batch may begin before it.</param>
     /// <param name="bytesMax">How much to read, unless the first batch is larger.</param>
@@ -20,24 +23,44 @@ public sealed partial class AdminClient
     public Task<IReadOnlyList<StoredBatch>> ReadBatchesAsync(
         TopicAndPartition partition, long offset, int bytesMax, CancellationToken cancellationToken = default)
     {
-        var request = FetchOf([partition], offset, bytesMax);
-        (request.MinBytes, request.MaxWaitMs) = (1, BatchWaitMs);
+        var (waitMs, waitMsMax) = (BatchWaitMs, Math.Min(BatchWaitMsMax, _options.RequestTimeoutMs / 2));
         return RetryAsync<IReadOnlyList<StoredBatch>>(
             async () =>
             {
-                var leader = await LeaderAsync(partition, cancellationToken).ConfigureAwait(false);
-                var batches = await leader.RequestAsync(
-                    request,
-                    (FetchResponse response) => BatchesOf(response, partition),
-                    cancellationToken,
-                    LastFetchVersionWithNames).ConfigureAwait(false);
+                var answer = await FetchAsync(offset).ConfigureAwait(false);
+                if (answer.Batches is [.., var last] && last.Header.LastOffset >= offset)
+                {
+                    return answer.Batches;
+                }
 
-                // A quota, a slow object store and a new leader all answer with nothing for a while.
-                return batches is [.., var last] && last.Header.LastOffset >= offset
-                    ? batches
-                    : throw KafkaException.For(ErrorCode.OffsetNotAvailable, $"{partition} at offset {offset}");
+                if (waitMs >= waitMsMax / 2 && answer.EmptyUntil > offset
+                    && await IsCompactedAsync(partition.Topic, cancellationToken).ConfigureAwait(false)
+                    && (await FetchAsync(answer.EmptyUntil - 1).ConfigureAwait(false)).EmptyUntil == answer.EmptyUntil)
+                {
+                    return [EmptyBatch(offset, answer.EmptyUntil)];
+                }
+
+                // A quota, a slow object store and a new leader all answer with nothing for a while. An old broker's
+                // quota never lets a large answer through, and its object store gets only the time of the wait.
+                (bytesMax, waitMs) = answer.IsThrottled
+                    ? (Math.Max(1, bytesMax / 2), waitMs)
+                    : (bytesMax, Math.Max(waitMs, Math.Min(waitMs * 2, waitMsMax)));
+                throw KafkaException.For(ErrorCode.OffsetNotAvailable, $"{partition} at offset {offset}");
             },
             cancellationToken);
+
+        async Task<BatchesAnswer> FetchAsync(long from)
+        {
+            var request = FetchOf([partition], from, bytesMax);
+            (request.MinBytes, request.MaxWaitMs) = (1, waitMs);
+            var leader = await LeaderAsync(partition, cancellationToken).ConfigureAwait(false);
+            return await leader.RequestAsync(
+                request,
+                (FetchResponse response) => new BatchesAnswer(
+                    BatchesOf(response, partition), response.ThrottleTimeMs > 0, EmptyUntil(response)),
+                cancellationToken,
+                LastFetchVersionWithNames).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Those of some topics that this client may not read. It finds out by trying, as old brokers do not tell.
@@ -75,6 +98,27 @@ public sealed partial class AdminClient
         return request;
     }
 
+    private static long EmptyUntil(FetchResponse response) =>
+        response is { ThrottleTimeMs: 0, Responses: [{ Partitions: [{ Records.SizeInBytes: 0 } data] }] }
+        && data.LastStableOffset == data.HighWatermark
+            ? data.HighWatermark
+            : -1;
+
+    private static StoredBatch EmptyBatch(long firstOffset, long endOffset)
+    {
+        var bytes = new byte[RecordBatchHeader.SizeInBytes];
+        new RecordBatchHeader
+        {
+            BaseOffset = firstOffset,
+            LastOffsetDelta = (int)Math.Min(endOffset - firstOffset - 1, int.MaxValue - 1),
+            MaxTimestamp = RecordBatchHeader.NoTimestamp,
+            ProducerId = RecordBatchHeader.NoProducerId,
+            ProducerEpoch = RecordBatchHeader.NoProducerEpoch,
+            BaseSequence = RecordBatchHeader.NoSequence,
+        }.WriteEmptyBatchTo(bytes);
+        return new(new RecordBatchView(bytes).Header, bytes, IsAborted: false);
+    }
+
     private static List<StoredBatch> BatchesOf(FetchResponse response, TopicAndPartition partition)
     {
         ThrowOnError(response.ErrorCode, partition.ToString(), null);
@@ -106,12 +150,28 @@ public sealed partial class AdminClient
     private static ControlRecordType? MarkerOf(ReadOnlySpan<byte> bytes)
     {
         var batch = new RecordBatchView(bytes);
-        if (!batch.IsCrcValid)
+        if (!batch.IsCrcValid || batch.IsCompressed)
         {
             return null;
         }
 
-        var records = batch.GetEnumerator();
-        return records.MoveNext() && ControlRecord.TryReadKey(records.Current.Key, out var type) ? type : null;
+        try
+        {
+            var records = batch.GetEnumerator();
+            return records.MoveNext() && ControlRecord.TryReadKey(records.Current.Key, out var type) ? type : null;
+        }
+        catch (RecordFormatException)
+        {
+            return null;
+        }
     }
+
+    private async Task<bool> IsCompactedAsync(string topic, CancellationToken cancellationToken) =>
+        (await DescribeConfigsAsync(ConfigResourceType.Topic, topic, cancellationToken).ConfigureAwait(false)).Any(
+            config => config.Name == "cleanup.policy"
+                && config.Value?.Contains("compact", StringComparison.Ordinal) == true);
+
+    /// <summary>What one fetch has brought. 'EmptyUntil' is the log's end if the broker had nothing to send and no
+    /// reason for that; otherwise -1.</summary>
+    private sealed record BatchesAnswer(List<StoredBatch> Batches, bool IsThrottled, long EmptyUntil);
 }

@@ -123,7 +123,9 @@ internal sealed class SourceDialer(
         {
             if (connection.VersionOf(ApiKey.Fetch) < FetchVersionMin)
             {
-                throw new RequestFailedException(ErrorCode.UnsupportedVersion, $"{address} is older than Kafka 2.1");
+                throw new RequestFailedException(
+                    ErrorCode.UnsupportedVersion,
+                    $"{address} is older than Kafka 2.1, or a service without version {FetchVersionMin} of Fetch");
             }
 
             var request = new MetadataRequest

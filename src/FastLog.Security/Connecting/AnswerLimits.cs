@@ -12,7 +12,8 @@ internal sealed record AnswerLimits(int BytesMax, long EntriesMax, long TextByte
     public static AnswerLimits Widest { get; } = new(512 << 20, long.MaxValue, long.MaxValue);
 
     /// <summary>What fits the heap that this process may have now.</summary>
-    public static AnswerLimits OfProcess => ForHeap(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static AnswerLimits OfProcess =>
+        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes is > 0 and var bytes ? ForHeap(bytes) : Widest;
 
     /// <summary>What fits a heap of some size.</summary>
     public static AnswerLimits ForHeap(long bytes) =>

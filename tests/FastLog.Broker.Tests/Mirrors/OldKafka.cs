@@ -30,6 +30,17 @@ internal sealed class OldKafka : IDisposable
 
     public string Address => _listener.LocalEndpoint.ToString()!;
 
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    /// <summary>May change each answer before it is sent.</summary>
+    public Action<IRequest, IResponse>? Change { get; set; }
+
+    /// <summary>Whether a request ends its connection.</summary>
+    public Func<RequestHeader, bool>? Closes { get; set; }
+
+    /// <summary>Where the log ends at least, although compaction has left no batch there.</summary>
+    public long CompactedEnd { get; set; }
+
     public string ClusterId { get; set; } = "old";
 
     public int LeaderEpoch { get; set; } = 7;
@@ -48,7 +59,8 @@ internal sealed class OldKafka : IDisposable
 
     public List<byte[]> Batches { get; } = [];
 
-    private long End => Math.Max(Start, Batches.Count == 0 ? 0 : NextOffsetOf(Batches[^1]));
+    private long End =>
+        Math.Max(Math.Max(Start, CompactedEnd), Batches.Count == 0 ? 0 : NextOffsetOf(Batches[^1]));
 
     public void Append(byte[] batch, long? offset = null)
     {
@@ -107,12 +119,19 @@ internal sealed class OldKafka : IDisposable
     {
         var reader = new MessageReader(frame);
         var header = RequestHeader.Decode(ref reader);
+        if (Closes?.Invoke(header) == true)
+        {
+            throw new IOException("The broker does not take the request.");
+        }
+
         var request = ApiCatalog.CreateRequest((ApiKey)header.ApiKey);
         request.Decode(ref reader, header.ApiVersion);
         using var output = new PooledBufferWriter();
         var writer = new MessageWriter(output);
         writer.WriteInt32(header.CorrelationId);
-        Answer(request).Encode(ref writer, header.ApiVersion);
+        var answer = Answer(request);
+        Change?.Invoke(request, answer);
+        answer.Encode(ref writer, header.ApiVersion);
         writer.Flush();
         if (request is ListOffsetsRequest { Topics: [{ Partitions: [{ Timestamp: -2 }] }] })
         {
@@ -141,7 +160,7 @@ internal sealed class OldKafka : IDisposable
         MetadataRequest { AllowAutoTopicCreation: false } => new MetadataResponse
         {
             ClusterId = ClusterId,
-            Brokers = { new() { Host = "127.0.0.1", Port = ((IPEndPoint)_listener.LocalEndpoint).Port } },
+            Brokers = { new() { Host = "127.0.0.1", Port = Port } },
             Topics = { new() { Name = "t", Partitions = { new() { LeaderEpoch = LeaderEpoch } } } },
         },
         ListOffsetsRequest { ReplicaId: -1, Topics: [{ Partitions: [var asked] }] } => new ListOffsetsResponse

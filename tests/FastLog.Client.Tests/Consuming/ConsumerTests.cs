@@ -262,6 +262,20 @@ public class ConsumerTests
     }
 
     [Fact]
+    public async Task A_control_batch_whose_record_cannot_be_read_is_a_corrupt_message()
+    {
+        await using FakeCluster cluster = new();
+        var marker = Marker(producerId: 7, committed: true);
+        marker[RecordBatchHeader.SizeInBytes] = 0x7E;
+        RecordBatchHeader.RecomputeCrc(marker);
+        cluster.Create("t")[0].AppendUnchecked(marker);
+        await using Consumer consumer = new(Options(cluster));
+        consumer.Assign(First, StartPosition.Earliest);
+        using var fetched = await consumer.ReadAsync(Wait.Timeout());
+        Assert.Equal(ErrorCode.CorruptMessage, Assert.Throws<KafkaException>(() => fetched.ToList()).ErrorCode);
+    }
+
+    [Fact]
     public async Task Control_records_are_passed_over()
     {
         await using FakeCluster cluster = new();

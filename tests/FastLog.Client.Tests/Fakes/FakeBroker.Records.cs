@@ -151,6 +151,7 @@ internal sealed partial class FakeBroker
             }
         }
 
+        _cluster.ChangeFetch?.Invoke(request, answer);
         return (answer, isReady);
     }
 

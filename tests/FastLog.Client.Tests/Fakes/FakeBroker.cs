@@ -57,6 +57,13 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
                 return;
             }
 
+            if (_cluster.Closes?.Invoke(header) == true)
+            {
+                connection.Close("test");
+                response.CompleteWithoutResponse();
+                return;
+            }
+
             _cluster.Requests.Add((ApiKey)header.ApiKey);
             if (header.ApiVersion > VersionMaxOf(ApiCatalog.Get((ApiKey)header.ApiKey)))
             {
@@ -115,6 +122,11 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
                 break;
             case OffsetForLeaderEpochRequest epochs:
                 Complete(header, EpochEnds(epochs), response);
+                break;
+            case DescribeConfigsRequest:
+                DescribeConfigsResponse configs = new();
+                configs.Results.Add().Configs.Add(new() { Name = "cleanup.policy", Value = _cluster.CleanupPolicy });
+                Complete(header, configs, response);
                 break;
             case CreateTopicsRequest create:
                 Complete(header, CreateTopics(create), response);
@@ -192,6 +204,7 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
             Describe(name, answer, request.AllowAutoTopicCreation);
         }
 
+        _cluster.ChangeMetadata?.Invoke(answer);
         return answer;
     }
 

@@ -84,6 +84,18 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Every produce request, as the batch headers that it had.</summary>
     public List<List<RecordBatchHeader>> Produced { get; } = [];
 
+    /// <summary>Whether a request ends its connection unanswered.</summary>
+    public Func<RequestHeader, bool>? Closes { get; set; }
+
+    /// <summary>May change each answer to Metadata before it is sent.</summary>
+    public Action<MetadataResponse>? ChangeMetadata { get; set; }
+
+    /// <summary>The same for Fetch.</summary>
+    public Action<FetchRequest, FetchResponse>? ChangeFetch { get; set; }
+
+    /// <summary>The only config that every topic has.</summary>
+    public string CleanupPolicy { get; set; } = "delete";
+
     public List<ApiKey> Requests { get; } = [];
 
     public IEnumerable<KeyValuePair<string, (Guid Id, FakePartition[] Partitions)>> Topics => _topics;

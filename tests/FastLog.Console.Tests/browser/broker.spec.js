@@ -307,10 +307,21 @@ test("a mirror shows its lag, and is paused and resumed", async ({ page, user })
   await page.goto(`${copy.url}#/mirrors`);
   await user.click("old");
   await expect(user.rows("topics")).toHaveText([/ordersMirroring30/]);
+  await expect(page.getByRole("img", { name: "Chart: Lag" })).toBeVisible();
+  expect((await copy.api("GET", "mirrors/old")).history.at(-1).lagRecords).toBe(0);
   await user.inspect("mirror");
   await user.act("Pause");
   await expect(user.rows("topics")).toHaveText([/Paused/]);
+  await user.click("orders");
+  await user.sees("This topic is a read-only copy of mirror old");
+  await user.sees("Copy: paused");
+  await expect(page.getByRole("button", { name: /^(Produce|Empty|Add partitions)$/ })).toHaveCount(0);
+  await user.inspect("mirrored-topic");
+  await expect(copy.api("DELETE", "topics/orders/records")).rejects.toThrow("read-only copy of mirror old");
+  await user.click("old");
   await user.act("Resume");
+  await user.click("Topics");
+  await expect(user.rows("topics")).toHaveText([/orders.*Copy: mirroring/]);
   copy.child.kill("SIGKILL");
 });
 

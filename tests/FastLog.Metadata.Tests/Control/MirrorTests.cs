@@ -73,6 +73,19 @@ public sealed class MirrorTests
         Assert.Equal(First, topic.Find(0)! with { Aborted = First.Aborted });
     }
 
+    [Fact]
+    public void A_new_address_needs_the_secrets_again()
+    {
+        Create();
+        AlterMirrorRequest update = new() { Action = (sbyte)MirrorAction.Update, BootstrapServers = "source:9093" };
+        Assert.Equal(ErrorCode.InvalidRequest, Decide(update).ErrorCode);
+
+        update.Properties = [new() { Name = "security.protocol", Value = "SSL" }];
+        Assert.Equal(ErrorCode.None, Decide(update).ErrorCode);
+        (update.BootstrapServers, update.Properties) = ("source:9094", null);
+        Assert.Equal(ErrorCode.None, Decide(update).ErrorCode);
+    }
+
     private AlterMirrorResponse Create(string sourceId = "source") => Decide(new()
     {
         BootstrapServers = "source:9092",
