@@ -202,7 +202,7 @@ public sealed class MirrorSwitchTests : TwoSites
         await Here.Admin.CreateTopicAsync(new("taken"));
         await Source.WriteAsync(1, "taken");
 
-        var promoting = await PromoteUntilAsync(TopicRules.Conflict("taken"));
+        var promoting = await PromoteUntilAsync($"topics: {TopicRules.Conflict("taken")}");
         await Here.Admin.DeleteTopicAsync("taken");
 
         Assert.Contains(new("taken", 0, 1, 0), (await promoting).Partitions);
@@ -255,6 +255,7 @@ public sealed class MirrorSwitchTests : TwoSites
         var json = await shell.SucceedAsync("fastlog mirror describe m --json");
         Assert.DoesNotContain("sesame", json);
         Assert.Equal(3, (int)JsonNode.Parse(json)!["offsets"]![0]!["end"]!);
+        await Here.UntilComparedAsync();
         Assert.Matches("ok +mirror +m: mirroring, 0 record", (await shell.RunAsync("fastlog cluster health")).Output);
         await ExpectAsync("mirror verify m", 2, "add --source-config");
         await ExpectAsync("mirror verify m --source-config login", 0, "3 equal records");

@@ -13,6 +13,7 @@ using FastLog.Simulation.Tiering;
 using FastLog.Storage;
 using FastLog.Tiering;
 using FastLog.Tiering.Stores;
+using Microsoft.Extensions.Logging;
 
 namespace FastLog.Simulation.Brokers;
 
@@ -64,6 +65,9 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     public int SlowSyncMs { get; set; }
 
     public NodeDevices Devices => field ??= new NodeDevices(World, this);
+
+    /// <summary>Starts what the executable runs beside a node once it serves.</summary>
+    public Func<BrokerServer, ILoggerFactory, IAsyncDisposable>? StartBeside { get; set; }
 
     public override string Host => cluster.Plan.HostOf(Id);
 
@@ -253,11 +257,13 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
             var server = await BrokerServer.OpenAsync(Config, Disk, new NodeLog(World, this, HasCause), Clock);
             Observe(server);
             await TryJoinAsync(server);
+            var beside = IsServing ? StartBeside?.Invoke(server, new NodeLog(World, this, HasCause)) : null;
             if (await Task.WhenAny(server.Failed, _stopAsked.Task) == server.Failed)
             {
                 throw new IOException(await server.Failed);
             }
 
+            await (beside?.DisposeAsync() ?? default);
             await (await _stopAsked.Task ? server.DisposeAsync().AsTask() : server.AbortAsync());
             After(0, base.Stop);
         }
