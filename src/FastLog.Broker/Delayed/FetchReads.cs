@@ -173,7 +173,7 @@ internal sealed class FetchReads
                 if (!mayWaitForDisk && (bytesMax > 0 || bytes == 0)
                     && read.Partition!.MayReadFromDisk(read.Target.FetchOffset, bytesMax, limits.Isolation))
                 {
-                    (NeedsDisk, NeededDisk) = (true, read.Partition.ReadDirectory);
+                    (NeedsDisk, NeededDisk) = (true, read.Partition.Directory);
                     return false;
                 }
 

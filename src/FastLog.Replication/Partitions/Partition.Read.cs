@@ -15,9 +15,6 @@ public sealed partial class Partition
     /// <summary>Below this offset compaction may have removed tombstones and markers.</summary>
     public long TombstonesGoneBelow => Log.Compaction.TombstonesGoneBelow;
 
-    /// <summary>The log directory that a read from the disk goes to now.</summary>
-    internal LogDirectory? ReadDirectory => Log.Home as LogDirectory;
-
     /// <summary>The offset up to which a reader sees records now.</summary>
     public long EndOffsetFor(ReadIsolation isolation) => isolation switch
     {
