@@ -14,7 +14,7 @@ namespace FastLog.Storage;
 /// <para>Lock order: a log's lock, then this one. A log that is cut asks for <see cref="Forget"/> under its own lock,
 /// after it has counted the cut: an entry written before that is forgotten, and none is written after it.</para>
 /// </summary>
-internal sealed class CommitJournal(IFileSystem files, string directory, int halfBytes) : IDisposable
+internal sealed partial class CommitJournal(IFileSystem files, string directory, int halfBytes) : IDisposable
 {
     public const string FileName = "commit-journal";
 
@@ -32,7 +32,6 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     private JournalHeader _header = new(0, halfBytes);
     private long _summarizedSequence;
     private long _freedSequence = -1;
-    private volatile string? _abandonedPath;
     private int _half;
     private int _usedBytes;
     private int _otherBytes = 1;
@@ -58,19 +57,6 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
 
     /// <summary>Told when a half is full: its logs are to be synced, then <see cref="Free"/> is to be called with the number.</summary>
     public Action<long, PartitionLog[]>? OnHalfFull { get; set; }
-
-    /// <summary>Told when the journal's own device has failed, and the segments have taken over.</summary>
-    public Action<DiskException>? OnAbandoned { get; set; }
-
-    /// <summary>Does a write that a full disk must not stop.</summary>
-    public Action<Action> UseReserve { get; set; } = write => write();
-
-    /// <summary>Why the journal takes nothing any more; null while it works.</summary>
-    public DiskException? Failure
-    {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
-    }
 
     /// <summary>Takes an existing file over; whatever is in it counts no more. Without one, the first use makes it.</summary>
     public void Open()
@@ -242,42 +228,6 @@ internal sealed class CommitJournal(IFileSystem files, string directory, int hal
     // The older of the halves still on disk tells which entries could be replayed.
     private bool IsLive(PartitionLog log) =>
         _file is not null && log.JournaledSequence >= Math.Max(1, Math.Min(_firstSequences[0], _firstSequences[1]));
-
-    private bool IsOfOwnDevice(DiskException failure) =>
-        !failure.IsOutOfSpace && (Place.IsOnOwnDevice(failure.Path) || failure.Path == _abandonedPath);
-
-    private void UseDevice(Action use)
-    {
-        try
-        {
-            use();
-        }
-        catch (DiskException failure) when (IsOfOwnDevice(failure))
-        {
-            Abandon(failure);
-        }
-    }
-
-    // Memory or the segments hold all that the journal does, so its device takes no record along. The guard goes before
-    // the name, or a start would miss a journal. The name goes before any log is cut, or a replay would undo that.
-    private void Abandon(DiskException failure)
-    {
-        lock (_lock)
-        {
-            if (Failure is not null)
-                return;
-            _syncFailure ??= ExceptionDispatchInfo.Capture(failure);
-            SyncAllLogs();
-            _guard.Release();
-            _abandonedPath = FilePath;
-            UseReserve(Place.Leave);
-            Dispose();
-            Array.ForEach(_logs, half => half.Clear());
-            (Failure, _isGuarded) = (failure, false);
-        }
-
-        OnAbandoned?.Invoke(failure);
-    }
 
     private void SyncAllLogs()
     {
