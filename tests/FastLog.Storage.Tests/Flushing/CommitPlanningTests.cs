@@ -140,6 +140,18 @@ public sealed class CommitPlanningTests
         Assert.Equal(1, volume.Run(seconds: 10).JournalShare);
     }
 
+    [Theory]
+    [InlineData(2_000)]
+    [InlineData(200_000)]
+    public void A_load_with_nothing_to_save_pays_for_no_trial(int logBytes)
+    {
+        var volume = new ModelVolume(TestSeed.Value) { LogBytes = logBytes };
+
+        volume.Run(seconds: 60);
+
+        Assert.Equal(0, volume.ChangesCount);
+    }
+
     [Fact]
     public void The_load_says_that_the_journal_takes_half_of_a_saturated_device()
     {

@@ -123,12 +123,15 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         {
             (_size, _kept, _step) = (null, hasChanged ? default : _start, FirstStep);
         }
-        else if (--_waitWindows < 0 && _kept.Planned.BytesPerLog >= 2 * scale.BlockBytes)
+        else if (--_waitWindows < 0 && MaySave(_kept.Planned))
         {
-            // Smaller commits would write their last blocks again, and so save nothing.
             BeginTrial();
         }
     }
+
+    // Tiny commits would write their last blocks again, and large ones go to their segments anyway.
+    private bool MaySave(in CommitCost cost) => cost.BytesPerLog >= 2 * scale.BlockBytes
+        && (_size is not null || cost.JournalBytes > 2 * GainMin * cost.DeviceBytes);
 
     // The step starts from the size that the load gave. The aim may lie far outside what the load allows.
     private void BeginTrial()
