@@ -53,6 +53,11 @@ public sealed class SourcePaceTests
         Assert.Equal(Backlog.Unserved, session.OnAnswer(new(), nowMs: 5_000));
         Assert.Equal(12, Assert.Single(session.Stuck(nowMs: 5_000)).SourceEnd);
 
+        // A leader that names another replica has records, and only withholds them.
+        answer.Responses[0].Partitions[0].PreferredReadReplica = 2;
+        session.OnAnswer(answer, nowMs: 5_000);
+        Assert.Empty(session.Stuck(nowMs: 5_000));
+
         session.OnRequest(Asking(epoch: 2, offset: 12), nowMs: 5_000);
         Assert.Equal(Backlog.None, session.OnAnswer(new(), nowMs: 5_000));
 

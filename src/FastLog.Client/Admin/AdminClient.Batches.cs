@@ -34,7 +34,7 @@ public sealed partial class AdminClient
                 }
 
                 if (waitMs >= waitMsMax / 2 && answer.EmptyUntil > offset
-                    && await IsCompactedAsync(partition.Topic, cancellationToken).ConfigureAwait(false)
+                    && await AllowsGapAsync(partition.Topic, cancellationToken).ConfigureAwait(false)
                     && (await FetchAsync(answer.EmptyUntil - 1).ConfigureAwait(false)).EmptyUntil == answer.EmptyUntil)
                 {
                     return [EmptyBatch(offset, answer.EmptyUntil)];
@@ -100,7 +100,7 @@ public sealed partial class AdminClient
 
     private static long EmptyUntil(FetchResponse response) =>
         response is { ThrottleTimeMs: 0, Responses: [{ Partitions: [{ Records.SizeInBytes: 0 } data] }] }
-        && data.LastStableOffset == data.HighWatermark
+        && data.PreferredReadReplica < 0 && data.LastStableOffset == data.HighWatermark
             ? data.HighWatermark
             : -1;
 
@@ -166,10 +166,12 @@ public sealed partial class AdminClient
         }
     }
 
-    private async Task<bool> IsCompactedAsync(string topic, CancellationToken cancellationToken) =>
-        (await DescribeConfigsAsync(ConfigResourceType.Topic, topic, cancellationToken).ConfigureAwait(false)).Any(
-            config => config.Name == "cleanup.policy"
-                && config.Value?.Contains("compact", StringComparison.Ordinal) == true);
+    private async Task<bool> AllowsGapAsync(string topic, CancellationToken cancellationToken)
+    {
+        var configs =
+            await DescribeConfigsAsync(ConfigResourceType.Topic, topic, cancellationToken).ConfigureAwait(false);
+        return GapRule.Allows(key => configs.FirstOrDefault(config => config.Name == key)?.Value);
+    }
 
     /// <summary>What one fetch has brought. 'EmptyUntil' is the log's end if the broker had nothing to send and no
     /// reason for that; otherwise -1.</summary>

@@ -81,7 +81,10 @@ public sealed partial class AdminClient
                 [.. topics[mirror.Name]])
             {
                 Comparisons = [.. mirror.Comparisons.Select(part => new MirrorComparison(
-                    part.Part, part.AgeMs < 0 ? null : part.AgeMs, [.. part.Differences], part.Pending))],
+                    part.Part, part.AgeMs < 0 ? null : part.AgeMs, [.. part.Differences], part.Pending)
+                {
+                    Notices = [.. part.Notices],
+                })],
             });
         return new MirrorListing([.. mirrors], [.. topics.SelectMany(ofMirror => ofMirror)]);
     }

@@ -35,7 +35,11 @@ public sealed record MirrorDescription(
 /// <param name="AgeMs">How long ago the last complete comparison began; null before the first.</param>
 /// <param name="Differences">What the sync could not repair or read.</param>
 /// <param name="Pending">Why the latest comparison was not complete; null if it was.</param>
-public sealed record MirrorComparison(string Part, long? AgeMs, IReadOnlyList<string> Differences, string? Pending);
+public sealed record MirrorComparison(string Part, long? AgeMs, IReadOnlyList<string> Differences, string? Pending)
+{
+    /// <summary>What the sync leaves as it is, but the operator should know before a switch.</summary>
+    public IReadOnlyList<string> Notices { get; init; } = [];
+}
 
 /// <summary>A topic that is, or began as, a copy.</summary>
 /// <param name="Name">Its name on both sides.</param>

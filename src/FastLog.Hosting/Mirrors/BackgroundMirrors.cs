@@ -82,6 +82,7 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
         {
             var data = new ComparisonData { Part = part.Part, AgeMs = part.AgeMs ?? -1, Pending = part.Pending };
             data.Differences.AddRange(part.Differences);
+            data.Notices.AddRange(part.Notices);
             yield return data;
         }
     }

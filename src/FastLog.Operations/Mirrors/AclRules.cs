@@ -51,14 +51,16 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
         IReadOnlyList<AclBinding> source, IReadOnlyList<AclBinding> here, Func<AclBinding, bool> isFromHere)
     {
         var (theirs, ours, noted) = (source.ToHashSet(), here.ToHashSet(), MirrorNotes.Acls.Of(view.Mirror));
-        var isReversed = view.Mirror.Topics.Any(topic => topic.IsCopying && view.Copies.WasSwitched(topic.Name));
+        var (isReversed, shared) = (view.IsReversed, MirrorNotes.SharedAcls.Of(view.Mirror));
         List<Difference> differences = [];
-        List<KeyValuePair<string, string?>> notes = [];
+        var notes = shared.Keys.Except(here.Select(acl => $"{acl}"))
+            .Select(gone => MirrorNotes.SharedAcls.Set(gone, null)).ToList();
         foreach (var acl in source.Union(here).Where(acl => TopicOf(acl) is not { } topic || view.Concerns(topic)))
         {
             var (owner, route) = (OwnerOf(acl), noted.GetValueOrDefault($"{acl}"));
             var isRevoked = !theirs.Contains(acl) && (route is not null || view.Copies.WasSwitched(acl));
             var isNew = !ours.Contains(acl) && !isFromHere(acl) && !GrantsOnTakenTopic(acl);
+            var (concernsSource, wasShared) = (owner is Owner.Source or Owner.Both, shared.ContainsKey($"{acl}"));
             if (owner == Owner.Here && route is not null)
             {
                 notes.Add(MirrorNotes.Acls.Set($"{acl}", null));
@@ -72,7 +74,7 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
             {
                 differences.Add(new AclDifference(acl, isNew));
             }
-            else if (owner == Owner.Source && isReversed && !theirs.Contains(acl))
+            else if (concernsSource && !theirs.Contains(acl) && (wasShared || (isReversed && owner == Owner.Source)))
             {
                 differences.Add(new(
                     $"only this cluster has the ACL '{acl}': delete it if it was revoked", DifferenceKind.Notice));
@@ -82,6 +84,11 @@ internal sealed class AclRules(MirrorView view, Dictionary<AclResourceType, Resi
             {
                 // After a reversal, the ACLs that both sides have belong to the new source.
                 notes.Add(MirrorNotes.Acls.Set($"{acl}", view.Copies.RouteOf(acl)));
+            }
+            else if (concernsSource && route is null && !wasShared
+                && ours.Contains(acl) && theirs.Contains(acl) && !isFromHere(acl))
+            {
+                notes.Add(MirrorNotes.SharedAcls.Set($"{acl}"));
             }
         }
 

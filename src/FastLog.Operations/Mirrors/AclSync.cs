@@ -44,17 +44,18 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
 
         // A mirror at the source notes an ACL before it creates it, and until it has deleted it. So an ACL that it had
         // at the reading is noted before or after. The look before covers a broker whose metadata is a moment older.
-        var after = view.Copies == SourceCopies.None
+        var after = view.Copies == SourceCopies.None || view.Copies.Notices.Count > 0
             ? view.Copies
             : await SourceCopies.ReadAsync(link, cancellationToken).ConfigureAwait(false);
         SourceCopies[] looks = [_copiesBefore, view.Copies, after];
         _copiesBefore = after;
         var mayBeTaken = source.Except(here).Any(acl => !AclRules.Follows(acl, copied.Contains));
         var topics = mayBeTaken ? await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false) : [];
-        var residents = await FindResidentsAsync(view, copied, [.. source, .. here], cancellationToken)
+        var (residents, unread) = await FindResidentsAsync(view, copied, [.. source, .. here], cancellationToken)
             .ConfigureAwait(false);
         var (differences, notes) = new AclRules(view, residents, [.. topics.Select(one => one.Name).Except(copied)])
             .Compare(source, here, acl => looks.Any(copies => copies.IsFromHere(acl)));
+        differences.AddRange(unread);
         return new Comparison(differences, ApplyAsync);
 
         async Task<List<Difference>> ApplyAsync()
@@ -91,42 +92,70 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
         }
     }
 
-    private async Task<Dictionary<AclResourceType, Residents>> FindResidentsAsync(
+    /// <returns>The residents, and why those of a type that is left out are not known.</returns>
+    private async Task<(Dictionary<AclResourceType, Residents>, List<Difference>)> FindResidentsAsync(
         MirrorView view, HashSet<string> copied, List<AclBinding> acls, CancellationToken cancellationToken)
     {
-        var switched = MirrorNotes.Switched.Of(view.Mirror).Keys;
-        var topics = new Residents([.. switched.Concat(view.Copies.TopicsFromHere).Except(copied)], copied);
-        var (groups, producers) = (new Residents([], []), new Residents([], []));
-        if (topics.Here.Count > 0 && acls.Exists(acl => acl.ResourceType == AclResourceType.Group))
+        if (acls.Count == 0)
         {
-            var listed = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-            var (read, problems) = await GroupSync
-                .ReadAsync(link.Here, listed, [.. topics.Here, .. copied], cancellationToken).ConfigureAwait(false);
-            groups = problems is [var problem, ..]
-                ? throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem)
-                : new(ReadersOf(topics.Here), ReadersOf(copied));
-
-            HashSet<string> ReadersOf(HashSet<string> names) =>
-                [.. read.Where(group => group.In(names.Contains).Offsets.Count > 0).Select(group => group.Id)];
+            return ([], []);
         }
 
-        // Transactional ids are not copied, so one that this cluster knows has been used here.
-        if (switched.Count > 0 && acls.Exists(acl => acl.ResourceType == AclResourceType.TransactionalId))
+        // What the old source has and does not copy back has never moved. The mirrors are listed after these topics,
+        // or a copy that is created in between would seem to be one of them.
+        var all = view.IsReversed ? await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false) : [];
+        var local = await link.Here.ListMirrorsAsync(cancellationToken).ConfigureAwait(false);
+        var stayed = all.Where(topic => !topic.IsInternal).Select(topic => topic.Name).Except(local.Mirrors
+            .Where(mirror => mirror.Name == link.Name).SelectMany(mirror => mirror.Topics, (_, topic) => topic.Name));
+        var switched = local.Mirrors.SelectMany(mirror => MirrorNotes.Switched.Of(mirror).Keys)
+            .Concat(local.Topics.Where(topic => !topic.IsCopying).Select(topic => topic.Name)).Except(copied).ToList();
+        var topics = new Residents([.. switched, .. stayed.Concat(view.Copies.TopicsFromHere).Except(copied)], copied);
+
+        // Transactional ids are not copied, so one that this cluster knows has been used here. On an old source it may
+        // have moved since.
+        var producers = new Residents([], []);
+        if ((switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0))
+            && acls.Exists(acl => acl.ResourceType == AclResourceType.TransactionalId))
         {
             var listed =
                 await link.Here.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
             producers.Here.UnionWith(listed.Select(one => one.TransactionalId));
             producers.AtSource.UnionWith(acls
                 .Where(acl => acl.ResourceType == AclResourceType.TransactionalId).Select(acl => acl.ResourceName)
-                .Except(producers.Here));
+                .Where(id => switched.Count == 0 || !producers.Here.Contains(id)));
         }
 
-        return new()
+        var residents = new Dictionary<AclResourceType, Residents>
         {
             [AclResourceType.Topic] = topics,
-            [AclResourceType.Group] = groups,
             [AclResourceType.TransactionalId] = producers,
         };
+        try
+        {
+            residents[AclResourceType.Group] =
+                topics.Here.Count > 0 && acls.Exists(acl => acl.ResourceType == AclResourceType.Group)
+                    ? await FindReadersAsync(topics, cancellationToken).ConfigureAwait(false)
+                    : new([], []);
+            return (residents, []);
+        }
+        catch (KafkaException e)
+        {
+            return (residents, [new($"the ACLs on groups wait, because a group here cannot be read: {e.Message}")]);
+        }
+    }
+
+    private async Task<Residents> FindReadersAsync(Residents topics, CancellationToken cancellationToken)
+    {
+        var listed = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var (read, problems) = await GroupSync
+            .ReadAsync(link.Here, listed, [.. topics.Here, .. topics.AtSource], cancellationToken)
+            .ConfigureAwait(false);
+        return problems is [var problem, ..]
+            ? throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem)
+            : new(ReadersOf(topics.Here), ReadersOf(topics.AtSource));
+
+        HashSet<string> ReadersOf(HashSet<string> names) =>
+            [.. read.Where(group => group.In(names.Contains).Offsets.Count > 0).Select(group => group.Id)];
     }
 
     private async Task<List<string>> CreateAsync(

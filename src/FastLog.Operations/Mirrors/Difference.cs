@@ -5,6 +5,10 @@ namespace FastLog.Operations.Mirrors;
 /// <param name="Kind">What it means for the mirror.</param>
 internal record Difference(string Text, DifferenceKind Kind = DifferenceKind.Open)
 {
+    /// <summary>The item and what it is here. It stays the same while only the source changes, so a difference with
+    /// the same key at a later look has not been repaired in between.</summary>
+    public string Key { get; init; } = Text;
+
     public static List<Difference> Of(IEnumerable<string> texts) => [.. texts.Select(text => new Difference(text))];
 }
 

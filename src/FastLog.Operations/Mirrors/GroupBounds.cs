@@ -4,14 +4,39 @@ using FastLog.Operations.Groups;
 
 namespace FastLog.Operations.Mirrors;
 
-/// <summary>Puts every group within the logs of topics that have been switched. The start of a copy follows the source
+/// <summary>Puts every group within the logs of topics that are switched. The start of a copy follows the source
 /// at once and offsets only with the next sync, so a group can stand below it. Its consumers would then reset, by
 /// default to the end, and skip all that they had not read.</summary>
 internal static class GroupBounds
 {
+    // A failover must not wait long for a coordinator that is down.
+    private static readonly TimeSpan RaiseTimeMax = TimeSpan.FromSeconds(3);
+
+    /// <summary>Moves groups forward before their topics open, for the consumers that start at that moment. Whatever
+    /// fails is left to <see cref="EnforceAsync"/>, which follows the switch.</summary>
+    public static async Task<List<MovedGroup>> RaiseAsync(
+        AdminClient here, HashSet<string> topics, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(RaiseTimeMax, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return (await MoveAllAsync(here, topics, movesBack: false, either.Token).ConfigureAwait(false)).Forward;
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return [];
+        }
+    }
+
     /// <returns>The groups that were moved forward and back, and why others could not be checked or moved.</returns>
-    public static async Task<(List<MovedGroup> Forward, List<MovedGroup> Back, List<string> Problems)> EnforceAsync(
-        AdminClient here, HashSet<string> topics, CancellationToken cancellationToken)
+    public static Task<(List<MovedGroup> Forward, List<MovedGroup> Back, List<string> Problems)> EnforceAsync(
+        AdminClient here, HashSet<string> topics, CancellationToken cancellationToken) =>
+        MoveAllAsync(here, topics, movesBack: true, cancellationToken);
+
+    private static async Task<(List<MovedGroup> Forward, List<MovedGroup> Back, List<string> Problems)> MoveAllAsync(
+        AdminClient here, HashSet<string> topics, bool movesBack, CancellationToken cancellationToken)
     {
         // A share group begins at the start of the log by itself.
         var listed = await here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
@@ -24,7 +49,9 @@ internal static class GroupBounds
         // The ends are asked for after the offsets, or a group that reads on would seem to be beyond them.
         var survey = new OffsetSurvey(here, groups.SelectMany(group => group.Offsets.Keys).Distinct());
         var starts = await survey.AskAsync(StartPosition.Earliest, cancellationToken).ConfigureAwait(false);
-        var ends = await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+        var ends = movesBack
+            ? await survey.AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false)
+            : starts.Keys.ToDictionary(partition => partition, _ => long.MaxValue);
         problems.AddRange(survey.Missing.Select(missing => missing.Message!));
         ConcurrentQueue<(MovedGroup Group, bool IsForward)> moves = [];
         problems.AddRange(await MirrorLink.ForEachAsync(groups, MoveAsync, cancellationToken).ConfigureAwait(false));

@@ -27,6 +27,9 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>The ACLs here that belong to the source, each with its route there.</summary>
     public static MirrorNotes Acls { get; } = new("acl.");
 
+    /// <summary>The ACLs that the source has had too, but that the mirror did not make and so never deletes.</summary>
+    internal static MirrorNotes SharedAcls { get; } = new("shared.");
+
     /// <summary>By topic: its route to a source that has it only as a copy. See <see cref="SourceCopies"/>.</summary>
     internal static MirrorNotes Routes { get; } = new("route.");
 

@@ -55,7 +55,8 @@ internal sealed class MirrorParts
                 differences = [new(Unread(name, e))];
             }
 
-            return differences.Select(one => one.Kind == DifferenceKind.Open ? new($"{name}: {one.Text}") : one);
+            return differences.Select(
+                one => one.Kind == DifferenceKind.Open ? one with { Text = $"{name}: {one.Text}" } : one);
         }
     }
 

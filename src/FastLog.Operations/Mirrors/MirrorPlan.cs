@@ -45,6 +45,9 @@ public sealed class MirrorPlan
     /// <summary>The topics of tools that are not copied because no pattern was given.</summary>
     internal List<string> LeftOut { get; } = [];
 
+    /// <summary>What the operator may well have intended, but should know.</summary>
+    internal List<string> Notices { get; } = [];
+
     /// <summary>Asks both clusters.</summary>
     /// <param name="link">The clusters.</param>
     /// <param name="settings">What is to follow.</param>
@@ -75,6 +78,14 @@ public sealed class MirrorPlan
                 ErrorCode.TopicAuthorizationFailed,
                 $"the source does not let this user read {string.Join(", ", unreadable)}: "
                 + "allow Read there, or leave them out with --exclude");
+        }
+
+        plan.Notices.AddRange(copies.Notices.Select(notice => notice.Text));
+        var theirs = all.Select(topic => topic.Name).Where(topic => !copies.IsFromHere(topic));
+        if (await new SchemaSync(link).FindWarningAsync(theirs, settings, cancellationToken).ConfigureAwait(false)
+            is { } ofSchemas)
+        {
+            plan.Notices.Add(ofSchemas);
         }
 
         topics = await plan.SettleExistingAsync(topics, reverses, cancellationToken).ConfigureAwait(false);

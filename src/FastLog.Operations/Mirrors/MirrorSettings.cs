@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using FastLog.Client;
 
@@ -17,7 +18,8 @@ public sealed record MirrorSettings
     public string Topics { get; init; } = All;
 
     /// <summary>Whether the operator has given that pattern. A given ".*" also chooses the topics of tools.</summary>
-    public bool IsPatternGiven { get; init; }
+    [JsonInclude]
+    internal bool IsPatternGiven { get; init; }
 
     /// <summary>One that it must not match.</summary>
     public string Exclude { get; init; } = "";
@@ -29,7 +31,8 @@ public sealed record MirrorSettings
     public short? ReplicationFactor { get; init; }
 
     /// <summary>Whether the configs of topics follow.</summary>
-    public bool TopicConfigs { get; init; } = true;
+    [JsonInclude]
+    internal bool TopicConfigs { get; init; } = true;
 
     /// <summary>Whether the offsets of groups follow.</summary>
     public bool Groups { get; init; } = true;

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Protocol;
 
@@ -27,7 +28,11 @@ public record MirrorStatus(
 
     /// <summary>How long ago the last complete comparison of its topics, configs, groups, ACLs and schemas began. All
     /// that differed then is repaired, or among the problems. Null for a topic, and while there is none.</summary>
-    public long? ComparedMs { get; init; }
+    [JsonInclude]
+    internal long? ComparedMs { get; init; }
+
+    /// <summary>What the sync leaves as it is, but the operator should know before a switch.</summary>
+    internal IReadOnlyList<string> Notices { get; init; } = [];
 
     /// <summary>Whether it is known to be in sync but for its lag, or has done its work.</summary>
     internal bool IsHealthy =>
@@ -42,9 +47,7 @@ public record MirrorStatus(
     {
         var status = Of(mirror.Name, [.. mirror.Topics.SelectMany(topic => topic.Partitions)]);
         var isSwitched = IsSwitched(mirror);
-        var ages = mirror.Comparisons.Select(part => part.AgeMs).ToList();
-        var comparedMs = isSwitched || ages.Contains(null) ? null : ages.Max();
-        var ofSync = isSwitched || mirror.IsPaused ? [] : DifferencesOf(mirror).Concat(JudgeAge(mirror, comparedMs));
+        var ofSync = isSwitched || mirror.IsPaused ? [] : DifferencesOf(mirror).Concat(JudgeAge(mirror));
         return status with
         {
             State = status.Partitions > 0 ? status.State
@@ -52,7 +55,8 @@ public record MirrorStatus(
                 : mirror.IsPaused ? MirrorState.Paused
                 : MirrorState.Mirroring,
             Problems = [.. status.Problems, .. ofSync],
-            ComparedMs = comparedMs,
+            ComparedMs = isSwitched ? null : AgeOf(mirror),
+            Notices = [.. mirror.Comparisons.SelectMany(part => part.Notices)],
         };
     }
 
@@ -81,8 +85,9 @@ public record MirrorStatus(
             .SelectMany(part => part.Value.Split('\n'), (part, text) => $"{part.Key}: {text}");
 
     /// <summary>Why the last comparison proves too little, if it does.</summary>
-    private static IEnumerable<string> JudgeAge(MirrorDescription mirror, long? comparedMs)
+    internal static IEnumerable<string> JudgeAge(MirrorDescription mirror)
     {
+        var comparedMs = AgeOf(mirror);
         var cause = mirror.Comparisons.Count == 0
             ? ": the active broker with the lowest id reports no sync"
             : mirror.Comparisons.Where(part => part.Pending is not null).Select(part => $": {part.Pending}")
@@ -97,4 +102,7 @@ public record MirrorStatus(
             yield return $"the last complete comparison with the source is {comparedMs / 60_000} min old{cause}";
         }
     }
+
+    private static long? AgeOf(MirrorDescription mirror) =>
+        mirror.Comparisons.Any(part => part.AgeMs is null) ? null : mirror.Comparisons.Max(part => part.AgeMs);
 }

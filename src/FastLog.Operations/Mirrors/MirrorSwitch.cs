@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using FastLog.Client;
 using FastLog.Protocol;
 
@@ -24,13 +25,16 @@ public sealed record SwitchReport(
     IReadOnlyList<string> Warnings)
 {
     /// <summary>The groups that stood below the start of a log.</summary>
-    public IReadOnlyList<MovedGroup> MovedForward { get; init; } = [];
+    [JsonInclude]
+    internal IReadOnlyList<MovedGroup> MovedForward { get; init; } = [];
 
     /// <summary>The age of the last complete comparison at the switch; null if none is known.</summary>
-    public long? ComparedMs { get; init; }
+    [JsonInclude]
+    internal long? ComparedMs { get; init; }
 
     /// <summary>What the sync had not been able to repair or to read before a failover.</summary>
-    public IReadOnlyList<string> Differences { get; init; } = [];
+    [JsonInclude]
+    internal IReadOnlyList<string> Differences { get; init; } = [];
 }
 
 /// <summary>How far a switch is, for whoever shows that.</summary>
@@ -41,6 +45,9 @@ public sealed class SwitchProgress
 
     /// <summary>Whether the request that cannot be taken back has been sent.</summary>
     public bool HasBegun { get; internal set; }
+
+    /// <summary>The timestamp of that request.</summary>
+    internal long BegunAt { get; set; }
 }
 
 /// <summary>Opens mirrored topics for writes. It needs no source, and the cluster finishes what it has begun.</summary>
@@ -92,7 +99,10 @@ public static class MirrorSwitch
             Topics = names.Select(topic => new NewMirroredTopic(new(topic))),
             Notes = topics.Where(topic => topic.IsCopying).Select(topic => MirrorNotes.Switched.Set(topic.Name, kind)),
         };
-        (progress.HasBegun, progress.Obstacles) = (true, []);
+        var raised = topics.Any(topic => topic.IsCopying)
+            ? await GroupBounds.RaiseAsync(here, names, time, cancellationToken).ConfigureAwait(false)
+            : [];
+        (progress.HasBegun, progress.BegunAt, progress.Obstacles) = (true, time.GetTimestamp(), []);
         var refused = await here.AlterMirrorAsync(name, change, cancellationToken).ConfigureAwait(false);
         while (refused.Count == 0)
         {
@@ -105,7 +115,8 @@ public static class MirrorSwitch
                 var movedBack = MirrorNotes.HeldBack.Of(mirror).Keys.Order(StringComparer.Ordinal)
                     .Select(note => note.Split('/', 2)).Select(parts => new MovedGroup(parts[1], parts[0]));
                 var report = ReportOf(topics, partitions, [.. movedBack.Where(group => names.Contains(group.Topic))]);
-                return await SettleAsync(here, mirror, names, report, cancellationToken).ConfigureAwait(false);
+                return await SettleAsync(here, mirror, names, report with { MovedForward = raised }, cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             progress.Obstacles = closed.ConvertAll(one =>
@@ -129,7 +140,11 @@ public static class MirrorSwitch
         {
             (var forward, var back, problems) =
                 await GroupBounds.EnforceAsync(here, topics, cancellationToken).ConfigureAwait(false);
-            report = report with { MovedForward = forward, MovedBack = [.. report.MovedBack.Union(back)] };
+            report = report with
+            {
+                MovedForward = [.. report.MovedForward.Union(forward)],
+                MovedBack = [.. report.MovedBack.Union(back)],
+            };
         }
         catch (KafkaException e)
         {

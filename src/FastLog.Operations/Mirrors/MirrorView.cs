@@ -27,6 +27,9 @@ public sealed record MirrorView(MirrorDescription Mirror, IReadOnlyDictionary<st
 
     internal SourceCopies Copies { get; init; } = SourceCopies.None;
 
+    /// <summary>Whether it copies a topic that the source has taken over from this cluster.</summary>
+    internal bool IsReversed => Mirror.Topics.Any(topic => topic.IsCopying && Copies.WasSwitched(topic.Name));
+
     /// <summary>The topics that a command is about; none for all.</summary>
     internal IReadOnlyCollection<string> Names { get; init; } = [];
 

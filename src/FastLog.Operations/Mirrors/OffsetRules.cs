@@ -51,11 +51,24 @@ internal static class OffsetRules
     {
         var isOpen = commit.Offsets.Count > 0 && !hasMembers;
         var others = isOpen ? commit.Offsets : source.Offsets.Where(pair => pair.Value.Offset != OffsetIn(pair.Key));
-        return others.Select(pair => new Difference(
-            $"group {source.Id} {(isOpen ? "has" : "keeps")} offset {OffsetIn(pair.Key)} in {pair.Key} here, and has "
-                + $"{source.Find(pair.Key)?.Offset ?? pair.Value.Offset} at the source"
-                + (isOpen ? "" : ": it has read here, or has committed beyond the end of the copy"),
-            isOpen ? DifferenceKind.Open : DifferenceKind.Notice)).FirstOrDefault();
+        return others.Select(pair => DifferenceIn(pair.Key, (source.Find(pair.Key) ?? pair.Value).Offset))
+            .FirstOrDefault();
+
+        Difference DifferenceIn(TopicAndPartition partition, long there)
+        {
+            var text = $"group {source.Id} has offset {OffsetIn(partition)} in {partition} here, and {there} at the "
+                + "source";
+
+            // The key has all offsets here, because the first partition that differs can change with the source.
+            var key = $"group {source.Id} {string.Join(' ', GroupNote.DigestsOf(here).Values.Order())}";
+            return isOpen ? new(text) { Key = key }
+                : hasMembers || OffsetIn(partition) > there
+                    ? new($"{text}: it has read here, so the mirror leaves it alone", DifferenceKind.Notice)
+                    {
+                        Key = $"group {source.Id}",
+                    }
+                : new($"{text}: it has read more at the source than is copied", DifferenceKind.Notice) { Key = key };
+        }
 
         long OffsetIn(TopicAndPartition partition) => here.Find(partition)?.Offset ?? -1;
     }

@@ -37,7 +37,6 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         // A source that is down from the start is told at once; later outages are waited out.
         await link.LookAsync(cancellationToken).ConfigureAwait(false);
         var topics = await WaitAsync(cancellationToken).ConfigureAwait(false);
-        var comparedMs = _comparedAt is { } at ? (long?)link.Time.GetElapsedTime(at).TotalMilliseconds : null;
         var report = await MirrorSwitch
             .RunAsync(link.Here, link.Name, topics, MirrorSwitch.Planned, progress, link.Time, cancellationToken)
             .ConfigureAwait(false);
@@ -59,7 +58,8 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         return new SwitchReport(partitions, report.Aborted, [], warnings)
         {
             MovedForward = report.MovedForward,
-            ComparedMs = comparedMs,
+            ComparedMs =
+                _comparedAt is { } at ? (long)link.Time.GetElapsedTime(at, progress.BegunAt).TotalMilliseconds : null,
         };
     }
 

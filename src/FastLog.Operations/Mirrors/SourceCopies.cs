@@ -47,6 +47,9 @@ internal sealed class SourceCopies
     /// <summary>Those of a source without mirrors.</summary>
     public static SourceCopies None { get; } = new(new([], []), "");
 
+    /// <summary>Says so if the source does not show its mirrors.</summary>
+    public IReadOnlyList<Difference> Notices { get; private init; } = [];
+
     /// <summary>The topics that the source copies from this cluster.</summary>
     public IEnumerable<string> TopicsFromHere => _topicRoutes.Keys.Where(IsFromHere);
 
@@ -60,7 +63,9 @@ internal sealed class SourceCopies
         catch (KafkaException e) when (e.ErrorCode == ErrorCode.ClusterAuthorizationFailed)
         {
             // Without this right the source shows no ACLs either, so none of them can come back.
-            return None;
+            const string Text = "the source does not show its own mirrors, so a topic that it copies from here may be "
+                + "copied back: allow Describe on the cluster there";
+            return new(new([], []), "") { Notices = [new(Text, DifferenceKind.Notice)] };
         }
 
         return listing is { Mirrors: [], Topics: [] }

@@ -19,12 +19,13 @@ internal sealed class SyncLedger(TimeProvider time)
     public void Record(string part, long readAt, List<Difference> left, long lagMs = 0)
     {
         var open = left.Where(one => one.Kind == DifferenceKind.Open).Select(one => one.Text).ToList();
+        var notices = left.Where(one => one.Kind == DifferenceKind.Notice).Select(one => one.Text).ToList();
         var pending = left.Find(one => one.Kind == DifferenceKind.Pending)?.Text;
         lock (_gate)
         {
             // An incomplete comparison does not show that the differences of the last complete one are gone.
             _parts[part] = pending is null
-                ? new Entry { ReadAt = readAt, LagMs = lagMs, Proven = open }
+                ? new Entry { ReadAt = readAt, LagMs = lagMs, Proven = open, Notices = notices }
                 : _parts.GetValueOrDefault(part, new()) with { Latest = open, Pending = pending };
         }
     }
@@ -46,14 +47,16 @@ internal sealed class SyncLedger(TimeProvider time)
         }
     }
 
+    private static List<string> Shortened(List<string> all) =>
+        all.Count > DifferencesMax ? [.. all[..DifferencesMax], $"and {all.Count - DifferencesMax} more"] : all;
+
     private MirrorComparison Describe(string part, Entry entry)
     {
-        var all = entry.Latest.Union(entry.Proven).ToList();
-        return new MirrorComparison(
-            part,
-            entry.ReadAt is { } at ? (long)time.GetElapsedTime(at).TotalMilliseconds + entry.LagMs : null,
-            all.Count > DifferencesMax ? [.. all[..DifferencesMax], $"and {all.Count - DifferencesMax} more"] : all,
-            entry.Pending);
+        var ageMs = entry.ReadAt is { } at ? (long?)time.GetElapsedTime(at).TotalMilliseconds + entry.LagMs : null;
+        return new MirrorComparison(part, ageMs, Shortened([.. entry.Latest.Union(entry.Proven)]), entry.Pending)
+        {
+            Notices = Shortened(entry.Notices),
+        };
     }
 
     private sealed record Entry
@@ -65,6 +68,8 @@ internal sealed class SyncLedger(TimeProvider time)
         public List<string> Proven { get; init; } = [];
 
         public List<string> Latest { get; init; } = [];
+
+        public List<string> Notices { get; init; } = [];
 
         public string? Pending { get; init; }
     }

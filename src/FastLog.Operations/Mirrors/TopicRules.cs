@@ -30,7 +30,7 @@ internal static class TopicRules
         var ofMissing = view.Missing.Select(topic =>
             !taken.Contains(topic.Name) ? new TopicDifference($"topic {topic.Name} is not copied yet", topic, true)
             : new Difference(view.Copies.WasSwitched(topic.Name) ? Unreversed(topic.Name) : Conflict(topic.Name)));
-        return [.. ofCopies, .. ofMissing];
+        return [.. ofCopies, .. ofMissing, .. view.Copies.Notices];
     }
 
     /// <summary>How the configs of a copy differ from those that it is to have.</summary>
@@ -39,11 +39,20 @@ internal static class TopicRules
     {
         var wanted = Configs(source, settings);
         var removed = here
-            .Where(entry => settings.TopicConfigs && entry.Source == ConfigSource.DynamicTopic
+            .Where(entry => settings.TopicConfigs && source.Count > 0 && entry.Source == ConfigSource.DynamicTopic
                 && SourceConfigs.Tuning.Contains(entry.Name) && !wanted.ContainsKey(entry.Name))
             .Select(entry => new ConfigChange(entry.Name, ConfigChangeKind.Delete, null));
         List<Difference> differences = [.. Changes(wanted, here).Concat(removed)
-            .Select(change => new ConfigDifference(topic, change, ValueOf(here, change.Name)))];
+            .Select(change => new ConfigDifference(topic, change, ValueOf(here, change.Name))
+            {
+                Key = $"{topic} {change.Name}={ValueOf(here, change.Name)}",
+            })];
+        if (settings.TopicConfigs && source.Count == 0)
+        {
+            differences.Add(
+                new(MirrorParts.Unread(MirrorParts.Configs, $"the source shows no configs of topic {topic}")));
+        }
+
         if (CannotCompact(wanted, here))
         {
             differences.Add(new($"topic {topic} is compacted at the source and tiered here, so it keeps all records: "

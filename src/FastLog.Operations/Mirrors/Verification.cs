@@ -36,6 +36,7 @@ public sealed class Verification(MirrorLink link)
     private const int ReadBytesMax = 1 << 20;
     private const int LostConnectionsMax = 15;
     private const int PassesMax = 3;
+    private const string PausedText = "configs, groups and schemas are not compared: the mirror is paused";
 
     // For how many of its rounds the sync is given time to repair a difference, and for how long at most.
     private const int RepairRoundsCount = 3;
@@ -56,12 +57,13 @@ public sealed class Verification(MirrorLink link)
     public long TotalCount { get; private set; }
 
     /// <summary>Compares all that is not a record, and changes nothing. The source goes on changing, so only those
-    /// differences count that stay as they are while the sync has had time to repair them.</summary>
+    /// differences count whose item stays as it is here while the sync has had time to repair it. A sync that has
+    /// proven nothing lately is a difference too.</summary>
     internal async Task<List<Difference>> FindDifferencesAsync(
         IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         var (parts, startedAt) = (new MirrorParts(link, _ => false), link.Time.GetTimestamp());
-        for (List<Difference>? before = null; ;)
+        for (HashSet<string>? before = null; ;)
         {
             var view = await link.LookAsync(cancellationToken).ConfigureAwait(false) with { Names = names };
             if (MirrorStatus.IsSwitched(view.Mirror))
@@ -71,7 +73,10 @@ public sealed class Verification(MirrorLink link)
 
             var found = await parts.FindAsync(MirrorParts.Names, view, applies: false, cancellationToken)
                 .ConfigureAwait(false);
-            var lasting = found.FindAll(one => before?.Contains(one) != false);
+            found.AddRange(view.Mirror.IsPaused
+                ? [new Difference(PausedText, DifferenceKind.Notice)]
+                : MirrorStatus.JudgeAge(view.Mirror).Select(text => new Difference(text) { Key = "age" }));
+            var lasting = found.FindAll(one => before?.Contains(one.Key) != false);
             var waitMs = Math.Min(RepairMsMax, (RepairRoundsCount * (long)view.Settings.SyncIntervalMs) + 1_000);
             if (lasting.Count == 0 || (before is not null && (view.Mirror.IsPaused
                 || lasting.TrueForAll(one => one.Kind == DifferenceKind.Notice)
@@ -81,7 +86,7 @@ public sealed class Verification(MirrorLink link)
                 return lasting.FindAll(one => !view.Mirror.IsPaused || one.Kind != DifferenceKind.Pending);
             }
 
-            before = lasting;
+            before = [.. lasting.Select(one => one.Key)];
             await Task.Delay(RetryPause, link.Time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -120,7 +120,10 @@ internal static class DecodeEmitter
                 code.Line($"{field.Name}.Clear();");
             }
 
-            code.Line($"for (int {count} = reader.ReadArrayCount({arguments}); {count} > 0; {count}--)");
+            var read = message.Kind == MessageKind.Response && field.Type.Wire == WireType.Int32
+                ? $"ReadIntegersCount({flexible})"
+                : $"ReadArrayCount({arguments})";
+            code.Line($"for (int {count} = reader.{read}; {count} > 0; {count}--)");
         }
 
         string statement = field.Type.Wire == WireType.Struct

@@ -5,6 +5,9 @@ public ref partial struct MessageReader
     /// <summary>Fewest bytes of a tagged field: its tag and its size.</summary>
     private const int TagBytesMin = 2;
 
+    /// <summary>So many integers of a response take about as much heap as one of its structs.</summary>
+    private const int IntegersPerElement = 16;
+
     /// <summary>Reads an array's element count, which the remaining bytes have to be able to hold.</summary>
     public int ReadArrayCount(bool compact, int minElementBytes)
     {
@@ -35,6 +38,21 @@ public ref partial struct MessageReader
 
     /// <summary>From here on all strings together may have so many bytes.</summary>
     internal void LimitText(long bytesMax) => _textBytesLeft = bytesMax;
+
+    /// <summary>Reads the count of an array of 32-bit integers in a response, such as a partition's replicas. Those of
+    /// a request count in full, because each may become a struct of its response.</summary>
+    internal int ReadIntegersCount(bool compact)
+    {
+        var count = ReadLength(compact);
+        if (count < 0)
+        {
+            ProtocolException.ThrowNull("an array");
+        }
+
+        RequireRemaining((long)count * sizeof(int));
+        RequireElements(count / IntegersPerElement, minElementBytes: 0);
+        return count;
+    }
 
     private void RequireElements(int count, int minElementBytes)
     {

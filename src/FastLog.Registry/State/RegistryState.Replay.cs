@@ -45,8 +45,8 @@ internal sealed partial record RegistryState
     /// <summary>Passes the end of the records of a mirror's source. Topics are copied independently, so records here
     /// may carry ids whose schemas never arrived. Those must not come to mean other schemas.</summary>
     /// <remarks>An earlier switch may have left no trace here: that of a drill, or one whose marker was not copied.
-    /// So the ids also rise with the time of the switch, by one for each second. Half of them stay for a wrong clock.
-    /// </remarks>
+    /// So the ids also rise with the time of the switch, by one for each second. That rise ends at half of all ids,
+    /// so a clock that is far ahead cannot use them up.</remarks>
     public RegistryState AfterSwitch(long unixMs) => this with
     {
         ReservedId = Math.Max(

@@ -48,8 +48,6 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     public bool IsCurrent => owner.IsCopiedBy(this);
 
-    public bool IsCompacted => Log.Config.IsCompacted;
-
     private PartitionLog Log => Replica.Log;
 
     // The only hint where there is neither a topic id nor a batch to compare, and records here to lose.

@@ -135,6 +135,15 @@ internal sealed class MirrorSource : IAsyncDisposable
         _throttle.Take(bytes, Mirror.BytesPerSecond, Context.NowMs);
     }
 
+    /// <summary>Logs that an empty batch stands for offsets of which the source has sent no record.</summary>
+    public void TellOfGap(string topic, int index, long firstOffset, long lastOffset) => _logger.LogWarning(
+        "Mirror {Mirror} takes offsets {First} to {Last} of {Topic}-{Partition} as compacted away at the source",
+        Mirror.Name,
+        firstOffset,
+        lastOffset,
+        topic,
+        index);
+
     public async ValueTask DisposeAsync()
     {
         await _listings.DisposeAsync().ConfigureAwait(false);

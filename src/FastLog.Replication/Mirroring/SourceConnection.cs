@@ -1,3 +1,4 @@
+using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Security.Connecting;
@@ -150,14 +151,14 @@ internal sealed class SourceConnection : LeaderConnection
 
     /// <summary>
     /// Kafka before 4.0 and Redpanda can compact a log's last batches away and keep its end. Kafka 4 leaves an empty
-    /// batch there, and this puts one into the answer. A source that is only slow must not pass for that: the topic
-    /// has to be compacted, and long fetches must have found nothing at the gap's first offset and at its last.
+    /// batch there, and this puts one into the answer. A source that is only slow must not pass for that: its topic
+    /// must allow a gap, and long fetches must have found nothing at the gap's first offset and at its last.
     /// </summary>
     private async Task FillGapsAsync(int waitMs, FetchResponse response)
     {
-        var stuck = _session.Stuck(NowMs)
-            .Where(one => _source.FollowerOf(one.TopicId, one.Index) is { IsCompacted: true })
-            .ToDictionary(one => (one.TopicId, one.Index));
+        var suspects = _session.Stuck(NowMs).ToLookup(one => _source.Names.NameOf(one.TopicId));
+        var topics = await FindTopicsWithGapsAsync(suspects.Select(topic => topic.Key)).ConfigureAwait(false);
+        var stuck = topics.SelectMany(topic => suspects[topic]).ToDictionary(one => (one.TopicId, one.Index));
         if (stuck.Count == 0)
         {
             return;
@@ -172,12 +173,42 @@ internal sealed class SourceConnection : LeaderConnection
             if (stuck.Remove((topicId, data.PartitionIndex), out var one))
             {
                 one.HasLastRecord = data.Records.SizeInBytes > 0;
-                if (isVoid && data.ErrorCode == ErrorCode.None && data.HighWatermark == one.SourceEnd)
+                if (isVoid && data is { ErrorCode: ErrorCode.None, PreferredReadReplica: < 0 }
+                    && data.HighWatermark == one.SourceEnd)
                 {
+                    _source.TellOfGap(_source.Names.NameOf(topicId), one.Index, one.Offset, one.SourceEnd - 1);
                     data.Records = new(MirrorBatches.Empty(one.Offset, one.SourceEnd));
                     response.Responses.Add(new() { TopicId = topicId, Partitions = { data } });
                 }
             }
+        }
+    }
+
+    /// <summary>Those of some topics whose configs at the source allow a gap. The copy's own may be different.
+    /// </summary>
+    private async Task<HashSet<string>> FindTopicsWithGapsAsync(IEnumerable<string> topics)
+    {
+        var request = new DescribeConfigsRequest();
+        foreach (var topic in topics)
+        {
+            var resource = request.Resources.Add();
+            (resource.ResourceType, resource.ResourceName) = ((sbyte)ConfigResourceType.Topic, topic);
+            resource.ConfigurationKeys = [.. GapRule.Keys];
+        }
+
+        try
+        {
+            var answer = request.Resources.Count == 0
+                ? new DescribeConfigsResponse()
+                : await _connection.RequestAsync(request, _stopping).ConfigureAwait(false);
+            return [.. answer.Results
+                .Where(result => result.ErrorCode == ErrorCode.None
+                    && GapRule.Allows(key => result.Configs.FirstOrDefault(config => config.Name == key)?.Value))
+                .Select(result => result.ResourceName)];
+        }
+        catch (RequestFailedException e) when (e.ErrorCode == ErrorCode.UnsupportedVersion)
+        {
+            return [];
         }
     }
 

@@ -55,7 +55,9 @@ internal sealed class SourceSession
                 {
                     var end = data.ErrorCode == ErrorCode.None ? data.HighWatermark : -1;
                     entry.IsServed = data.Records.SizeInBytes > 0;
-                    if (entry.IsServed || end != entry.SourceEnd)
+
+                    // A leader that names another replica to read from withholds its own records.
+                    if (entry.IsServed || end != entry.SourceEnd || data.PreferredReadReplica >= 0)
                     {
                         (entry.UnchangedSinceMs, entry.HasLastRecord) = (nowMs, false);
                     }

@@ -2,7 +2,8 @@ namespace FastLog.Security.Connecting;
 
 /// <summary>What one answer of a server may hold, so that the server cannot fill this process's heap.</summary>
 /// <param name="BytesMax">Its size. A larger answer ends the connection unread.</param>
-/// <param name="EntriesMax">The elements of all its arrays. One of three bytes becomes objects of hundreds.</param>
+/// <param name="EntriesMax">The elements of all its arrays. One of three bytes becomes objects of hundreds.
+/// Integers stay small, so 16 of them count as one.</param>
 /// <param name="TextBytesMax">The size of all its strings, which doubles when they are decoded.</param>
 internal sealed record AnswerLimits(int BytesMax, long EntriesMax, long TextBytesMax)
 {

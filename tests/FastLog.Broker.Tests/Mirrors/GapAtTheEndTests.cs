@@ -9,7 +9,7 @@ public sealed class GapAtTheEndTests : AwkwardSource
     [Fact]
     public async Task Offsets_that_compaction_has_removed_at_the_end_are_passed_and_copying_goes_on()
     {
-        Source.CompactedEnd = 5;
+        (Source.CompactedEnd, Source.Configs) = (5, ["cleanup.policy=compact"]);
         await StartAsync();
         Client.Mirror(Source.Address, new() { Configs = { MirrorRequests.Entries("cleanup.policy=compact") } });
         await Client.CopiedAsync(5);

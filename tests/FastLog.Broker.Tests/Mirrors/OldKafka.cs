@@ -41,6 +41,9 @@ internal sealed class OldKafka : IDisposable
     /// <summary>Where the log ends at least, although compaction has left no batch there.</summary>
     public long CompactedEnd { get; set; }
 
+    /// <summary>The topic's configs, as KEY=VALUE.</summary>
+    public string[] Configs { get; set; } = ["cleanup.policy=delete"];
+
     public string ClusterId { get; set; } = "old";
 
     public int LeaderEpoch { get; set; } = 7;
@@ -155,6 +158,7 @@ internal sealed class OldKafka : IDisposable
                 new() { ApiKey = (short)ApiKey.Fetch, MaxVersion = 10 },
                 new() { ApiKey = (short)ApiKey.ListOffsets, MaxVersion = 4 },
                 new() { ApiKey = (short)ApiKey.Metadata, MaxVersion = 7 },
+                new() { ApiKey = (short)ApiKey.DescribeConfigs, MaxVersion = 2 },
             },
         },
         MetadataRequest { AllowAutoTopicCreation: false } => new MetadataResponse
@@ -171,8 +175,20 @@ internal sealed class OldKafka : IDisposable
         {
             Responses = { new() { Topic = "t", Partitions = { Read(asked.FetchOffset, asked.PartitionMaxBytes) } } },
         },
+        DescribeConfigsRequest => DescribeConfigs(),
         _ => throw new NotSupportedException(),
     };
+
+    private DescribeConfigsResponse DescribeConfigs()
+    {
+        var answer = new DescribeConfigsResponse { Results = { new() { ResourceName = "t" } } };
+        foreach (var parts in Configs.Select(config => config.Split('=')))
+        {
+            answer.Results[0].Configs.Add(new() { Name = parts[0], Value = parts[1] });
+        }
+
+        return answer;
+    }
 
     private FetchResponse.PartitionData Read(long offset, int bytesMax) => offset < Start || offset > End
         ? new() { ErrorCode = ErrorCode.OffsetOutOfRange }

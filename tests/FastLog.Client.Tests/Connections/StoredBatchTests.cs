@@ -53,15 +53,18 @@ public sealed class StoredBatchTests : IAsyncLifetime
     [InlineData("compact", 3, 0)]
     [InlineData("compact", 2, 1)]
     [InlineData("delete", 3, 1)]
+    [InlineData("compact", 3, 1, true)]
+    [InlineData("compact", 3, 1, false, 2)]
     public async Task Only_offsets_that_compaction_may_have_removed_up_to_the_end_become_an_empty_batch(
-        string policy, long servedFrom, int recordsCount)
+        string policy, long servedFrom, int recordsCount, bool isTiered = false, int preferredReplica = -1)
     {
         var fetchesCount = 0;
-        _cluster.CleanupPolicy = policy;
+        (_cluster.CleanupPolicy, _cluster.IsTiered) = (policy, isTiered);
         _cluster.ChangeFetch = (request, answer) =>
         {
             if (request.Topics[0].Partitions[0].FetchOffset < servedFrom && ++fetchesCount < 10)
             {
+                answer.Responses[0].Partitions[0].PreferredReadReplica = preferredReplica;
                 answer.Responses[0].Partitions[0].Records = RecordsField.Empty;
             }
         };

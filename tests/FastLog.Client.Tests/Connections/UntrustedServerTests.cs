@@ -67,6 +67,34 @@ public sealed class UntrustedServerTests
         Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(900, 3, true)]
+    [InlineData(1, 10_000, false)]
+    public async Task Replicas_count_far_less_than_partitions(int partitionsCount, int replicasCount, bool fits)
+    {
+        await using FakeCluster cluster = new();
+        var topic = new MetadataResponse.MetadataResponseTopic { Name = "t" };
+        for (var index = 0; index < partitionsCount; index++)
+        {
+            var partition = topic.Partitions.Add();
+            partition.ReplicaNodes.AddRange(Enumerable.Range(0, replicasCount));
+            partition.IsrNodes.AddRange(Enumerable.Range(0, replicasCount));
+        }
+
+        cluster.ChangeMetadata = answer => answer.Topics.Add(topic);
+        using PinnedBlockPool pool = new();
+        await using var connection = await NodeConnection.OpenAsync(
+            new("127.0.0.1", cluster.Brokers[0].EndPoint.Port),
+            new() { Limits = AnswerLimits.ForHeap(1 << 20) },
+            pool,
+            Wait.Timeout());
+
+        var failure = await Xunit.Record.ExceptionAsync(
+            () => connection.RequestAsync(new MetadataRequest(), Wait.Timeout()));
+
+        Assert.Equal(fits ? null : true, failure?.Message.Contains("more entries", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Brokers_and_topics_that_are_listed_twice_count_once()
     {

@@ -126,6 +126,8 @@ internal sealed partial class FakeBroker : IRequestProcessor, IAsyncDisposable
             case DescribeConfigsRequest:
                 DescribeConfigsResponse configs = new();
                 configs.Results.Add().Configs.Add(new() { Name = "cleanup.policy", Value = _cluster.CleanupPolicy });
+                configs.Results[0].Configs.Add(
+                    new() { Name = "remote.storage.enable", Value = $"{_cluster.IsTiered}" });
                 Complete(header, configs, response);
                 break;
             case CreateTopicsRequest create:

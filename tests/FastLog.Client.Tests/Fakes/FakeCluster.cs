@@ -93,8 +93,11 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>The same for Fetch.</summary>
     public Action<FetchRequest, FetchResponse>? ChangeFetch { get; set; }
 
-    /// <summary>The only config that every topic has.</summary>
+    /// <summary>One of the two configs that every topic has.</summary>
     public string CleanupPolicy { get; set; } = "delete";
+
+    /// <summary>The other one: remote.storage.enable.</summary>
+    public bool IsTiered { get; set; }
 
     public List<ApiKey> Requests { get; } = [];
 

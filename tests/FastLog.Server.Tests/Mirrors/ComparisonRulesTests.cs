@@ -32,6 +32,7 @@ public sealed class ComparisonRulesTests
 
         RecordAll(new Difference("a group has moved here", DifferenceKind.Notice));
         Assert.True(Status().IsHealthy);
+        Assert.Contains("a group has moved here", Status().Notices);
 
         MirrorStatus Status() => MirrorStatus.Of(Mirror with { Comparisons = ledger.Describe() });
 
@@ -61,6 +62,39 @@ public sealed class ComparisonRulesTests
         Assert.Contains(expected, configs.Select(config => $"{config.Key}={config.Value}"));
         Assert.All(configs, one => Assert.Null(
             Configs.TopicConfigDefinitions.Catalog.Find(one.Key)!.WhyRefused(one.Value)));
+    }
+
+    [Fact]
+    public void A_source_that_shows_no_configs_is_not_equal_and_removes_none()
+    {
+        var here = Described("segment.ms=5");
+
+        Assert.StartsWith("the source shows no", Assert.Single(TopicRules.CompareConfigs("t", [], here, new())).Text);
+        Assert.Empty(TopicRules.CompareConfigs("t", [], here, new() { TopicConfigs = false }));
+    }
+
+    [Fact]
+    public void A_group_is_the_same_difference_until_its_offsets_change_here()
+    {
+        Assert.Equal(KeyOf(source: 5, here: 1), KeyOf(source: 6, here: 1));
+        Assert.NotEqual(KeyOf(source: 6, here: 1), KeyOf(source: 6, here: 5));
+
+        static string KeyOf(long source, long here) =>
+            OffsetRules.Compare(At(source), At(here), At(source), hasMembers: false)!.Key;
+
+        static GroupPositions At(long offset) => new(
+            new("g", "", "Empty", "classic"),
+            new Dictionary<TopicAndPartition, OffsetAndMetadata> { [Site.T0] = new(offset) });
+    }
+
+    [Fact]
+    public void Settings_keep_what_only_the_commands_set()
+    {
+        var (name, json) = new MirrorSettings { IsPatternGiven = true, TopicConfigs = false }.ToNote();
+
+        var read = MirrorSettings.In(new Dictionary<string, string> { [name] = json! });
+
+        Assert.Equal((true, false), (read.IsPatternGiven, read.TopicConfigs));
     }
 
     [Fact]

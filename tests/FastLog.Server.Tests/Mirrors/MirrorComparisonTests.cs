@@ -114,6 +114,56 @@ public sealed class MirrorComparisonTests : TwoSites
     }
 
     [Fact]
+    public async Task Verify_fails_without_a_comparison_and_says_what_a_pause_leaves_out()
+    {
+        await StartAsync();
+        Source.Relay.Hold((_, client) => client == "fastlog-mirror-sync");
+        await Here.MirrorAsync(Source);
+        await Here.UntilCopiedAsync(3);
+        var verification = new Verification(Here.LinkTo(Source));
+
+        var unproven = Assert.Single(await verification.FindDifferencesAsync([], Wait.Timeout()));
+        await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(MirrorAction.Pause));
+        var paused = Assert.Single(await verification.FindDifferencesAsync([], Wait.Timeout()));
+
+        Assert.StartsWith("no comparison with the source is complete", unproven.Text);
+        Assert.EndsWith("not compared: the mirror is paused", paused.Text);
+    }
+
+    [Fact]
+    public async Task All_commands_name_schemas_that_are_not_copied_and_a_group_that_has_read_here()
+    {
+        await StartAsync();
+        await Task.WhenAll(Source.WriteAsync(1, "_schemas"), Source.CommitAsync(1));
+        var plan = await Here.MirrorAsync(Source, settings: Site.Quick with { Topics = "t" });
+        Assert.Contains("_schemas is not copied", Assert.Single(plan.Notices));
+        await Here.UntilComparedAsync();
+        await Here.UntilCommittedAsync(1);
+        await Here.CommitAsync(3);
+        await Here.UntilComparedAsync();
+
+        var shell = new Executable(Here.Folder) { Variables = { ["FASTLOG_BOOTSTRAP_SERVER"] = Here.Address } };
+        Assert.Matches("ok +mirror .*it has read here", (await shell.RunAsync("fastlog cluster health")).Output);
+        Assert.Contains("it has read here", await shell.SucceedAsync("fastlog mirror describe m"));
+        var failover = await shell.RunAsync("fastlog mirror failover m --json");
+
+        Assert.Equal(3, failover.ExitCode);
+        Assert.Matches("(?s)it has read here.*_schemas is not copied.*movedForward", failover.Output);
+    }
+
+    [Fact]
+    public async Task A_source_that_hides_its_mirrors_is_named()
+    {
+        await StartAsync([Authorizer, "allow.everyone.if.no.acl.found=true"]);
+        await Source.Admin.CreateAclsAsync(
+            [Read(AclBinding.ClusterName, AclResourceType.Cluster) with { Operation = AclOperation.Describe }]);
+
+        await Here.MirrorAsync(Source, settings: Site.Quick with { Acls = false });
+
+        await Here.UntilNoticeAsync("does not show its own mirrors");
+    }
+
+    [Fact]
     public async Task A_failover_moves_a_group_up_to_the_start_of_the_log()
     {
         await StartMirroringAsync();
@@ -123,9 +173,16 @@ public sealed class MirrorComparisonTests : TwoSites
         await Wait.UntilAsync(async () =>
             (await Here.Admin.ListOffsetsAsync([new(Site.T0, StartPosition.Earliest)]))[Site.T0].Offset == 2);
 
-        var report = await Here.FailOverAsync();
+        // The group must be there before the request that opens the topic.
+        var (isAsked, topics) = (false, (await Here.DescribeAsync()).Topics);
+        Here.Relay.Hold((api, _) => api == ApiKey.AlterMirror && (isAsked = true));
+        var switching = MirrorSwitch.RunAsync(
+            Source.LinkTo(Here).Source, Site.MirrorName, topics, MirrorSwitch.Failover, new(), Wait.Timeout());
+        await Wait.UntilAsync(() => isAsked);
+        Assert.Equal(2, await Here.CommittedAsync());
+        Here.Relay.Release();
 
-        Assert.Equal([new("g", "t")], report.MovedForward);
+        Assert.Equal([new("g", "t")], (await switching).MovedForward);
         Assert.Equal(2, await Here.CommittedAsync());
     }
 

@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Operations.Mirrors;
+using FastLog.Protocol;
 using FastLog.Security.Authorization;
 using static FastLog.Server.Tests.Mirrors.Acls;
 
@@ -46,7 +47,7 @@ public sealed class MirrorOwnerTests : TwoSites
         await Here.Admin.DeleteAclsAsync(AclFilter.Exactly(early));
         if (isMirrorDeleted)
         {
-            await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(Protocol.MirrorAction.Delete));
+            await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(MirrorAction.Delete));
         }
 
         await Source.MirrorAsync(Here, reverses: true);
@@ -77,6 +78,72 @@ public sealed class MirrorOwnerTests : TwoSites
     }
 
     [Fact]
+    public async Task A_reversal_leaves_the_rights_of_what_has_never_moved()
+    {
+        await StartAsync(Secured, Secured);
+        await Source.WriteAsync(1, "payments");
+        await Source.CommitAsync(1, "payments");
+        AclBinding[] stayed = [Prefixed("pay"), Read("g", AclResourceType.Group)];
+        await Source.Admin.CreateAclsAsync([.. stayed, Read("t")]);
+        await Here.MirrorAsync(Source, settings: Site.Quick with { Topics = "t" });
+        await PromoteAsync();
+        await Source.MirrorAsync(Here, reverses: true);
+        await Source.UntilComparedAsync();
+
+        await Here.Admin.DeleteAclsAsync(new());
+        await Source.UntilComparedAsync();
+
+        await Source.UntilAclsAsync(stayed);
+    }
+
+    [Fact]
+    public async Task What_another_mirror_has_moved_keeps_its_rights()
+    {
+        await StartAsync(Secured, Secured);
+        await Task.WhenAll(Source.WriteAsync(1, "stays"), Source.CommitAsync(1));
+        var moved = Read("g", AclResourceType.Group);
+        await Source.Admin.CreateAclsAsync([moved, Read("stays")]);
+        await Here.MirrorAsync(Source, settings: Site.Quick with { Topics = "stays" });
+        await Here.UntilAclsAsync(moved, Read("stays"));
+        var other = Here.LinkTo(Source) with { Name = "other" };
+        await Here.Admin.AlterMirrorAsync(other.Name, new(MirrorAction.Create)
+        {
+            BootstrapServers = Source.Relay.Address,
+            Notes = [(Site.Quick with { Topics = "t" }).ToNote()],
+        });
+        await new Promotion(other, [], new()).RunAsync(Wait.Timeout());
+        await Here.UntilComparedAsync();
+
+        await Source.Admin.DeleteAclsAsync(new());
+        await Here.UntilComparedAsync();
+
+        await Here.UntilAclsAsync(moved);
+    }
+
+    [Fact]
+    public async Task Groups_that_cannot_be_read_hold_back_only_the_ACLs_on_groups()
+    {
+        await StartMirroringAsync(Secured, Secured);
+        await Task.WhenAll(Source.WriteAsync(1, "stays"), Source.CommitAsync(1));
+        await Source.Admin.CreateAclsAsync([Read("idle", AclResourceType.Group), Read("stays")]);
+        await Here.UntilComparedAsync();
+        await Here.FailOverAsync("t");
+        await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(MirrorAction.Pause));
+        var view = await Here.LinkTo(Source).LookAsync(Wait.Timeout());
+        await Source.Admin.DeleteAclsAsync(new());
+        Here.Relay.Hold((api, _) => api == ApiKey.OffsetFetch);
+        await using var hasty = new AdminClient(
+            new() { BootstrapServers = Here.Relay.Address, RequestTimeoutMs = 2_000, ApiTimeoutMs = 2_000 });
+
+        var comparison =
+            await new AclSync(Here.LinkTo(Source) with { Here = hasty }, _ => true).CompareAsync(view, Wait.Timeout());
+
+        Assert.DoesNotContain(comparison.Differences, one => one.Text.Contains("idle"));
+        Assert.StartsWith("the ACLs on groups wait", comparison.Differences[^1].Text);
+        Assert.Equal([new(Read("stays"), false)], comparison.Differences.OfType<AclDifference>());
+    }
+
+    [Fact]
     public async Task A_ring_of_three_brings_nothing_back()
     {
         await StartMirroringAsync(Secured, Secured);
@@ -87,7 +154,7 @@ public sealed class MirrorOwnerTests : TwoSites
         await third.MirrorAsync(Here);
         await third.UntilComparedAsync();
         await Source.MirrorAsync(third);
-        await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(Protocol.MirrorAction.Pause));
+        await Here.Admin.AlterMirrorAsync(Site.MirrorName, new(MirrorAction.Pause));
 
         await Source.Admin.DeleteAclsAsync(new());
         await Source.Admin.DeleteTopicAsync("t");

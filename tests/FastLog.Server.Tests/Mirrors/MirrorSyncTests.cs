@@ -141,8 +141,11 @@ public sealed class MirrorSyncTests : TwoSites
         await Here.Admin.CreateAclsAsync(own);
         await Source.Admin.CreateAclsAsync([boss, own[0], Acl("User:there")]);
         await UntilAsync([.. own, Acl("User:there")]);
+        await Here.UntilComparedAsync();
         await Source.Admin.DeleteAclsAsync(new());
         await UntilAsync(own);
+        await Here.UntilNoticeAsync("User:both");
+        Assert.Single(MirrorStatus.Of(await Here.DescribeAsync()).Notices);
 
         Task UntilAsync(AclBinding[] acls) =>
             Wait.UntilAsync(async () => (await Here.Admin.DescribeAclsAsync(new())).SequenceEqual(acls));

@@ -83,6 +83,9 @@ internal sealed class Site : IAsyncDisposable
     public Task UntilProblemAsync(string text) => Wait.UntilAsync(
         async () => MirrorStatus.Of(await DescribeAsync()).Problems.Any(problem => problem.Contains(text)), text);
 
+    public Task UntilNoticeAsync(string text) => Wait.UntilAsync(
+        async () => MirrorStatus.Of(await DescribeAsync()).Notices.Any(notice => notice.Contains(text)), text);
+
     public async Task<IReadOnlyList<string>> ProblemsAsync() => MirrorStatus.Of(await DescribeAsync()).Problems;
 
     /// <summary>Waits for a complete comparison that begins after this call.</summary>

@@ -38,8 +38,9 @@ internal sealed class StandbyOperator(
         return machine.RetryAsync(async () =>
         {
             // The manual's advice for a topic that has grown here since the switch: delete it, and it is copied again.
+            // A topic that came too late for a failover goes too, or the ACLs that cover it would stay this side's.
             foreach (var grown in target.Image.Topics.Where(topic => !topic.IsInternal
-                && topic.PartitionsCount > source.Image.FindTopic(topic.Name)?.PartitionsCount).ToList())
+                && topic.PartitionsCount > (source.Image.FindTopic(topic.Name)?.PartitionsCount ?? 0)).ToList())
             {
                 await _link.Here.DeleteTopicAsync(grown.Name);
             }

@@ -17,12 +17,12 @@ internal static class MirrorChecks
             { IsHealthy: true } => HealthStatus.Ok,
             _ => HealthStatus.Warning,
         };
-        var more = mirror.Problems.Count > 1 ? $" (and {mirror.Problems.Count - 1} more)" : "";
+        List<string> remarks = [.. mirror.Problems, .. mirror.Notices];
+        var more = remarks.Count > 1 ? $" (and {remarks.Count - 1} more)" : "";
         return new HealthCheck(
             "mirror",
             status,
-            string.Join("; ", mirror.Problems.Take(1).Prepend($"{mirror.Name}: {MirrorOutput.Sentence(mirror)}"))
-                + more,
+            string.Join("; ", remarks.Take(1).Prepend($"{mirror.Name}: {MirrorOutput.Sentence(mirror)}")) + more,
             status == HealthStatus.Ok ? null : $"'fastlog mirror describe {mirror.Name}' shows the details.");
     }
 }

@@ -54,6 +54,7 @@ internal static class CreateMirrorCommand
                 new Document(name, plan.SourceClusterId, plan.Topics, plan.Groups, aclsCount, plan.Warnings, executes)
                 {
                     LeftOut = plan.LeftOut,
+                    Notices = plan.Notices,
                 },
                 (document, writer) => Write(document, ending, writer));
             return plan.Warnings.Count > 0 ? CommandLine.WarningExitCode : 0;
@@ -96,7 +97,7 @@ internal static class CreateMirrorCommand
             writer.WriteLine($"left out unless --topics chooses them: {ShownText.Of(string.Join(", ", plan.LeftOut))}");
         }
 
-        MirrorOutput.WriteWarnings(plan.Warnings, writer);
+        MirrorOutput.WriteWarnings(plan.Warnings.Concat(plan.Notices), writer);
         writer.WriteLine(ending);
     }
 
@@ -110,5 +111,7 @@ internal static class CreateMirrorCommand
         bool Executed)
     {
         public required List<string> LeftOut { get; init; }
+
+        public required List<string> Notices { get; init; }
     }
 }

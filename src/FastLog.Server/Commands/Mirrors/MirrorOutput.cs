@@ -97,7 +97,7 @@ internal static class MirrorOutput
             table.WriteTo(writer);
         }
 
-        WriteWarnings(mirror.Problems, writer);
+        WriteWarnings(mirror.Problems.Concat(mirror.Notices), writer);
 
         void Line(string name, string text)
         {

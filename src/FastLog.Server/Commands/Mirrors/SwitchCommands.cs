@@ -64,9 +64,11 @@ internal static class SwitchCommands
             var report = await MirrorSwitch
                 .RunAsync(here, mirror.Name, chosen, MirrorSwitch.Failover, progress, cancellationToken)
                 .ConfigureAwait(false);
+            var status = MirrorStatus.Of(mirror);
             return report with
             {
-                ComparedMs = MirrorStatus.Of(mirror).ComparedMs,
+                Warnings = [.. status.Notices, .. report.Warnings],
+                ComparedMs = status.ComparedMs,
                 Differences = [.. MirrorStatus.DifferencesOf(mirror)],
             };
         });
