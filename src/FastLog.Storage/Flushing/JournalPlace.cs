@@ -116,8 +116,8 @@ internal sealed class JournalPlace(IFileSystem files, string directory)
         {
             throw new LogDirectoryException(
                 directory,
-                $"log.flush.journal.dir cannot be used: {failure.Message}. Mount its device, or remove the key to keep "
-                + "the journal in the log directory");
+                $"log.flush.journal.dir cannot be used: {failure.Message}. Mount or repair its device, or remove the "
+                + "key to keep the journal in the log directory");
         }
         catch (DiskException)
         {

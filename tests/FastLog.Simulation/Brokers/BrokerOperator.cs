@@ -67,10 +67,13 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         }
     }
 
-    // The operator repairs it after a while, and restarts the broker as health advises.
+    // The operator repairs it after a while, and restarts the broker as health advises. A device fails alone: if those
+    // of all replicas died together, the controller would rightly log that their partition is offline.
     private void KillDevice(string path)
     {
-        if (world.Pick(cluster.Brokers) is { IsServing: true, Devices.Dead: null } broker)
+        if (world.Pick(cluster.Brokers) is { IsServing: true, Devices.Dead: null } broker
+            && (path == NodeDevices.JournalRoot
+                || cluster.Brokers.All(other => other is { IsServing: true, Devices.Dead: null })))
         {
             var boot = broker.BootsCount;
             broker.Devices.Kill(path);

@@ -90,8 +90,8 @@ internal static class DoctorCommand
     {
         if (!Directory.Exists(folder))
         {
-            const string Advice = "Mount its device, or remove the key. The broker does not make this directory.";
-            return [HealthCheck.Failed("journal", $"log.flush.journal.dir {folder} does not exist", Advice)];
+            const string Advice = "Mount or repair its device, or remove the key. The broker makes no such directory.";
+            return [HealthCheck.Failed("journal", $"log.flush.journal.dir {folder} is missing or unreadable", Advice)];
         }
 
         var device = Machine.DeviceOf(folder);
