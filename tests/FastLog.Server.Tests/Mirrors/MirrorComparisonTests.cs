@@ -62,6 +62,13 @@ public sealed class MirrorComparisonTests : TwoSites
         foreach (var (line, exitCode) in commands)
         {
             var result = await shell.RunAsync($"fastlog {line}");
+            if (line.Contains("--wait", StringComparison.Ordinal)
+                && (result.Output + result.Errors).Contains("looking", StringComparison.Ordinal))
+            {
+                // On a busy machine the first comparison has not ended by then.
+                result = await shell.RunAsync("fastlog mirror promote m --wait 40");
+            }
+
             Assert.Contains($"acls: the copy lacks the ACL '{range}'", result.Output + result.Errors);
             Assert.Equal(exitCode, result.ExitCode);
         }

@@ -91,7 +91,7 @@ internal static class DoctorCommand
         if (!Directory.Exists(folder))
         {
             const string Advice = "Mount or repair its device, or remove the key. The broker makes no such directory.";
-            return [HealthCheck.Failed("journal", $"log.flush.journal.dir {folder} is missing or unreadable", Advice)];
+            return [HealthCheck.Failed("journal", $"log.flush.journal.dir {folder} does not exist or fails", Advice)];
         }
 
         var device = Machine.DeviceOf(folder);
