@@ -67,13 +67,13 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         }
     }
 
-    // The operator repairs it after a while, and restarts the broker as health advises. A device fails alone: if those
-    // of all replicas died together, the controller would rightly log that their partition is offline.
+    // The operator repairs it after a while, and restarts the broker as health advises. A log directory dies only
+    // while other replicas can take over, or the controller would rightly log that its partitions are offline.
     private void KillDevice(string path)
     {
         if (world.Pick(cluster.Brokers) is { IsServing: true, Devices.Dead: null } broker
             && (path == NodeDevices.JournalRoot
-                || cluster.Brokers.All(other => other is { IsServing: true, Devices.Dead: null })))
+                || (cluster.CanDoWithout(broker.Id) && cluster.Brokers.All(other => other.Devices.Dead is null))))
         {
             var boot = broker.BootsCount;
             broker.Devices.Kill(path);
