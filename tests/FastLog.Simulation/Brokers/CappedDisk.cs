@@ -19,11 +19,11 @@ internal sealed record CappedDisk(int BytesPerMs, int MsPerWrite, int BlockBytes
     private const int DelayMsMax = 40;
 
     public static CappedDisk? Draw(SimulatedWorld world) => world.Happens(0.5)
-        ? new(world.Pick([200, 1_000]), world.Pick([2, 15]), world.Pick([2, 2, 3]))
+        ? new(world.Pick([200, 1_000]), world.Pick([2, 15]), world.Pick([12, 16, 24]))
         : null;
 
     public LogDirectoryOptions Tune(LogDirectoryOptions options) =>
-        options with { PlannerScale = new(BlockBytes, WindowMs: 100, BusyShareMin: 0.2) };
+        options with { PlannerScale = new(BlockBytes, WindowMs: 100, BusyShareMin: 0.2, RoundBlocksMin: 1) };
 
     /// <summary>For how long the volume is busy with what it was given.</summary>
     public long DelayMsOf(long bytes, long writesCount) =>

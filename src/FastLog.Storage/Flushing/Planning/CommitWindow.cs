@@ -41,5 +41,5 @@ internal readonly record struct CommitWindow(
     public bool IsSaturated(PlannerScale scale, bool wasLimit) =>
         BusyShare >= (wasLimit ? 0.5 : 1) * scale.BusyShareMin
         && WrittenBytes > 0
-        && Planned.RecordBytes > (long)RoundsCount * scale.EntryBytesMax;
+        && Planned.RecordBytes > (long)RoundsCount * scale.RoundBlocksMin * scale.BlockBytes;
 }
