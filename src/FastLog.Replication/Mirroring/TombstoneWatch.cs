@@ -50,7 +50,8 @@ internal sealed class TombstoneWatch
     /// <summary>Whether the batches that follow an offset lack records that may have been expired tombstones.</summary>
     public bool MayMiss(in ReadOnlySequence<byte> records, long nextOffset, long nowUnixMs, long keptMs)
     {
-        if (Passed is not { } passed || nowUnixMs - passed.UnixMs < keptMs)
+        // A mark may lie a moment ahead of this clock. That must not excuse a topic that keeps no tombstones at all.
+        if (Passed is not { } passed || Math.Max(0, nowUnixMs - passed.UnixMs) < keptMs)
         {
             return false;
         }
