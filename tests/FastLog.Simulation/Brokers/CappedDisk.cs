@@ -23,7 +23,10 @@ internal sealed record CappedDisk(int BytesPerMs, int MsPerWrite, int BlockBytes
         : null;
 
     public LogDirectoryOptions Tune(LogDirectoryOptions options) =>
-        options with { PlannerScale = new(BlockBytes, WindowMs: 100, BusyShareMin: 0.2, RoundBlocksMin: 1) };
+        options with
+        {
+            PlannerScale = new(BlockBytes, WindowMs: 100, BusyShareMin: 0.2, RoundBlocksMin: 1, LevelWindowsMin: 1),
+        };
 
     /// <summary>For how long the volume is busy with what it was given.</summary>
     public long DelayMsOf(long bytes, long writesCount) =>

@@ -4,7 +4,7 @@ namespace FastLog.Storage.Flushing.Planning;
 /// <param name="BusyShare">The share of the time in which commits waited for the device, from 0 to 1.</param>
 /// <param name="SaturatedShare">The share of the time in which bytes queued for it, from 0 to 1.</param>
 /// <param name="JournalShare">The share of the device's bytes that are the journal's copy, from 0 to a half.</param>
-/// <param name="BytesPerWrite">The mean size of a write that is aimed for; null while the device is not the limit.
+/// <param name="BytesPerWrite">The mean size of a write that is aimed for; null while the plan is made for latency.
 /// </param>
 /// <param name="DeviceBytesPerSecond">What the device took when it was last saturated; 0 if it never was.</param>
 internal readonly record struct CommitLoad(

@@ -33,6 +33,9 @@ internal readonly record struct CommitWindow(
         one.Planned + other.Planned,
         one.WrittenBytes + other.WrittenBytes);
 
+    /// <summary>The same plan on a device that takes so many bytes in a second.</summary>
+    public CommitWindow AtRate(double bytesPerSecond) => this with { WrittenBytes = (long)(bytesPerSecond * Seconds) };
+
     /// <summary>
     /// Whether bytes queued for the device. Rounds follow each other without a pause under a light load too, but then
     /// they stay small. A device that was the limit needs less to stay so, because the replicas of a cluster are

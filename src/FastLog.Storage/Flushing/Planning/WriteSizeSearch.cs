@@ -10,7 +10,7 @@ namespace FastLog.Storage.Flushing.Planning;
 /// </summary>
 internal sealed class WriteSizeSearch(PlannerScale scale)
 {
-    private const double FirstStep = 2.25;
+    private const double FirstStep = 3;
     private const double GentleFirstStep = 1.5;
     private const double StepMax = 3;
     private const double StepMin = 1.25;
@@ -38,6 +38,7 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     private CommitWindow _start;
     private CommitWindow _kept;
     private CommitWindow _tried;
+    private LevelRate _level;
     private double? _size;
     private double? _trialSize;
     private double _step = FirstStep;
@@ -61,10 +62,14 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     /// <summary>The bytes that the device took in a second when it was last saturated; 0 if it never was.</summary>
     public double DeviceBytesPerSecond => _start.Seconds > 0 ? _start.DeviceBytesPerSecond : 0;
 
+    // Every plan is judged against the journal's rate. If that were taken in a slow moment, any plan would beat it.
+    private bool IsLevel => _level.WindowsCount >= scale.LevelWindowsMin;
+
     public void Observe(in CommitWindow window)
     {
         var (wasLimit, isSaturated) = (IsLimit, window.IsSaturated(scale, IsLimit));
         var journalBytesPerSecond = 2 * window.Planned.RecordBytes / window.Seconds;
+        FollowLevel(window);
         _calmWindows = isSaturated ? 0 : _calmWindows + 1;
         IsLimit = isSaturated
             || (wasLimit && _size is not null && journalBytesPerSecond > JournalLoadMax * DeviceBytesPerSecond);
@@ -113,11 +118,25 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     // The rounds of a plan with a size wait for each other, and that is not worth a small gain.
     private double LeadOverStart(in CommitWindow plan) => LeadOf(plan, _start) - GainMin;
 
+    // A volume saves its allowance during a failed trial and spends it in the next window. No plan can match that.
+    private CommitWindow WithoutBurst(in CommitWindow plan) =>
+        plan.AtRate(Math.Min(plan.DeviceBytesPerSecond, DeviceBytesPerSecond));
+
+    // The journal has the largest writes, so it would get any rate that the device holds under another plan.
+    private void FollowLevel(in CommitWindow window)
+    {
+        _level = window.IsSaturated(scale, wasLimit: false) ? _level.After(window.DeviceBytesPerSecond) : default;
+        if (_size is not null && IsLevel && _level.BytesPerSecond > (1 + WindowError) * DeviceBytesPerSecond)
+        {
+            _start = _start.AtRate(_level.BytesPerSecond);
+        }
+    }
+
     private void Measure(in CommitWindow window)
     {
         var isRelieved = window.BusyShare < _start.BusyShare - ReliefMin;
         var hasChanged = (!isRelieved && IsOtherRate(window, _start))
-            || Differ(window.Planned.BytesPerLog, _kept.Planned.BytesPerLog, LoadChangeMin);
+            || (_kept.Seconds > 0 && Differ(window.Planned.BytesPerLog, _kept.Planned.BytesPerLog, LoadChangeMin));
         _backlogWindows = 0;
 
         // One odd window may be a stall of the machine or of a client. Only two in a row show a lasting change.
@@ -136,9 +155,13 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         if (_size is not null && (hasChanged || LeadOverStart(_kept) < -WindowError))
         {
             // The plan without a size is measured anew, because its old figures may be what has changed.
-            (_size, _kept) = (null, default);
+            (_size, _kept, _level) = (null, default, default);
+            if (!hasChanged)
+            {
+                Reject();
+            }
         }
-        else if (--_waitWindows < 0 && MaySave(_kept.Planned))
+        else if (--_waitWindows < 0 && (_size is not null || IsLevel) && MaySave(_kept.Planned))
         {
             BeginTrial();
         }
@@ -151,7 +174,10 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     // The step starts from the size that the load gave. The aim may lie far outside what the load allows.
     private void BeginTrial()
     {
-        (_start, _triesSmaller) = _size is null ? (_kept, true) : (_start, _triesSmaller);
+        (_start, _triesSmaller) = _size is null ? (_kept.AtRate(_level.BytesPerSecond), true) : (_start, _triesSmaller);
+
+        // Larger writes cannot help a device that takes as many bytes as it did from the journal.
+        _triesSmaller |= _kept.DeviceBytesPerSecond > (1 - GainMin) * DeviceBytesPerSecond;
         _trialSize = _kept.Planned.BytesPerWrite * (_triesSmaller ? 1 / _step : _step);
         (_tried, _triedWindows, _backlogWindows) = (default, 0, 0);
     }
@@ -167,7 +193,7 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
 
         _tried += window;
         var lead = _size is null ? LeadOverStart(_tried)
-            : _triesSmaller ? LeadOf(_tried, _kept) : -LeadOf(_kept, _tried);
+            : _triesSmaller ? LeadOf(_tried, WithoutBurst(_kept)) : -LeadOf(_kept, _tried);
         var isSamePlan = !Differ(_tried.Planned.BytesPerWrite, _kept.Planned.BytesPerWrite, Math.Sqrt(StepMin));
         if (isSamePlan)
         {
@@ -204,8 +230,8 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         }
     }
 
-    // Smaller sizes are tried first, with ever smaller steps. From then on the two directions take turns. Where
-    // no size has helped yet, a trial is likely to cost and the next one can wait.
+    // Smaller sizes are tried first, with ever smaller steps. From then on the two directions take turns, as
+    // long as larger writes can help. Where no size has helped yet, a trial is likely to cost, so the next one waits.
     private void Reject()
     {
         (_trialSize, _backlogWindows, _odd) = (null, 0, null);

@@ -1,0 +1,81 @@
+using FastLog.Storage.Flushing.Planning;
+
+namespace FastLog.Storage.Tests.Flushing;
+
+/// <summary>The search under given rates of the device, in MB/s for each window.</summary>
+public sealed class WriteSizeSearchTests
+{
+    private readonly WriteSizeSearch _search = new(PlannerScale.Real);
+
+    [Fact]
+    public void A_device_whose_rate_swings_gets_no_trial_until_the_rate_is_level()
+    {
+        foreach (var megabytes in (int[])[53, 80, 48, 73, 55, 88, 60, 125, 120])
+        {
+            Observe(megabytes);
+            Assert.Null(_search.BytesPerWrite);
+        }
+
+        Observe(130);
+
+        Assert.NotNull(_search.BytesPerWrite);
+        Assert.InRange(_search.DeviceBytesPerSecond, 124.9e6, 125.1e6);
+    }
+
+    [Fact]
+    public void The_burst_after_a_failed_trial_does_not_count_against_the_next_trial()
+    {
+        Observe(125, 125, 125);
+        var first = _search.BytesPerWrite;
+        Observe(125, 125, 125, 60, 60);
+        Assert.Equal(first, _search.BytesPerWrite);
+
+        Observe(150);
+        var second = _search.BytesPerWrite;
+        Observe(125, 125, 125, 125);
+
+        Assert.True(second < first);
+        Assert.True(_search.BytesPerWrite <= second);
+    }
+
+    [Fact]
+    public void A_device_that_takes_all_its_bytes_with_small_writes_gets_no_trial_of_large_ones()
+    {
+        Observe([.. Enumerable.Repeat(125, 12)]);
+        for (var window = 0; window < 300; window++)
+        {
+            Observe(125);
+            Assert.InRange(_search.BytesPerWrite.GetValueOrDefault(), 1, 27_000 + IFile.BlockBytes);
+        }
+    }
+
+    [Fact]
+    public void A_plan_that_beat_only_a_slow_start_is_dropped_and_not_tried_again_at_once()
+    {
+        Observe([.. Enumerable.Repeat(100, 12), 140, 140, 140]);
+        Assert.InRange(_search.DeviceBytesPerSecond, 139e6, 141e6);
+        Assert.NotNull(_search.BytesPerWrite);
+
+        Observe([.. Enumerable.Repeat(95, 10)]);
+        for (var window = 0; window < 8; window++)
+        {
+            Assert.Null(_search.BytesPerWrite);
+            Observe(140);
+        }
+    }
+
+    private void Observe(params int[] rates)
+    {
+        foreach (var megabytes in rates)
+        {
+            var (planner, planned) = (new CommitPlanner(PlannerScale.Real), default(CommitCost));
+            while (planned.DeviceBytes < megabytes * 500_000L)
+            {
+                (_, var cost, planner) = planner.Choose(27_000, mayUseJournal: true, _search.BytesPerWrite);
+                planned += cost;
+            }
+
+            _search.Observe(new(Seconds: 0.5, BusySeconds: 0.5, RoundsCount: 20, planned, megabytes * 500_000L));
+        }
+    }
+}
