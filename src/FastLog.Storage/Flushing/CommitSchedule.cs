@@ -17,8 +17,8 @@ internal sealed class CommitSchedule(
     // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
     public const int EarlyRoundBytesMin = 1024 * 1024;
 
-    private const double PauseShare = 0.125;
-    private const double PauseMsMax = 10;
+    private const double PauseShare = 0.25;
+    private const double PauseMsMax = 5;
 
     private readonly CommitPlanning _planning = new(options.PlannerScale);
     private readonly CatchUpQueue _catchUps = new();
