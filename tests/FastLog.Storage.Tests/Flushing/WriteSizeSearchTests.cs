@@ -27,7 +27,7 @@ public sealed class WriteSizeSearchTests
     {
         Observe(125, 125, 125);
         var first = _search.BytesPerWrite;
-        Observe(125, 125, 125, 60, 60);
+        Observe(125, 125, 60, 60);
         Assert.Equal(first, _search.BytesPerWrite);
 
         Observe(150);
@@ -61,6 +61,20 @@ public sealed class WriteSizeSearchTests
         {
             Assert.Null(_search.BytesPerWrite);
             Observe(140);
+        }
+    }
+
+    // A plan with a size also makes the rounds larger, so its writes can be as large as they were before.
+    [Fact]
+    public void A_first_trial_that_saves_an_eighth_of_the_bytes_is_kept_even_if_its_writes_are_no_smaller()
+    {
+        CommitCost mixed = new(500, RecordBytes: 53_000_000, JournalBytes: 8_000_000, DeviceBytes: 62_500_000, 430);
+        CommitCost direct = new(450, RecordBytes: 58_500_000, JournalBytes: 0, DeviceBytes: 60_500_000, 450);
+        for (var window = 0; window < 30; window++)
+        {
+            var planned = _search.BytesPerWrite is null ? mixed : direct;
+            _search.Observe(new(Seconds: 0.5, BusySeconds: 0.5, RoundsCount: 10, planned, planned.DeviceBytes));
+            Assert.Equal(window >= 2, _search.BytesPerWrite is not null);
         }
     }
 

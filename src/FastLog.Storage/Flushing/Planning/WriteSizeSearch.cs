@@ -116,7 +116,8 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     }
 
     // The rounds of a plan with a size wait for each other, and that is not worth a small gain.
-    private double LeadOverStart(in CommitWindow plan) => LeadOf(plan, _start) - GainMin;
+    private double LeadOverStart(in CommitWindow plan) =>
+        Math.Min(LeadOf(plan, _start), (plan.Capacity / _start.Capacity) - 1 - GainMin);
 
     // A volume saves its allowance during a failed trial and spends it in the next window. No plan can match that.
     private CommitWindow WithoutBurst(in CommitWindow plan) =>
@@ -195,10 +196,10 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         var lead = _size is null ? LeadOverStart(_tried)
             : _triesSmaller ? LeadOf(_tried, WithoutBurst(_kept)) : -LeadOf(_kept, _tried);
         var isSamePlan = !Differ(_tried.Planned.BytesPerWrite, _kept.Planned.BytesPerWrite, Math.Sqrt(StepMin));
-        if (isSamePlan)
+        if (isSamePlan && _size is { } size)
         {
             // All that can go straight to the segments does. A little room lets that hold when the load varies.
-            _size = _triesSmaller && _size is { } size ? Math.Min(size, _kept.Planned.BytesPerWrite / StepMin) : _size;
+            _size = _triesSmaller ? Math.Min(size, _kept.Planned.BytesPerWrite / StepMin) : size;
             Reject();
         }
         else if (++_triedWindows == TrialWindowsMax || Math.Abs(lead) >= WindowError / _triedWindows)
