@@ -17,7 +17,10 @@ internal sealed class CommitSchedule(
     // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
     public const int EarlyRoundBytesMin = 1024 * 1024;
 
-    private const double PauseShare = 0.25;
+    // A round that also uses the journal gains from uneven logs, since the largest get the spare writes. A longer pause
+    // would make the logs even.
+    private const double MixedPauseShare = 0.125;
+    private const double DirectPauseShare = 0.25;
     private const double PauseMsMax = 5;
 
     private readonly CommitPlanning _planning = new(options.PlannerScale);
@@ -31,6 +34,7 @@ internal sealed class CommitSchedule(
     private int _journalStepsCount;
     private CommitStep? _segmentStep;
     private double? _pauseEndMs;
+    private double _pauseShare;
 
     public bool HasCommits => _logs.Count > 0;
 
@@ -183,6 +187,7 @@ internal sealed class CommitSchedule(
 
         // After a round and not before it, so that an append on a quiet disk is still committed at once.
         _pauseEndMs = options.FlushBackoffMs > 0 && _waitingBytes > 0 ? nowMs() + options.FlushBackoffMs : null;
+        _pauseShare = forJournal.Count > 0 ? MixedPauseShare : DirectPauseShare;
         _waiting.Clear();
         _waitingBytes = 0;
     }
@@ -193,7 +198,7 @@ internal sealed class CommitSchedule(
     {
         if (_planning.SavesBytes && ended.Commits.Count > 0)
         {
-            _pauseEndMs = Math.Max(_pauseEndMs ?? 0, nowMs() + Math.Min(_planning.RoundMs * PauseShare, PauseMsMax));
+            _pauseEndMs = Math.Max(_pauseEndMs ?? 0, nowMs() + Math.Min(_planning.RoundMs * _pauseShare, PauseMsMax));
         }
     }
 
