@@ -78,7 +78,21 @@ public sealed class WriteSizeSearchTests
         }
     }
 
-    private void Observe(params int[] rates)
+    [Fact]
+    public void Producers_that_stop_during_a_trial_do_not_delay_the_next_trial()
+    {
+        for (var burst = 0; burst < 5; burst++)
+        {
+            Observe(125, 125, 125);
+            Assert.NotNull(_search.BytesPerWrite);
+            ObserveBusy(share: 0.7, 88);
+            ObserveBusy(share: 0, 0);
+        }
+    }
+
+    private void Observe(params int[] rates) => ObserveBusy(share: 1, rates);
+
+    private void ObserveBusy(double share, params int[] rates)
     {
         foreach (var megabytes in rates)
         {
@@ -89,7 +103,7 @@ public sealed class WriteSizeSearchTests
                 planned += cost;
             }
 
-            _search.Observe(new(Seconds: 0.5, BusySeconds: 0.5, RoundsCount: 20, planned, megabytes * 500_000L));
+            _search.Observe(new(Seconds: 0.5, 0.5 * share, RoundsCount: 20, planned, megabytes * 500_000L));
         }
     }
 }

@@ -69,6 +69,7 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
     {
         var (wasLimit, isSaturated) = (IsLimit, window.IsSaturated(scale, IsLimit));
         var journalBytesPerSecond = 2 * window.Planned.RecordBytes / window.Seconds;
+        var hasEased = _level.WindowsCount > 0 && !window.IsSaturated(scale, wasLimit: false);
         FollowLevel(window);
         _calmWindows = isSaturated ? 0 : _calmWindows + 1;
         IsLimit = isSaturated
@@ -83,6 +84,11 @@ internal sealed class WriteSizeSearch(PlannerScale scale)
         {
             // The first saturated window has used up what the volume had saved, so it tells nothing.
             (_trialSize, _backlogWindows, _odd) = (null, 0, null);
+        }
+        else if (hasEased)
+        {
+            // The producers may have stopped within this window. Its low rate is then no fault of the plan.
+            return;
         }
         else if (BytesPerWrite is not null && window.HasBacklog && _backlogWindows < BacklogWindowsMax)
         {
