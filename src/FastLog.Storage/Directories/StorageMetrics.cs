@@ -65,7 +65,7 @@ public static class StorageMetrics
             "fastlog.commit.write.target",
             () => PerDirectory(directories, directory => (long)(directory.CommitLoad.BytesPerWrite ?? 0)),
             "By",
-            "Mean size of a device write that commits aim for while the device is the limit; 0 while it is not.");
+            "Mean size of a device write that commits aim for to save bytes; 0 while they aim for low latency.");
         meter.CreateObservableGauge(
             "fastlog.commit.device.bytes.per.second",
             () => PerDirectory(directories, directory => (long)directory.CommitLoad.DeviceBytesPerSecond),
