@@ -71,6 +71,14 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void The_last_rate_of_a_failed_search_is_marked_as_not_sustained()
+    {
+        var failed = Searched(1_000) with { Search = RateSearchTests.Search(_ => false) };
+
+        Assert.Equal(["25,000", "1,000 (not sustained)"], ReportRows.Figures(Pair(Searched(25_000), failed))[0].Cells);
+    }
+
+    [Fact]
     public void Fixed_rates_on_one_cluster_form_one_line() =>
         Assert.Contains(">a, b<", RunCharts.LatencyAgainstRate(Pair(Run().Paced(1_000), Run(2_000).Paced(2_000))));
 

@@ -76,10 +76,12 @@ internal static class ReportRows
 
     private static IEnumerable<ConditionLine> FiguresOf(LoadResult result)
     {
+        // A search that confirmed no rate carries the figures of its last trial, which must not pass for a result.
+        var mark = result.Search is { SustainedRecordsPerSecond: null } ? " (not sustained)" : "";
         (string Name, string? Text)[] figures =
         [
-            ($"{Finding.UnitOf(result)} a second", $"{result.RecordsPerSecond:N0}"),
-            ("MB a second", result.BytesCount > 0 ? $"{result.MegabytesPerSecond:N1}" : null),
+            ($"{Finding.UnitOf(result)} a second", $"{result.RecordsPerSecond:N0}{mark}"),
+            ("MB a second", result.BytesCount > 0 ? $"{result.MegabytesPerSecond:N1}{mark}" : null),
             .. Percentiles("end-to-end", result.EndToEndLatency),
             .. Percentiles("acknowledgement", result.AcknowledgementLatency),
             .. Percentiles("commit", result.Transactions?.CommitLatency),

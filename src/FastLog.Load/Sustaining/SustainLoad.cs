@@ -33,8 +33,10 @@ internal sealed class SustainLoad(
 
     private void Announce(ClusterConditions cluster) => target.Notes?.WriteLine(
         "The run will search for the highest rate at which consumers keep up and p99 stays within "
-        + $"{Ms(settings.P99MsMax)}.\nIt warms up, {ConditionLines.Pace(settings.RateMax)}, tries rates for "
-        + $"{Time(settings.StepTime)} each, and confirms one for {Time(settings.ConfirmationTime)}.\n"
+        + $"{Ms(settings.P99MsMax)}.\nIt warms up at "
+        + (settings.RateMax is { } cap ? $"{cap:#,0.##} records/s" : "full speed")
+        + $", tries rates for {Time(settings.StepTime)} each, "
+        + $"and confirms one for {Time(settings.ConfirmationTime)}.\n"
         + $"That takes up to about {Time(settings.TimeMax)}. "
         + $"The topic is {(settings.OwnsTopic ? "deleted" : "kept")} afterwards.\n"
         + Announcement.Summary(RunConditions.Of(EndToEndLoad.Work, produce) with { Cluster = cluster }));
@@ -45,7 +47,8 @@ internal sealed class SustainLoad(
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         var peak = settings.RateMax is { } cap && !RunWarnings.FellBehind(warm) ? cap : warm.RecordsPerSecond;
-        Say($"After {Seconds(warm.Warmup!.Seconds)} of warm-up the cluster takes {peak:N0} records/s.");
+        Say($"After {Seconds(warm.Warmup!.Seconds)} of warm-up the cluster takes {peak:N0} records/s"
+            + (peak == settings.RateMax ? ", which is all that --rate-max allows." : "."));
         var gigabytes = warm.Produced!.MegabytesPerSecond * settings.TimeMax.TotalSeconds / 1_000;
         Say($"The search may write up to {Math.Ceiling(gigabytes):N0} GB for each replica. "
             + "Interrupt it now if the disks lack that space.");
