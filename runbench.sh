@@ -11,7 +11,7 @@
 #   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
 #   ./runbench.sh --stand volume:MB_S:IOPS --versus ...    as root, with one capped volume for each node
 #   ./runbench.sh --versus --earlier FASTLOG ...     in turns with another build of the executable
-#   ./runbench.sh --versus --publish NAME ...        warms each side until its CPU per GB is level, runs for 60 s, and
+#   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
 #   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, scrubbing and mirrors

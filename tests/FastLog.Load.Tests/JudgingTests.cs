@@ -18,6 +18,14 @@ public sealed class JudgingTests
         Assert.Equal(isLevel, Levelling.IsLevel([.. rounds.Select(round => (double)round)]));
 
     [Theory]
+    [InlineData(false, 0, 0)]
+    [InlineData(false, 31, 32, 31, 31, 32, 31)]
+    [InlineData(false, 31, 31, 20, 2)]
+    [InlineData(true, 31, 20, 7, 2, 3)]
+    public void A_broker_has_compiled_when_its_compiler_stays_nearly_idle(bool hasCompiled, params int[] percents) =>
+        Assert.Equal(hasCompiled, Levelling.HasCompiled([.. percents.Select(percent => percent / 100.0)]));
+
+    [Theory]
     [InlineData(3.8, 0, "it used 3.8 of its 4 cores")]
     [InlineData(0.5, 3.3, "short of cores")]
     [InlineData(1, 0, "a whole core for each thread")]

@@ -44,6 +44,19 @@ public sealed class PublishTests
         Assert.Null(ReportFolder.SuiteOf(report with { Extent = report.Extent with { RecordsScale = 0.5 } }));
     }
 
+    [Theory]
+    [InlineData(60, "short of cores")]
+    [InlineData(124, "")]
+    public void A_broker_is_short_of_cores_only_if_its_disk_could_take_more(long diskMegabytesPerSecond, string remarks)
+    {
+        var run = Run(60) with { GeneratorCpuSeconds = 118, DeviceWrittenBytes = diskMegabytesPerSecond * 60_000_000 };
+        var kafka = Case("kafka", Driver.Own) with { Runs = [run], Warmup = new(36, IsLevel: true) };
+        var result = Result("produce-100b-fsync", Case(Own, Driver.Own, 60), kafka);
+        var report = Report(result) with { DiskMegabytesPerSecond = 125 };
+
+        Assert.Equal(remarks, PublishedRows.Of(report.Versus.Single()).Last()[^1]);
+    }
+
     [Fact]
     public void One_chart_shows_the_reports_of_all_disks_with_as_many_cores()
     {

@@ -37,11 +37,10 @@ internal static class SuiteCommand
 
     private static readonly Option<string?> Publish = new("--publish")
     {
-        Description = "With --versus: warm each side until its CPU per GB is level, run timed loads for 60 s, and keep "
-            + "a report in perf-reports/versus-NAME. perf-reports/versus.svg shows all such reports. A run ends early "
-            + "after 20 GB times --records-scale. A scale below 1 rehearses with shorter runs, and writes to "
-            + "artifacts/bench instead.",
-        HelpName = "NAME",
+        Description = "With --versus: warm each side until its CPU per GB is level and its JIT compiler nearly idle, "
+            + "run timed loads for 60 s, and keep a report in perf-reports/versus-NAME. perf-reports/versus.svg shows "
+            + "all such reports. A run ends early after 20 GB times --records-scale. A scale below 1 rehearses with "
+            + "shorter runs, and writes to artifacts/bench instead.",
     };
 
     private static readonly Option<int> WarmupSecondsMax = new("--warmup-seconds-max")

@@ -60,8 +60,8 @@ internal sealed class LoadOptions(
 
     private readonly Option<double?>? _levelling = !hasFlushMessages && !canLevel ? null : command.Seconds(
         "--warmup-seconds-max",
-        "Warm up until the rate, the median latency and, with --broker-pid, the CPU per record are level, but no "
-        + "longer than this.");
+        "Warm up until the rate and the median latency are level, but no longer than this. With --broker-pid, the CPU "
+        + "per record must be level too, and the broker's JIT compiler nearly idle.");
 
     private readonly Option<DateTimeOffset?> _startAt = command.Parsed<DateTimeOffset?>(
         "--start-at",

@@ -51,7 +51,8 @@ internal static class RunWarnings
 
         if (result.Warmup is { IsLevel: false })
         {
-            yield return "The warm-up ended before the figures were level. Raise --warmup-seconds-max.";
+            yield return "The warm-up ended before the figures were level, or while a broker's JIT compiler was still "
+                + "busy. Raise --warmup-seconds-max.";
         }
 
         if (result.Measured.Seconds < SteadySecondsMin)

@@ -17,19 +17,22 @@ internal static class LevellingWarmup
         LoadTarget target, TimeSpan timeMax, Func<LoadQuota, Task<MeasuredFlow>> runRound)
     {
         var round = TimeSpan.FromSeconds(Math.Min(RoundSecondsMax, timeMax.TotalSeconds / RoundsCountMin));
-        List<double> rates = [], latencies = [], costs = [];
+        List<double> rates = [], latencies = [], costs = [], compilerShares = [];
         var (startNs, seconds, recordsCount, isLevel) = (MonotonicClock.NowNs, 0.0, 0L, false);
         while ((!isLevel || target.StartAt is not null) && seconds + round.TotalSeconds < timeMax.TotalSeconds)
         {
+            var compilers = new CompilerWatch(target.BrokerPids);
             var measurement = Measurement.Start(target.BrokerPids);
             var flow = await runRound(LoadQuota.Of(long.MaxValue, round)).ConfigureAwait(false);
             var measured = measurement.Stop();
             rates.Add(flow.RecordsCount / measured.Seconds);
             latencies.Add(flow.Latency.Total().Percentile(50));
             costs.Add((measured.Broker?.CpuSeconds ?? 0) / Math.Max(1, flow.RecordsCount));
+            compilerShares.Add(compilers.ReadShare());
             recordsCount += flow.RecordsCount;
             seconds = (MonotonicClock.NowNs - startNs) / 1e9;
-            isLevel = Levelling.IsLevel(rates) && Levelling.IsLevel(latencies) && Levelling.IsLevel(costs);
+            isLevel = Levelling.IsLevel(rates) && Levelling.IsLevel(latencies) && Levelling.IsLevel(costs)
+                && Levelling.HasCompiled(compilerShares);
         }
 
         return (new(seconds, isLevel), recordsCount);

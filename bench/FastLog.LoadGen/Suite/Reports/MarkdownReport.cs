@@ -91,9 +91,10 @@ internal sealed class MarkdownReport(SuiteReport report, IReadOnlyList<(string F
         {
             Table(PublishedRows.Heads, report.Versus.SelectMany(PublishedRows.Of), PublishedRows.IsText);
             Line($"");
-            Line($"Unless its row says otherwise, a broker was warmed up until its CPU per GB was level (a peer");
-            Line($"without a CPU figure: its rate), and each run lasted {SuiteExtent.PublishedSeconds} s.");
-            Line($"Short of cores means that the machine was at least 90 % busy, so more cores may improve the row.");
+            Line($"Unless its row says otherwise, each run lasted {SuiteExtent.PublishedSeconds} s, and a broker was");
+            Line($"warmed up until its CPU per GB was level and its JIT compiler nearly idle. A peer without a pid");
+            Line($"was warmed up until its rate was level. Short of cores means that the machine was at least 90 %");
+            Line($"busy while the disk was not at its limit, so more cores may improve the row.");
             Line($"");
         }
     }

@@ -61,7 +61,8 @@ internal static class PublishedRows
 
     private static IEnumerable<string> Remarks(VersusVerdict verdict, CaseResult measured)
     {
-        if (verdict.Capacity.SaturatedIn(measured).HasFlag(Saturated.Cores))
+        // More cores would not help a broker whose disk is at its limit too.
+        if (verdict.Capacity.SaturatedIn(measured) == Saturated.Cores)
         {
             yield return "short of cores";
         }

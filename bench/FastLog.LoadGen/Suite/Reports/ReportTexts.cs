@@ -32,7 +32,8 @@ internal static class ReportTexts
           trip take. Every probe runs three times beside its scenario, and the best counts. librdkafka sends larger
           batches, and a broker may gather more writes for a sync than the probe does: both can go beyond such a limit.
           The nodes of a cluster share one disk, so its limits are divided by the number of replicas.
-        - Consumers read what was just produced, so from the page cache, and check every CRC.
+        - Consumers read what was just produced, so from the page cache, and check every CRC. Where the command below
+          is `replay`, they read only the batches' headers, and fetch without a fetch session.
         - In `queue-*` the clock runs while workers empty a queue that was filled before. `consumer-group` is the same
           FastLog broker with a partition for each worker, which commits its offset where the others acknowledge.
         - `others' CPU` is what everything but broker and generator took of one CPU meanwhile. What is not near zero
@@ -44,6 +45,7 @@ internal static class ReportTexts
         - In `replay-*` requests are encoded once and sent again and again, with acks=all and without idempotence. Bytes
           are those of whole batches. The same load runs before the first measured run to warm the broker up. Fetches
           are served from the page cache, and their records are dropped unread.
+        - Topics with three replicas have `min.insync.replicas=2` on every broker.
         - `syncs` says whether the broker syncs before it acknowledges, by the topic's `flush.messages`. `MB/s` is what
           it acknowledged. `MB/s with sync` adds the time of a sync of the file system after the run, so it is the rate
           at which those bytes reached the disk. `device MB/s`, `flushes/s` and `device busy` are the disk's own counts

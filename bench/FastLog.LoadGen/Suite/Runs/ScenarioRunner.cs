@@ -208,25 +208,31 @@ internal sealed class ScenarioRunner(
     private async Task WarmUntilLevelAsync(LoadOrder round, ILoadDriver driver, CancellationToken cancellationToken)
     {
         var kind = round.Target.Pids.Count > 0 ? FigureKind.BrokerCpuSecondsPerGigabyte : FigureKind.RecordsPerSecond;
-        var (values, seconds) = (new List<double>(), 0.0);
+        var (values, compilerShares, seconds) = (new List<double>(), new List<double>(), 0.0);
         var clock = Stopwatch.StartNew();
         while (GoesOn())
         {
             await OnTopicAsync(round, round.Target, RunRoundsAsync, cancellationToken);
         }
 
-        _warmups[(round.Scenario.Name, round.Target)] = new(seconds, Levelling.IsLevel(values));
-        progress.Say($"-> {Figures.Name(kind)}: {string.Join(' ', values.Select(value => Figures.Show(value, kind)))}");
+        _warmups[(round.Scenario.Name, round.Target)] = new(seconds, IsWarm());
+        progress.Note($"{round.Target.Name} warmed up for {seconds:N0} s of {round.Scenario.Name}. "
+            + $"Its {Figures.Name(kind)} by round: {string.Join(' ', values.Select(one => Figures.Show(one, kind)))}."
+            + (round.Target.Pids.Count == 0 ? "" : $" JIT compilation took {TableRows.Percent(compilerShares[0])} of "
+                + $"its CPU time in the first round, and {TableRows.Percent(compilerShares[^1])} in the last."));
 
-        bool GoesOn() => values.Count == 0
-            || (!Levelling.IsLevel(values) && clock.Elapsed.TotalSeconds < extent.WarmupSecondsMax);
+        bool IsWarm() => Levelling.IsLevel(values) && Levelling.HasCompiled(compilerShares);
+
+        bool GoesOn() => values.Count == 0 || (!IsWarm() && clock.Elapsed.TotalSeconds < extent.WarmupSecondsMax);
 
         async Task RunRoundsAsync(LoadOrder on, CancellationToken token)
         {
             var recordsCount = 0L;
             while (GoesOn() && recordsCount <= on.RecordsCount / 2)
             {
+                var compilers = new CompilerWatch(on.Target.Pids);
                 var figures = await driver.RunAsync(on, token);
+                compilerShares.Add(compilers.ReadShare());
                 values.Add(figures.Of(kind) ?? double.NaN);
                 seconds += figures.Seconds;
                 recordsCount += figures.RecordsCount + on.Scenario.Load.WarmupRecordsCount;

@@ -21,7 +21,7 @@ internal sealed record SuiteExtent(
     public string? PublishedName { get; init; }
 
     /// <summary>After so long no further round of a published warm-up begins, even if it is not level.</summary>
-    public int WarmupSecondsMax { get; init; } = 240;
+    public int WarmupSecondsMax { get; init; } = 600;
 
     /// <summary>How long a replay is measured. A broker that does not sync fills the page cache for the first seconds,
     /// and many disks are faster in a burst.</summary>
