@@ -48,6 +48,7 @@ public sealed class MergeTests
             (Second with { StartedAt = First.StartedAt.AddSeconds(70) }, "started 70 s apart"),
             (Second with { Measured = Second.Measured with { Seconds = 10 } }, "did not run equally long"),
             (Second with { Kind = LoadKind.Groups }, "is not a result of produce"),
+            (Second with { Search = RateSearchTests.Search(_ => false) }, "is a result of sustain"),
             (Second with { Conditions = null }, "lacks its conditions"),
             (Second with { AcknowledgementLatency = Latency(1) with { Histogram = "gA==" } }, "damaged"),
             (Second with { AcknowledgementLatency = Latency(1) with { Histogram = "" } }, "does not match its count"),

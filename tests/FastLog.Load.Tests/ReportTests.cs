@@ -48,6 +48,14 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void Tiered_storage_on_one_side_gets_a_warning()
+    {
+        var tiered = Run().On(cluster => cluster with { IsTiered = true });
+
+        Assert.StartsWith("Tiered storage: ", ReportRows.Differences(Pair(Run(), tiered)).Single());
+    }
+
+    [Fact]
     public void Unknown_conditions_do_not_pass_as_equal()
     {
         var silent = Run().On(cluster => cluster with { FlushMessages = null });

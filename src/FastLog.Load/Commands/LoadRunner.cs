@@ -95,8 +95,9 @@ internal static class LoadRunner
 
     private static async Task<int> SayAsync(ParseResult parsed, Exception e, int exitCode)
     {
+        var advice = e is ProcessGoneException ? " (a process named by --broker-pid must run until the end)" : "";
         await parsed.InvocationConfiguration.Error
-            .WriteLineAsync($"{parsed.RootCommandResult.Command.Name}: {e.Message}").ConfigureAwait(false);
+            .WriteLineAsync($"{parsed.RootCommandResult.Command.Name}: {e.Message}{advice}").ConfigureAwait(false);
         return exitCode;
     }
 }

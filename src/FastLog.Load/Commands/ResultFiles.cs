@@ -41,7 +41,9 @@ internal static class ResultFiles
         }
         catch (JsonException e)
         {
-            throw new FormatException($"{path} is not a result that --save or --json wrote: {e.Message}", e);
+            // The parser's message can quote the whole file, and a file named by mistake may hold passwords.
+            var place = e.LineNumber is { } line ? $": see its line {line + 1}" : "";
+            throw new FormatException($"{path} is not a result that --save or --json wrote{place}", e);
         }
         catch (Exception e) when (IsOfFile(e))
         {

@@ -31,5 +31,8 @@ internal sealed record ClusterConditions
 
     public string? FlushMessages { get; init; }
 
+    /// <summary>False also where the cluster has no such topic config.</summary>
+    public bool IsTiered { get; init; }
+
     public bool? IsSynced => FlushMessages is null ? null : FlushMessages == "1";
 }

@@ -48,6 +48,7 @@ internal static class ClusterProbe
             MinInSyncReplicas =
                 int.TryParse(configs.GetValueOrDefault("min.insync.replicas"), out var minimum) ? minimum : null,
             FlushMessages = configs.GetValueOrDefault(LoadTopic.FlushMessages),
+            IsTiered = bool.TryParse(configs.GetValueOrDefault("remote.storage.enable"), out var tiered) && tiered,
         };
     }
 

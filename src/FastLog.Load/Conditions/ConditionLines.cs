@@ -37,8 +37,9 @@ internal static class ConditionLines
                 yield return line;
             }
 
-            yield return new("load generator", string.Join(
-                ", ", conditions.Generators.Select(one => $"{one.Host} with {Count(one.CoresCount, "core")}")));
+            var machines = conditions.Generators.Select(one => $"{one.Host} with {Count(one.CoresCount, "core")}");
+            var each = conditions.Generators.Count > 1 ? "; each ran the clients above" : "";
+            yield return new("load generator", string.Join(", ", machines) + each);
         }
 
         if (result.Produced is { BatchesCount: > 0, BytesCount: > 0 } sent)
@@ -96,6 +97,10 @@ internal static class ConditionLines
                 var count => $"only every {count} records",
             },
             Effect: "A cluster that does not sync waits less, but can lose acknowledged records in a power failure.");
+        if (cluster.IsTiered)
+        {
+            yield return new("tiered storage", "on", Effect: "Uploads cost the brokers CPU time and disk reads.");
+        }
     }
 
     private static IEnumerable<ConditionLine> OfProducers(ProducerConditions producers)

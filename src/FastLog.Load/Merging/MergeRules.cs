@@ -18,8 +18,8 @@ internal static class MergeRules
 
     private static string? FaultOf(NamedRun run) => run.Result switch
     {
-        { Search: not null }
-            or { Kind: not (LoadKind.Produce or LoadKind.Consume or LoadKind.EndToEnd or LoadKind.Replay) } =>
+        { Search: not null } => $"{run.Name} is a result of sustain, which cannot be merged: use compare",
+        { Kind: not (LoadKind.Produce or LoadKind.Consume or LoadKind.EndToEnd or LoadKind.Replay) } =>
             $"{run.Name} is not a result of produce, consume, end-to-end, replay or a workload without a backlog",
         { Conditions: null or { Cluster: null } } or { AcknowledgementLatency.Histogram: null }
             or { EndToEndLatency.Histogram: null } =>

@@ -94,6 +94,16 @@ public sealed class BenchCommandTests : IDisposable
         await FailAsync(line, cause);
     }
 
+    [Fact]
+    public async Task A_file_that_is_no_result_is_not_quoted()
+    {
+        File.WriteAllText(PathOf("server.properties"), "node.id=1\nssl.key.password=opensesame\n");
+
+        await FailAsync("report @server.properties --report @page.html", "see its line 1");
+
+        Assert.DoesNotContain("opensesame", _said.ToString());
+    }
+
     private string PathOf(string name) => Path.Combine(_scratch.Path, name);
 
     private async Task<LoadResult> RunAsync(string line)
