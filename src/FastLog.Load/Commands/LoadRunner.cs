@@ -95,7 +95,7 @@ internal static class LoadRunner
 
     private static async Task<int> SayAsync(ParseResult parsed, Exception e, int exitCode)
     {
-        var advice = e is ProcessGoneException ? " (a process named by --broker-pid must run until the end)" : "";
+        var advice = e is ProcessGoneException ? " (--broker-pid must name a process that outlasts the run)" : "";
         await parsed.InvocationConfiguration.Error
             .WriteLineAsync($"{parsed.RootCommandResult.Command.Name}: {e.Message}{advice}").ConfigureAwait(false);
         return exitCode;

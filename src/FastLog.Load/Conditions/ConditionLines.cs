@@ -37,9 +37,8 @@ internal static class ConditionLines
                 yield return line;
             }
 
-            var machines = conditions.Generators.Select(one => $"{one.Host} with {Count(one.CoresCount, "core")}");
-            var each = conditions.Generators.Count > 1 ? "; each ran the clients above" : "";
-            yield return new("load generator", string.Join(", ", machines) + each);
+            yield return new("load generator", string.Join(
+                ", ", conditions.Generators.Select(one => $"{one.Host} with {Count(one.CoresCount, "core")}")));
         }
 
         if (result.Produced is { BatchesCount: > 0, BytesCount: > 0 } sent)
