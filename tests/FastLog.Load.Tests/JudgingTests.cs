@@ -1,5 +1,6 @@
 using FastLog.Load.Judging;
 using FastLog.Load.Loads;
+using FastLog.Load.Sustaining;
 using static FastLog.Load.Tests.RunSamples;
 
 namespace FastLog.Load.Tests;
@@ -47,6 +48,24 @@ public sealed class JudgingTests
         Assert.Empty(RunWarnings.Of(Run().Paced(1_000)));
         Assert.StartsWith("Only 1,000 of the offered 2,000", RunWarnings.Of(Run().Paced(2_000)).Single());
         Assert.StartsWith("2 partitions", RunWarnings.Of(Run().On(c => c with { UnderReplicatedCount = 2 })).Single());
+    }
+
+    [Theory]
+    [InlineData(162, true)]
+    [InlineData(603, false)]
+    [InlineData(0, false)]
+    public void A_search_warns_when_a_much_higher_rate_did_better_than_its_limit(double higherP99Ms, bool warns)
+    {
+        RateStep[] steps =
+        [
+            new() { OfferedRecordsPerSecond = 127_000, P99Ms = higherP99Ms, Failure = "too slow" },
+            new() { OfferedRecordsPerSecond = 15_900, P99Ms = 520, Failure = "too slow" },
+            new() { OfferedRecordsPerSecond = 15_200, P99Ms = 49, IsConfirmation = true },
+        ];
+
+        var warnings = RunWarnings.Of(Run() with { Search = new(50, steps) });
+
+        Assert.Equal(warns, warnings.Any(warning => warning.Contains("A stall")));
     }
 
     [Theory]

@@ -26,6 +26,12 @@ internal static class RunWarnings
             yield return "The cluster sustained the highest rate that was tried, so it may sustain more.";
         }
 
+        if (result.Search?.WasLimitedByStall() == true)
+        {
+            yield return "A stall may have ended the search too low, because a much higher rate had a lower p99 than "
+                + "the lowest rate that failed. Run the search again.";
+        }
+
         if (result.Search is { SustainedRecordsPerSecond: null })
         {
             yield return "No rate was confirmed. The figures are those of the last rate that was tried.";

@@ -16,4 +16,10 @@ internal sealed record SearchSummary(double P99MsMax, IReadOnlyList<RateStep> St
     public RateStep? LimitingStep() => Steps
         .Where(step => !step.Holds && step.OfferedRecordsPerSecond > (SustainedRecordsPerSecond ?? 0))
         .MinBy(step => step.OfferedRecordsPerSecond);
+
+    /// <summary>Whether twice the limiting rate or more had at most half its p99, which load cannot explain.</summary>
+    public bool WasLimitedByStall() => LimitingStep() is { } limit && Steps.Any(step =>
+        step.OfferedRecordsPerSecond >= 2 * limit.OfferedRecordsPerSecond
+        && step.P99Ms > 0
+        && step.P99Ms <= limit.P99Ms / 2);
 }
