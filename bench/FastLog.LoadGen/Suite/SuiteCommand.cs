@@ -41,6 +41,7 @@ internal static class SuiteCommand
             + "run timed loads for 60 s, and keep a report in perf-reports/versus-NAME. perf-reports/versus.svg shows "
             + "all such reports. A run ends early after 20 GB times --records-scale. A scale below 1 rehearses with "
             + "shorter runs, and writes to artifacts/bench instead.",
+        HelpName = "NAME",
     };
 
     private static readonly Option<int> WarmupSecondsMax = new("--warmup-seconds-max")
