@@ -13,5 +13,5 @@ case "${1:-}" in
   own | kafkajs | confluent) client=$1 && shift ;;
 esac
 dotnet build tests/FastLog.Interop -c Release -v q --nologo >&2
-exec dotnet artifacts/bin/FastLog.Interop/release/FastLog.Interop.dll \
+exec dotnet artifacts/bin/FastLog.Interop/release/FastLog.Interop.dll exactly-once \
   "$client" "${1:-20}" "${2:-$((RANDOM * 32768 + RANDOM))}"

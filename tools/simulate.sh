@@ -15,4 +15,4 @@ cd "$(dirname "$0")/.."
 
 dotnet build tests/FastLog.Simulation -c Release -v q --nologo >&2
 export FASTLOG_FAILED_SEEDS=${FASTLOG_FAILED_SEEDS:-tests/FastLog.Simulation/failed-seeds.txt}
-exec dotnet artifacts/bin/FastLog.Simulation/release/FastLog.Simulation.dll "$@"
+exec dotnet artifacts/bin/FastLog.Simulation/release/FastLog.Simulation.dll simulate "$@"

@@ -2,7 +2,7 @@ using BenchmarkDotNet.Running;
 using FastLog.Benchmarks.Trials;
 
 // Allocations are counted for the whole process, so nothing else may run beside.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 
 namespace FastLog.Benchmarks.Tests;
 

@@ -1,2 +1,2 @@
 // These tests run every benchmark.
-[assembly: AssemblyTrait("Speed", "Slow")]
+[assembly: Trait("Speed", "Slow")]

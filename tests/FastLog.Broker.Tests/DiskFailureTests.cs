@@ -17,7 +17,7 @@ public sealed class DiskFailureTests : IAsyncLifetime
 
     private TestClient Client => _client!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(_files, directory => [$"log.dirs={directory}/a,{directory}/b"]);
         _client = _broker.Connect();
@@ -28,7 +28,7 @@ public sealed class DiskFailureTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _files.Fault = null;
         Client.Dispose();

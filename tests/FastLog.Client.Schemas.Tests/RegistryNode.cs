@@ -26,13 +26,13 @@ public sealed class RegistryNode : IAsyncLifetime
     public static Task<T> ReadAsync<T>(IDeserializer<T> deserializer, byte[] bytes) =>
         deserializer.DeserializeAsync(bytes, new("any", IsKey: false, []), default).AsTask();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeHost.StartAsync(_scratch.Path, ["schema.registry.listeners=http://127.0.0.1:0"]);
         Client = new(new() { Urls = [Url] });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
         await _node.DisposeAsync();

@@ -2,17 +2,21 @@ using System.Globalization;
 using FastLog.Interop.Failover;
 using FastLog.Interop.Share;
 using FastLog.Interop.Transactions;
+using Xunit.Runner.InProc.SystemConsole;
 
 namespace FastLog.Interop;
 
 /// <summary>
 /// Runs many transactional runs, one after the other: see <c>tools/exactly-once.sh</c>. It is also the program that
 /// writes with our client in such a run, the worker of the tests of queues, and what <c>tools/failover.sh</c> runs.
+/// Without one of these commands it runs the tests.
 /// </summary>
 internal static class Program
 {
     /// <summary>Makes this program an <see cref="OwnTransactor"/>.</summary>
     public const string TransactorCommand = "transactor";
+
+    private const string RunsCommand = "exactly-once";
 
     private static async Task<int> Main(string[] arguments)
     {
@@ -27,15 +31,17 @@ internal static class Program
                 return 0;
             case [FailoverCommand.Name, .. var options]:
                 return await FailoverCommand.RunAsync(options);
-            case [var client, var runs, var seed]
+            case [RunsCommand, var client, var runs, var seed]
                 when Transactor.Clients.Contains(client)
                 && int.TryParse(runs, NumberStyles.None, CultureInfo.InvariantCulture, out var runsCount)
                 && int.TryParse(seed, NumberStyles.None, CultureInfo.InvariantCulture, out var firstSeed):
                 return await RunAsync(client, runsCount, firstSeed);
-            default:
+            case [RunsCommand, ..]:
                 await Console.Error.WriteLineAsync(
                     $"usage: {string.Join('|', Transactor.Clients)} RUNS FIRST-SEED, both whole numbers from 0 on");
                 return 2;
+            default:
+                return await ConsoleRunner.Run(arguments);
         }
     }
 

@@ -1,2 +1,2 @@
 // These tests start brokers and other clients as processes.
-[assembly: AssemblyTrait("Speed", "Slow")]
+[assembly: Trait("Speed", "Slow")]

@@ -14,7 +14,7 @@ public sealed class TransportPipeReaderTests : IAsyncLifetime
     private Socket _far = null!;
     private TransportPipeReader _reader = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var listening = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listening.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -25,14 +25,14 @@ public sealed class TransportPipeReaderTests : IAsyncLifetime
         _reader = new TransportPipeReader(new PlaintextTransportLayer(_near, FileRegionSending.Default), _pool);
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _reader.Complete();
         _near.Dispose();
         _far.Dispose();
         Assert.Equal(0, _pool.Outstanding);
         _pool.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

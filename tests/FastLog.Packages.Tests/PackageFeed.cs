@@ -28,7 +28,7 @@ public sealed class PackageFeed : IAsyncLifetime, ICollectionFixture<PackageFeed
     public OutsideProject NewProject(string name, string sdk = "Microsoft.NET.Sdk") =>
         new(Path.Combine(_scratch.Path, name), sdk, VersionOf);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var filter = Path.Combine(_scratch.Path, "packed.slnf");
         var solution = new { path = Path.Combine(Checkout, "FastLog.sln"), projects = FindProjects() };
@@ -45,10 +45,10 @@ public sealed class PackageFeed : IAsyncLifetime, ICollectionFixture<PackageFeed
             $"-p:NuspecOutputPath={_scratch.Path}/packing/");
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _scratch.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     private static string FindCheckout(string folder) =>

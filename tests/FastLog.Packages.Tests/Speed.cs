@@ -1,2 +1,2 @@
 // These tests pack and build projects.
-[assembly: AssemblyTrait("Speed", "Slow")]
+[assembly: Trait("Speed", "Slow")]

@@ -21,9 +21,9 @@ public sealed class SeveralNodesTests : IAsyncLifetime
     private IEnumerable<TestNode> Leaders =>
         _nodes.Where(node => node.Value.Quorum.Leader.LeaderId == node.Key).Select(node => node.Value);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var id in _nodes.Keys.ToList())
         {

@@ -16,9 +16,9 @@ public sealed class RestApiTests : IAsyncLifetime
 
     private Rest Rest => _node.Rest;
 
-    public async Task InitializeAsync() => _node = await RegistryNode.StartAsync("http.listeners=http://127.0.0.1:0");
+    public async ValueTask InitializeAsync() => _node = await RegistryNode.StartAsync("http.listeners=http://127.0.0.1:0");
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
     public async Task A_schema_has_one_id_in_all_subjects_and_after_a_restart()

@@ -3,7 +3,6 @@ using FastLog.Registry.State;
 using FastLog.Registry.Store;
 using FastLog.Schemas;
 using Microsoft.Extensions.Logging.Abstractions;
-using Xunit.Abstractions;
 
 namespace FastLog.Registry.Tests;
 

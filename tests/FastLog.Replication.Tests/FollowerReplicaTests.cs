@@ -34,9 +34,9 @@ public sealed class FollowerReplicaTests : IAsyncLifetime
         _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _directory.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _directory.DisposeAsync();
 
     [Theory]
     [InlineData(new[] { 4, 5, 5 }, 30)]

@@ -41,9 +41,9 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         _lanes = ReplicaFetcher.Start(leaderId: 1, _context, _leader, NullLogger.Instance);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _maySync.TrySetResult();
         _background.Gate?.TrySetResult();

@@ -3,7 +3,6 @@ using Avro;
 using Avro.Generic;
 using Avro.IO;
 using FastLog.Testing;
-using Xunit.Abstractions;
 
 namespace FastLog.Schemas.Tests;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using FastLog.Testing;
-using Xunit.Abstractions;
 using static FastLog.Schemas.Tests.Sample;
 
 namespace FastLog.Schemas.Tests;

@@ -1,6 +1,5 @@
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Mistakes;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation;
 

@@ -1,6 +1,5 @@
 using FastLog.Simulation.Disks;
 using FastLog.Simulation.Mistakes;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation;
 

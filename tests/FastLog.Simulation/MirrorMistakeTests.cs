@@ -1,6 +1,5 @@
 using FastLog.Simulation.Mirrors;
 using FastLog.Simulation.Mistakes;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation;
 

@@ -1,6 +1,5 @@
 using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Quorum;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation;
 

@@ -1,6 +1,5 @@
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Machines;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation;
 

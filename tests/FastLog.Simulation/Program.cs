@@ -1,13 +1,17 @@
 using System.Globalization;
+using Xunit.Runner.InProc.SystemConsole;
 
 namespace FastLog.Simulation;
 
-/// <summary>Runs histories by the thousand, or one with all its events: see <c>tools/simulate.sh</c>.</summary>
+/// <summary>Runs the tests, or with "simulate" the histories that are asked of <c>tools/simulate.sh</c>.</summary>
 internal static class Program
 {
     private const int MinutesMax = 30 * 24 * 60;
 
-    private static int Main(string[] arguments)
+    private static async Task<int> Main(string[] arguments) =>
+        arguments is ["simulate", .. var options] ? Simulate(options) : await ConsoleRunner.Run(arguments);
+
+    private static int Simulate(string[] arguments)
     {
         var named = arguments is [var name, ..] ? Profile.Find(name) : null;
         var profiles = named is null ? Profile.All : [named];

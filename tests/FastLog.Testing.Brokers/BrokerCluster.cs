@@ -66,7 +66,7 @@ public class BrokerCluster(
     }
 
     /// <summary>Starts all, which need each other to start.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(Enumerable.Range(1, count).Select(StartAsync));
         // A node that is ready may not know yet that the others are.
@@ -93,7 +93,7 @@ public class BrokerCluster(
     }
 
     /// <inheritdoc/>
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(Enumerable.Range(1, count).Select(StopAsync));
         _layout.Dispose();

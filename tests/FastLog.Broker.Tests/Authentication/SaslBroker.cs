@@ -30,9 +30,9 @@ public sealed class SaslBroker : IAsyncLifetime
 
     internal TestBroker Broker => _broker ?? throw new InvalidOperationException("the broker is not started");
 
-    public async Task InitializeAsync() => _broker = await TestBroker.StartAsync(Properties);
+    public async ValueTask InitializeAsync() => _broker = await TestBroker.StartAsync(Properties);
 
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 
     internal Task RestartAsync() => Broker.RestartAsync(Properties);
 

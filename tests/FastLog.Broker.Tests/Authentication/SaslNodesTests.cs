@@ -23,9 +23,9 @@ public sealed class SaslNodesTests : IAsyncLifetime
             + "org.apache.kafka.common.security.scram.ScramLoginModule required;",
     ]);
 
-    public Task InitializeAsync() => _nodes.InitializeAsync();
+    public ValueTask InitializeAsync() => _nodes.InitializeAsync();
 
-    public Task DisposeAsync() => _nodes.DisposeAsync();
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 
     [Fact]
     public async Task They_elect_replicate_and_hand_on_requests()

@@ -24,7 +24,7 @@ public sealed class GuardedBroker : IAsyncLifetime
     /// <summary>A super user's connection.</summary>
     internal TestClient Admin => _admin;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(
             $"listeners={Clients}://127.0.0.1:0,{Controller}://127.0.0.1:0",
@@ -39,7 +39,7 @@ public sealed class GuardedBroker : IAsyncLifetime
         _admin = _broker.Connect();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _admin.Dispose();
         await _broker.DisposeAsync();

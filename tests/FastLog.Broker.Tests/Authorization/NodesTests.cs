@@ -28,13 +28,13 @@ public sealed class NodesTests : IAsyncLifetime
     private NodeHost _first = null!;
     private TestClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _first = await StartAsync(1, NullLoggerFactory.Instance);
         _admin = ConnectAs(_first, "root");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _admin.Dispose();
         await _first.DisposeAsync();

@@ -23,14 +23,14 @@ public sealed class FetchOperationTests : IAsyncLifetime
     private TestBroker _broker = null!;
     private TestClient _producer = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync();
         _producer = _broker.Connect();
         _producer.CreateTopic("t", 2);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _producer.Dispose();
         await _broker.DisposeAsync();

@@ -28,7 +28,7 @@ public sealed class ActiveControllerTests : IAsyncLifetime
 
     public ActiveControllerTests() => _other = new LocalController(() => _active == Elsewhere, [_elsewhere]);
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         var local = new LocalController(() => _active == Here, [_here]);
         var controller = new ActiveController(local, _channel, _stopping.Token);
@@ -36,10 +36,10 @@ public sealed class ActiveControllerTests : IAsyncLifetime
             new ForwardingHandler<DeleteTopicsRequest, DeleteTopicsResponse>(controller),
             new IncrementalAlterConfigsHandler(new LoggerConfigs(Here, null), controller.AskAsync));
         _client = _host.Connect();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _host.DisposeAsync();

@@ -13,14 +13,14 @@ public sealed class KafkaAdminAnswersTests : IAsyncLifetime
     private TestBroker _broker = null!;
     private TestClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync();
         _client = _broker.Connect();
         _client.CreateTopic("gen-topic", 2);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _broker.DisposeAsync();

@@ -17,7 +17,7 @@ public sealed class KafkaAnswersTests : IAsyncLifetime
     private TestBroker _broker = null!;
     private TestClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync("offsets.topic.num.partitions=2", "transaction.state.log.num.partitions=2");
         _client = _broker.Connect();
@@ -25,7 +25,7 @@ public sealed class KafkaAnswersTests : IAsyncLifetime
         _client.Produce("gen-topic", TestBatch.Of([.. Enumerable.Range(0, 63).Select(i => $"v{i}")]));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _broker.DisposeAsync();

@@ -14,7 +14,7 @@ public sealed class KafkaGroupAnswersTests : IAsyncLifetime
     private TestBroker _broker = null!;
     private TestClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync("offsets.topic.num.partitions=2", "group.initial.rebalance.delay.ms=0");
         _client = _broker.Connect();
@@ -22,7 +22,7 @@ public sealed class KafkaGroupAnswersTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, _client.Send(new FindCoordinatorRequest { Key = "g" }, 1).ErrorCode);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _broker.DisposeAsync();

@@ -24,7 +24,7 @@ public sealed class KafkaTransactionAnswersTests : IAsyncLifetime
     private TestBroker _broker = null!;
     private TestClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(
             "offsets.topic.num.partitions=4", "transaction.state.log.num.partitions=2");
@@ -39,7 +39,7 @@ public sealed class KafkaTransactionAnswersTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _broker.DisposeAsync();

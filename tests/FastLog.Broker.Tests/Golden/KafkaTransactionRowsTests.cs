@@ -29,7 +29,7 @@ public sealed partial class KafkaTransactionRowsTests : IAsyncLifetime
         .Where(item => item.row.Client != ByHand)
         .Select(item => new object[] { item.index, item.row.Client });
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(_files, _ =>
         [
@@ -40,7 +40,7 @@ public sealed partial class KafkaTransactionRowsTests : IAsyncLifetime
         _client.Send(new FindCoordinatorRequest { Key = Group }, 1);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _isWritable.Set();
         _client.Dispose();

@@ -19,7 +19,7 @@ public sealed class KafkaTransactionViewsTests : IAsyncLifetime
     private TestBroker _broker = null!;
     private TestClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync("transaction.state.log.num.partitions=2");
         _client = _broker.Connect();
@@ -27,7 +27,7 @@ public sealed class KafkaTransactionViewsTests : IAsyncLifetime
         _client.Send(new FindCoordinatorRequest { Key = "gen-tg" }, 1);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _broker.DisposeAsync();

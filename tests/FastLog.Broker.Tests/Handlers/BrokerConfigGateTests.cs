@@ -12,9 +12,9 @@ public sealed class BrokerConfigGateTests : IAsyncLifetime
 
     private readonly BrokerCluster _nodes = new(2, id => [$"num.io.threads={(id == 1 ? 4 : 64)}"]);
 
-    public Task InitializeAsync() => _nodes.InitializeAsync();
+    public ValueTask InitializeAsync() => _nodes.InitializeAsync();
 
-    public Task DisposeAsync() => _nodes.DisposeAsync();
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 
     [Fact]
     public async Task Each_broker_judges_its_own_keys_with_either_request_and_no_others()

@@ -20,7 +20,7 @@ public sealed class LogDirsHandlerTests : IAsyncLifetime
 
     private string B => $"{Broker.DirectoryPath}/b";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(_files, directory => [$"log.dirs={directory}/a,{directory}/b"]);
         _client = _broker.Connect();
@@ -29,7 +29,7 @@ public sealed class LogDirsHandlerTests : IAsyncLifetime
         Client.Produce("t", TestBatch.Of("a record"), 0);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _files.Fault = null;
         Client.Dispose();

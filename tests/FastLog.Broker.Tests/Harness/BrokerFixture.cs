@@ -8,9 +8,9 @@ public sealed class BrokerFixture : IAsyncLifetime
 
     internal TestBroker Broker => _broker ?? throw new InvalidOperationException("the broker is not started");
 
-    public async Task InitializeAsync() => _broker = await TestBroker.StartAsync("num.partitions=2");
+    public async ValueTask InitializeAsync() => _broker = await TestBroker.StartAsync("num.partitions=2");
 
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 
     internal string NewName() => $"topic-{Interlocked.Increment(ref _names)}";
 }

@@ -13,7 +13,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     private readonly ThreeNodes _nodes = new();
     private readonly Dictionary<int, Look> _looks = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _nodes.InitializeAsync();
         foreach (var server in _nodes.Running)
@@ -22,7 +22,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var look in _looks.Values)
         {

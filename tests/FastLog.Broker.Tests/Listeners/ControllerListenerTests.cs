@@ -15,7 +15,7 @@ public sealed class ControllerListenerTests : IAsyncLifetime
     private TestClient _client = null!;
     private TestClient _controller = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(
             "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0", "controller.listener.names=CONTROLLER");
@@ -23,7 +23,7 @@ public sealed class ControllerListenerTests : IAsyncLifetime
         _controller = new TestClient(_broker.Server.EndPoints.Single(bound => bound.Name == "CONTROLLER").EndPoint);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         _controller.Dispose();

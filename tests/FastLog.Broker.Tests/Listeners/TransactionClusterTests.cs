@@ -15,7 +15,7 @@ public sealed class TransactionClusterTests : IAsyncLifetime
     private readonly ThreeNodes _nodes = new();
     private readonly Dictionary<int, TestClient> _clients = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _nodes.InitializeAsync();
         for (var id = 1; id <= 3; id++)
@@ -26,7 +26,7 @@ public sealed class TransactionClusterTests : IAsyncLifetime
         _clients[1].CreateTopic(Topic, 6);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var client in _clients.Values)
         {

@@ -1,7 +1,6 @@
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using Xunit.Abstractions;
 
 namespace FastLog.Broker.Tests.Listeners;
 

@@ -23,9 +23,9 @@ public sealed class TwoControllerListenersTests : IAsyncLifetime
         $"controller.quorum.voters={string.Join(',', Ids.Select(voter => $"{voter}@{At(voter, isNew: id == 3)}"))}",
     ]);
 
-    public Task InitializeAsync() => _cluster.InitializeAsync();
+    public ValueTask InitializeAsync() => _cluster.InitializeAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _cluster.DisposeAsync();
         _ports.Dispose();

@@ -5,7 +5,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Broker.Tests.Mirrors;
 
 /// <summary>One broker mirrors a source that is slow, limited or hostile, and has the batches "a b" and "c".</summary>
-public abstract class AwkwardSource : IAsyncLifetime, IDisposable
+public abstract class AwkwardSource : IAsyncLifetime
 {
     private TestBroker? _broker;
 
@@ -13,12 +13,11 @@ public abstract class AwkwardSource : IAsyncLifetime, IDisposable
 
     internal TestClient Client { get; private set; } = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await (_broker?.DisposeAsync() ?? default);
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await (_broker?.DisposeAsync() ?? default);
         Client?.Dispose();
         Source.Dispose();
     }

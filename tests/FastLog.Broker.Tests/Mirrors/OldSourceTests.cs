@@ -9,13 +9,13 @@ using FastLog.Storage;
 namespace FastLog.Broker.Tests.Mirrors;
 
 /// <summary>One broker mirrors a source without topic ids, which begins with the batches "a b" and "c".</summary>
-public sealed class OldSourceTests : IAsyncLifetime, IDisposable
+public sealed class OldSourceTests : IAsyncLifetime
 {
     private readonly OldKafka _source = new();
     private TestBroker _broker = null!;
     private TestClient _client = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _source.Append(TestBatch.Of("a", "b"));
         _source.Append(TestBatch.Of("c"));
@@ -23,10 +23,9 @@ public sealed class OldSourceTests : IAsyncLifetime, IDisposable
         _client = _broker.Connect();
     }
 
-    public async Task DisposeAsync() => await _broker.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _broker.DisposeAsync();
         _client.Dispose();
         _source.Dispose();
     }

@@ -14,7 +14,7 @@ public sealed class BatchOrderTests : IAsyncLifetime
     private TestClient _first = null!;
     private TestClient _second = null!;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         var config = new ReplicationConfig { FetchWaitMsMax = 100, FetchBackoffMs = 50 };
         for (var id = 1; id <= 2; id++)
@@ -23,10 +23,10 @@ public sealed class BatchOrderTests : IAsyncLifetime
         }
 
         (_first, _second) = (_brokers[0].Connect(), _brokers[1].Connect());
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _first.Dispose();
         _second.Dispose();

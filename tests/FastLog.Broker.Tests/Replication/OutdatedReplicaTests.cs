@@ -14,7 +14,7 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
     private readonly TestController _controller = new();
     private readonly List<ReplicaBroker> _brokers = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var config = new ReplicationConfig { FetchWaitMsMax = 100, FetchBackoffMs = 50 };
         for (var id = 1; id <= 2; id++)
@@ -26,7 +26,7 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
         await UntilToldAsync(brokerId: 1, ErrorCode.OffsetOutOfRange);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var broker in _brokers)
         {

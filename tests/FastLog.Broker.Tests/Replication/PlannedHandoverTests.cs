@@ -19,7 +19,7 @@ public sealed class PlannedHandoverTests : IAsyncLifetime
     public PlannedHandoverTests() =>
         _nodes = new(3, PropertiesOf) { OptionsOf = id => new() { Files = _disks[id - 1] } };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _nodes.InitializeAsync();
         var request = new CreateTopicsRequest { TimeoutMs = 30_000 };
@@ -31,7 +31,7 @@ public sealed class PlannedHandoverTests : IAsyncLifetime
         await _nodes.AgreeAsync();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _disks[0].Fault = null;
         return _nodes.DisposeAsync();

@@ -19,17 +19,17 @@ public sealed class ReplicationTests : IAsyncLifetime
     private readonly TestController _controller = new();
     private readonly Dictionary<int, ReplicaBroker> _brokers = [];
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         for (var id = 1; id <= 3; id++)
         {
             Start(id);
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var broker in _brokers.Values)
         {

@@ -9,7 +9,7 @@ namespace FastLog.Broker.Tests.Replication;
 
 /// <summary>Three whole nodes with default timeouts. The active controller leads "t", and its disk falls ill.</summary>
 [Trait("Speed", "Slow")]
-public sealed class StepBackTests : IAsyncLifetime, IDisposable
+public sealed class StepBackTests : IAsyncLifetime
 {
     private readonly FaultyFileSystem[] _disks = [new(), new(), new()];
     private readonly ManualResetEventSlim _cured = new();
@@ -23,7 +23,7 @@ public sealed class StepBackTests : IAsyncLifetime, IDisposable
 
     private PartitionImage T => _nodes[WellId].Image.FindPartition("t", 0)!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _nodes.InitializeAsync();
         await Wait.UntilAsync(() => (_sickId = _nodes.ActiveId) != 0);
@@ -37,13 +37,12 @@ public sealed class StepBackTests : IAsyncLifetime, IDisposable
         await Wait.UntilAsync(() => TryProduce(T.Leader) == ErrorCode.None);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Cure();
         await _nodes.DisposeAsync();
+        _cured.Dispose();
     }
-
-    public void Dispose() => _cured.Dispose();
 
     [Fact]
     public async Task A_leader_with_a_full_disk_steps_back_and_returns_when_there_is_room()

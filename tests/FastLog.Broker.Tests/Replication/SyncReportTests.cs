@@ -31,9 +31,9 @@ public sealed class SyncReportTests : IAsyncLifetime
 
     private Partition Partition => _leader.Replicas.Find("t", 0)!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _fetcher.Dispose();
         await _leader.DisposeAsync();

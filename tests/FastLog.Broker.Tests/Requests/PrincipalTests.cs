@@ -16,13 +16,13 @@ public sealed class PrincipalTests : IAsyncLifetime
     public PrincipalTests() =>
         _listener = new SocketListener(new NetworkOptions(), new RequestDispatcher([new WhoAmIHandler()]), _blocks);
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         _listener.Start("PLAINTEXT", "127.0.0.1", 0);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _listener.DisposeAsync();
         _blocks.Dispose();

@@ -16,7 +16,7 @@ public sealed class ShortTimeoutTests : IAsyncLifetime
 
     private TestClient Client => _client!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(_files, _ => []);
         _client = _broker.Connect();
@@ -32,7 +32,7 @@ public sealed class ShortTimeoutTests : IAsyncLifetime
         };
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _files.Fault = null;
         Client.Dispose();

@@ -24,7 +24,7 @@ public abstract class QueueTests : IAsyncLifetime
 
     private protected Guid TopicId { get; set; }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Broker = await TestBroker.StartAsync(Disk, _ => Properties);
         Client = Broker.Connect();
@@ -33,7 +33,7 @@ public abstract class QueueTests : IAsyncLifetime
         Client.Join("g", "jobs");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Broker.DisposeAsync();
         _workers.ForEach(worker => worker.Dispose());

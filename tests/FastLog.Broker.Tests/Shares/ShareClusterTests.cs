@@ -24,9 +24,9 @@ public sealed class ShareClusterTests : IAsyncLifetime
 
     private readonly List<TestClient> _clients = [];
 
-    public Task InitializeAsync() => _nodes.InitializeAsync();
+    public ValueTask InitializeAsync() => _nodes.InitializeAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _nodes.DisposeAsync();
         _clients.ForEach(client => client.Dispose());

@@ -25,9 +25,9 @@ public sealed class ShareMigrationTests : IAsyncLifetime
     private NodeHost? _host;
     private TestClient _client = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await StopAsync();
         _directory.Dispose();

@@ -23,7 +23,7 @@ public sealed class TieredNodeTests : IAsyncLifetime
 
     private string StoreKey => $"{TieringConfig.UrlKey}={new Uri(_store.Path)}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await TestBroker.StartAsync(new PosixFileSystem(), directory =>
         {
@@ -45,7 +45,7 @@ public sealed class TieredNodeTests : IAsyncLifetime
             "t", 1, ("remote.storage.enable", "true"), ("local.retention.ms", "1"), ("segment.bytes", "160"));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _client.Dispose();
         await _broker.DisposeAsync();

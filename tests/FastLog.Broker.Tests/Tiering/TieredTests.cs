@@ -46,9 +46,9 @@ public abstract class TieredTests : IAsyncLifetime
     /// <summary>A client of the leader.</summary>
     private protected TestClient Client => ClientOf(LeaderId);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var id in _running.Keys.ToList())
         {

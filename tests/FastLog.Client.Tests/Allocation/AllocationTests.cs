@@ -1,6 +1,5 @@
 using FastLog.Protocol;
 using FastLog.Records;
-using Xunit.Abstractions;
 
 namespace FastLog.Client.Tests.Allocation;
 

@@ -16,9 +16,9 @@ public sealed class SilentBrokerTests : IAsyncLifetime
 
     public SilentBrokerTests() => _partition = _cluster.Create("t")[0];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(true)]

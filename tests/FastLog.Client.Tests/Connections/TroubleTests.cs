@@ -29,9 +29,9 @@ public sealed class TroubleTests : IAsyncLifetime
 
     private ConsumerOptions Options => GroupConsumerTests.Options(_cluster) with { Logger = _log };
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_consumer_throws_without_the_right_to_its_topic_and_reads_once_it_has_it()

@@ -20,9 +20,9 @@ public sealed class LeaderChangeTests : IAsyncLifetime
 
     private ConsumerOptions Options => ConsumerTests.Options(_cluster);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(1, OffsetReset.Earliest)]

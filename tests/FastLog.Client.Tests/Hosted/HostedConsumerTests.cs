@@ -31,9 +31,9 @@ public sealed class HostedConsumerTests : IAsyncLifetime
 
     private IConfigurationSection Kafka => _builder.Configuration.GetSection("Kafka");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(true, 2)]

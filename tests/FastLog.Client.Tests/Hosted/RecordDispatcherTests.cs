@@ -22,9 +22,9 @@ public sealed class RecordDispatcherTests : IAsyncLifetime
 
     private ConsumerOptions Options => GroupConsumerTests.Options(_cluster) with { AutoCommitIntervalMs = 10 };
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await StopAsync();
         await _cluster.DisposeAsync();

@@ -1,7 +1,6 @@
 using FastLog.Client.Tests.Fakes;
 using FastLog.Protocol;
 using FastLog.Records;
-using Xunit.Abstractions;
 
 namespace FastLog.Client.Tests.Producing;
 

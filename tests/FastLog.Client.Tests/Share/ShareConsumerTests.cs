@@ -8,7 +8,7 @@ using FastLog.Records;
 namespace FastLog.Client.Tests.Share;
 
 /// <summary>The share consumer and the admin calls with a broker in this process.</summary>
-public sealed class ShareConsumerTests : IAsyncLifetime, IAsyncDisposable
+public sealed class ShareConsumerTests : IAsyncLifetime
 {
     private static readonly TopicAndPartition Jobs = new("jobs", 0);
 
@@ -18,7 +18,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime, IAsyncDisposable
 
     private string Servers => _broker.BootstrapServers;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await NodeHost.StartAsync(_scratch.Path,
         [
@@ -37,8 +37,6 @@ public sealed class ShareConsumerTests : IAsyncLifetime, IAsyncDisposable
         await _broker.DisposeAsync();
         _scratch.Dispose();
     }
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task Two_workers_share_one_compressed_batch_and_get_only_what_is_released_again()

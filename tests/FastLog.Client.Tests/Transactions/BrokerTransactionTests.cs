@@ -14,7 +14,7 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
     private NodeHost _broker = null!;
     private string _servers = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await NodeHost.StartAsync(_scratch.Path,
         [
@@ -27,7 +27,7 @@ public sealed class BrokerTransactionTests : IAsyncLifetime
         await admin.CreateTopicAsync(new NewTopic("out", 2, 1));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _broker.DisposeAsync();
         _scratch.Dispose();

@@ -25,9 +25,9 @@ public sealed class TypedClientTests : IAsyncLifetime
 
     private ProducerOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task Null_and_empty_stay_apart_and_numbers_are_big_endian()

@@ -8,7 +8,7 @@ using FastLog.WebConsole.Sessions;
 namespace FastLog.WebConsole.Tests.Api;
 
 /// <summary>A broker with its console in this process, and a client that has the token.</summary>
-public sealed class RunningConsole : IAsyncLifetime, IAsyncDisposable
+public sealed class RunningConsole : IAsyncLifetime
 {
     private readonly ScratchDirectory _scratch = new(isInMemory: true);
     private NodeHost _host = null!;
@@ -33,7 +33,7 @@ public sealed class RunningConsole : IAsyncLifetime, IAsyncDisposable
         return console;
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _host = await NodeHost.StartAsync(_scratch.Path,
         [
@@ -65,12 +65,10 @@ public sealed class RunningConsole : IAsyncLifetime, IAsyncDisposable
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Http.Dispose();
         await _host.DisposeAsync();
         _scratch.Dispose();
     }
-
-    ValueTask IAsyncDisposable.DisposeAsync() => new(DisposeAsync());
 }

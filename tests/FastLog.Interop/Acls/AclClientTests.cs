@@ -14,7 +14,7 @@ public sealed class AclClientTests : IAsyncLifetime
 
     private BrokerProcess _broker = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await BrokerProcess.StartWithFileAsync((port, directory) => string.Create(
             CultureInfo.InvariantCulture,
@@ -33,7 +33,7 @@ public sealed class AclClientTests : IAsyncLifetime
         await AsAdminAsync("topic", "create", "orders");
     }
 
-    public async Task DisposeAsync() => await _broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _broker.DisposeAsync();
 
     [Fact]
     public async Task Kafkajs_changes_ACLs_and_feels_them()

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using FastLog.Interop.Cluster;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Chaos;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using FastLog.Interop.Harness;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Cluster;
 

@@ -1,6 +1,5 @@
 using FastLog.Client;
 using FastLog.Interop.Chaos;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Cluster;
 

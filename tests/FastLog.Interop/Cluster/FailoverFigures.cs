@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using FastLog.Interop.Wire;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Cluster;
 

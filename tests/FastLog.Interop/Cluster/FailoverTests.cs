@@ -1,7 +1,6 @@
 using FastLog.Client;
 using FastLog.Interop.Chaos;
 using FastLog.Protocol;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Cluster;
 

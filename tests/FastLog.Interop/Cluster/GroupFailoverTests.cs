@@ -1,5 +1,4 @@
 using FastLog.Interop.Chaos;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Cluster;
 

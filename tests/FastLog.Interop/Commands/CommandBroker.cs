@@ -17,11 +17,11 @@ public sealed class CommandBroker : IAsyncLifetime
     };
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _broker = await BrokerProcess.StartAsync("group.initial.rebalance.delay.ms=0", "num.partitions=1");
 
     /// <inheritdoc/>
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 
     /// <summary>Runs a line of a shell in which <c>$fastlog</c> is the executable, and the broker is known by the
     /// environment.

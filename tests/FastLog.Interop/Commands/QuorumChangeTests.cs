@@ -18,9 +18,9 @@ public sealed class QuorumChangeTests : IAsyncLifetime
 
     private string Servers => $"127.0.0.1:{_brokerPorts[1]},127.0.0.1:{_brokerPorts[3]}";
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes.OfType<RunningProgram>())
         {

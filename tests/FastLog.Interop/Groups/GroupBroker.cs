@@ -11,8 +11,8 @@ public sealed class GroupBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() => _broker = await BrokerProcess.StartAsync(GroupStand.BrokerProperties);
+    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync(GroupStand.BrokerProperties);
 
     /// <inheritdoc/>
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 }

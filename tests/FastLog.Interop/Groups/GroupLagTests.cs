@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using FastLog.Interop.Harness;
 using FastLog.Interop.Wire;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Groups;
 

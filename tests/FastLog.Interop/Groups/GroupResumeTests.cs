@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace FastLog.Interop.Groups;
 
 /// <summary>Groups whose members all leave, and others come: what was committed is where they begin.</summary>

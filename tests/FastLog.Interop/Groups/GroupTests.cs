@@ -1,5 +1,4 @@
 using FastLog.Interop.Harness;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Groups;
 

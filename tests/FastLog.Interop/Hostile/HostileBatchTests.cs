@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using FastLog.Interop.Harness;
 using FastLog.Interop.Wire;
 using FastLog.Records;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Hostile;
 

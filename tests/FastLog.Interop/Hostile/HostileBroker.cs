@@ -18,7 +18,7 @@ public sealed class HostileBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // The records are of 1970: where the tests take half a minute, retention would remove them.
         _broker = await BrokerProcess.StartAsync(
@@ -33,7 +33,7 @@ public sealed class HostileBroker : IAsyncLifetime
     }
 
     /// <inheritdoc/>
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 
     /// <summary>
     /// Does something to the broker and fails unless it still runs and serves, and stores exactly what it stored before.

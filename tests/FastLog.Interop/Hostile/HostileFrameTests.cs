@@ -1,6 +1,5 @@
 using FastLog.Interop.Harness;
 using FastLog.Interop.Wire;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Hostile;
 

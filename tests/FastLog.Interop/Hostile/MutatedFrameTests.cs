@@ -7,7 +7,6 @@ using FastLog.Interop.Wire;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Hostile;
 

@@ -11,10 +11,10 @@ public sealed class KafkaJsBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() => _broker = await BrokerProcess.StartAsync(
+    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync(
         "auto.create.topics.enable=false",
         "log.initial.task.delay.ms=3600000"); // Scripts write records that are years old.
 
     /// <inheritdoc/>
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 }

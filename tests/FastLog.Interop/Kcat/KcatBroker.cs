@@ -14,8 +14,8 @@ public sealed class KcatBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async Task InitializeAsync() => _broker = await BrokerProcess.StartAsync($"num.partitions={Partitions}");
+    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync($"num.partitions={Partitions}");
 
     /// <inheritdoc/>
-    public async Task DisposeAsync() => await Broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
 }

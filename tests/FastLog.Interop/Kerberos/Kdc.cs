@@ -25,7 +25,7 @@ public sealed class Kdc : IAsyncLifetime
     };
 
     /// <inheritdoc/>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Array.ForEach(["kdb5_util", "kadmin.local"], MissingProgramException.ThrowIfMissing);
         WriteClientConfig("krb5.conf", "1h");
@@ -60,7 +60,7 @@ public sealed class Kdc : IAsyncLifetime
     }
 
     /// <inheritdoc/>
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_server is not null)
         {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using FastLog.Interop.Wire;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Kill;
 

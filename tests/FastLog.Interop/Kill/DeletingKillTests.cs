@@ -1,5 +1,4 @@
 using FastLog.Interop.Wire;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Kill;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using FastLog.Interop.Harness;
 using FastLog.Interop.Wire;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Kill;
 

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace FastLog.Interop.Kill;
 
 /// <summary>Kills while records are written once each.</summary>

@@ -8,10 +8,10 @@ public sealed class SharedCluster : IAsyncLifetime
     private ServerCluster? _cluster;
 
     /// <inheritdoc/>
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
-    public Task DisposeAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>The cluster with all nodes running, whatever the test before has left.</summary>
     /// <param name="startAsync">Makes it for the first test.</param>

@@ -19,7 +19,7 @@ public sealed class SaslBroker : IAsyncLifetime
     internal string Authority => Path.Combine(_keys.Path, "ca.pem");
 
     /// <inheritdoc/>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await ExternalProgram.SucceedAsync(
             TestRunPaths.Server,
@@ -49,7 +49,7 @@ public sealed class SaslBroker : IAsyncLifetime
     }
 
     /// <inheritdoc/>
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Broker.DisposeAsync();
         _keys.Dispose();

@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using FastLog.Interop.Cluster;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Schemas;
 

@@ -185,10 +185,10 @@ public sealed class SerializerTests(SerializerTests.Registry registry) : IClassF
 
         internal BrokerProcess Broker { get; private set; } = null!;
 
-        public async Task InitializeAsync() =>
+        public async ValueTask InitializeAsync() =>
             Broker = await BrokerProcess.StartAsync($"schema.registry.listeners={Url}");
 
-        public async Task DisposeAsync() => await Broker.DisposeAsync();
+        public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
     }
 
     private sealed class PythonFactAttribute : FactAttribute

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace FastLog.Interop.Share;
 
 /// <summary>librdkafka and FastLog.Client work off one topic together while processes die of SIGKILL.</summary>

@@ -10,14 +10,14 @@ public sealed class ShareCommandTests : IAsyncLifetime
 
     private BrokerProcess _broker = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await BrokerProcess.StartAsync(
             "num.partitions=1", "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
         await LinesAsync(@"printf 'a\nb\nc\n' | $fastlog produce jobs");
     }
 
-    public async Task DisposeAsync() => await _broker.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _broker.DisposeAsync();
 
     [Fact]
     public async Task A_queue_is_printed_once_then_described_reset_and_deleted()

@@ -17,7 +17,7 @@ public sealed class TlsBroker : IAsyncLifetime
     internal string PathOf(string file) => Path.Combine(_keys.Path, file);
 
     /// <inheritdoc/>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await RunAsync("tls", "dev", _keys.Path);
         // As it was written, but for the port and the folder of the logs.
@@ -27,7 +27,7 @@ public sealed class TlsBroker : IAsyncLifetime
     }
 
     /// <inheritdoc/>
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_broker is not null)
         {

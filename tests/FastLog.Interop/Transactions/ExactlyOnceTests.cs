@@ -1,7 +1,6 @@
 using FastLog.Client;
 using FastLog.Interop.Harness;
 using FastLog.Interop.Kcat;
-using Xunit.Abstractions;
 
 namespace FastLog.Interop.Transactions;
 

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace FastLog.Interop.Transactions;
 
 /// <summary>Transactions are exactly once whoever is killed: one run with each client. More:

@@ -2,7 +2,6 @@ using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Testing;
-using Xunit.Abstractions;
 
 namespace FastLog.Metadata.Tests.Control;
 

@@ -18,7 +18,7 @@ public sealed class LogOpeningTests : IAsyncLifetime
 
     public static TheoryData<string> Damages => ["flipped", "short", "epoch", "folder"];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var running = new SimulatedFileSystem(seed: 2);
         await using var node = await TestNode.OpenAsync(running);
@@ -34,7 +34,7 @@ public sealed class LogOpeningTests : IAsyncLifetime
         }
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Theory]
     [InlineData("flipped")]

@@ -1,6 +1,5 @@
 using System.Net;
 using FastLog.Security.Authorization;
-using Xunit.Abstractions;
 using static FastLog.Security.Authorization.AclOperation;
 using static FastLog.Security.Authorization.AclPatternType;
 using static FastLog.Security.Authorization.AclPermissionType;

@@ -1,7 +1,6 @@
 using FastLog.Client;
 using FastLog.Operations.Balancing;
 using FastLog.Operations.Moves;
-using Xunit.Abstractions;
 using static FastLog.Server.Tests.Balancing.ModelCluster;
 
 namespace FastLog.Server.Tests.Balancing;

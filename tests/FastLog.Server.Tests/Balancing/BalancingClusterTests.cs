@@ -28,7 +28,7 @@ public sealed class BalancingClusterTests : IAsyncLifetime
 
     private ClientOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.InitializeAsync();
         await Wait.UntilAsync(() => _cluster.ActiveId != 0);
@@ -43,7 +43,7 @@ public sealed class BalancingClusterTests : IAsyncLifetime
         await _cluster.AgreeAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _cluster.DisposeAsync();

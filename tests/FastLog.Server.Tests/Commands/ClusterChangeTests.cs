@@ -17,7 +17,7 @@ public sealed class ClusterChangeTests : IAsyncLifetime
     private NodeHost _broker = null!;
     private AdminClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await NodeHost.StartAsync(
             $"{_scratch.Path}/a,{_scratch.Path}/b", ["log.retention.ms=-1", "group.initial.rebalance.delay.ms=0"]);
@@ -39,7 +39,7 @@ public sealed class ClusterChangeTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _broker.DisposeAsync();

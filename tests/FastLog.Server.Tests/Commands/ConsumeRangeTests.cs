@@ -9,7 +9,7 @@ public sealed class ConsumeRangeTests : IAsyncLifetime
     private NodeHost _node = null!;
     private Executable _shell = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeHost.StartAsync(
             Path.Combine(_scratch.Path, "data"),
@@ -21,7 +21,7 @@ public sealed class ConsumeRangeTests : IAsyncLifetime
         await SampleRecords.ProduceAsync(_node.BootstrapServers, "my.app.c", hoursAgo: [8]);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         _scratch.Dispose();

@@ -13,7 +13,7 @@ public sealed class NodeDescriptionTests : IAsyncLifetime
     private NodeHost _broker = null!;
     private AdminClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await NodeHost.StartAsync($"{_scratch.Path}/a,{_scratch.Path}/b", ["broker.rack=r7"]);
         _admin = Connect(_broker);
@@ -21,7 +21,7 @@ public sealed class NodeDescriptionTests : IAsyncLifetime
         await _admin.CreateTopicAsync(new NewTopic("u", 1, 1));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _broker.DisposeAsync();

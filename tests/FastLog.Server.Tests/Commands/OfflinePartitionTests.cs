@@ -130,7 +130,7 @@ public sealed class OfflinePartitionTests(OfflinePartitionTests.Brokers brokers)
 
         public long? LagMetric(int nodeId) => _nodes.Measure(nodeId, "fastlog.group.lag.total");
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             await _nodes.InitializeAsync();
             Admin = new AdminClient(Options);
@@ -158,7 +158,7 @@ public sealed class OfflinePartitionTests(OfflinePartitionTests.Brokers brokers)
             Admin = new AdminClient(Options);
         }
 
-        public async Task DisposeAsync()
+        public async ValueTask DisposeAsync()
         {
             await Admin.DisposeAsync();
             await _nodes.DisposeAsync();

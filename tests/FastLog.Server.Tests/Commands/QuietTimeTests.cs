@@ -14,9 +14,9 @@ public sealed class QuietTimeTests : IAsyncLifetime
         "group.consumer.heartbeat.interval.ms=500", "group.consumer.min.heartbeat.interval.ms=500", "num.partitions=2",
     ]);
 
-    public Task InitializeAsync() => _brokers.InitializeAsync();
+    public ValueTask InitializeAsync() => _brokers.InitializeAsync();
 
-    public Task DisposeAsync() => _brokers.DisposeAsync();
+    public ValueTask DisposeAsync() => _brokers.DisposeAsync();
 
     [Theory]
     [InlineData(GroupProtocol.Consumer)]

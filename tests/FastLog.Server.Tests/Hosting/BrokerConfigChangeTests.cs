@@ -29,7 +29,7 @@ public sealed class BrokerConfigChangeTests : IAsyncLifetime
     private NodeHost _broker = null!;
     private AdminClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         File.WriteAllText(PathOf("ca.pem"), _authority.Certificate.ExportCertificatePem());
         Issue("first.pem", "CN=broker", Now.AddDays(1));
@@ -39,7 +39,7 @@ public sealed class BrokerConfigChangeTests : IAsyncLifetime
         _admin = new AdminClient(new ClientOptions { BootstrapServers = $"127.0.0.1:{_ports[1]}" });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _broker.DisposeAsync();

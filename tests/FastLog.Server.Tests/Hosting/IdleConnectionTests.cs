@@ -13,9 +13,9 @@ public sealed class IdleConnectionTests : IAsyncLifetime
 
     public IdleConnectionTests() => _brokers = new(2, _ => ["connections.max.idle.ms=3000"]) { Loggers = _log };
 
-    public Task InitializeAsync() => _brokers.InitializeAsync();
+    public ValueTask InitializeAsync() => _brokers.InitializeAsync();
 
-    public Task DisposeAsync() => _brokers.DisposeAsync();
+    public ValueTask DisposeAsync() => _brokers.DisposeAsync();
 
     [Fact]
     public async Task A_follower_does_not_warn_when_its_leader_has_closed_an_idle_connection()

@@ -23,9 +23,9 @@ public sealed class KafkaMetricNamesTests : IAsyncLifetime
         "offsets.topic.num.partitions=1", "auto.leader.rebalance.enable=false",
     ]);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _cluster.DisposeAsync();
         _http.Dispose();

@@ -15,9 +15,9 @@ public sealed class RackConsumerTests : IAsyncLifetime
         $"broker.rack=r{id}", "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector",
     ]);
 
-    public Task InitializeAsync() => _brokers.InitializeAsync();
+    public ValueTask InitializeAsync() => _brokers.InitializeAsync();
 
-    public Task DisposeAsync() => _brokers.DisposeAsync();
+    public ValueTask DisposeAsync() => _brokers.DisposeAsync();
 
     [Fact]
     public async Task It_reads_from_its_rack_and_goes_on_when_that_replica_is_moved_away()

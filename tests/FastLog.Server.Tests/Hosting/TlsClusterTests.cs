@@ -36,9 +36,9 @@ public sealed class TlsClusterTests : IAsyncLifetime
         ]);
     }
 
-    public Task InitializeAsync() => _brokers.InitializeAsync();
+    public ValueTask InitializeAsync() => _brokers.InitializeAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _brokers.DisposeAsync();
         _authority.Dispose();

@@ -9,9 +9,9 @@ public abstract class TwoSites : IAsyncLifetime
 
     internal Site Here { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Here.DisposeAsync();
         await Source.DisposeAsync();

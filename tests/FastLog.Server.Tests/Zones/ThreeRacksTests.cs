@@ -4,7 +4,6 @@ using FastLog.Operations.Moves;
 using FastLog.Operations.Zones;
 using FastLog.Server.Commands.Zones;
 using FastLog.Testing.Brokers;
-using Xunit.Abstractions;
 
 namespace FastLog.Server.Tests.Zones;
 
@@ -32,9 +31,9 @@ public sealed class ThreeRacksTests : IAsyncLifetime
 
     private string Bootstrap => _proxies[0].Address;
 
-    public Task InitializeAsync() => _brokers.InitializeAsync();
+    public ValueTask InitializeAsync() => _brokers.InitializeAsync();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _brokers.DisposeAsync();

@@ -1,5 +1,4 @@
 using FastLog.Simulation.Machines;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation.Offsets;
 

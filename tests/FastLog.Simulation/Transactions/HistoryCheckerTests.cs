@@ -1,6 +1,5 @@
 using FastLog.Simulation.Transactions.Model;
 using FastLog.Testing.Transactions;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation.Transactions;
 

@@ -1,6 +1,5 @@
 using FastLog.Simulation.Machines;
 using FastLog.Simulation.Transactions.World;
-using Xunit.Abstractions;
 
 namespace FastLog.Simulation.Transactions;
 

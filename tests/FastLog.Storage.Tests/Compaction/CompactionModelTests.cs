@@ -1,5 +1,4 @@
 using FastLog.Records;
-using Xunit.Abstractions;
 
 namespace FastLog.Storage.Tests;
 

@@ -1,6 +1,6 @@
 using System.Reflection;
-using Xunit.Abstractions;
 using Xunit.Sdk;
+using Xunit.v3;
 
 namespace FastLog.Storage.Tests.Disk;
 
@@ -29,7 +29,7 @@ public sealed class OverPortableFilesTests(ITestOutputHelper output)
         var (casesCount, wholeCount) = (0, 0);
         foreach (var test in type.GetMethods().Where(method => method.IsDefined(typeof(FactAttribute))))
         {
-            foreach (var arguments in CasesOf(test))
+            foreach (var arguments in await CasesOfAsync(test))
             {
                 casesCount++;
                 wholeCount += await RunsWholeAsync(test, arguments) ? 1 : 0;
@@ -40,9 +40,21 @@ public sealed class OverPortableFilesTests(ITestOutputHelper output)
         Assert.True(wholeCount > 0, $"no case of {className} runs without a simulated disk");
     }
 
-    private static IEnumerable<object?[]> CasesOf(MethodInfo test) => test.IsDefined(typeof(TheoryAttribute))
-        ? test.GetCustomAttributes<DataAttribute>().SelectMany(data => data.GetData(test))
-        : [[]];
+    private static async Task<List<object?[]>> CasesOfAsync(MethodInfo test)
+    {
+        List<object?[]> cases = test.IsDefined(typeof(TheoryAttribute)) ? [] : [[]];
+        foreach (var data in test.GetCustomAttributes<DataAttribute>())
+        {
+            if (data is ITypeAwareDataAttribute member)
+            {
+                member.MemberType ??= test.DeclaringType;
+            }
+
+            cases.AddRange((await data.GetData(test, new DisposalTracker())).Select(row => row.GetData()));
+        }
+
+        return cases;
+    }
 
     private async Task<bool> RunsWholeAsync(MethodInfo test, object?[] arguments)
     {

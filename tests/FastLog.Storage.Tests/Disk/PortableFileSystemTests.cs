@@ -1,5 +1,4 @@
 using FastLog.Storage.Disk.Portable;
-using Xunit.Abstractions;
 
 namespace FastLog.Storage.Tests.Disk;
 

@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace FastLog.Storage.Tests;
 
 /// <summary>

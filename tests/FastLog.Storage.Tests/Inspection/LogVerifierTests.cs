@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using FastLog.Storage.Inspection;
-using Xunit.Abstractions;
 
 namespace FastLog.Storage.Tests.Inspection;
 

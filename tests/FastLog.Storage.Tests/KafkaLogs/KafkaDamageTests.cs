@@ -1,6 +1,5 @@
 using FastLog.KafkaData;
 using FastLog.Storage.Inspection;
-using Xunit.Abstractions;
 
 namespace FastLog.Storage.Tests.KafkaLogs;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using FastLog.Records;
 using FastLog.Storage.Inspection;
-using Xunit.Abstractions;
 
 namespace FastLog.Storage.Tests;
 

@@ -40,9 +40,9 @@ public sealed class AzuriteServer : IAsyncLifetime
 
     public Task<int> GetPortAsync() => _port.Value;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_process is not null)
         {

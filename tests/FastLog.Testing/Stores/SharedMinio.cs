@@ -7,9 +7,9 @@ public sealed class SharedMinio : IAsyncLifetime
 
     public Task<MinioServer> GetAsync() => _server.Value;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_server is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
         {

@@ -2,7 +2,6 @@ using FastLog.Metadata.Images;
 using FastLog.Testing;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Restore;
-using Xunit.Abstractions;
 
 namespace FastLog.Tiering.Tests.Restore;
 

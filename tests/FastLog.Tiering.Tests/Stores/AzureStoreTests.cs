@@ -23,7 +23,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
     private IObjectStore _store = null!;
     private string[] _settings = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _proxy = new StoreProxy(await azurite.GetPortAsync());
         _settings = AzuriteServer.Settings(_prefix, _proxy.Port);
@@ -32,7 +32,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         _proxy.Requests.Clear();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _store.Dispose();
         await _proxy.DisposeAsync();

@@ -18,7 +18,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
     private IObjectStore _store = null!;
     private string[] _settings = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var server = await minio.GetAsync();
         _proxy = new StoreProxy(server.Port);
@@ -28,7 +28,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         _proxy.Requests.Clear();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _store.Dispose();
         await _proxy.DisposeAsync();

@@ -20,9 +20,9 @@ public sealed class AclAdminTests : IAsyncLifetime
             "super.users=User:ANONYMOUS",
         ]);
 
-    public Task InitializeAsync() => _brokers.InitializeAsync();
+    public ValueTask InitializeAsync() => _brokers.InitializeAsync();
 
-    public Task DisposeAsync() => _brokers.DisposeAsync();
+    public ValueTask DisposeAsync() => _brokers.DisposeAsync();
 
     [Fact]
     public async Task ACLs_are_created_found_and_deleted()

@@ -13,9 +13,9 @@ public sealed class ClusterHealthTests : IAsyncLifetime
 
     private ClientOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
 
-    public Task InitializeAsync() => _cluster.InitializeAsync();
+    public ValueTask InitializeAsync() => _cluster.InitializeAsync();
 
-    public Task DisposeAsync() => _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_stopped_broker_is_named_with_its_partitions_until_it_is_back()

@@ -20,9 +20,9 @@ public sealed class UnsyncedOutageTests : IAsyncLifetime
 
     private ClientOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
 
-    public Task InitializeAsync() => _cluster.InitializeAsync();
+    public ValueTask InitializeAsync() => _cluster.InitializeAsync();
 
-    public Task DisposeAsync() => _cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task Two_short_replicas_wait_for_the_third_and_nothing_is_lost()

@@ -17,7 +17,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
     private readonly BrokerCluster _brokers = new(4, id => [$"broker.rack=r{id % 2}"]);
     private AdminClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _brokers.InitializeAsync();
         _admin = new AdminClient(new ClientOptions { BootstrapServers = _brokers.BootstrapServers });
@@ -28,7 +28,7 @@ public sealed class MovingClusterTests : IAsyncLifetime
         await _brokers.AgreeAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _brokers.DisposeAsync();

@@ -21,13 +21,13 @@ public sealed class DamageOfBrokersTests : IAsyncLifetime
 
     private ClientOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.InitializeAsync();
         _admin = new AdminClient(Options);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _cluster.DisposeAsync();

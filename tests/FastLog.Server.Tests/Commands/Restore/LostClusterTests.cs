@@ -34,13 +34,13 @@ public abstract class LostClusterTests : IAsyncLifetime
     private bool StoresUsers =>
         Image.FindConfigs(ConfigResource.AllBrokers).GetValueOrDefault(TieringConfig.UsersKey) != "false";
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(StorePath);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await LoseAsync();
         Scratch.Dispose();

@@ -12,7 +12,7 @@ public sealed class SchemaCommandTests : IAsyncLifetime
     private NodeHost _node = null!;
     private Executable _shell = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await NodeHost.StartAsync(
             Path.Combine(_scratch.Path, "data"), ["schema.registry.listeners=http://127.0.0.1:0"]);
@@ -21,7 +21,7 @@ public sealed class SchemaCommandTests : IAsyncLifetime
         _shell.Variables["FASTLOG_SCHEMA_REGISTRY"] = _node.SchemaRegistryUrl!.ToString();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _node.DisposeAsync();
         _scratch.Dispose();

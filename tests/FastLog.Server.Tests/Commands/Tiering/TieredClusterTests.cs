@@ -36,7 +36,7 @@ public sealed class TieredClusterTests : IAsyncLifetime
 
     private ClientOptions Options => new() { BootstrapServers = _cluster.BootstrapServers };
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Store);
         await _cluster.InitializeAsync();
@@ -58,7 +58,7 @@ public sealed class TieredClusterTests : IAsyncLifetime
             await TiersAsync(1) is { RemoteEndOffset: 5, LocalStartOffset: 4, UploadLag.SegmentsCount: 0 });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_admin?.DisposeAsync() ?? default);
         await _cluster.DisposeAsync();

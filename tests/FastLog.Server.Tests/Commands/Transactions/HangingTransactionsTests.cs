@@ -17,14 +17,14 @@ public sealed class HangingTransactionsTests : IAsyncLifetime
     private NodeHost _broker = null!;
     private AdminClient _admin = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _broker = await NodeHost.StartAsync(_scratch.Path, ["transaction.partition.verification.enable=false"]);
         _admin = new AdminClient(Options());
         await _admin.CreateTopicAsync(new NewTopic("t", 2, 1));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _admin.DisposeAsync();
         await _broker.DisposeAsync();
