@@ -3,7 +3,7 @@
 # arguments. It does not check memory order: the emulator keeps the stronger one of x86.
 #
 #   tools/arm64-check.sh                    the record and storage tests that are not slow
-#   tools/arm64-check.sh Storage [PATTERN]  those of one room, or all of it whose names match a regular expression
+#   tools/arm64-check.sh Storage [PATTERN]  those of one room, or all of it whose names match, such as '*Journal*'
 #   tools/arm64-check.sh package            starts the archive of `tools/package.sh arm64`; kcat produces and consumes
 #
 # Needs Debian 12 with qemu-user and kcat. It unpacks Debian's arm64 libraries into artifacts/arm64.
@@ -26,13 +26,16 @@ unpack_libraries() {
   mv "$work/new" "$work/root"
 }
 
-# The tests' assemblies are the same for all processors.
+# A test project is a program. It brings its runtime, because `dotnet test` would need an SDK for arm64.
 run_tests() {
-  local name=FastLog.$1.Tests
-  quietly dotnet build "tests/$name" -c Release --disable-build-servers -p:RunAnalyzers=false -p:ConsolePage=off
-  [ "$work/runner/RunTests.dll" -nt tools/arm64/Program.cs ] ||
-    quietly dotnet publish tools/arm64 -c Release --disable-build-servers -o "$work/runner"
-  "${emulator[@]}" "$work/runner/RunTests" "artifacts/bin/$name/release/$name.dll" "${@:2}"
+  local name=FastLog.$1.Tests filter=(-trait- Speed=Slow)
+  [ -z "${2:-}" ] || filter=(-method "$2")
+  # Without PlatformTarget, the libraries that other builds share would be compiled for arm64 only.
+  quietly dotnet publish "tests/$name" -c Release --runtime linux-arm64 --self-contained --disable-build-servers \
+    -p:PlatformTarget=AnyCPU -p:RunAnalyzers=false -p:ConsolePage=off -o "$work/$name"
+  FASTLOG_TEST_NO_SKIPS=1 DOTNET_TieredPGO=0 DOTNET_gcConcurrent=0 \
+    "${emulator[@]}" "$work/$name/$name" -noColor "${filter[@]}" | tee "$work/$name.log"
+  grep -q 'Total: *[1-9]' "$work/$name.log" || fail "$name ran no test"
 }
 
 run_package() {

@@ -13,6 +13,9 @@ export FASTLOG_TEST_SEED="${2:-${FASTLOG_TEST_SEED:-new}}"
 FASTLOG_KILL_LINES=$(mktemp)
 trap 'kill "$tail_pid" 2>/dev/null; rm -f "$FASTLOG_KILL_LINES"' EXIT
 
+# A test that cannot run here fails, so that exit code 0 means that all of them ran.
+export FASTLOG_TEST_NO_SKIPS=1
+
 # The test host keeps a test's output until its end; the rounds are read as they come from a file.
 tail -n +1 -f "$FASTLOG_KILL_LINES" &
 tail_pid=$!

@@ -1,118 +1,175 @@
-# Installs the foreign programs that the tests use; tools/test.sh reads this file. Without root, apt or micromamba it
-# installs what it can, and FASTLOG_TEST_MISSING names the programs whose tests are skipped.
+# Installs the foreign programs that the tests use; tools/test.sh reads this file. Nothing here ends the run: what
+# cannot be installed is named in FASTLOG_TEST_MISSING, and its tests are skipped. The functions change that variable
+# and PATH, so do not call them in a subshell.
 # shellcheck shell=bash
 
 export FASTLOG_TEST_MISSING=
+root_access=unknown
+are_lists_updated=false
 
-as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi; }
 has() { type -P "$@" >/dev/null; }
-may_install() { has apt-get && as_root true 2>/dev/null; }
+go_without() { FASTLOG_TEST_MISSING+=" $* "; }
+as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo -n "$@"; fi; }
+
+# The page's tools run on these versions.
+is_usable_node() {
+  [[ $1 =~ ([0-9]+)\.([0-9]+) ]] || return
+  local version=$((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2]))
+  ((version >= 20019 && version < 21000 || version >= 22013 && version < 23000 || version >= 23005))
+}
+
+has_node() { [[ $FASTLOG_TEST_MISSING != *" node "* ]] && has node npm && is_usable_node "$(node --version)"; }
+
+# prepare_apt PURPOSE: says what root is needed for, before sudo is called. Asks for a password at most once, and only
+# on a terminal.
+prepare_apt() {
+  has apt-get && [ "$root_access" != refused ] || return
+  if [ "$(id -u)" -eq 0 ]; then
+    echo "Running apt-get to $1"
+  else
+    has sudo || return
+    echo "Running sudo apt-get to $1"
+    echo "Without sudo the run goes on, and skips the tests that need this."
+    sudo -n true 2>/dev/null || { [ -t 0 ] && [ "$root_access" = unknown ] && sudo -v; } ||
+      { root_access=refused && return 1; }
+  fi
+  root_access=granted
+  $are_lists_updated || as_root apt-get update -qq </dev/null || echo "apt-get update failed; using the old lists."
+  are_lists_updated=true
+}
+
+apt_install() {
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-remove "$@" \
+    </dev/null >/dev/null
+}
 
 # Each line has a Debian package that is missing here, and the programs that do not work without it.
 missing_packages() {
   local libraries
-  libraries=$(ldconfig -p)
+  libraries=$(ldconfig -p 2>/dev/null)
   has chromium || echo chromium chromium
   has kcat || echo kcat kcat
   has kinit || echo krb5-user kdb5_util
   compgen -G '/usr/lib/*/sasl2/libgssapiv2.so*' >/dev/null || echo libsasl2-modules-gssapi-mit kdb5_util
   [[ $libraries == *libverto-libev.so.1* ]] || echo libverto-libev1 kdb5_util
-  has node || echo nodejs node npm
-  has npm || echo npm node npm
   [ -x /usr/bin/go ] || echo golang-go go
   has gcc || echo gcc go
+  [ -e /usr/include/stdlib.h ] || echo libc6-dev go
   [ -d /usr/share/gocode/src/github.com/Shopify/sarama ] || echo golang-github-shopify-sarama-dev go
   [[ $libraries == *libestr.so.0* ]] || echo libestr0 rsyslogd
   [[ $libraries == *libfastjson.so.4* ]] || echo libfastjson4 rsyslogd
+  has openssl || echo openssl openssl
   has strace || echo strace strace
-  /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || echo python3-confluent-kafka python3
+  /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || echo python3-confluent-kafka /usr/bin/python3
   [[ $libraries == *libzstd.so.1* ]] || echo libzstd1
   [[ $libraries == *liblz4.so.1* ]] || echo liblz4-1
 }
 
 install_packages() {
-  local missing packages
-  missing=$(missing_packages)
-  [ -n "$missing" ] || return 0
-  mapfile -t packages < <(cut -d ' ' -f 1 <<<"$missing")
-  if may_install; then
-    say "installing ${packages[*]}"
-    as_root apt-get update -qq </dev/null || give_up "apt-get update failed"
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" \
-      </dev/null >/dev/null || give_up "apt-get install failed for: ${packages[*]}"
-  else
-    echo "Without root and apt these Debian packages stay missing: ${packages[*]}"
-    FASTLOG_TEST_MISSING+=" $(cut -s -d ' ' -f 2- <<<"$missing" | xargs)"
-  fi
+  local package programs packages=() left=() may_install=false
+  local -A programs_of
+  while read -r package programs; do
+    packages+=("$package")
+    programs_of[$package]=$programs
+  done < <(missing_packages)
+  [ "${#packages[@]}" -gt 0 ] || return 0
+  prepare_apt "install ${packages[*]}" && may_install=true
+  $may_install && apt_install "${packages[@]}" && return
+  # apt installs nothing if one package is unavailable, so each gets an attempt of its own.
+  for package in "${packages[@]}"; do
+    $may_install && apt_install "$package" && continue
+    left+=("$package")
+    go_without "${programs_of[$package]}"
+  done
+  [ "${#left[@]}" -eq 0 ] || echo "These Debian packages stay missing, and their tests are skipped: ${left[*]}"
 }
 
 install_node_packages() {
-  local folder
-  has node npm || return 0
-  for folder in "$@"; do
-    # A build installs only a part of the page's packages, and removes this copy when it does.
-    cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock.json" && continue
-    (cd "$folder" && npm ci --silent </dev/null && cp package-lock.json node_modules/.installed-lock.json) ||
-      give_up "npm ci failed in $folder"
-  done
+  local folder=$1
+  has_node || return
+  # A build installs only a part of the page's packages, and removes this copy when it does.
+  cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock.json" && return
+  echo "Running npm ci in $folder"
+  (cd "$folder" && npm ci --loglevel=error --prefer-offline --no-audit --no-fund </dev/null >/dev/null &&
+    cp package-lock.json node_modules/.installed-lock.json) && return
+  rm -rf "$folder/node_modules"
+  echo "npm ci failed in $folder; the tests that need it are skipped."
+  return 1
 }
 
-# unpack PACKAGE PROGRAM...: a server of Debian without its service. Unless its programs are there, the package is unpacked
-# where the build puts things, not installed.
+download() { (cd "artifacts/$1" && apt-get download -qq "$1" </dev/null 2>/dev/null); }
+
+# unpack PACKAGE PROGRAM...: a server of Debian without its service. Unless its programs are there, the package is
+# unpacked where the build puts things, not installed.
 unpack() {
   local package=$1 folder="$PWD/artifacts/$1"
   shift
   export PATH="$folder/usr/bin:$folder/usr/sbin:$PATH"
   { [ -d "$folder/usr" ] || has "$@"; } && return
-  say "unpacking $package"
-  mkdir -p "$folder"
-  (cd "$folder" && { apt-get download -qq "$package" || { as_root apt-get update -qq && apt-get download -qq "$package"; }; } \
-    </dev/null 2>/dev/null && dpkg-deb -x "$package"_*.deb . && rm "$package"_*.deb) && return
-  may_install && give_up "$package could not be unpacked"
-  FASTLOG_TEST_MISSING+=" $*"
-}
-
-# Debian's Python has no fastavro, and a confluent-kafka that knows no references. Without another, one test is skipped.
-install_python() {
-  [ -n "${FASTLOG_TEST_PYTHON:-}" ] || [ -x artifacts/python/bin/python ] && return
-  if has micromamba; then
-    micromamba create -q -y -p "$PWD/artifacts/python" -c conda-forge python=3.12 python-confluent-kafka=2.14.0 fastavro \
-      jsonschema protobuf googleapis-common-protos httpx authlib cachetools attrs orjson </dev/null >/dev/null ||
-      { rm -rf artifacts/python && give_up "micromamba could not install Confluent's serializers for Python"; }
-  else
-    echo "Confluent's serializers for Python are not tested. Install micromamba, or set FASTLOG_TEST_PYTHON to the path of"
-    echo "a Python that has them: pip install 'confluent-kafka[avro,json,protobuf]==2.14.0'"
+  if has apt-get dpkg-deb; then
+    echo "Unpacking $package into artifacts/$package"
+    mkdir -p "$folder"
+    { download "$package" || { ! $are_lists_updated && prepare_apt "update its lists" && download "$package"; }; } &&
+      dpkg-deb -x "$folder"/*.deb "$folder" && rm "$folder"/*.deb && return
+    rm -rf "$folder"
   fi
+  echo "Debian's package $package stays missing, and its tests are skipped."
+  go_without "$@"
 }
 
-# Debian has no S3 server. Without one, the tests of tiered storage that need it are skipped.
-install_minio() {
-  [ -n "${FASTLOG_TEST_MINIO:-}" ] || [ -x artifacts/minio/bin/minio ] && return
-  if has micromamba; then
-    micromamba create -q -y -p "$PWD/artifacts/minio" -c conda-forge minio-server </dev/null >/dev/null ||
-      { rm -rf artifacts/minio && give_up "micromamba could not install MinIO"; }
-  else
-    echo "Tiered storage is not tested against S3. Install micromamba, or set FASTLOG_TEST_MINIO to the path of minio."
+# from_conda PROGRAM PACKAGE...: installs into artifacts/PROGRAM.
+from_conda() {
+  local folder=artifacts/$1
+  [ -x "$folder/bin/$1" ] && return
+  has micromamba || return
+  echo "Installing from conda-forge into $folder: ${*:2}"
+  micromamba create -q -y --no-pyc -p "$PWD/$folder" -c conda-forge "${@:2}" </dev/null >/dev/null && return
+  rm -rf "$folder"
+  return 1
+}
+
+install_node() {
+  has_node && return
+  if from_conda node nodejs=22; then
+    export PATH="$PWD/artifacts/node/bin:$PATH"
+  elif has apt-cache && is_usable_node "$(LC_ALL=C apt-cache policy nodejs | grep Candidate:)"; then
+    prepare_apt "install nodejs npm" && apt_install nodejs npm
   fi
+  has_node && return
+  echo "Node.js 20.19+ or 22.13+ with npm is missing (found: $(node --version 2>/dev/null || echo none))." \
+    "Install it, or micromamba."
+  return 1
 }
 
-# All that the build needs. The other programs are installed while it runs.
+# All that the build needs. The other programs are installed while it runs. Afterwards has_node is true only if the
+# page can be built.
 install_page_tools() {
-  has node npm || install_packages
-  install_node_packages src/FastLog.Console/Page
+  install_node && install_node_packages src/FastLog.Console/Page && return
+  echo "The console's page is not built, and the tests that need Node.js are skipped."
+  go_without node npm
 }
 
 install_programs() {
+  local folder
   say "foreign programs"
   install_packages
-  install_node_packages tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/FastLog.Console.Tests/browser
-  install_python
-  install_minio
-  install_node_packages tests/azurite
+  for folder in tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/azurite; do
+    install_node_packages "$folder" || go_without "npm:${folder##*/}"
+  done
+  install_node_packages tests/FastLog.Console.Tests/browser || go_without chromium
+  # Debian's Python has no fastavro, and a confluent-kafka that knows no references.
+  [ -n "${FASTLOG_TEST_PYTHON:-}" ] || from_conda python python=3.12 python-confluent-kafka=2.14.0 fastavro jsonschema \
+    protobuf googleapis-common-protos httpx authlib cachetools attrs orjson ||
+    echo "Confluent's serializers for Python are not tested: they need micromamba, or FASTLOG_TEST_PYTHON."
+  # Debian has no S3 server.
+  [ -n "${FASTLOG_TEST_MINIO:-}" ] || from_conda minio minio-server ||
+    echo "Tiered storage is not tested against S3: it needs micromamba, or the path of minio in FASTLOG_TEST_MINIO."
   unpack prometheus prometheus promtool
   unpack krb5-kdc krb5kdc kdb5_util
   unpack krb5-admin-server kadmin.local
   unpack rsyslog rsyslogd
   unpack rsyslog-kafka omkafka.so
-  tools/unpack-kafka-go.sh </dev/null 2>/dev/null || echo "kafka-go is not tested: tools/unpack-kafka-go.sh says why."
+  # Its package lists take long to read, which is in vain without Go.
+  [[ $FASTLOG_TEST_MISSING == *" go "* ]] || tools/unpack-kafka-go.sh </dev/null 2>/dev/null ||
+    echo "kafka-go is not tested: tools/unpack-kafka-go.sh says why."
 }

@@ -15,10 +15,13 @@ jobs:
   tests:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
-    # The tests install Debian's builds of foreign clients, and trace their own brokers.
+    # The tests install Debian's builds of foreign clients, trace their own brokers, and mount small disks, which
+    # Docker's AppArmor profile forbids. A skip that .ci/expected-skips does not list fails the run.
     container:
       image: node:22-bookworm
-      options: --init --cap-add SYS_PTRACE --shm-size 4g
+      options: >-
+        --init --shm-size 4g --cap-add SYS_PTRACE --cap-add SYS_ADMIN --security-opt apparmor=unconfined
+        --sysctl net.ipv6.conf.lo.disable_ipv6=0
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
@@ -28,7 +31,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      # Without it, the tests with MinIO and Python's serializers are skipped.
+      # It installs MinIO and Python's serializers.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

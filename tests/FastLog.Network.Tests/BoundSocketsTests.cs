@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Network.Tests;
 
@@ -38,6 +39,7 @@ public sealed class BoundSocketsTests
         Assert.Equal(Own(both), sockets.Select(socket => ((IPEndPoint)socket.LocalEndPoint!).Address));
         Assert.Single(sockets.Select(socket => ((IPEndPoint)socket.LocalEndPoint!).Port).Distinct());
         Array.ForEach(sockets, socket => socket.Dispose());
+        NeedIPv6();
     }
 
     [Fact]
@@ -79,7 +81,13 @@ public sealed class BoundSocketsTests
             await peer.SendFrameAsync([1]);
             Assert.Equal([1], await peer.ReadFrameAsync());
         }
+
+        NeedIPv6();
     }
+
+    // Called last, so that a machine without IPv6 still checks IPv4.
+    private static void NeedIPv6() => Needs.That(
+        Own([IPAddress.IPv6Loopback]).Any(), "IPv6 is missing, so only IPv4 was checked. Enable ::1 on loopback.");
 
     // Those that something can be bound to here: there are machines without IPv6.
     private static IEnumerable<IPAddress> Own(IEnumerable<IPAddress> addresses) => addresses.Distinct().Where(address =>

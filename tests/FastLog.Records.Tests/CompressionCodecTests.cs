@@ -6,6 +6,8 @@ namespace FastLog.Records.Tests;
 
 public class CompressionCodecTests
 {
+    public CompressionCodecTests() => TestCodecs.NeedLibraries();
+
     public static TheoryData<string> Names => new(TestCodecs.Names);
 
     public static TheoryData<string> PackingNames => new(TestCodecs.Names.Where(name => name != "none"));

@@ -7,6 +7,8 @@ public class MutationTests
 {
     private const int SizeMaxBytes = 1 << 20;
 
+    public MutationTests() => TestCodecs.NeedLibraries();
+
     [Fact]
     public void Damaged_batches_with_a_good_checksum_never_do_worse_than_the_rooms_exception() =>
         Seeded.Run(200, random =>

@@ -68,6 +68,7 @@ public sealed class ProducedPayloadTests
     [InlineData("managed zstd")]
     public void Native_and_managed_codecs_refuse_the_same(string name)
     {
+        TestCodecs.NeedLibraries();
         var codec = TestCodecs.Named(name);
         foreach ((var shape, var verdicts) in Table)
         {

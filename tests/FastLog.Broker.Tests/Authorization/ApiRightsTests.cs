@@ -31,7 +31,12 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
     private static readonly ApiKey[] TestedWithShareGroups =
         [ApiKey.ShareFetch, ApiKey.ShareAcknowledge, ApiKey.ShareGroupDescribe, ApiKey.DeleteShareGroupOffsets];
 
-    public static TheoryData<string, ApiKey, int> Rows()
+    public static TheoryData<string, ApiKey, int> Rows() => RowsWhere(_ => true);
+
+    // What is asked as a whole of the cluster could change it; what the rights are about decides nothing there.
+    public static TheoryData<string, ApiKey, int> RowsOfParts() => RowsWhere(right => right.Whole is null);
+
+    private static TheoryData<string, ApiKey, int> RowsWhere(Func<ApiRight, bool> isWanted)
     {
         var rows = new TheoryData<string, ApiKey, int>();
         foreach (var (listener, rights, flag) in new[]
@@ -42,6 +47,11 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
         {
             foreach (var api in ApiCatalog.All.Where(api => api.Listeners.HasFlag(flag)).Select(api => api.Key))
             {
+                if (TestedWithTokens.Contains(api) || rights.Find(api) is not { } right || !isWanted(right))
+                {
+                    continue;
+                }
+
                 for (var i = 0; i < RightsOf(rights, api).Count; i++)
                 {
                     if (!TestedWithShareGroups.Contains(api)
@@ -60,11 +70,6 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
     [MemberData(nameof(Rows))]
     public void Who_lacks_a_right_is_refused_and_learns_nothing(string listener, ApiKey api, int index)
     {
-        if (!IsServed(listener, api) || TestedWithTokens.Contains(api))
-        {
-            return;
-        }
-
         Prepare();
         var rights = listener == GuardedBroker.Clients ? ApiRights.OfBrokers : ApiRights.OfControllers;
         var right = RightsOf(rights, api)[index];
@@ -88,16 +93,10 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
     }
 
     [Theory]
-    [MemberData(nameof(Rows))]
+    [MemberData(nameof(RowsOfParts))]
     public void Who_has_all_rights_is_not_refused(string listener, ApiKey api, int index)
     {
         var rights = listener == GuardedBroker.Clients ? ApiRights.OfBrokers : ApiRights.OfControllers;
-        // What is asked as a whole of the cluster could change it; what the rights are about decides nothing there.
-        if (!IsServed(listener, api) || TestedWithTokens.Contains(api) || rights.Find(api)!.Whole is not null)
-        {
-            return;
-        }
-
         Prepare();
         var right = RightsOf(rights, api)[index];
         using var client = guarded.ConnectAs(UserWithout(api, null), listener);
@@ -147,8 +146,6 @@ public sealed class ApiRightsTests(GuardedBroker guarded) : IClassFixture<Guarde
         // All but the number of the request.
         return (errors, Encoding.Latin1.GetString(frame.AsSpan(sizeof(int))));
     }
-
-    private bool IsServed(string listener, ApiKey api) => Served(listener).Contains(api);
 
     private HashSet<ApiKey> Served(string listener)
     {

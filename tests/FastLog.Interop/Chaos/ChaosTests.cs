@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using FastLog.Interop.Cluster;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Chaos;
 
@@ -26,6 +27,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
 
     private readonly ChaosOptions _options = ChaosOptions.OfEnvironment();
     private readonly FailoverFigures _lines = new(output);
+    private readonly Dictionary<string, string> _impossibleFaults = [];
     private readonly long _begunAt = Stopwatch.GetTimestamp();
 
     private TimeSpan? TimeLeft => _options.Time - Stopwatch.GetElapsedTime(_begunAt);
@@ -62,10 +64,15 @@ public sealed class ChaosTests(ITestOutputHelper output)
         {
             watch.Judge(_lines.Tell);
         }
+
+        Needs.That(
+            _impossibleFaults.Count == 0,
+            "Some faults need strace, and root with CAP_SYS_PTRACE and CAP_SYS_ADMIN; the others did no harm. "
+                + string.Join("; ", _impossibleFaults.Values));
     }
 
     // A line that tells how it went.
-    private static async Task<string> RunAsync(
+    private async Task<string> RunAsync(
         Fault fault, ServerCluster cluster, ClusterLoad load, Random random, ClusterNode? spared)
     {
         await cluster.UntilSeenAsync(cluster.Nodes.Count);
@@ -83,7 +90,13 @@ public sealed class ChaosTests(ITestOutputHelper output)
         }
         catch (FaultNotPossibleException e)
         {
-            return $"{fault.Name}: not on this machine: {e.Message}";
+            var line = $"{fault.Name}: not injected: {e.Message}";
+            if (!e.IsByChance)
+            {
+                _impossibleFaults[fault.Name] = line;
+            }
+
+            return line;
         }
 
         var time = Stopwatch.GetElapsedTime(begunAt);
@@ -171,6 +184,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
         var faults = all
             .Where(fault => _options.Wanted.Any(words => fault.Name.Contains(words, StringComparison.Ordinal)))
             .ToArray();
+        Assert.True(faults.Length > 0, $"No fault is named like {string.Join(" or ", _options.Wanted)}.");
         random.Shuffle(faults);
         return faults;
     }

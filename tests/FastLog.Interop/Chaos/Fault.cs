@@ -90,7 +90,7 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
 
         ClusterNode OwnerOf(Victims victims) =>
             new[] { victims.Leader, victims.Other }.FirstOrDefault(node => node.Layout.HasFlag(device))
-            ?? throw new FaultNotPossibleException($"neither victim has a {name}");
+            ?? throw new FaultNotPossibleException($"neither victim has a {name}") { IsByChance = true };
 
         async Task BreakAsync(ClusterNode node, bool isKilled)
         {

@@ -64,9 +64,10 @@ internal sealed class SlowDisk(RunningProgram tracing) : IAsyncDisposable
                 ],
                 _ => { });
         }
-        catch (Win32Exception e)
+        catch (Exception e) when (e is Win32Exception or Xunit.Sdk.SkipException)
         {
-            throw new FaultNotPossibleException($"no strace ({e.Message})");
+            // The other faults still run.
+            throw new FaultNotPossibleException("strace is missing or does not start");
         }
 
         var first = await tracing.Output.FirstAsync(_ => true).WaitAsync(ServerCluster.WaitTimeMax);

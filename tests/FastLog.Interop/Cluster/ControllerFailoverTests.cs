@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Cluster;
 
@@ -12,6 +13,7 @@ public sealed class ControllerFailoverTests(ITestOutputHelper output)
     [Fact]
     public async Task Every_acknowledged_topic_is_known_to_every_broker()
     {
+        Needs.Program("kcat");
         var figures = new FailoverFigures(output);
         var acknowledged = new ConcurrentQueue<string>();
         await using var cluster = await ServerCluster.StartApartAsync(3, 2, "auto.create.topics.enable=true");

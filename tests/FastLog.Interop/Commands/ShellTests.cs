@@ -1,5 +1,6 @@
 using System.Text;
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Commands;
 
@@ -74,6 +75,7 @@ public sealed class ShellTests(CommandBroker broker) : IClassFixture<CommandBrok
     [InlineData("NO_COLOR=1 $fastlog topic list", false)]
     public async Task Only_terminals_get_colours(string line, bool isColoured)
     {
+        Needs.Program("script");
         var text = await RunAsync($"TERM=xterm SHELL=/bin/sh script -qec '{line}' /dev/null");
 
         Assert.Contains("TOPIC", text, StringComparison.Ordinal);

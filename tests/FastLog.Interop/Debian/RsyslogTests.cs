@@ -10,7 +10,7 @@ public sealed class RsyslogTests
     [Fact]
     public async Task Every_line_of_a_file_arrives_once_and_in_order()
     {
-        MissingProgramException.ThrowIfMissing("rsyslogd");
+        Needs.Program("rsyslogd");
         var daemon = DebianFile.PathOf("rsyslog:usr/sbin/rsyslogd");
         var modules = DebianFile.PathOf("rsyslog:usr/lib/*/rsyslog");
         var kafkaOutput = DebianFile.PathOf("rsyslog-kafka:usr/lib/*/rsyslog/omkafka.so");

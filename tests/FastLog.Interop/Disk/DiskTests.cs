@@ -12,15 +12,7 @@ public sealed class DiskTests(ITestOutputHelper output)
     [Fact]
     public async Task A_full_disk_refuses_writers_serves_readers_and_takes_writes_again_when_there_is_space()
     {
-        (SmallDisk? disk, string reason) = await SmallDisk.TryMountAsync(DiskMebibytes);
-        if (disk is null)
-        {
-            // Said, not skipped: without root the broker's own tests show the same on a file system that says it is full.
-            output.WriteLine($"No file system of its own for this test ({reason}): the broker's DiskFailureTests stand for it.");
-            return;
-        }
-
-        await using SmallDisk mounted = disk;
+        await using var mounted = await SmallDisk.MountAsync(DiskMebibytes);
         string ballast = Path.Combine(mounted.Path, "ballast");
         await File.WriteAllBytesAsync(ballast, new byte[8 << 20]);
         await using BrokerProcess broker = await BrokerProcess.StartAsync($"log.dirs={Path.Combine(mounted.Path, "data")}");

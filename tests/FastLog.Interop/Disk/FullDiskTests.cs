@@ -4,7 +4,7 @@ using FastLog.Interop.Wire;
 namespace FastLog.Interop.Disk;
 
 /// <summary>A server on a disk that something else has filled to the last byte.</summary>
-public sealed class FullDiskTests(ITestOutputHelper output)
+public sealed class FullDiskTests
 {
     private const int DiskMebibytes = 48;
     private const int RecordsCount = 12;
@@ -13,15 +13,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task What_is_deleted_gives_its_space_back_and_the_server_stops_and_starts()
     {
-        var (disk, reason) = await SmallDisk.TryMountAsync(DiskMebibytes);
-        if (disk is null)
-        {
-            output.WriteLine(
-                $"No file system of its own for this test ({reason}): FullDiskTests of storage stand for it.");
-            return;
-        }
-
-        await using var mounted = disk;
+        await using var disk = await SmallDisk.MountAsync(DiskMebibytes);
         await using var broker = await BrokerProcess.StartAsync($"log.dirs={Path.Combine(disk.Path, "data")}");
         await using (var client = await WireClient.OpenAsync(broker.Port))
         {

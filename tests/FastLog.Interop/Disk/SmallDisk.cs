@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Disk;
 
@@ -10,6 +11,14 @@ internal sealed class SmallDisk : IAsyncDisposable
 
     /// <summary>Where it is mounted.</summary>
     public string Path { get; }
+
+    /// <summary>Mounts one, or skips the test where that is not allowed.</summary>
+    public static async Task<SmallDisk> MountAsync(int mebibytes)
+    {
+        var (disk, reason) = await TryMountAsync(mebibytes);
+        Needs.That(disk is not null, $"The right to mount is missing. Run as root with CAP_SYS_ADMIN. {reason.Trim()}");
+        return disk;
+    }
 
     /// <summary>Mounts one; null, with the reason, where that is not allowed.</summary>
     public static async Task<(SmallDisk? Disk, string Reason)> TryMountAsync(int mebibytes)

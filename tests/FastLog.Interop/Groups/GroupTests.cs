@@ -1,4 +1,5 @@
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Groups;
 
@@ -8,33 +9,26 @@ namespace FastLog.Interop.Groups;
 /// </summary>
 public sealed class GroupTests(GroupBroker fixture, ITestOutputHelper output) : IClassFixture<GroupBroker>
 {
-    /// <summary>Clients and how many members there are at the most, and librdkafka's newest where it is built.</summary>
-    public static TheoryData<GroupClient, int> Clients
+    /// <summary>Clients and how many members there are at the most.</summary>
+    public static TheoryData<GroupClient, int> Clients => new()
     {
-        get
-        {
-            var clients = new TheoryData<GroupClient, int>
-            {
-                { GroupClient.KafkaJs, 1 },
-                { GroupClient.KafkaJs, 3 },
-                { GroupClient.KafkaJs, 5 },
-                { GroupClient.PlatformaticClassic, 3 },
-                { GroupClient.PlatformaticConsumer, 3 },
-            };
-            if (NodePackage.Confluent.IsInstalled)
-            {
-                clients.Add(GroupClient.ConfluentClassic, 3);
-                clients.Add(GroupClient.ConfluentConsumer, 3);
-            }
-
-            return clients;
-        }
-    }
+        { GroupClient.KafkaJs, 1 },
+        { GroupClient.KafkaJs, 3 },
+        { GroupClient.KafkaJs, 5 },
+        { GroupClient.PlatformaticClassic, 3 },
+        { GroupClient.PlatformaticConsumer, 3 },
+        { GroupClient.ConfluentClassic, 3 },
+        { GroupClient.ConfluentConsumer, 3 },
+    };
 
     [Theory]
     [MemberData(nameof(Clients))]
     public async Task Every_record_is_consumed_while_members_come_and_go(GroupClient client, int membersCount)
     {
+        Needs.That(
+            client is not (GroupClient.ConfluentClassic or GroupClient.ConfluentConsumer)
+                || NodePackage.Confluent.IsInstalled,
+            "Confluent's client for JavaScript is missing. tools/build-confluent.sh compiles it.");
         await using GroupStand stand = await StartAsync(client, $"moving-{client}-{membersCount}");
         await stand.JoinAsync(1);
         await stand.UntilSharedAsync();

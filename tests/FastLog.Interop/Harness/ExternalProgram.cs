@@ -61,7 +61,7 @@ internal static class ExternalProgram
     public static ProcessStartInfo StartInfo(
         string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
-        MissingProgramException.ThrowIfMissing(program);
+        Needs.Program(program);
         var info = new ProcessStartInfo(program, arguments)
         {
             RedirectStandardInput = true,

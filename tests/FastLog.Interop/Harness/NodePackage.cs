@@ -1,4 +1,5 @@
 using System.Text.Json;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Harness;
 
@@ -50,6 +51,7 @@ internal sealed class NodePackage(string path)
 
     private static async Task InstallAsync(string path)
     {
+        Needs.NodePackages(path);
         if (!Directory.Exists(Path.Combine(path, "node_modules")))
         {
             await ExternalProgram.SucceedAsync("npm", ["ci", "--silent", "--prefix", path]);

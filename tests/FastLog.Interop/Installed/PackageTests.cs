@@ -10,7 +10,7 @@ public sealed class PackageTests
     [Fact]
     public async Task The_packages_hold_a_program_that_serves_with_the_sample_configuration()
     {
-        MissingProgramException.ThrowIfMissing("node");
+        Array.ForEach(["node", "dpkg", "dpkg-deb"], Needs.Program);
         using var folder = new DataDirectory();
         await ExternalProgram.SucceedAsync(
             "bash",

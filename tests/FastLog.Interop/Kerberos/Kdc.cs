@@ -5,7 +5,7 @@ namespace FastLog.Interop.Kerberos;
 
 /// <summary>MIT's KDC on a loopback port, with all its files in a folder of its own. Each of <see cref="Principals"/>
 /// has a keytab named after its first part.</summary>
-public sealed class Kdc : IAsyncLifetime
+public sealed class Kdc : IAsyncDisposable
 {
     internal const string Realm = "FASTLOG.TEST";
 
@@ -14,6 +14,7 @@ public sealed class Kdc : IAsyncLifetime
     private readonly DataDirectory _files = new();
     private readonly int _port = LoopbackPort.Free();
     private RunningProgram? _server;
+    private Task? _started;
 
     /// <summary>What every program needs to use this KDC and nothing of the machine's Kerberos.</summary>
     internal Dictionary<string, string> Variables => new()
@@ -24,10 +25,17 @@ public sealed class Kdc : IAsyncLifetime
         ["KRB5CCNAME"] = PathOf("no.cache"),
     };
 
-    /// <inheritdoc/>
-    public async ValueTask InitializeAsync()
+    /// <summary>The first test starts the server, because a fixture cannot skip its tests.</summary>
+    internal Task StartOnceAsync() => _started ??= StartAsync();
+
+    private async Task StartAsync()
     {
-        Array.ForEach(["kdb5_util", "kadmin.local"], MissingProgramException.ThrowIfMissing);
+        foreach (var path in new[] { "krb5kdc", "kdb5_util", "kadmin.local" }.Select(Find))
+        {
+            Needs.That(File.Exists(path), $"{path} is missing. tools/test.sh unpacks MIT's KDC on Debian.");
+            Needs.Program(path);
+        }
+
         WriteClientConfig("krb5.conf", "1h");
         var plugins = Path.Combine(Path.GetDirectoryName(Find("krb5kdc"))!, "..", "lib");
         var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 4 };

@@ -4,12 +4,16 @@ using FastLog.Interop.Harness;
 namespace FastLog.Interop.Kerberos;
 
 /// <summary>Brokers, kcat and <c>fastlog</c> in the realm of a real KDC.</summary>
-public sealed class KerberosTests(Kdc kdc) : IClassFixture<Kdc>
+public sealed class KerberosTests(Kdc kdc) : IClassFixture<Kdc>, IAsyncLifetime
 {
     private const string Broker = "kafka/127.0.0.1";
     private const string Authorizer = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
     private readonly int _port = LoopbackPort.Free();
+
+    public async ValueTask InitializeAsync() => await kdc.StartOnceAsync();
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task Clients_log_in_with_keytabs_and_tickets_and_are_authorized_by_their_short_names()

@@ -13,8 +13,9 @@ public sealed class FirstProgramTests
     [Fact]
     public Task The_Java_program_reads_what_it_wrote()
     {
-        var classPath = Environment.GetEnvironmentVariable("FASTLOG_TEST_KAFKA_CLASSPATH")
-            ?? throw new MissingProgramException("Kafka's Java client (FASTLOG_TEST_KAFKA_CLASSPATH)");
+        var classPath = Environment.GetEnvironmentVariable("FASTLOG_TEST_KAFKA_CLASSPATH");
+        Needs.That(
+            classPath is not null, "Kafka's Java client is missing. Set FASTLOG_TEST_KAFKA_CLASSPATH to its jars.");
         return AssertReadsAsync(
             "java", "Hello.java", source => Task.FromResult<string[]>(["java", "-cp", classPath, source]));
     }

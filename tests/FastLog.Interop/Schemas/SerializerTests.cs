@@ -5,6 +5,7 @@ using Confluent.Kafka;
 using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
 using FastLog.Interop.Harness;
+using FastLog.Testing.Programs;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using Newtonsoft.Json.Linq;
@@ -39,9 +40,13 @@ public sealed class SerializerTests(SerializerTests.Registry registry) : IClassF
         await CheckDotnetReadingAsync(records);
     }
 
-    [PythonFact]
+    [Fact]
     public async Task Confluent_for_python_writes_and_reads_and_javascript_reads_it_too()
     {
+        Needs.That(
+            File.Exists(Python),
+            "Confluent's serializers for Python are missing. Install micromamba and run tools/test.sh, or set "
+                + "FASTLOG_TEST_PYTHON to a Python with confluent-kafka[avro,json,protobuf]==2.14.0.");
         var script = Path.Combine(TestRunPaths.Serializers, "confluent.py");
         var records = await WriteAsync(RunAsync, "python");
 
@@ -189,13 +194,6 @@ public sealed class SerializerTests(SerializerTests.Registry registry) : IClassF
             Broker = await BrokerProcess.StartAsync($"schema.registry.listeners={Url}");
 
         public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
-    }
-
-    private sealed class PythonFactAttribute : FactAttribute
-    {
-        public PythonFactAttribute() => Skip = File.Exists(Python)
-            ? null
-            : "There is no Python with Confluent's serializers; tools/test.sh says how to get one.";
     }
 
     private sealed record Sent(string Topic, string Format, string Hex);

@@ -38,14 +38,14 @@ public sealed class DrillTests(AzuriteServer azurite) : IClassFixture<AzuriteSer
         SaslPassword = "its password",
     };
 
-    [MinioFact]
+    [Fact]
     public async Task After_all_nodes_were_wiped_one_command_lets_an_application_go_on_where_it_was()
     {
         await using var minio = await MinioServer.StartAsync();
         await DrillAsync(minio.Settings("drill"));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task The_application_goes_on_from_a_store_in_Azure_too() =>
         await DrillAsync(AzuriteServer.Settings("drill", await azurite.GetPortAsync()));
 

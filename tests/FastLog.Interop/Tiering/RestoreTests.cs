@@ -14,7 +14,7 @@ public sealed class RestoreTests
     private const int PartitionsCount = 2;
     private const int RecordsCount = 2000;
 
-    [MinioFact]
+    [Fact]
     public async Task Kcat_reads_all_uploaded_records_and_writes_behind_them_after_all_nodes_were_wiped()
     {
         await using var minio = await MinioServer.StartAsync();

@@ -13,7 +13,7 @@ public sealed class TieredStorageTests(SharedMinio minio) : IClassFixture<Shared
 {
     private const string Secrets = $"{MinioServer.KeyId}|{MinioServer.Secret}|X-Amz-";
 
-    [MinioFact]
+    [Fact]
     public async Task Kcat_and_log_dump_read_what_only_the_bucket_holds()
     {
         var server = await minio.GetAsync();
@@ -59,7 +59,7 @@ public sealed class TieredStorageTests(SharedMinio minio) : IClassFixture<Shared
         static bool IsCommitted(int number) => number / 20 is not (1 or 3);
     }
 
-    [MinioFact]
+    [Fact]
     public async Task Writes_go_on_and_the_disk_keeps_them_while_the_store_throttles_or_hangs()
     {
         var server = await minio.GetAsync();
@@ -92,7 +92,7 @@ public sealed class TieredStorageTests(SharedMinio minio) : IClassFixture<Shared
         Assert.DoesNotMatch(Secrets, broker.Process.Output.ToString());
     }
 
-    [MinioFact]
+    [Fact]
     public async Task Refused_credentials_are_shown_nowhere()
     {
         const string key = "fastlog.remote.storage.s3.secret.access.key";

@@ -1,3 +1,5 @@
+using FastLog.Testing.Programs;
+
 namespace FastLog.Records.Tests;
 
 /// <summary>
@@ -22,6 +24,13 @@ internal static class TestCodecs
     public static IEnumerable<ICompressionCodec> All => ByName.Values;
 
     public static ICompressionCodec Named(string name) => ByName[name];
+
+    /// <summary>Call it outside of a property, which would report the skip as a failure.</summary>
+    public static void NeedLibraries()
+    {
+        Needs.Library("liblz4.so.1", "liblz4-1");
+        Needs.Library("libzstd.so.1", "libzstd1");
+    }
 
     public static byte[] Pack(this ICompressionCodec codec, ReadOnlySpan<byte> plain, int? level = null)
     {

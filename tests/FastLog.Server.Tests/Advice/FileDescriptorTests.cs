@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using FastLog.Network;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Server.Tests.Advice;
 
@@ -74,6 +75,7 @@ public sealed class FileDescriptorTests
             $"--nofile={filesMax}", Checkout.Executable, "server",
             .. properties.SelectMany(property => new[] { "--override", property }),
         ];
+        Needs.Program("prlimit");
         return Process.Start(new ProcessStartInfo("prlimit", arguments) { RedirectStandardOutput = true })!;
     }
 }

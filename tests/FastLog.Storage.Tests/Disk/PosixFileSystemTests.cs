@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FastLog.Testing.Programs;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Storage.Tests;
@@ -125,8 +126,15 @@ public sealed class PosixFileSystemTests : IDisposable
         Assert.NotNull(free);
     }
 
-    private static Process StartKafka(string path) =>
-        Process.Start(new ProcessStartInfo("perl", ["-e", TakeRecordLock, path]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+    private static Process StartKafka(string path)
+    {
+        Needs.Program("perl");
+        return Process.Start(new ProcessStartInfo("perl", ["-e", TakeRecordLock, path])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+    }
 
     private static void End(Process process)
     {

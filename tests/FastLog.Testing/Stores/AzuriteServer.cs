@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Testing.Stores;
 
@@ -23,10 +24,6 @@ public sealed class AzuriteServer : IAsyncLifetime
     public AzuriteServer() => _port = new(StartAsync);
 
     public static string Key { get; } = Convert.ToBase64String("the made-up key of the tests"u8);
-
-    /// <summary>Null when there is the program.</summary>
-    public static string? WhySkipped =>
-        File.Exists(Script) ? null : "There is no Azurite; run npm ci in tests/azurite.";
 
     /// <summary>A broker's properties for this store, as <c>key=value</c>.</summary>
     /// <param name="prefix">Keeps tests apart that share the server.</param>
@@ -71,6 +68,8 @@ public sealed class AzuriteServer : IAsyncLifetime
 
     private async Task<int> StartAsync()
     {
+        Needs.Program("node");
+        Needs.That(File.Exists(Script), "Azurite is missing. Run npm ci in tests/azurite.");
         string[] arguments =
         [
             Script, "--blobHost", "127.0.0.1", "--blobPort", "0", "--disableTelemetry", "--inMemoryPersistence",

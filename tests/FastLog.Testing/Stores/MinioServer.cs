@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using FastLog.Testing.Programs;
 
 namespace FastLog.Testing.Stores;
 
@@ -58,14 +59,13 @@ public sealed class MinioServer : IAsyncDisposable
     public static string Program { get; } = Environment.GetEnvironmentVariable("FASTLOG_TEST_MINIO")
         ?? Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../minio/bin/minio"));
 
-    /// <summary>Null when there is the program.</summary>
-    public static string? WhySkipped =>
-        File.Exists(Program) ? null : "There is no MinIO; tools/test.sh says how to get it.";
-
     public int Port { get; }
 
     public static async Task<MinioServer> StartAsync()
     {
+        Needs.That(
+            File.Exists(Program),
+            "MinIO is missing. Install micromamba and run tools/test.sh, or set FASTLOG_TEST_MINIO to its path.");
         var server = new MinioServer();
         try
         {

@@ -34,11 +34,12 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        _store.Dispose();
-        await _proxy.DisposeAsync();
+        // A skipped test has opened neither.
+        _store?.Dispose();
+        await (_proxy?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_throttled_request_fails_and_is_not_sent_again()
     {
         _proxy.Fault = _ => Error(503, "ServerBusy");
@@ -48,7 +49,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         Assert.Equal(RequestsOf(_store, None).Length, _proxy.Requests.Count);
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_large_object_goes_in_blocks_and_only_a_throttled_one_is_sent_again()
     {
         _proxy.Fault = _ => _proxy.Requests.Count == 1 ? Error(503, "ServerBusy") : StoreFault.None;
@@ -60,7 +61,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         Assert.Equal(Large, await _store.GetAsync("b", None));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task Blocks_that_do_not_add_up_to_the_checksum_leave_no_object()
     {
         await AssertFailsAsync(
@@ -71,7 +72,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await Assert.ThrowsAsync<FileNotFoundException>(() => _store.GetAsync("b", None));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task The_server_refuses_a_byte_that_changed_on_the_network()
     {
         var config = ConfigOf(_settings);
@@ -83,7 +84,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         Assert.Equal([Name], await ListAllAsync(store));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_request_that_hangs_can_be_cancelled()
     {
         _proxy.Fault = _ => StoreFault.Hang;
@@ -96,7 +97,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await Assert.AllAsync(hanging, request => Assert.ThrowsAnyAsync<OperationCanceledException>(() => request));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task Half_a_body_is_a_failure()
     {
         _proxy.Fault = _ => StoreFault.CutBody;
@@ -104,7 +105,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await Assert.AllAsync(RequestsOf(_store, None)[..3], read => AssertFailsAsync(read, "before the whole answer"));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task The_start_of_an_object_is_not_taken_for_a_range()
     {
         _proxy.Fault = _ => Answer(200, new string('a', 1000));
@@ -112,7 +113,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await AssertFailsAsync(() => _store.ReadAsync(Name, 10, new byte[10], None), "ignores the range");
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_missing_container_is_neither_a_missing_object_nor_an_empty_listing()
     {
         using var store = Open([.. _settings, $"{TieringConfig.UrlKey}=azure://{AzuriteServer.Account}/missing"]);
@@ -120,7 +121,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await AssertAllFailAsync(store, "404 ContainerNotFound. Create the container");
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task Wrong_and_missing_credentials_are_named_by_their_key()
     {
         using var wrong = Open([.. _settings, $"{AzureConfig.AccountKey}=AAAA"]);
@@ -132,7 +133,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         Assert.Contains(AzureConfig.IdentityKey, refusal.Message);
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_SAS_for_the_container_allows_what_it_names()
     {
         using var reader = OpenWithSas("rl");
@@ -146,7 +147,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await Assert.AllAsync(RequestsOf(reader, None)[3..], change => AssertFailsAsync(change, "The SAS must allow"));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_web_server_that_agrees_to_everything_is_no_store()
     {
         using var fresh = Open(_settings);
@@ -156,7 +157,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await AssertAllFailAsync(_store, AzureFailure.NotAzure);
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_listing_starts_at_a_name_and_goes_on_after_an_empty_page()
     {
         _proxy.Fault = line => line.Contains("marker=next") ? Page("", "b", "c") : Page("next");
@@ -165,7 +166,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         Assert.Contains($"startFrom={_prefix}/b", Uri.UnescapeDataString(_proxy.Requests.First()));
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task A_hierarchical_namespace_is_refused()
     {
         using var fresh = Open(_settings);
@@ -178,7 +179,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         await AssertFailsAsync(() => fresh.ListAsync("", null, None), "hierarchical namespace");
     }
 
-    [AzuriteFact]
+    [Fact]
     public async Task An_archived_object_is_not_taken_for_a_store_that_is_down()
     {
         _proxy.Fault = _ => Error(409, "BlobArchived");

@@ -30,11 +30,12 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        _store.Dispose();
-        await _proxy.DisposeAsync();
+        // A skipped test has opened neither.
+        _store?.Dispose();
+        await (_proxy?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_throttled_request_fails_and_is_not_sent_again()
     {
         _proxy.Fault = _ => StoreFault.SlowDown;
@@ -44,7 +45,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.Equal(RequestsOf(_store, None).Length, _proxy.Requests.Count);
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_request_that_hangs_can_be_given_up()
     {
         _proxy.Fault = _ => StoreFault.Hang;
@@ -57,7 +58,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await Assert.AllAsync(hanging, request => Assert.ThrowsAnyAsync<OperationCanceledException>(() => request));
     }
 
-    [MinioFact]
+    [Fact]
     public async Task Half_a_body_is_a_failure()
     {
         _proxy.Fault = _ => StoreFault.CutBody;
@@ -67,7 +68,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertFailsAsync(() => _store.ListAsync("", null, None), "before the whole answer");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task The_start_of_an_object_is_not_taken_for_a_range()
     {
         _proxy.Fault = _ => StoreFault.IgnoreRange;
@@ -75,7 +76,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertFailsAsync(() => _store.ReadAsync(Name, 10, new byte[10], None), "ignores the Range header");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_missing_bucket_is_neither_a_missing_object_nor_an_empty_listing()
     {
         using var store = Open([.. _settings, $"{TieringConfig.UrlKey}=s3://missing"]);
@@ -83,7 +84,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertAllFailAsync(store, "404 NoSuchBucket. Create the bucket");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task Wrong_credentials_are_named_by_their_key()
     {
         using var wrongSecret = Open([.. _settings, $"{S3Config.SecretKey}={MinioServer.Secret}2"]);
@@ -93,7 +94,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertAllFailAsync(wrongId, S3Config.KeyIdKey);
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_server_that_repeats_the_credentials_is_not_quoted()
     {
         _proxy.Fault = _ => StoreFault.Error(403, "AccessDenied", $"{MinioServer.KeyId} X-Amz-Signature=0123");
@@ -101,7 +102,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertAllFailAsync(_store, "403 AccessDenied");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_server_that_is_down_is_named()
     {
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -111,7 +112,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertAllFailAsync(store, $"{closed.LocalEndPoint}");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_web_server_that_agrees_to_everything_is_no_store()
     {
         _proxy.Fault = _ => new StoreFault.Answer(200, "<html><body>Welcome</body></html>");
@@ -120,7 +121,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertFailsAsync(() => _store.ListAsync("", null, None), "not one of S3");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task An_empty_page_does_not_end_a_listing()
     {
         _proxy.Fault = line => new StoreFault.Answer(
@@ -134,7 +135,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.Equal(["late"], await _store.ListAsync("", null, None));
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_delete_fails_when_one_object_stays()
     {
         _proxy.Fault = _ => new StoreFault.Answer(
@@ -147,7 +148,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
             "1 of 3 objects could not be deleted; c failed with Access");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task Objects_are_deleted_singly_where_they_cannot_be_at_once()
     {
         _proxy.Fault = line => line.StartsWith("POST") ? StoreFault.Error(501, "NotImplemented")
@@ -161,7 +162,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.Single(_proxy.Requests, line => line.StartsWith("POST"));
     }
 
-    [MinioFact]
+    [Fact]
     public async Task An_upload_that_the_server_checks_is_one_request()
     {
         await _store.PutAsync("t/0/b", BytesOf(100_000), None);
@@ -169,7 +170,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.Contains("x-amz-checksum-crc32c", Assert.Single(_proxy.Requests));
     }
 
-    [MinioFact]
+    [Fact]
     public async Task An_upload_is_read_back_from_a_server_that_refuses_checksums()
     {
         using var store = Open(_settings);
@@ -182,7 +183,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertChangeIsRefusedAsync(store);
     }
 
-    [MinioFact]
+    [Fact]
     public async Task The_checksum_comes_back_after_a_refusal_that_had_another_cause()
     {
         using var store = Open(_settings);
@@ -198,7 +199,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.All(_proxy.Requests.TakeLast(5), line => Assert.Matches("^PUT.*crc32c", line));
     }
 
-    [MinioFact]
+    [Fact]
     public async Task A_server_that_ignores_the_checksum_or_the_encryption_is_not_believed()
     {
         using var encrypted = Open([.. _settings, $"{S3Config.KmsKeyIdKey}={MinioServer.KmsKeyId}"]);
@@ -209,7 +210,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         await AssertFailsAsync(() => encrypted.PutAsync(Name, BytesOf(10), None), "has not encrypted");
     }
 
-    [MinioFact]
+    [Fact]
     public async Task Objects_are_encrypted_with_the_named_key_and_with_no_other()
     {
         using var store = Open([.. _settings, $"{S3Config.KmsKeyIdKey}={MinioServer.KmsKeyId}"]);
@@ -224,7 +225,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
         Assert.Throws<ConfigException>(() => Open($"{TieringConfig.UrlKey}=file:///a", $"{S3Config.KmsKeyIdKey}=k"));
     }
 
-    [MinioFact]
+    [Fact]
     public async Task An_archived_object_is_told_from_a_store_that_is_down()
     {
         _proxy.Fault = _ => StoreFault.Error(403, "InvalidObjectState");

@@ -1,10 +1,8 @@
-using System.Reflection;
 using FastLog.Metadata.Images;
 using FastLog.Records;
 using FastLog.Testing.Stores;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Stores;
-using Xunit.Sdk;
 using static FastLog.Tiering.Tests.Stores.StoreStand;
 
 namespace FastLog.Tiering.Tests.Stores;
@@ -17,7 +15,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
 
     public void Dispose() => _directory.Dispose();
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task An_object_is_read_whole_and_in_ranges(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -44,7 +42,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         }
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task Bytes_that_change_on_their_way_are_refused_and_leave_no_object(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -52,7 +50,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         await AssertChangeIsRefusedAsync(store);
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task An_object_may_be_empty_and_may_be_written_again(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -64,7 +62,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal(["t/0/a.start"], await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task A_missing_object_is_told_from_a_short_one(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -80,7 +78,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         }
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task What_a_part_throws_is_thrown_on_and_leaves_no_object(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -97,7 +95,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Empty(await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task A_write_that_is_given_up_leaves_no_object(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -122,7 +120,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         }
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task Names_are_listed_in_ordinal_order_by_prefix_and_behind_a_name(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -142,7 +140,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Empty(await ListAllAsync(store, "u/0/"));
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task More_objects_than_a_page_holds_are_listed_and_deleted(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -156,7 +154,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal(names[1000..], await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task Deleting_what_is_not_there_is_no_failure(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -169,7 +167,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal(["t/0/b"], await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), S3Data, AzureData]
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
     public async Task A_topic_with_the_longest_name_has_a_folder(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -186,18 +184,4 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         "s3" => Open((await minio.GetAsync()).Settings($"a b+c=ü/{Guid.NewGuid():N}")),
         _ => Open(AzuriteServer.Settings($"a b+c=ü/{Guid.NewGuid():N}", await azurite.GetPortAsync())),
     };
-
-    private sealed class AzureDataAttribute : DataAttribute
-    {
-        public AzureDataAttribute() => Skip = AzuriteServer.WhySkipped;
-
-        public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [["azure"]];
-    }
-
-    private sealed class S3DataAttribute : DataAttribute
-    {
-        public S3DataAttribute() => Skip = MinioServer.WhySkipped;
-
-        public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [["s3"]];
-    }
 }

@@ -1,1 +1,0 @@
-[assembly: TestFramework("FastLog.Testing.Programs.SkippingFramework", "FastLog.Testing")]
