@@ -11,17 +11,14 @@ namespace FastLog.WebConsole.Tests;
 [Trait("Speed", "Slow")]
 public sealed class BrowserTests
 {
-    public static TheoryData<string> Specs =>
-        new(Directory.GetFiles(Metadata("BrowserPath"), "*.spec.js").Select(path => Path.GetFileName(path)));
-
-    [Theory]
-    [MemberData(nameof(Specs))]
-    public async Task The_console_works_in_a_browser(string spec)
+    // One run takes all spec files, so that Playwright and Chromium start once. Its output names the cases that fail.
+    [Fact]
+    public async Task The_console_works_in_a_browser()
     {
-        MissingProgramException.ThrowIfMissing("chromium");
-        MissingProgramException.ThrowIfMissing("node");
+        Needs.Program("chromium");
+        Needs.Program("node");
         using var playwright = Process.Start(
-            new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test", spec])
+            new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test"])
             {
                 WorkingDirectory = Metadata("BrowserPath"),
                 RedirectStandardOutput = true,

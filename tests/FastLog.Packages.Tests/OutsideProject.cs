@@ -35,6 +35,8 @@ public sealed class OutsideProject
     public Dictionary<string, string> Environment { get; } = new()
     {
         ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
+        // The garbage of MSBuild and the compiler dies young, so rarer collections do less work.
+        ["DOTNET_GCgen0size"] = "0x10000000",
         ["DOTNET_NOLOGO"] = "1",
         ["DOTNET_TieredPGO"] = "0",
         ["MSBUILDDISABLENODEREUSE"] = "1",

@@ -49,7 +49,7 @@ class User {
     await expect(this.dialog).toHaveText([]);
   }
 
-  /** Takes screenshots in both themes and at a phone's width, which the page must fit; axe judges both themes. */
+  /** Shows the page in both themes and at a phone's width, which it must fit; axe judges both themes. */
   async inspect(name) {
     const { page } = this;
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
@@ -67,8 +67,12 @@ class User {
         );
         expect(faults, `${name}, ${look}`).toEqual([]);
       }
-      await page.screenshot({ path: `${artifacts}/console-screenshots/${name}-${look}.png` });
+      if (process.env.FASTLOG_TEST_SCREENSHOTS) {
+        await page.screenshot({ path: `${artifacts}/console-screenshots/${name}-${look}.png` });
+      }
     }
+    // The page may react to its new size as late as the next frame.
+    await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
     const clipped = () =>
       [...document.querySelectorAll(".scroll, td")]
         .filter((box) => box.scrollWidth > box.clientWidth + 1)

@@ -18,7 +18,7 @@ public sealed class CommandBroker : IAsyncLifetime
 
     /// <inheritdoc/>
     public async ValueTask InitializeAsync() =>
-        _broker = await BrokerProcess.StartAsync("group.initial.rebalance.delay.ms=0", "num.partitions=1");
+        _broker = await BrokerProcess.StartInMemoryAsync("group.initial.rebalance.delay.ms=0", "num.partitions=1");
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await Broker.DisposeAsync();

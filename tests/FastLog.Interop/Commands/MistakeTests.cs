@@ -9,7 +9,7 @@ public sealed class MistakeTests
     [Fact]
     public async Task They_are_refused_with_their_cause()
     {
-        await using var broker = await BrokerProcess.StartAsync(
+        await using var broker = await BrokerProcess.StartInMemoryAsync(
             "http.listeners=http://127.0.0.1:0", "offsets.topic.num.partitions=1");
         var http = await MetricsTests.AddressAsync(broker);
         await RefusedAsync("group describe g", "GROUP_ID_NOT_FOUND");

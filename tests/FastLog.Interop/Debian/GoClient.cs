@@ -45,6 +45,8 @@ internal sealed class GoClient(string name, string library)
                 ["GO111MODULE"] = "off",
                 ["GOPATH"] = $"{TestRunPaths.Repository}/artifacts/{name}/usr/share/gocode:/usr/share/gocode",
                 ["GOCACHE"] = $"{output}/cache",
+                // The compiler lives for a second or two, so collecting its garbage is mostly wasted work.
+                ["GOGC"] = "800",
             });
         return program;
     }

@@ -2,8 +2,8 @@ using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Groups;
 
-/// <summary>The broker that a class of group tests shares.</summary>
-public sealed class GroupBroker : IAsyncLifetime
+/// <summary>The broker that the classes of group tests share.</summary>
+public sealed class GroupBroker(SharedBrokers brokers) : IAsyncLifetime
 {
     private BrokerProcess? _broker;
 
@@ -11,8 +11,8 @@ public sealed class GroupBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync(GroupStand.BrokerProperties);
+    public async ValueTask InitializeAsync() => _broker = await brokers.GetAsync(GroupStand.BrokerProperties);
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await Broker.DisposeAsync();
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

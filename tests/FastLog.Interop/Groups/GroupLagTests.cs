@@ -26,7 +26,7 @@ public sealed class GroupLagTests(ITestOutputHelper output)
     [InlineData("consumer")]
     public async Task The_lag_shown_is_the_lag_there_is(string protocol)
     {
-        await using BrokerProcess broker = await BrokerProcess.StartAsync(GroupStand.BrokerProperties);
+        await using BrokerProcess broker = await BrokerProcess.StartInMemoryAsync(GroupStand.BrokerProperties);
         await using WireClient wire = await WireClient.OpenAsync(broker.Port);
         Assert.Equal(WireErrors.None, await wire.CreateTopicAsync(Topic, Partitions));
         using Process consumer = StartConsumer(broker, protocol);

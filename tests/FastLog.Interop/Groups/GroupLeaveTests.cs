@@ -13,7 +13,7 @@ public sealed class GroupLeaveTests
     [Fact]
     public async Task Told_to_end_twice_it_leaves_all_the_same()
     {
-        await using BrokerProcess broker = await BrokerProcess.StartAsync(GroupStand.BrokerProperties);
+        await using BrokerProcess broker = await BrokerProcess.StartInMemoryAsync(GroupStand.BrokerProperties);
         await using WireClient wire = await WireClient.OpenAsync(broker.Port);
         Assert.Equal(WireErrors.None, await wire.CreateTopicAsync(Name, 2));
         for (int round = 0; round < 3; round++)

@@ -14,7 +14,7 @@ public sealed class GroupRecordsTests(ITestOutputHelper output)
     [Fact]
     public async Task Files_of_the_offsets_topic_hold_Kafkas_records()
     {
-        await using BrokerProcess broker = await BrokerProcess.StartAsync(GroupStand.BrokerProperties);
+        await using BrokerProcess broker = await BrokerProcess.StartInMemoryAsync(GroupStand.BrokerProperties);
         long[] classic = await ReadAndLeaveAsync(broker, GroupClient.KafkaJs, "classic");
         long[] consumer = await ReadAndLeaveAsync(broker, GroupClient.PlatformaticConsumer, "consumer");
         Assert.Equal(0, await broker.TerminateAsync());

@@ -15,11 +15,15 @@ internal sealed class BrokerProcess : IAsyncDisposable
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(60);
 
-    private readonly DataDirectory _data = new();
+    private readonly DataDirectory _data;
     private readonly string[] _arguments;
     private Process _process = new();
 
-    private BrokerProcess(Func<BrokerProcess, string[]> arguments) => _arguments = arguments(this);
+    private BrokerProcess(Func<BrokerProcess, string[]> arguments, bool isInMemory = false)
+    {
+        _data = new DataDirectory(isInMemory);
+        _arguments = arguments(this);
+    }
 
     /// <summary>The runtime that these tests run on: an executable looks for one in well-known places only.</summary>
     public static string DotnetRoot { get; } =
@@ -54,6 +58,13 @@ internal sealed class BrokerProcess : IAsyncDisposable
     /// <c>http.listeners</c> is among them.</param>
     public static Task<BrokerProcess> StartAsync(params string[] overrides) =>
         LaunchAsync(new BrokerProcess(broker => Arguments(broker.Port, broker.Data.Path, overrides)));
+
+    /// <summary>
+    /// Starts a broker as <see cref="StartAsync"/> does, with its data in memory. A test that kills its broker needs a
+    /// disk: in memory a sync takes no time, so a kill would hardly ever interrupt one.
+    /// </summary>
+    public static Task<BrokerProcess> StartInMemoryAsync(params string[] overrides) =>
+        LaunchAsync(new BrokerProcess(broker => Arguments(broker.Port, broker.Data.Path, overrides), isInMemory: true));
 
     /// <summary>Starts a broker as <see cref="StartAsync"/> does, with a properties file and nothing else.</summary>
     /// <param name="properties">The file's text, for the broker's port and directory.</param>

@@ -4,7 +4,10 @@ namespace FastLog.Interop.Harness;
 internal sealed class DataDirectory : IDisposable
 {
     /// <summary>Makes the folder.</summary>
-    public DataDirectory() => Path = Directory.CreateTempSubdirectory("fastlog-interop-").FullName;
+    /// <param name="isInMemory">Whether it lies in memory, where the machine has room.</param>
+    public DataDirectory(bool isInMemory = false) => Path = isInMemory
+        ? new ScratchDirectory(isInMemory: true).Path
+        : Directory.CreateTempSubdirectory("fastlog-interop-").FullName;
 
     /// <summary>Where it lies.</summary>
     public string Path { get; }

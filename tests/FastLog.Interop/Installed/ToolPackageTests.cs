@@ -22,7 +22,11 @@ public sealed class ToolPackageTests
         ];
         await ExternalProgram.SucceedAsync(
             "dotnet",
-            ["pack", TestRunPaths.ServerProject, "-c", TestRunPaths.Configuration, "--no-build", "-o", package]);
+            [
+                // Nothing is compiled, so a second MSBuild process would only add its start.
+                "pack", TestRunPaths.ServerProject, "-c", TestRunPaths.Configuration, "--no-build", "-m:1",
+                "-o", package,
+            ]);
         await ExternalProgram.SucceedAsync(
             "env",
             [.. asNewUser, "dotnet", "tool", "install", "fastlog", "--source", package, "--tool-path",

@@ -11,7 +11,7 @@ public sealed class KafkaJsBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync(
+    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartInMemoryAsync(
         "auto.create.topics.enable=false",
         "log.initial.task.delay.ms=3600000"); // Scripts write records that are years old.
 

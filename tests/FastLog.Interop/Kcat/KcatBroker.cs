@@ -14,7 +14,8 @@ public sealed class KcatBroker : IAsyncLifetime
     internal BrokerProcess Broker => _broker ?? throw new InvalidOperationException("The broker is not started.");
 
     /// <inheritdoc/>
-    public async ValueTask InitializeAsync() => _broker = await BrokerProcess.StartAsync($"num.partitions={Partitions}");
+    public async ValueTask InitializeAsync() =>
+        _broker = await BrokerProcess.StartInMemoryAsync($"num.partitions={Partitions}");
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await Broker.DisposeAsync();

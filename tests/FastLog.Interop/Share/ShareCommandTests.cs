@@ -12,7 +12,7 @@ public sealed class ShareCommandTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _broker = await BrokerProcess.StartAsync(
+        _broker = await BrokerProcess.StartInMemoryAsync(
             "num.partitions=1", "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
         await LinesAsync(@"printf 'a\nb\nc\n' | $fastlog produce jobs");
     }

@@ -10,7 +10,7 @@ public sealed class TransactionTests
     [Fact]
     public async Task Kafkajs()
     {
-        await using var broker = await BrokerProcess.StartAsync();
+        await using var broker = await BrokerProcess.StartInMemoryAsync();
 
         var seen = await KafkaJsProgram.RunAsync("transactions", broker);
 
@@ -26,7 +26,7 @@ public sealed class TransactionTests
     [Fact]
     public async Task Confluent_kafka_copies_every_record_exactly_once()
     {
-        await using var broker = await BrokerProcess.StartAsync();
+        await using var broker = await BrokerProcess.StartInMemoryAsync();
 
         // Debian's Python has Debian's package; another one may come first on the path.
         var result = await ExternalProgram.SucceedAsync(
