@@ -273,35 +273,30 @@ internal sealed class BrokerCluster
     public void SetUp()
     {
         StartNodes();
+        CreateTopics();
+        StartClients();
+        Mistake.Provoke(new Provocations(_world, this));
+    }
+
+    /// <summary>Makes the topics that the plan's clients use.</summary>
+    public void CreateTopics()
+    {
         CreateTopic(Topic, Plan.PartitionsCount);
         if (Plan.HasGroup)
         {
             CreateTopic(InternalTopics.ConsumerOffsets, 1);
         }
+    }
 
-        for (var partition = 0; partition < Plan.PartitionsCount; partition++)
+    /// <summary>Starts the plan's clients and the added ones, unless they run.</summary>
+    public void StartClients()
+    {
+        if (_producers.Count == 0)
         {
-            var index = partition;
-            AddProducer(index, isAcksAll: true);
-            AddProducer(index, isAcksAll: _world.Happens(0.5));
-            if (Plan.HasPipelines)
-            {
-                AddClient((world, id) => new PipeliningProducer(world, this, id, Topic, index));
-            }
-
-            if (Tiers is null)
-            {
-                AddClient((world, id) => new LogReader(world, this, id, Topic, index));
-            }
-        }
-
-        if (Plan.HasGroup)
-        {
-            AddClient((world, id) => new OffsetCommitter(world, this, id));
+            AddPlannedClients();
         }
 
         _clients.ForEach(client => client.Start());
-        Mistake.Provoke(new Provocations(_world, this));
     }
 
     /// <summary>Lets time pass until nothing lacks, and fails when that takes too long.</summary>
@@ -354,6 +349,18 @@ internal sealed class BrokerCluster
             .Where(check => check.Status != HealthStatus.Ok)
             .Select(check => $"health of broker {broker.Id} says \"{check.Name}: {check.Reason}\"")).FirstOrDefault();
 
+    /// <summary>The checked partitions and their replicas in words.</summary>
+    public string Describe() => string.Join("; ", _checks.Keys.Select(key =>
+    {
+        var (topic, index) = key;
+        var partition = Brokers[0].Image.FindTopic(topic)?.FindPartition(index);
+        var replicas = Brokers.Select(broker => broker.Replicas?.FindReadable(topic, index) is { } found
+            ? $"{broker.Id}: {found.HighWatermark} of {found.Log.LogEndOffset} in epoch {found.LeaderEpoch}"
+            : $"{broker.Id}: nothing");
+        var state = partition is null ? "unknown" : Describe(partition);
+        return $"{topic}-{index} is {state} ({string.Join(", ", replicas)})";
+    }));
+
     private void NotePartitions()
     {
         foreach (var topic in Image.Topics)
@@ -367,6 +374,30 @@ internal sealed class BrokerCluster
                     _world.History.Note($"{topic.Name}-{Plan.NameOf(index)} is {Describe(partition)}");
                 }
             }
+        }
+    }
+
+    private void AddPlannedClients()
+    {
+        for (var partition = 0; partition < Plan.PartitionsCount; partition++)
+        {
+            var index = partition;
+            AddProducer(index, isAcksAll: true);
+            AddProducer(index, isAcksAll: Plan.IsAcksAll || _world.Happens(0.5));
+            if (Plan.HasPipelines)
+            {
+                AddClient((world, id) => new PipeliningProducer(world, this, id, Topic, index));
+            }
+
+            if (Tiers is null)
+            {
+                AddClient((world, id) => new LogReader(world, this, id, Topic, index));
+            }
+        }
+
+        if (Plan.HasGroup)
+        {
+            AddClient((world, id) => new OffsetCommitter(world, this, id));
         }
     }
 
@@ -385,17 +416,6 @@ internal sealed class BrokerCluster
 
         return null;
     }
-
-    private string Describe() => string.Join("; ", _checks.Keys.Select(key =>
-    {
-        var (topic, index) = key;
-        var partition = Brokers[0].Image.FindTopic(topic)?.FindPartition(index);
-        var replicas = Brokers.Select(broker => broker.Replicas?.FindReadable(topic, index) is { } found
-            ? $"{broker.Id}: {found.HighWatermark} of {found.Log.LogEndOffset} in epoch {found.LeaderEpoch}"
-            : $"{broker.Id}: nothing");
-        var state = partition is null ? "unknown" : Describe(partition);
-        return $"{topic}-{index} is {state} ({string.Join(", ", replicas)})";
-    }));
 
     private void CheckLogs()
     {

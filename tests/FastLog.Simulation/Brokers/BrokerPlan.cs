@@ -43,6 +43,9 @@ internal sealed record BrokerPlan
     /// <summary>Whether each partition has a producer with several batches in flight.</summary>
     public bool HasPipelines { get; init; }
 
+    /// <summary>Whether both producers of a partition use acks=all. Otherwise the second draws its acks.</summary>
+    public bool IsAcksAll { get; init; }
+
     /// <summary>The feature transaction.version.</summary>
     public short TransactionVersion { get; init; } = 2;
 

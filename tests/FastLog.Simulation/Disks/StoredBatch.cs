@@ -14,6 +14,8 @@ internal sealed class StoredBatch(RecordBatchHeader header, ReadOnlyMemory<byte>
 
     public long NextOffset => header.NextOffset;
 
+    public long ProducerId => header.ProducerId;
+
     public int SizeBytes => bytes.Length;
 
     public bool IsSound => header.Magic == 2 && new RecordBatchView(bytes.Span).IsCrcValid;
