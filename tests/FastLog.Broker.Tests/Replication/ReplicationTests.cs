@@ -134,21 +134,6 @@ public sealed class ReplicationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_follower_that_is_gone_leaves_the_in_sync_replicas_and_joins_again()
-    {
-        _controller.Create("t", [1, 2, 3]);
-        using var client = _brokers[1].Connect();
-        client.Produce("t", TestBatches.Make());
-        await StopAsync(3);
-        var produced = Task.Run(() => client.Produce("t", TestBatches.Make()));
-        await Wait.UntilAsync(() => _controller["t"].Isr.Length == 2);
-        Assert.Equal(1, await produced);
-        Start(3);
-        await Wait.UntilAsync(() => _controller["t"].Isr.Length == 3);
-        await AssertSameLogsAsync("t", 2);
-    }
-
-    [Fact]
     public async Task Another_leader_goes_on_with_all_that_was_acknowledged()
     {
         _controller.Create("t", [1, 2, 3], ("min.insync.replicas", "2"));

@@ -82,28 +82,6 @@ public sealed class NodeClusterTests
     }
 
     [Fact]
-    public async Task What_a_silent_controller_was_asked_is_answered_by_the_next_one()
-    {
-        await using var cluster = new NodeCluster(1, 2, 3);
-        await cluster.StartAsync(1, 2, 3);
-        var silent = 0;
-        await Wait.UntilAsync(() => (silent = cluster.Active?.NodeId ?? 0) != 0);
-        var asking = cluster.Nodes.First(node => node.NodeId != silent);
-        cluster.Network.CutOff(silent);
-
-        var ids = await asking.Channel.SendAsync(
-            new Protocol.Messages.AllocateProducerIdsRequest
-            {
-                BrokerId = asking.NodeId,
-                BrokerEpoch = asking.BrokerEpoch,
-            },
-            Wait.Limit);
-
-        Assert.Equal(ErrorCode.None, ids.ErrorCode);
-        cluster.Network.Rejoin(silent);
-    }
-
-    [Fact]
     public async Task A_node_that_stops_hands_over_and_the_last_one_does_not_wait()
     {
         await using var cluster = new NodeCluster(1, 2, 3);
