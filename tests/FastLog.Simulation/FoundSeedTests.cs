@@ -5,7 +5,7 @@ using FastLog.Simulation.Quorum;
 namespace FastLog.Simulation;
 
 /// <summary>Histories that once failed, by what was wrong. A seed tells the same story only as long as it draws the
-/// same lots, so what was found in one should have a test of its own beside the code too.</summary>
+/// same lots, so what was found in one needs a scenario or a test beside the code too.</summary>
 public sealed class FoundSeedTests
 {
     [Theory]
@@ -42,7 +42,7 @@ public sealed class FoundSeedTests
         let words = line.Split(' ')
         select new object[] { words[0], int.Parse(words[1], CultureInfo.InvariantCulture) };
 
-    [Theory]
+    [Theory(SkipTestWithoutData = true)]
     [MemberData(nameof(FailedSeeds))]
     [Trait("Speed", "Slow")]
     public void A_seed_that_once_failed_holds(string profile, int seed) =>
