@@ -6,8 +6,6 @@ namespace FastLog.Simulation.Tiering;
 /// <summary>A bucket. It loses nothing by itself; faults are on the <see cref="StoreWire"/>.</summary>
 internal sealed class SimulatedStore(SimulatedWorld world)
 {
-    private const int PageCountMax = 20;
-
     private readonly HashSet<string> _lost = [];
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
 
@@ -15,6 +13,12 @@ internal sealed class SimulatedStore(SimulatedWorld world)
     public event Action<IReadOnlyList<string>>? Deleting;
 
     public StoreWeather Weather { get; set; } = StoreWeather.Calm;
+
+    /// <summary>How many names one page of a listing has.</summary>
+    public int PageCountMax { get; set; } = 20;
+
+    /// <summary>A deletion fails when it comes to this object. The objects before it are deleted.</summary>
+    public string? Undeletable { get; set; }
 
     public IEnumerable<string> Names => _objects.Keys;
 

@@ -68,7 +68,16 @@ internal sealed class StoreWire(
     {
         watch.OnChange(machine, names[0]);
         var asked = names.Where(mistake.Deletes).ToList();
-        return AskAsync(() => _store.Delete(machine.Id, asked), cancellation);
+        return _store.Undeletable is { } refused && asked.Contains(refused)
+            ? DeleteUpToAsync(refused)
+            : AskAsync(() => _store.Delete(machine.Id, asked), cancellation);
+
+        async Task DeleteUpToAsync(string last)
+        {
+            await AskAsync(() => _store.Delete(machine.Id, asked.TakeWhile(name => name != last)), cancellation);
+            world.History.Note($"the store fails to delete {last}");
+            throw new IOException("500 InternalError");
+        }
     }
 
     public void Dispose()

@@ -1,0 +1,94 @@
+using FastLog.Client;
+using FastLog.Hosting.Mirrors;
+using FastLog.Metadata.Images;
+using FastLog.Operations.Mirrors;
+using FastLog.Protocol;
+using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Mirrors;
+
+namespace FastLog.Simulation.Scenarios;
+
+/// <summary>A mirror between two sites of a scenario, run by the operations behind <c>fastlog mirror</c>.</summary>
+internal sealed class ScriptedMirror
+{
+    private const string Name = "standby";
+
+    private readonly Scenario _standby;
+    private readonly OperatorMachine _machine;
+    private readonly MirrorLink _link;
+
+    private ScriptedMirror(Scenario source, Scenario standby)
+    {
+        _standby = standby;
+        _machine = new OperatorMachine(source.World, source.Cluster, id: 300);
+        _machine.Start();
+        _link = new(Name, _machine.Connect(standby.Cluster), _machine.Connect(source.Cluster))
+        {
+            Time = _machine.Clock,
+        };
+    }
+
+    /// <summary>Starts both sites, and mirrors the source's topic to all brokers of the standby. Broker 1 leads the
+    /// copy and runs the sync, twice a second.</summary>
+    public static ScriptedMirror Start(Scenario source, Scenario standby)
+    {
+        source.StartCluster();
+        foreach (var broker in standby.Cluster.Brokers)
+        {
+            broker.StartBeside = (server, loggers) => new BackgroundMirrors(server, loggers, broker.Clock);
+        }
+
+        standby.Cluster.StartNodes();
+        standby.Cluster.CreateTopic(InternalTopics.ConsumerOffsets, 1);
+        var mirror = new ScriptedMirror(source, standby);
+        mirror.Run(() => mirror.CreateAsync(source.Cluster));
+        standby.Await(() => standby.Cluster.Brokers.All(broker => standby.LogOf(broker.Id) is not null));
+        standby.MoveLeadership(1);
+        return mirror;
+    }
+
+    /// <summary>What the mirror's status and the cluster's health say now.</summary>
+    public MirrorStatus AskStatus()
+    {
+        MirrorStatus? status = null;
+        Run(async () => status = MirrorStatus.Of(await _link.Here.DescribeMirrorAsync(Name)));
+        _standby.World.History.Note($"MIRROR lags {status!.LagMs} ms, and was compared {status.ComparedMs} ms ago");
+        return status!;
+    }
+
+    /// <summary>Waits until the copy has no lag, and a comparison that began after this call has vouched for it.
+    /// </summary>
+    public void AwaitInSync()
+    {
+        var sinceMs = _standby.World.NowMs;
+        _standby.Cluster.RunUntilNothingLacks(() => AskStatus() is var status
+            && status is { IsHealthy: true, LagRecords: 0, LagMs: 0 }
+            && status.ComparedMs < _standby.World.NowMs - sinceMs
+                ? null
+                : $"the mirror is not in sync: {status} {string.Join("; ", status.Problems)}");
+    }
+
+    private async Task CreateAsync(BrokerCluster source)
+    {
+        var replicasCount = (short)_standby.Cluster.Brokers.Count;
+        var settings = new MirrorSettings { SyncIntervalMs = 500, ReplicationFactor = replicasCount };
+        var change = new MirrorChange(MirrorAction.Create)
+        {
+            BootstrapServers = OperatorMachine.AddressOf(source),
+            Notes = [settings.ToNote()],
+        };
+        var plan = await MirrorPlan.MakeAsync(_link, settings, change, false, default);
+        await plan.CarryOutAsync(default);
+    }
+
+    private void Run(Func<Task> command)
+    {
+        var hasEnded = false;
+        _machine.Begin(async () =>
+        {
+            await command();
+            hasEnded = true;
+        });
+        _standby.Await(() => hasEnded, what: "the operator's command to end");
+    }
+}
