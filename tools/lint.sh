@@ -2,8 +2,8 @@
 # Holds C# files to .editorconfig with `dotnet format`. Its warnings count in every file. Its suggestions (braces, var,
 # a blank line after a block), 120 columns and a namespace that follows the folder count in new files only.
 #
-#   ./tools/lint.sh [PROJECT]          names what breaks a rule; exit code 1 when something does
-#   ./tools/lint.sh --mend [PROJECT]   mends what the formatter can, then names the rest
+#   ./tools/lint.sh [PROJECT...]          names what breaks a rule; exit code 1 when something does
+#   ./tools/lint.sh --mend [PROJECT...]   mends what the formatter can, then names the rest
 #
 # PROJECT is a folder such as src/FastLog.Storage; the default is everything. It must have been built in Release.
 set -uo pipefail
@@ -21,8 +21,18 @@ readonly rules=(IDE0007 IDE0011 IDE0040 IDE0065 IDE0161 IDE1006 IDE2003)
 
 mends=false
 [ "${1:-}" = --mend ] && mends=true && shift
-readonly folder=$(realpath --relative-to=. "${1:-.}")
-readonly workspace=$([ "$folder" = . ] && echo FastLog.sln || echo "$folder")
+mapfile -t folders < <(realpath --relative-to=. "${@:-.}")
+workspace=FastLog.sln
+only=()
+if [ "${folders[*]}" != . ]; then
+  # The formatter loads one workspace, so a solution filter names the projects.
+  mkdir -p artifacts
+  workspace=$(mktemp artifacts/lint-XXXXXX.slnf)
+  trap 'rm "$workspace"' EXIT
+  projects=$(for folder in "${folders[@]}"; do printf '"%s",' "$folder"/*.csproj; done)
+  echo "{ \"solution\": { \"path\": \"../FastLog.sln\", \"projects\": [${projects%,}] } }" >"$workspace"
+  only=(--include "${folders[@]/%//}")
+fi
 
 # Follows the old files through each commit, then through what is not committed yet. Git sees a move once it is staged.
 old_files() {
@@ -38,7 +48,7 @@ old_files() {
 
 new_files() {
   if git merge-base --is-ancestor "$rules_since" HEAD 2>/dev/null; then
-    git ls-files --cached --others --exclude-standard -- "$folder/*.cs" | grep -vxFf <(old_files) |
+    git ls-files --cached --others --exclude-standard -- "${folders[@]/%//*.cs}" | grep -vxFf <(old_files) |
       while read -r path; do [ -e "$path" ] && echo "$path"; done
   else
     echo "The rules for new files are not checked: this checkout lacks the git history that tells which are new." >&2
@@ -46,7 +56,7 @@ new_files() {
 }
 
 # Apart, because a plain `dotnet format` runs each style rule twice: as its own, and as an analyzer of the project.
-whitespace() { dotnet format whitespace "$folder" --folder --exclude artifacts '**/node_modules/' "$@" </dev/null; }
+whitespace() { dotnet format whitespace . --folder --exclude artifacts '**/node_modules/' "${only[@]}" "$@" </dev/null; }
 style() { dotnet format style "$workspace" --no-restore --diagnostics "${rules[@]}" "$@" </dev/null; }
 
 # Exit code 2 means findings, which suggestions in old files always are.
@@ -83,14 +93,14 @@ stray_namespaces() {
 
 mapfile -t new < <(new_files)
 if $mends; then
-  style
+  style "${only[@]}"
   [ "${#new[@]}" -eq 0 ] || style --severity info --include "${new[@]}"
   whitespace
 fi
 
 findings=$(
   formatter_findings whitespace
-  formatter_findings style --severity info
+  formatter_findings style --severity info "${only[@]}"
   [ "${#new[@]}" -eq 0 ] || { long_lines; stray_namespaces; }
 )
 [ -z "$findings" ] || { echo "$findings"; exit 1; }

@@ -67,14 +67,6 @@ public sealed class MistakeTests(ITestOutputHelper output)
 
     /// <param name="finding">What the check says whose task it is: another one may stumble over the same.</param>
     private void AssertNoticed<TMistake>(string finding)
-        where TMistake : Mistake, new()
-    {
-        // Always the same seeds: a test that fails says that a check went blind, not that luck was bad.
-        var failures = Histories.Run(1, HistoriesMax, static () => new TMistake(), finding);
-        var (seed, failure) = failures.FirstOrDefault(found => found.Value.Contains(finding, StringComparison.Ordinal));
-        Assert.True(
-            failure is not null,
-            $"{HistoriesMax} histories, and none of them tells: {finding}. But {string.Join('\n', failures.Take(5))}");
-        output.WriteLine($"seed {seed}: {failure}");
-    }
+        where TMistake : Mistake, new() => output.WriteLine(MistakeSearch.AssertNoticed(
+            typeof(TMistake).Name, HistoriesMax, seed => Histories.FindFailure(seed, new TMistake()), finding));
 }

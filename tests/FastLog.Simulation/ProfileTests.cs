@@ -59,9 +59,12 @@ public sealed class ProfileTests(ITestOutputHelper output)
             "loses power", "DAMAGE", "(records-repaired)",
         ];
 
-        var (seed, trace) = Enumerable.Range(1, SearchedSeedsMax)
-            .Select(seed => (Seed: seed, Trace: string.Join('\n', mixed.Trace(seed))))
-            .First(found => marks.All(mark => found.Trace.Contains(mark, StringComparison.Ordinal)));
+        var trace = "";
+        var seed = RememberedSeeds.OfTests.Find("one history has all kinds of faults", SearchedSeedsMax, tried =>
+        {
+            trace = string.Join('\n', mixed.Trace(tried));
+            return marks.All(mark => trace.Contains(mark, StringComparison.Ordinal));
+        });
 
         output.WriteLine($"seed {seed}");
         Assert.EndsWith("nothing failed", trace, StringComparison.Ordinal);
@@ -75,9 +78,10 @@ public sealed class ProfileTests(ITestOutputHelper output)
     {
         var branch = RareBranch.All.Single(one => one.Name == name);
 
-        Assert.Contains(
-            Enumerable.Range(1, SearchedSeedsMax),
-            seed => Profile.Find(branch.Profile)!.Trace(seed).Exists(branch.IsIn));
+        var found = RememberedSeeds.OfTests.Find(
+            name, SearchedSeedsMax, seed => Profile.Find(branch.Profile)!.Trace(seed).Exists(branch.IsIn));
+
+        output.WriteLine($"./tools/simulate.sh {branch.Profile} 1 {found}");
     }
 
     [Fact]

@@ -9,10 +9,11 @@ public sealed class TieredMistakeTests
     private const int HistoriesMax = 200;
 
     [Fact]
-    public void An_old_cluster_that_changes_the_store_is_noticed() => Assert.Contains(
-        Enumerable.Range(1, HistoriesMax)
-            .Select(seed => DisasterHistory.FindFailure(seed, recovery: Recovery.RestoreWithoutMark) ?? ""),
-        failure => failure.Contains("was replaced changes", StringComparison.Ordinal));
+    public void An_old_cluster_that_changes_the_store_is_noticed() => MistakeSearch.AssertNoticed(
+        nameof(Recovery.RestoreWithoutMark),
+        HistoriesMax,
+        seed => DisasterHistory.FindFailure(seed, recovery: Recovery.RestoreWithoutMark),
+        "was replaced changes");
 
     [Fact]
     public void A_segment_that_goes_before_it_is_uploaded_is_noticed() =>

@@ -19,7 +19,7 @@ public sealed class HostileBatchTests(HostileBroker fixture, ITestOutputHelper o
     private static readonly short[] Malformed = [WireErrors.CorruptMessage, WireErrors.InvalidRecord];
 
     /// <summary>Attributes of the four codecs.</summary>
-    public static TheoryData<short> Codecs => new(1, 2, 3, 4);
+    public static TheoryData<short> Codecs => [(short)1, (short)2, (short)3, (short)4];
 
     [Fact]
     public Task A_wrong_crc_is_a_corrupt_message() =>

@@ -9,31 +9,23 @@ internal static class HistoryRuns
     /// <param name="firstSeed">The first of them.</param>
     /// <param name="count">How many.</param>
     /// <param name="findFailure">Runs the history of a seed and tells what failed in it; null when nothing did.</param>
-    /// <param name="wanted">After a failure that tells this no further history is begun.</param>
     /// <param name="timeUp">No further history begins after it.</param>
     /// <returns>What failed, by seed.</returns>
     public static SortedDictionary<int, string> Run(
         int firstSeed,
         int count,
         Func<int, string?> findFailure,
-        string? wanted = null,
         CancellationToken timeUp = default)
     {
         var failures = new ConcurrentDictionary<int, string>();
         var begun = -1;
-        var isFound = false;
         void RunSome()
         {
-            while (!Volatile.Read(ref isFound) && !timeUp.IsCancellationRequested
-                && Interlocked.Increment(ref begun) is var next && next < count)
+            while (!timeUp.IsCancellationRequested && Interlocked.Increment(ref begun) is var next && next < count)
             {
                 if (findFailure(firstSeed + next) is { } failure)
                 {
                     failures[firstSeed + next] = failure;
-                    if (wanted is not null && failure.Contains(wanted, StringComparison.Ordinal))
-                    {
-                        Volatile.Write(ref isFound, true);
-                    }
                 }
             }
         }

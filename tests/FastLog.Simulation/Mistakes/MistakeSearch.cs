@@ -1,5 +1,4 @@
 using FastLog.Simulation.Brokers;
-using FastLog.Simulation.Machines;
 
 namespace FastLog.Simulation.Mistakes;
 
@@ -12,20 +11,25 @@ internal static class MistakeSearch
     /// <returns>The seed and its failure, in words.</returns>
     public static string AssertNoticed<TMistake>(
         Func<int, BrokerMistake, Action<string>?, string?> findFailure, string wanted)
-        where TMistake : BrokerMistake, new()
-    {
-        // Always the same seeds: a test that fails says that a check went blind, not that luck was bad.
-        foreach (var seed in Enumerable.Range(1, HistoriesMax))
-        {
-            if (findFailure(seed, new TMistake(), null) is { } failure
+        where TMistake : BrokerMistake, new() => AssertNoticed(
+            typeof(TMistake).Name,
+            HistoriesMax,
+            seed => findFailure(seed, new TMistake(), null) is { } failure
                 && failure.Contains(wanted, StringComparison.Ordinal)
-                && findFailure(seed, new Unplanted(new TMistake()), null) is null)
-            {
-                return $"seed {seed}: {failure}";
-            }
-        }
+                && findFailure(seed, new Unplanted(new TMistake()), null) is null ? failure : null,
+            wanted);
 
-        throw new SimulationFailure($"{HistoriesMax} histories, and in none did the mistake cause \"{wanted}\"");
+    /// <summary>Asserts that some seed fails with the wanted words.</summary>
+    /// <returns>The seed and its failure, in words.</returns>
+    public static string AssertNoticed(string mistake, int seedMax, Func<int, string?> findFailure, string wanted)
+    {
+        string? failure = null;
+        var found = RememberedSeeds.OfTests.Find($"{mistake} fails with \"{wanted}\"", seedMax, seed =>
+        {
+            failure = findFailure(seed);
+            return failure is not null && failure.Contains(wanted, StringComparison.Ordinal);
+        });
+        return $"seed {found}: {failure}";
     }
 
     /// <summary>The same cluster and the same first faults, on sound nodes.</summary>

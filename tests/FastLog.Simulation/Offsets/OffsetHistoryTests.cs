@@ -14,15 +14,15 @@ public sealed class OffsetHistoryTests(ITestOutputHelper output)
     public void Committed_offsets_never_go_back_by_themselves()
     {
         var firstSeed = TestSeed.Take(output);
-        var failures = Run(firstSeed, HistoriesCount, skipsSync: false);
+        var failures = HistoryRuns.Run(firstSeed, HistoriesCount, seed => FindFailure(seed, skipsSync: false));
         Assert.True(failures.Count == 0, string.Join('\n', failures.Take(3).Select(
             failure => $"FASTLOG_TEST_SEED={failure.Key} finds it again: {failure.Value}")));
     }
 
     [Fact]
-    public void A_disk_that_forgets_what_it_synced_is_noticed() =>
-        Assert.NotEmpty(Run(1, MistakenHistoriesMax, skipsSync: true));
+    public void A_disk_that_forgets_what_it_synced_is_noticed() => Assert.Contains(
+        Enumerable.Range(1, MistakenHistoriesMax), seed => FindFailure(seed, skipsSync: true) is not null);
 
-    private static SortedDictionary<int, string> Run(int firstSeed, int count, bool skipsSync) => HistoryRuns.Run(
-        firstSeed, count, seed => HistoryRuns.FindFailure(() => new OffsetHistory(seed, skipsSync).Run()), wanted: "");
+    private static string? FindFailure(int seed, bool skipsSync) =>
+        HistoryRuns.FindFailure(() => new OffsetHistory(seed, skipsSync).Run());
 }

@@ -6,11 +6,6 @@ namespace FastLog.Simulation.Quorum;
 /// <summary>Histories of quorums by their seeds.</summary>
 internal static class Histories
 {
-    /// <summary>Runs the histories of consecutive seeds; see <see cref="HistoryRuns.Run"/>.</summary>
-    public static SortedDictionary<int, string> Run(
-        int firstSeed, int count, Func<Mistake>? newMistake = null, string? wanted = null) =>
-        HistoryRuns.Run(firstSeed, count, seed => FindFailure(seed, newMistake?.Invoke() ?? Mistake.None), wanted);
-
     /// <summary>Runs one history and tells what failed in it; null when nothing did.</summary>
     /// <param name="seed">The seed.</param>
     /// <param name="mistake">What is planted in it.</param>

@@ -1,4 +1,4 @@
-using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
 using FastLog.Simulation.Transactions.World;
 
 namespace FastLog.Simulation.Transactions;
@@ -24,12 +24,7 @@ public sealed class TransactionHistoriesTests(ITestOutputHelper output)
     [Theory]
     [InlineData(PlantedMistake.EarlyAcknowledgements, "LostCommit")]
     [InlineData(PlantedMistake.ForgottenMarkers, "is stable up to")]
-    internal void A_planted_mistake_is_noticed(PlantedMistake mistake, string wanted)
-    {
-        // Always the same seeds: a test that fails says that the checks went blind, not that luck was bad.
-        var failures = HistoryRuns.Run(
-            1, MistakenHistoriesMax, seed => TransactionHistories.FindFailure(seed, mistake), wanted);
-        output.WriteLine(string.Join('\n', failures.Select(failure => $"seed {failure.Key}: {failure.Value}")));
-        Assert.Contains(failures.Values, failure => failure.Contains(wanted, StringComparison.Ordinal));
-    }
+    internal void A_planted_mistake_is_noticed(PlantedMistake mistake, string wanted) =>
+        output.WriteLine(MistakeSearch.AssertNoticed(
+            mistake.ToString(), MistakenHistoriesMax, seed => TransactionHistories.FindFailure(seed, mistake), wanted));
 }

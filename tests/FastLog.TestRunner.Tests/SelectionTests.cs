@@ -1,0 +1,55 @@
+namespace FastLog.TestRunner.Tests;
+
+public sealed class SelectionTests
+{
+    private const string Everything = "Architecture.Tests Load Load.Tests LoadGen LoadGen.Tests";
+
+    private static readonly Project[] Solution =
+    [
+        new("src/Load/Load.csproj", [], HasTests: false),
+        new("src/LoadGen/LoadGen.csproj", ["src/Load/"], HasTests: false),
+        new("tests/Load/Load.Tests.csproj", ["src/Load/"], HasTests: true),
+        new("tests/LoadGen/LoadGen.Tests.csproj", ["src/LoadGen/", "tests/Load/Golden/"], HasTests: true),
+        new("tests/Architecture/Architecture.Tests.csproj", [], HasTests: true),
+    ];
+
+    [Theory]
+    [InlineData("src/Load/Rate.cs", Everything, "Load")]
+    [InlineData("src/LoadGen/Run.cs", "Architecture.Tests LoadGen LoadGen.Tests", "LoadGen")]
+    [InlineData("tests/Load/Golden/rows.tsv", "Architecture.Tests Load.Tests LoadGen.Tests", "Load.Tests")]
+    [InlineData("docs/keys.md", "Architecture.Tests Load.Tests", "")]
+    [InlineData("src/Load/LOAD.md", "Architecture.Tests", "")]
+    [InlineData("Directory.Build.props", Everything, Everything)]
+    [InlineData("tools/package.sh", Everything, Everything)]
+    public void A_change_selects_what_it_can_affect(string path, string built, string linted)
+    {
+        var selection = Selection.OfChanges(
+            Solution, [path], (project, text) => (project.Name, text) == ("Load.Tests", "keys.md\""));
+
+        Assert.Equal((built, linted), (Names(selection.Built), Names(selection.Linted)));
+    }
+
+    [Fact]
+    public void No_change_selects_nothing() => Assert.Empty(Selection.OfChanges(Solution, [], (_, _) => true).Built);
+
+    [Theory]
+    [InlineData(true, "Load Load.Tests")]
+    [InlineData(false, "Load Load.Tests LoadGen LoadGen.Tests")]
+    public void A_word_selects_rooms(bool isExact, string built) =>
+        Assert.Equal(built, Names(Selection.OfWords(Solution, ["load"], isExact).Built));
+
+    [Fact]
+    public void An_unknown_word_is_refused_with_the_known_ones() => Assert.EndsWith(
+        "Architecture Load LoadGen",
+        Assert.Throws<UsageException>(() => Selection.OfWords(Solution, ["Load", "Lod"], isExact: false)).Message);
+
+    [Theory]
+    [InlineData("--quik")]
+    [InlineData("--changed main")]
+    [InlineData("--expected-skips=missing")]
+    public void A_wrong_command_line_is_refused(string line) =>
+        Assert.Throws<UsageException>(() => Options.Parse(line.Split(' ')));
+
+    private static string Names(IEnumerable<Project> projects) =>
+        string.Join(' ', projects.Select(project => project.Name).Order(StringComparer.Ordinal));
+}
