@@ -86,8 +86,8 @@ public sealed class SeveralNodesTests : IAsyncLifetime
         var leader = await LeaderAsync();
         await leader.AppendAsync("of FastLog");
 
-        // Kafka's last epoch was 6, and its records are the same on all nodes.
-        Assert.True(leader.Quorum.Leader.Epoch > 6);
+        // Kafka's last leader had epoch 5. One node had gone on to 6 without a vote, so that epoch can still be won.
+        Assert.True(leader.Quorum.Leader.Epoch > 5);
         await Wait.UntilAsync(() => _nodes.Values.All(node => Records(node).LastOrDefault() == "of FastLog"));
         Assert.True(Records(leader).Count > 400);
         Assert.All(_nodes.Values, node => Assert.Equal(Records(leader), Records(node)));

@@ -77,12 +77,12 @@ internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsy
         try
         {
             accepted.NoDelay = onward.NoDelay = true;
-            var from = await links.NodeOfAsync(accepted);
+            var (from, to) = (links.NodeOfAsync(accepted), Task.FromResult(nodeId));
             await onward.ConnectAsync(IPAddress.Loopback, nodePort);
 
             // One side that has ended ends both: nodes do not close half of a connection.
             await await Task.WhenAny(
-                PassAsync(accepted, onward, from, nodeId), PassAsync(onward, accepted, nodeId, from));
+                PassAsync(accepted, onward, from, to), PassAsync(onward, accepted, to, from));
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -96,7 +96,7 @@ internal sealed class LinkPort(NodeLinks links, int nodeId, int nodePort) : IAsy
     }
 
     // The end of a connection is held back like its bytes.
-    private async Task PassAsync(Socket source, Socket target, int from, int to)
+    private async Task PassAsync(Socket source, Socket target, Task<int> from, Task<int> to)
     {
         var buffer = new byte[BufferBytes];
         int count;

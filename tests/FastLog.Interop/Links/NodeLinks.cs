@@ -72,9 +72,10 @@ internal sealed class NodeLinks : IAsyncDisposable
     }
 
     /// <summary>Ends when what one node says to another gets through.</summary>
-    internal async Task UntilOpenAsync(int from, int to)
+    internal async Task UntilOpenAsync(Task<int> from, Task<int> to)
     {
-        while (_cuts.TryGetValue((from, to), out var cut))
+        // On a busy machine, finding out who has connected takes longer than a node waits. Only a cut needs to know.
+        while (!_cuts.IsEmpty && _cuts.TryGetValue((await from, await to), out var cut))
         {
             await cut.Task;
         }

@@ -102,6 +102,20 @@ public sealed class HostileInputTests
 
     private static bool IsRefused(byte[] bytes, string what, Action<MessageReader> decode)
     {
+        long allocatedMax = AllocatedBaseMax + (AllocatedPerByteMax * bytes.Length);
+        bool refused = IsRefused(bytes, what, decode, out long allocated);
+        if (allocated > allocatedMax)
+        {
+            // The runtime grows its own caches on whichever thread meets them. What the bytes cost, they cost again.
+            IsRefused(bytes, what, decode, out allocated);
+        }
+
+        Assert.True(allocated <= allocatedMax, $"{what}: {bytes.Length} bytes made decoding allocate {allocated}");
+        return refused;
+    }
+
+    private static bool IsRefused(byte[] bytes, string what, Action<MessageReader> decode, out long allocated)
+    {
         bool refused = false;
         long before = GC.GetAllocatedBytesForCurrentThread();
         try
@@ -117,10 +131,7 @@ public sealed class HostileInputTests
             throw new InvalidOperationException($"{what}: {Convert.ToHexString(bytes)}", e);
         }
 
-        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.True(
-            allocated <= AllocatedBaseMax + (AllocatedPerByteMax * bytes.Length),
-            $"{what}: {bytes.Length} bytes made decoding allocate {allocated}");
+        allocated = GC.GetAllocatedBytesForCurrentThread() - before;
         return refused;
     }
 
