@@ -13,6 +13,8 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 LC_ALL=C.UTF-8
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 DOTNET_GCgen0size=0x10000000
 # The formatter compiles too, and finds the source generator only where the build put it.
 export Configuration=Release
+# The null checks take a quarter of that time, and no rule of style needs them.
+export Features=run-nullable-analysis=never
 
 # A file is new if it was added after this commit. An old file that is moved stays old.
 readonly rules_since=bf78679ad71efdcccc1ba885ba109364e21f0264
@@ -83,7 +85,7 @@ stray_namespaces() {
   local path namespace below
   grep -Hm1 '^namespace .*;' "${new[@]}" | while IFS=: read -r path namespace; do
     below=${path#*/*/}
-    [[ $path == docs/* || $below != */* ]] && continue
+    [[ $path == docs/* || $path != */*/*/* ]] && continue
     below=${below%/*}
     [[ $namespace == *".${below//\//.};" ]] && continue
     grep -lxF "$namespace" "${path%/*}"/*.cs | grep -qvxFf <(printf '%s\n' "${new[@]}") ||

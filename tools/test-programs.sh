@@ -47,7 +47,7 @@ apt_install() {
 missing_packages() {
   local libraries
   libraries=$(ldconfig -p 2>/dev/null)
-  has chromium || echo chromium chromium
+  has chromium || has chromium-headless-shell || echo chromium-headless-shell
   has kcat || echo kcat kcat
   has kinit || echo krb5-user kdb5_util
   compgen -G '/usr/lib/*/sasl2/libgssapiv2.so*' >/dev/null || echo libsasl2-modules-gssapi-mit kdb5_util
@@ -153,10 +153,9 @@ install_programs() {
   local folder
   say "foreign programs"
   install_packages
-  for folder in tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/azurite; do
+  for folder in tests/FastLog.Interop/{kafkajs,platformatic,serializers} tests/{azurite,FastLog.Console.Tests/browser}; do
     install_node_packages "$folder" || go_without "npm:${folder##*/}"
   done
-  install_node_packages tests/FastLog.Console.Tests/browser || go_without chromium
   # Debian's Python has no fastavro, and a confluent-kafka that knows no references.
   [ -n "${FASTLOG_TEST_PYTHON:-}" ] || from_conda python python=3.12 python-confluent-kafka=2.14.0 fastavro jsonschema \
     protobuf googleapis-common-protos httpx authlib cachetools attrs orjson ||

@@ -15,8 +15,8 @@ public sealed class BrowserTests
     [Fact]
     public async Task The_console_works_in_a_browser()
     {
-        Needs.Program("chromium");
-        Needs.Program("node");
+        Needs.NodePackages(Metadata("BrowserPath"));
+        Needs.Program(Needs.IsOnPath("chromium") ? "chromium" : "chromium-headless-shell");
         using var playwright = Process.Start(
             new ProcessStartInfo("node", ["node_modules/@playwright/test/cli.js", "test"])
             {

@@ -45,7 +45,7 @@ internal sealed class RegistryNode : IAsyncDisposable
 
     private async Task OpenAsync()
     {
-        Host = await NodeHost.StartAsync(_scratch.Path, _properties);
+        Host = await NodeHost.StartAsync(_scratch.Path, [ScratchDirectory.SmallJournal, .. _properties]);
         Rest = new Rest(Host.SchemaRegistryUrl!);
     }
 }

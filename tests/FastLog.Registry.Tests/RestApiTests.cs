@@ -16,7 +16,8 @@ public sealed class RestApiTests : IAsyncLifetime
 
     private Rest Rest => _node.Rest;
 
-    public async ValueTask InitializeAsync() => _node = await RegistryNode.StartAsync("http.listeners=http://127.0.0.1:0");
+    public async ValueTask InitializeAsync() =>
+        _node = await RegistryNode.StartAsync("http.listeners=http://127.0.0.1:0");
 
     public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 

@@ -61,7 +61,7 @@ public sealed class JobTests
     public void The_longest_jobs_that_have_room_start_first()
     {
         var seconds = new Dictionary<string, int> { ["short"] = 2, ["long"] = 9, ["middle"] = 5, ["lint"] = 1 };
-        var queue = new JobQueue(seconds.Keys.Select(name => new Job(name, [], true, name == "lint")), seconds);
+        var queue = new JobQueue(seconds.Keys.Select(name => new Job(name, [], true, name == "lint" ? 0 : 1)), seconds);
         List<Job> running = [];
         while (queue.Take(running) is { } job)
         {
@@ -75,7 +75,7 @@ public sealed class JobTests
     private static JobResult Run(int exitCode, params string[] lines)
     {
         string[] command = ["bash", "-c", $"printf '%s\\n' \"$@\"; exit {exitCode}", "-", .. lines];
-        using var process = new JobProcess(new Job("Disk", command, HasTests: true, Computes: false));
+        using var process = new JobProcess(new Job("Disk", command, HasTests: true, Lanes: 1));
         SpinWait.SpinUntil(() => process.Poll(TimeSpan.FromMinutes(1)));
         return process.Result;
     }

@@ -79,7 +79,7 @@ public class BrokerCluster(
     /// <summary>Starts a node.</summary>
     public async Task StartAsync(int id) => _hosts[id - 1] = await NodeHost.StartAsync(
         PathOf(id),
-        [.. _layout.PropertiesOf(id), .. propertiesOf(id)],
+        [.. _layout.PropertiesOf(id), ScratchDirectory.SmallJournal, .. propertiesOf(id)],
         OptionsOf(id) with { Loggers = Loggers });
 
     /// <summary>Stops a node cleanly.</summary>

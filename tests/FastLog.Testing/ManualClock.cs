@@ -85,7 +85,12 @@ public sealed class ManualClock : TimeProvider
     // Called with the gate held. An alarm is in the set while it is due: its place there hangs on its time.
     private void Plan(Alarm alarm, TimeSpan? delay)
     {
-        _alarms.Remove(alarm);
+        if (alarm.IsPlanned)
+        {
+            _alarms.Remove(alarm);
+        }
+
+        alarm.IsPlanned = delay is not null;
         if (delay is { } time)
         {
             (alarm.Due, alarm.Order) = (_timestamp + time.Ticks, ++_alarmsPlanned);
@@ -96,6 +101,8 @@ public sealed class ManualClock : TimeProvider
     private sealed class Alarm(ManualClock clock, Action action) : ITimer, IComparable<Alarm>
     {
         private bool _isDisposed;
+
+        public bool IsPlanned { get; set; }
 
         public long Due { get; set; }
 
@@ -121,7 +128,7 @@ public sealed class ManualClock : TimeProvider
             }
         }
 
-        public int CompareTo(Alarm? other) => (Due, Order).CompareTo((other!.Due, other.Order));
+        public int CompareTo(Alarm? other) => Due != other!.Due ? Due.CompareTo(other.Due) : Order.CompareTo(other.Order);
 
         public void Dispose()
         {

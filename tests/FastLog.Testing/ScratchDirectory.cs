@@ -3,6 +3,9 @@ namespace FastLog.Testing;
 /// <summary>A directory of a test's own, gone after it.</summary>
 public sealed class ScratchDirectory : IDisposable
 {
+    /// <summary>For nodes in memory, where reserving the default journal costs more than all else in a start.</summary>
+    public const string SmallJournal = "log.flush.journal.bytes=4194304";
+
     private const string MemoryRoot = "/dev/shm";
 
     // Containers often have no more than 64 MB there.

@@ -6,6 +6,8 @@ namespace FastLog.Testing;
 /// <summary>Waits for conditions, and fails when one never comes: the limit is for tests that are broken.</summary>
 public static class Wait
 {
+    private const int PauseMsMax = 25;
+
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     // Who spins for longer only takes a core from what is waited for.
@@ -25,7 +27,7 @@ public static class Wait
         while (!await condition())
         {
             CheckLimit(startedAt, what);
-            await Task.Delay(1);
+            await Task.Delay(PauseMs(startedAt));
         }
     }
 
@@ -36,12 +38,16 @@ public static class Wait
         while (!condition())
         {
             CheckLimit(startedAt, what);
-            Thread.Sleep(Stopwatch.GetElapsedTime(startedAt) < SpinTime ? 0 : 1);
+            Thread.Sleep(Stopwatch.GetElapsedTime(startedAt) < SpinTime ? 0 : PauseMs(startedAt));
         }
     }
 
     /// <summary>For calls that take a token instead.</summary>
     public static CancellationToken Timeout() => new CancellationTokenSource(Limit).Token;
+
+    // Asking a broker a thousand times a second would take the processor from the work that is waited for.
+    private static int PauseMs(long startedAt) =>
+        Math.Clamp((int)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds / 10, 1, PauseMsMax);
 
     private static void CheckLimit(long startedAt, string what) =>
         Assert.True(Stopwatch.GetElapsedTime(startedAt) < Limit, "did not happen: " + what);

@@ -4,27 +4,30 @@ namespace FastLog.TestRunner;
 /// <param name="Name">What the report and the log file call it.</param>
 /// <param name="Command">The program and its arguments.</param>
 /// <param name="HasTests">Whether it prints xunit's events. A check has only an exit code.</param>
-/// <param name="Computes">True if it waits for no real node, so that it can live on spare processor time.</param>
-internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasTests, bool Computes)
+/// <param name="Lanes">How many of the queue's lanes it takes.</param>
+internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasTests, int Lanes)
 {
-    private static readonly string[] ComputingRooms =
-    [
-        "Architecture", "Configs", "Coordination", "Metadata", "Protocol", "Raft", "Records", "Simulation", "Storage",
-        "TestRunner",
-    ];
-
     // These start many processes, most of which end before it would pay to compile their warm methods again. Other
     // rooms have tests that count allocations, which need that second compilation.
     private static readonly string[] StartingRooms = ["Aspire", "Console", "Interop", "LoadGen", "Packages", "Server"];
 
+    private static readonly string[] LateRecompiling =
+        ["env", "DOTNET_TC_CallCountThreshold=0x1000", "DOTNET_TC_CallCountingDelayMs=0x400"];
+
+    /// <summary>A job without a lane needs no real clock, and lives on the processor time that others leave.</summary>
+    public bool IsInBackground => Lanes == 0;
+
     public static Job OfTests(Project project, bool isQuick, int coresCount)
     {
-        var computes = ComputingRooms.Contains(project.Room);
-        string[] tuning = StartingRooms.Contains(project.Room) ? ["env", "DOTNET_TC_CallCountThreshold=0x1000"] : [];
+        var tuning = StartingRooms.Contains(project.Room) ? LateRecompiling : [];
         string[] filter = isQuick ? ["-trait-", "Speed=Slow"] : [];
-
-        // Tests of real nodes wait for most of their time. With many more at once, nodes starve until sessions end.
-        var classesAtOnce = computes ? coresCount : coresCount * 2;
+        var (lanes, classesAtOnce) = project.Room switch
+        {
+            // Each class runs several processes under load. Beside more of them, nodes starve until their sessions end.
+            "Interop" => (JobQueue.LanesCount, coresCount * 3 / 2),
+            "Simulation" => (0, coresCount),
+            _ => (1, coresCount * 2),
+        };
         return new Job(
             project.Room,
             [
@@ -32,9 +35,8 @@ internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasT
                 "-maxThreads", $"{classesAtOnce}", "-reporter", "json", "-noAutoReporters", "-noColor",
             ],
             HasTests: true,
-            computes);
+            lanes);
     }
 
-    public static Job OfCheck(string name, params string[] command) =>
-        new(name, command, HasTests: false, Computes: true);
+    public static Job OfCheck(string name, params string[] command) => new(name, command, HasTests: false, Lanes: 0);
 }

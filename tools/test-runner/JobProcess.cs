@@ -22,7 +22,8 @@ internal sealed class JobProcess : IDisposable
     public JobProcess(Job job)
     {
         Result = new JobResult(job);
-        _process = Process.Start(new ProcessStartInfo("bash", ["-c", Script, job.Computes ? "10" : "0", .. job.Command])
+        var niceness = job.IsInBackground ? "10" : "0";
+        _process = Process.Start(new ProcessStartInfo("bash", ["-c", Script, niceness, .. job.Command])
         {
             RedirectStandardOutput = true,
             Environment = { ["FASTLOG_TEST_DURATIONS"] = Path.GetFullPath(Durations.Path) },

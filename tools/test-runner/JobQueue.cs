@@ -2,11 +2,11 @@ namespace FastLog.TestRunner;
 
 /// <summary>
 /// Decides which job starts next: the longest that has room. Each job runs as many classes at once as suits the cores.
-/// Two jobs that wait and two that compute run side by side, so that one fills the gaps of the other.
 /// </summary>
 internal sealed class JobQueue(IEnumerable<Job> jobs, IReadOnlyDictionary<string, int> seconds)
 {
-    private const int JobsOfOneKindMax = 2;
+    /// <summary>The second job uses the cores while the first starts, waits or runs its last class.</summary>
+    public const int LanesCount = 2;
 
     private readonly List<Job> _queued = [.. jobs.OrderByDescending(job => seconds.GetValueOrDefault(job.Name))];
 
@@ -15,7 +15,7 @@ internal sealed class JobQueue(IEnumerable<Job> jobs, IReadOnlyDictionary<string
     /// <returns>Null when no job may start beside those that run.</returns>
     public Job? Take(IEnumerable<Job> running)
     {
-        var next = _queued.Find(job => running.Count(other => other.Computes == job.Computes) < JobsOfOneKindMax);
+        var next = _queued.Find(job => job.Lanes + running.Sum(other => other.Lanes) <= LanesCount);
         if (next is not null)
         {
             _queued.Remove(next);

@@ -43,8 +43,8 @@ internal sealed class TestRun(JobQueue queue, string resultsFolder) : IDisposabl
         var result = process.Result;
         var toldCount = result.Failures.Count;
 
-        // While the other jobs leave no processor time, a sound job that computes makes little progress.
-        var hasEnded = process.Poll(silenceMax: TimeSpan.FromMinutes(result.Job.Computes ? 45 : 15));
+        // While the other jobs leave no processor time, a sound job in the background makes little progress.
+        var hasEnded = process.Poll(silenceMax: TimeSpan.FromMinutes(result.Job.IsInBackground ? 45 : 15));
         foreach (var (name, message) in result.Failures.Skip(toldCount))
         {
             Say($"FAILED {name}: {message}\n");

@@ -57,9 +57,12 @@ public sealed record NodeFacts(
     internal IReadOnlyList<(string Path, int Percent)> JournalGains { get; init; } = [];
 
     /// <summary>Reads them from a running node. No other node is asked.</summary>
-    public static NodeFacts Read(ClusterNode node)
+    public static NodeFacts Read(ClusterNode node) => Read(node, ReadDescriptors());
+
+    /// <summary>The same for a node that does not own the descriptors of this process.</summary>
+    internal static NodeFacts Read(ClusterNode node, FileDescriptors descriptors)
     {
-        var facts = new NodeFacts(node.NodeId, node.Quorum.Leader.LeaderId, ReadDirectories(node), ReadDescriptors())
+        var facts = new NodeFacts(node.NodeId, node.Quorum.Leader.LeaderId, ReadDirectories(node), descriptors)
         {
             IsBroker = node.Config.IsBroker,
             Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],

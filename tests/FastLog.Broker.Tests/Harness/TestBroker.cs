@@ -34,7 +34,8 @@ internal sealed class TestBroker : IAsyncDisposable
     {
         var options = new NodeHostOptions { Files = files, Time = time ?? TimeProvider.System };
         var scratch = new ScratchDirectory(isInMemory: true);
-        var host = await NodeHost.StartAsync(scratch.Path, overrides(scratch.Path), options);
+        var host = await NodeHost.StartAsync(
+            scratch.Path, [ScratchDirectory.SmallJournal, .. overrides(scratch.Path)], options);
         return new TestBroker(host, scratch, options);
     }
 
@@ -45,7 +46,7 @@ internal sealed class TestBroker : IAsyncDisposable
     public async Task RestartAsync(params string[] overrides)
     {
         await _host.DisposeAsync();
-        _host = await NodeHost.StartAsync(_scratch.Path, overrides, _options);
+        _host = await NodeHost.StartAsync(_scratch.Path, [ScratchDirectory.SmallJournal, .. overrides], _options);
     }
 
     public async ValueTask DisposeAsync()

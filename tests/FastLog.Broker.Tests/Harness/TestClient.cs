@@ -14,7 +14,7 @@ namespace FastLog.Broker.Tests.Harness;
 internal sealed class TestClient : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-    private byte[] _received = new byte[1 << 20];
+    private byte[] _received = new byte[1 << 16];
     private int _nextCorrelationId;
 
     public TestClient(IPEndPoint endPoint)

@@ -39,6 +39,7 @@ public sealed class RunningConsole : IAsyncLifetime
         [
             "http.listeners=http://127.0.0.1:0", "offsets.topic.num.partitions=1",
             "log.initial.task.delay.ms=3600000", // Tests write records of 1970.
+            ScratchDirectory.SmallJournal,
             .. Properties,
         ]);
         Http.BaseAddress = new Uri($"http://{_host.HttpEndPoints[0]}/api/v1/");

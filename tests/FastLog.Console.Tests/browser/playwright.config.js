@@ -12,7 +12,9 @@ export default {
     screenshot: "only-on-failure",
     permissions: ["clipboard-read", "clipboard-write"],
     launchOptions: {
-      executablePath: process.env.CHROMIUM ?? execSync("command -v chromium").toString().trim(),
+      // The headless shell is the same engine without the browser's own windows, which cost as much as the page.
+      executablePath:
+        process.env.CHROMIUM ?? execSync("command -v chromium-headless-shell || command -v chromium").toString().trim(),
       args: [
         "--disable-gpu",
         "--disable-quic",

@@ -30,7 +30,7 @@ internal sealed class NodePackage(string path)
     public async Task<JsonElement> RunAsync(string script, params string[] arguments)
     {
         await _installed.Value;
-        ProgramResult result = await ExternalProgram.SucceedAsync("node", [Path.Combine(path, script), .. arguments]);
+        ProgramResult result = await ExternalProgram.SucceedAsync("node", ArgumentsOf(script, arguments));
         using JsonDocument seen = JsonDocument.Parse(result.Output);
         return seen.RootElement.Clone();
     }
@@ -39,7 +39,7 @@ internal sealed class NodePackage(string path)
     public async Task<RunningProgram> StartAsync(Action<string> onLine, string script, params string[] arguments)
     {
         await _installed.Value;
-        return RunningProgram.Start("node", [Path.Combine(path, script), .. arguments], onLine);
+        return RunningProgram.Start("node", ArgumentsOf(script, arguments), onLine);
     }
 
     /// <summary>The folder of its packages, for a script that lies elsewhere.</summary>
@@ -48,6 +48,10 @@ internal sealed class NodePackage(string path)
         await _installed.Value;
         return Path.Combine(path, "node_modules");
     }
+
+    // The scripts live for seconds, which is too short for V8's optimizing compilers to pay.
+    private string[] ArgumentsOf(string script, string[] arguments) =>
+        ["--no-opt", "--liftoff-only", Path.Combine(path, script), .. arguments];
 
     private static async Task InstallAsync(string path)
     {

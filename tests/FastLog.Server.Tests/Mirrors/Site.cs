@@ -45,6 +45,7 @@ internal sealed class Site : IAsyncDisposable
             $"listeners=PLAINTEXT://{Address},FAR://127.0.0.1:{_ports[1]}",
             $"advertised.listeners=PLAINTEXT://{Address},FAR://{Relay.Address}",
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,FAR:PLAINTEXT",
+            ScratchDirectory.SmallJournal,
             "offsets.topic.num.partitions=1",
             "transaction.state.log.num.partitions=1",
             "share.coordinator.state.topic.num.partitions=1",

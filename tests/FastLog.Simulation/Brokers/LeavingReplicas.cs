@@ -12,9 +12,9 @@ internal sealed class LeavingReplicas
     private readonly HashSet<(Guid TopicId, int Index, int PartitionEpoch, int BrokerId)> _asked = [];
 
     /// <summary>A broker has done something.</summary>
-    public void Look(ReplicaRegistry broker)
+    public void Look(Replica[] replicas)
     {
-        foreach (var replica in broker.Replicas)
+        foreach (var replica in replicas)
         {
             if (replica.Leading?.Followers?.PendingChange is not { IsExpansion: false } change)
             {

@@ -89,7 +89,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     }
 
     /// <summary>What production judges its health by. The descriptors of this process are not the node's.</summary>
-    public NodeFacts ReadFacts() => NodeFacts.Read(Node!) with { Descriptors = new(0, int.MaxValue) };
+    public NodeFacts ReadFacts() => NodeFacts.Read(Node!, new FileDescriptors(0, int.MaxValue));
 
     /// <summary>What <c>cluster skip-damage</c> asks of a leader.</summary>
     public void SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>
@@ -148,8 +148,9 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         if (Config.IsBroker)
         {
             cluster.Mistake.OnDone(this);
-            cluster.Synced.Look(Id, node.Replicas);
-            cluster.Leaving.Look(node.Replicas);
+            Replica[] replicas = [.. node.Replicas.Replicas];
+            cluster.Synced.Look(Id, replicas);
+            cluster.Leaving.Look(replicas);
             cluster.Disks?.Look(this);
             cluster.Tiers?.Look(this);
         }

@@ -31,9 +31,9 @@ internal sealed class SyncedRecordsCheck
     }
 
     /// <summary>A broker has done something.</summary>
-    public void Look(int brokerId, ReplicaRegistry broker)
+    public void Look(int brokerId, Replica[] replicas)
     {
-        foreach (var replica in broker.Replicas)
+        foreach (var replica in replicas)
         {
             See(brokerId, replica);
             if (replica.Leading?.Followers is not { } followers)

@@ -152,7 +152,7 @@ public sealed class CompactionCrashTests
                 new[] { before, begun, between, after }.Any(contents => contents.Count == found.Count && contents.Zip(found).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second))),
                 $"step {step}: neither old nor new segments");
             Clean(stand);
-            Assert.Equal(after, stand.ReadAll());
+            CompactionRecords.AssertSameBytes(after, stand.ReadAll());
         }
     }
 

@@ -73,7 +73,7 @@ public sealed class CompactionModelTests(ITestOutputHelper output)
             default:
                 return;
         }
-        Assert.Equal(before, stand.ReadAll());
+        CompactionRecords.AssertSameBytes(before, stand.ReadAll());
     }
 
     private static int CleanAndCheck(CompactionHistory history, long bound, Random random)
@@ -91,7 +91,7 @@ public sealed class CompactionModelTests(ITestOutputHelper output)
         Assert.Equal(endBefore, stand.Log.LogEndOffset);
         if (run.Outcome == CleanerOutcome.NothingToClean)
         {
-            Assert.Equal(before, after);
+            CompactionRecords.AssertSameBytes(before, after);
             return 0;
         }
         CheckRecords(history, before, after, run.EndOffset);
@@ -125,7 +125,7 @@ public sealed class CompactionModelTests(ITestOutputHelper output)
     {
         static List<byte[]> Tail(List<byte[]> batches, long from) =>
             batches.FindAll(batch => RecordBatchHeader.TryRead(batch, out RecordBatchHeader header) && header.BaseOffset >= from);
-        Assert.Equal(Tail(before, endOffset), Tail(after, endOffset));
+        CompactionRecords.AssertSameBytes(Tail(before, endOffset), Tail(after, endOffset));
     }
 
     private static void CheckLookUps(LogStand stand, List<byte[]> batches)

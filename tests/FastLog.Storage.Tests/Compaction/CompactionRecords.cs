@@ -119,4 +119,8 @@ internal static class CompactionRecords
             }
         }
     }
+
+    /// <summary>Compares as text, because xunit compares nested arrays byte by byte through reflection.</summary>
+    public static void AssertSameBytes(IEnumerable<byte[]> expected, IEnumerable<byte[]> found) =>
+        Assert.Equal(expected.Select(Convert.ToHexString), found.Select(Convert.ToHexString));
 }

@@ -9,6 +9,8 @@ internal sealed class SimulatedInode
     private const int SectorBytes = 512;
 
     private readonly List<Change> _unsynced = [];
+
+    // A file is zeros beyond these arrays. Every start makes files of megabytes that are hardly written.
     private byte[] _bytes = [];
     private byte[] _synced = [];
     private int _syncedLength;
@@ -29,7 +31,9 @@ internal sealed class SimulatedInode
     public int Read(long position, Span<byte> buffer)
     {
         var count = (int)Math.Clamp(Length - position, 0, buffer.Length);
-        _bytes.AsSpan((int)Math.Min(position, Length), count).CopyTo(buffer);
+        var held = Held(_bytes, position, position + count);
+        held.CopyTo(buffer);
+        buffer[held.Length..count].Clear();
         return count;
     }
 
@@ -42,7 +46,7 @@ internal sealed class SimulatedInode
 
     public void Truncate(long length)
     {
-        Resize(ref _bytes, Length, (int)length);
+        Cut(_bytes, Length, (int)length);
         Length = (int)length;
         ReservedBytes = Math.Min(ReservedBytes, length);
         _unsynced.Add(new Change(0, null, length));
@@ -61,7 +65,7 @@ internal sealed class SimulatedInode
             }
             else
             {
-                Resize(ref _synced, _syncedLength, (int)change.Length);
+                Cut(_synced, _syncedLength, (int)change.Length);
                 _syncedLength = (int)change.Length;
             }
         }
@@ -83,7 +87,9 @@ internal sealed class SimulatedInode
     {
         if (!HasUnsyncedChanges && position < _syncedLength)
         {
-            _synced.AsSpan((int)position..(int)Math.Min(end, _syncedLength)).CopyTo(_bytes.AsSpan((int)position));
+            end = Math.Min(end, _syncedLength);
+            Held(_bytes, position, end).Clear();
+            Apply(ref _bytes, position, Held(_synced, position, end));
         }
     }
 
@@ -100,13 +106,13 @@ internal sealed class SimulatedInode
             }
             else if (random.NextDouble() < survival)
             {
-                Resize(ref _synced, _syncedLength, (int)change.Length);
+                Cut(_synced, _syncedLength, (int)change.Length);
                 _syncedLength = (int)change.Length;
             }
         }
 
         _unsynced.Clear();
-        _bytes = _synced.AsSpan(0, _syncedLength).ToArray();
+        _bytes = Held(_synced, 0, _syncedLength).ToArray();
         Length = _syncedLength;
         ReservedBytes = 0;
     }
@@ -114,22 +120,24 @@ internal sealed class SimulatedInode
     /// <summary>Another file with the bytes that programs see here, or with those that are synced.</summary>
     public SimulatedInode Copy(bool isSyncedOnly)
     {
-        var bytes = isSyncedOnly ? _synced[.._syncedLength] : _bytes[..Length];
+        var length = isSyncedOnly ? _syncedLength : Length;
+        var bytes = Held(isSyncedOnly ? _synced : _bytes, 0, length).ToArray();
         return new SimulatedInode
         {
             _bytes = bytes,
             _synced = [.. bytes],
-            _syncedLength = bytes.Length,
-            Length = bytes.Length,
+            _syncedLength = length,
+            Length = length,
         };
     }
 
     public void FlipBit(int position, int bit)
     {
-        _bytes[position] ^= (byte)(1 << bit);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(position, Length);
+        Flip(ref _bytes, position, bit);
         if (position < _syncedLength)
         {
-            _synced[position] ^= (byte)(1 << bit);
+            Flip(ref _synced, position, bit);
         }
     }
 
@@ -161,16 +169,18 @@ internal sealed class SimulatedInode
         written.CopyTo(bytes.AsSpan((int)position));
     }
 
-    private static void Resize(ref byte[] bytes, int length, int newLength)
+    private static void Cut(byte[] bytes, int length, int newLength) => Held(bytes, newLength, length).Clear();
+
+    private static Span<byte> Held(byte[] bytes, long position, long end)
     {
-        if (newLength < length)
-        {
-            bytes.AsSpan(newLength, length - newLength).Clear();
-        }
-        else if (bytes.Length < newLength)
-        {
-            Array.Resize(ref bytes, newLength);
-        }
+        end = Math.Min(end, bytes.Length);
+        return position < end ? bytes.AsSpan((int)position..(int)end) : [];
+    }
+
+    private static void Flip(ref byte[] bytes, int position, int bit)
+    {
+        Apply(ref bytes, position + 1, []);
+        bytes[position] ^= (byte)(1 << bit);
     }
 
     private readonly record struct Change(long Position, byte[]? Written, long Length, bool HasFailed = false);

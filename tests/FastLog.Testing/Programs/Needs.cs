@@ -17,14 +17,16 @@ public static class Needs
     public static void Program(string program)
     {
         var name = Path.GetFileName(program);
-        var folders = Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? [];
-        var isFound = name != program || folders.Any(folder => File.Exists(Path.Combine(folder, name)));
+        var isFound = name != program || IsOnPath(name);
         That(isFound && !Unusable.Contains(name) && !Unusable.Contains(program), name switch
         {
             "node" or "npm" => "Node.js 20.19+ or 22.13+ is missing, or npm ci failed. Install Node.js or micromamba.",
             _ => $"{name} or a package that it needs is missing. Install it; tools/test.sh names Debian's packages.",
         });
     }
+
+    public static bool IsOnPath(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "")
+        .Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, name)));
 
     /// <summary>Node.js, and no failed attempt to install the packages of a folder.</summary>
     public static void NodePackages(string folder)
