@@ -99,6 +99,7 @@ internal sealed class SpaceReserve(IFileSystem files, string directory, long siz
         var held = 0L;
         try
         {
+            held = TryAllocateWhole(file) ? _sizeBytes : 0;
             while (held < _sizeBytes)
             {
                 var next = Math.Min(held + SliceBytes, _sizeBytes);
@@ -111,6 +112,20 @@ internal sealed class SpaceReserve(IFileSystem files, string directory, long siz
             // Also what a refused reservation took beyond it.
             file.Truncate(held);
             Volatile.Write(ref _heldBytes, held);
+        }
+    }
+
+    // Only a disk that is nearly full needs a call for each slice.
+    private bool TryAllocateWhole(IFile file)
+    {
+        try
+        {
+            file.Allocate(_sizeBytes);
+            return true;
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace)
+        {
+            return false;
         }
     }
 }
