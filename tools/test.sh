@@ -38,9 +38,10 @@ trap 'for job in $(jobs -p); do kill -- -"$job"; done 2>/dev/null' EXIT
 # The test projects would copy gigabytes of the same libraries, so they get links.
 compile() {
   DOTNET_TC_CallCountThreshold=0x1000 DOTNET_GCgen0size=0x10000000 \
-    dotnet "$@" -c Release --nologo -v minimal -clp:NoSummary "${checks[@]}" \
+    dotnet "$@" -c Release --nologo -v minimal "${checks[@]}" \
     -p:CreateHardLinksForCopyLocalIfPossible=true </dev/null |
-    sed -uE '/^ +(Restored |Determining |.* up-to-date for restore)|^$/d; s/^ +([^ ]+) -> .*/built \1/'
+    sed -uE '/^ +(Restored |Determining |.* up-to-date for restore)|^$| 0 (Warning|Error)|^Build succ|^Time Elapsed/d
+      s/^ +([^ ]+) -> .*/built \1/'
 }
 
 # selects 'A|B': whether the tests of one of these rooms will run.

@@ -6,6 +6,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Broker.Tests;
 
+[Trait("Speed", "Slow")]
 public sealed class BrokerMetricsTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using FastLog.Storage;
 namespace FastLog.Broker.Tests;
 
 /// <summary>What clients see of a disk that fails or is full: a broker with two log directories, a and b.</summary>
+[Trait("Speed", "Slow")]
 public sealed class DiskFailureTests : IAsyncLifetime
 {
     private readonly FaultyFileSystem _files = new();

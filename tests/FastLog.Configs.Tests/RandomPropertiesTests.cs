@@ -14,6 +14,7 @@ public sealed class RandomPropertiesTests
     ];
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void Random_files_start_a_broker_or_are_refused_in_one_line()
     {
         int seed = TestSeed.Value;

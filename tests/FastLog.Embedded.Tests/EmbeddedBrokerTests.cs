@@ -8,6 +8,7 @@ using Kafka = Confluent.Kafka;
 
 namespace FastLog.Embedded.Tests;
 
+[Trait("Speed", "Slow")]
 public sealed class EmbeddedBrokerTests : OtherSystem
 {
     private const string ClusterId = "MTIzNDU2Nzg5MDEyMzQ1Ng";

@@ -8,6 +8,7 @@ namespace FastLog.Embedded.Tests;
 public sealed class OptionalPackagesTests : OtherSystem
 {
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task The_registry_keeps_its_address_and_schemas_over_a_kill_and_validates_records()
     {
         await using var broker = await StartAsync(options => options.WithSchemaRegistry().Topics

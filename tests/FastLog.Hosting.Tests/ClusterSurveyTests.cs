@@ -4,6 +4,7 @@ using FastLog.Hosting.Balancing;
 
 namespace FastLog.Hosting.Tests;
 
+[Trait("Speed", "Slow")]
 public sealed class ClusterSurveyTests
 {
     [Fact]

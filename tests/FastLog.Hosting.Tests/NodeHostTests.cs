@@ -14,6 +14,7 @@ public sealed class NodeHostTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_node_on_free_ports_serves_where_it_says()
     {
         await using var node = await NodeHost.StartAsync(_scratch.Path, [FreeHttpPort]);

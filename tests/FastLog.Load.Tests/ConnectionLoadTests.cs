@@ -5,6 +5,7 @@ using FastLog.Load.Tests.Groups;
 namespace FastLog.Load.Tests;
 
 /// <summary>The load that connects, against a whole broker.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ConnectionLoadTests
 {
     [Fact]

@@ -10,6 +10,7 @@ public sealed class QueueLoadTests
     [InlineData(true, 1)]
     [InlineData(true, 50)]
     [InlineData(false, 50)]
+    [Trait("Speed", "Slow")]
     public async Task Workers_acknowledge_every_record_in_batches_of_the_given_size(bool isShared, int batchRecordsMax)
     {
         await using var loaded = await LoadedBroker.StartAsync();

@@ -4,6 +4,7 @@ using FastLog.Load.Tests.Groups;
 namespace FastLog.Load.Tests;
 
 /// <summary>The loads that move records with the client, against a whole broker.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RecordLoadTests
 {
     private static readonly LoadExtent Extent = new() { RecordsCount = 200, WarmupRecordsCount = 20 };

@@ -1,5 +1,6 @@
 namespace FastLog.Network.Tests;
 
+[Trait("Speed", "Slow")]
 public sealed class BackpressureTests
 {
     [Fact]

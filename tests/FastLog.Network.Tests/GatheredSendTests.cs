@@ -43,6 +43,7 @@ public sealed class GatheredSendTests : IDisposable
     [Theory]
     [InlineData(61)]
     [InlineData(62)]
+    [Trait("Speed", "Slow")]
     public async Task Frames_of_all_sizes_arrive_as_they_are_through_a_small_socket_buffer(int seed)
     {
         await using OutgoingConnection connection = await ConnectAsync(sendBufferBytes: 16 * 1024);

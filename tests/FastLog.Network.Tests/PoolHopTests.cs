@@ -24,6 +24,7 @@ public sealed class PoolHopTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void A_hop_that_is_awaited_again_and_again_allocates_nothing()
     {
         const int Hops = 1000;

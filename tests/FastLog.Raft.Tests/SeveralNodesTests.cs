@@ -9,6 +9,7 @@ using FastLog.Storage;
 namespace FastLog.Raft.Tests;
 
 /// <summary>Nodes with threads, clocks and disks as in production; only the sockets between them are missing.</summary>
+[Trait("Speed", "Slow")]
 public sealed class SeveralNodesTests : IAsyncLifetime
 {
     private const int FirstPort = 9093;

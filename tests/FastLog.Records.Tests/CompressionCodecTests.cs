@@ -125,6 +125,7 @@ public class CompressionCodecTests
     [InlineData("managed lz4", "native lz4")]
     [InlineData("native zstd", "managed zstd")]
     [InlineData("managed zstd", "native zstd")]
+    [Trait("Speed", "Slow")]
     public void Native_and_managed_codecs_read_what_the_other_wrote(string writer, string reader) =>
         Seeded.Run(60, random =>
         {

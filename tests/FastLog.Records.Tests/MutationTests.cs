@@ -10,6 +10,7 @@ public class MutationTests
     public MutationTests() => TestCodecs.NeedLibraries();
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void Damaged_batches_with_a_good_checksum_never_do_worse_than_the_rooms_exception() =>
         Seeded.Run(200, random =>
         {

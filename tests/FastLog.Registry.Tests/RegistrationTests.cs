@@ -8,6 +8,7 @@ using Fields = FastLog.Registry.State.Json;
 namespace FastLog.Registry.Tests;
 
 /// <summary>When a request is a known version, a new one, or too much. JSON is written with single quotes.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RegistrationTests
 {
     private const string Sales = """{"properties":{"owner":"sales"}}""";

@@ -6,6 +6,7 @@ using static FastLog.Registry.Tests.Rest;
 
 namespace FastLog.Registry.Tests;
 
+[Trait("Speed", "Slow")]
 public sealed class RestApiTests : IAsyncLifetime
 {
     private static readonly string First = Record("Order", "id");

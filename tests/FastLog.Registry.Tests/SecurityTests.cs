@@ -66,6 +66,7 @@ public sealed class SecurityTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Over_tls_a_client_certificate_says_who_asks()
     {
         await using var node = await RegistryNode.StartAsync(

@@ -75,6 +75,7 @@ public sealed class ValidationTests
     [Theory]
     [InlineData(CompressionType.None)]
     [InlineData(CompressionType.Lz4)]
+    [Trait("Speed", "Slow")]
     public async Task A_good_batch_costs_no_allocation_and_a_bad_one_names_its_record(CompressionType compression)
     {
         await using var node = await RegistryNode.StartAsync();
@@ -113,6 +114,7 @@ public sealed class ValidationTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_leader_without_a_listener_knows_an_id_that_another_node_has_just_given()
     {
         using var scratch = new ScratchDirectory(isInMemory: true);

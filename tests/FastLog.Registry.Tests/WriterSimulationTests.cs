@@ -10,6 +10,7 @@ namespace FastLog.Registry.Tests;
 /// The real stores of three nodes register and delete at once, on one thread and under one seed, while nodes are killed
 /// and the topic fails in all ways of <see cref="SimulatedTopic"/>. FASTLOG_REGISTRY_SEEDS runs more histories.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class WriterSimulationTests(ITestOutputHelper output)
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace FastLog.Schemas.Tests;
 /// Holds our verdict against what happens when Apache.Avro writes records with one schema and reads them with another.
 /// It cannot promote between string and bytes, so the schemas have no bytes; <see cref="AvroTests"/> covers that.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class AvroResolutionTests(ITestOutputHelper output)
 {
     private const int PairsCount = 1500;

@@ -5,6 +5,7 @@ using static FastLog.Schemas.Tests.Sample;
 namespace FastLog.Schemas.Tests;
 
 /// <summary>A schema or a record that would take all stack, memory or time is refused.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LimitTests(ITestOutputHelper output)
 {
     [Fact]
@@ -79,7 +80,6 @@ public sealed class LimitTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
     public void A_chain_of_refs_may_be_as_long_as_the_limit_of_subschemas_allows()
     {
         Assert.Equal(SchemaType.Json, JsonSchema(Chain(SchemaLimits.PartsMax - 2, next => next)).Type);
@@ -87,7 +87,6 @@ public sealed class LimitTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [Trait("Speed", "Slow")]
     [InlineData("{'pattern':'^(a+)+\\\\1$'}", "'TEXT'")]
     [InlineData("{'additionalProperties':false,'patternProperties':{'^(a+)+\\\\1$':{}}}", "{'TEXT':1}")]
     public void A_pattern_that_backtracks_is_stopped(string text, string record) =>

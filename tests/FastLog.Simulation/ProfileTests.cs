@@ -50,6 +50,7 @@ public sealed class ProfileTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void One_seed_has_transactions_groups_replication_a_failover_and_disk_faults_and_repeats_them()
     {
         var mixed = Profile.Find("mixed")!;

@@ -4,6 +4,7 @@ using FastLog.Simulation.Tiering;
 namespace FastLog.Simulation;
 
 /// <summary>Each mistake of tiered storage, planted in every history of a few, is noticed in one of them.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TieredMistakeTests
 {
     private const int HistoriesMax = 200;
@@ -20,7 +21,6 @@ public sealed class TieredMistakeTests
         MistakeSearch.AssertNoticed<RetentionBeforeUpload>(TieredHistory.FindFailure, "has deleted its records");
 
     [Fact]
-    [Trait("Speed", "Slow")]
     public void A_replica_that_is_filled_without_producers_is_noticed() =>
         MistakeSearch.AssertNoticed<UploadWithoutProducers>(TieredHistory.FindFailure, "is there twice");
 

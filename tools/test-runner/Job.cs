@@ -7,19 +7,11 @@ namespace FastLog.TestRunner;
 /// <param name="Lanes">How many of the queue's lanes it takes.</param>
 internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasTests, int Lanes)
 {
-    // These start many processes, most of which end before it would pay to compile their warm methods again. Other
-    // rooms have tests that count allocations, which need that second compilation.
-    private static readonly string[] StartingRooms = ["Aspire", "Console", "Interop", "LoadGen", "Packages", "Server"];
-
-    private static readonly string[] LateRecompiling =
-        ["env", "DOTNET_TC_CallCountThreshold=0x1000", "DOTNET_TC_CallCountingDelayMs=0x400"];
-
     /// <summary>A job without a lane needs no real clock, and lives on the processor time that others leave.</summary>
     public bool IsInBackground => Lanes == 0;
 
     public static Job OfTests(Project project, bool isQuick, int coresCount)
     {
-        var tuning = StartingRooms.Contains(project.Room) ? LateRecompiling : [];
         string[] filter = isQuick ? ["-trait-", "Speed=Slow"] : [];
         var (lanes, classesAtOnce) = project.Room switch
         {
@@ -31,7 +23,8 @@ internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasT
         return new Job(
             project.Room,
             [
-                .. tuning, "dotnet", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", .. filter,
+                "env", .. TuningOf(project.Room),
+                "dotnet", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", .. filter,
                 "-maxThreads", $"{classesAtOnce}", "-reporter", "json", "-noAutoReporters", "-noColor",
             ],
             HasTests: true,
@@ -39,4 +32,16 @@ internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasT
     }
 
     public static Job OfCheck(string name, params string[] command) => new(name, command, HasTests: false, Lanes: 0);
+
+    // Most processes end before it would pay to compile their warm methods again.
+    private static string[] TuningOf(string room) => room switch
+    {
+        // These count allocations, some of which only that second compilation removes.
+        "Benchmarks" or "Broker" or "Client" or "Load" or "Network" or "Protocol" or "Records" or "Registry"
+            or "Replication" or "Security" or "Storage" => [],
+        // These mostly start the precompiled executable, for which even counting the calls costs more than it gains.
+        "Console" or "Interop" or "LoadGen" =>
+            ["DOTNET_TC_CallCountThreshold=0x1000", "DOTNET_TC_CallCountingDelayMs=0x400"],
+        _ => ["DOTNET_TC_CallCountThreshold=0x1000"],
+    };
 }

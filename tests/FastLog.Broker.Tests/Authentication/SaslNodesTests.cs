@@ -8,6 +8,7 @@ using FastLog.Testing.Brokers;
 namespace FastLog.Broker.Tests.Authentication;
 
 /// <summary>Nodes that log in to each other, as brokers and as controllers.</summary>
+[Trait("Speed", "Slow")]
 public sealed class SaslNodesTests : IAsyncLifetime
 {
     private readonly BrokerCluster _nodes = new(3, _ =>

@@ -6,6 +6,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Broker.Tests.Delayed;
 
+[Trait("Speed", "Slow")]
 public sealed class ProduceOperationTests : IDisposable
 {
     private readonly TimerWheel _wheel = new(new ManualClock());

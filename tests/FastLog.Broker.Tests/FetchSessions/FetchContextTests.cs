@@ -154,6 +154,7 @@ public sealed class FetchContextTests
     [Theory]
     [InlineData(1, 10)]
     [InlineData(FetchSessionCache.PartitionsMax - 1, 2)]
+    [Trait("Speed", "Slow")]
     public void A_session_whose_fetcher_is_gone_ends_although_slots_are_free(int partitions, int idleMinutesMax)
     {
         var clock = new ManualClock();

@@ -6,6 +6,7 @@ using FastLog.Protocol.Messages;
 namespace FastLog.Broker.Tests.Golden;
 
 /// <summary>What Apache Kafka 4.0.0 answered to operators' requests, and what this broker answers.</summary>
+[Trait("Speed", "Slow")]
 public sealed class KafkaAdminAnswersTests : IAsyncLifetime
 {
     private const string Generated = "generated";

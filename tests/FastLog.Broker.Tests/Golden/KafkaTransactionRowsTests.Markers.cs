@@ -10,6 +10,7 @@ public sealed partial class KafkaTransactionRowsTests
 {
     [Theory]
     [MemberData(nameof(Rows), ApiKey.WriteTxnMarkers)]
+    [Trait("Speed", "Slow")]
     public async Task WriteTxnMarkers(int index, string client)
     {
         var (row, request) = Read<WriteTxnMarkersRequest>(ApiKey.WriteTxnMarkers, index, client);

@@ -108,6 +108,7 @@ public sealed partial class KafkaTransactionRowsTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Rows), ApiKey.AddOffsetsToTxn)]
+    [Trait("Speed", "Slow")]
     public void AddOffsetsToTxn(int index, string client)
     {
         var (row, request) = Read<AddOffsetsToTxnRequest>(ApiKey.AddOffsetsToTxn, index, client);

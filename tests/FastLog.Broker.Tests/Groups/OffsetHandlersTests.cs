@@ -4,6 +4,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Broker.Tests.Groups;
 
+[Trait("Speed", "Slow")]
 public sealed class OffsetHandlersTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using FastLog.Storage;
 namespace FastLog.Broker.Tests.Handlers;
 
 /// <summary>DescribeLogDirs and AlterReplicaLogDirs of a broker with two log directories, a and b.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LogDirsHandlerTests : IAsyncLifetime
 {
     private readonly FaultyFileSystem _files = new();

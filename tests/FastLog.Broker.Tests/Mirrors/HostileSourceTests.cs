@@ -4,6 +4,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Broker.Tests.Mirrors;
 
+[Trait("Speed", "Slow")]
 public sealed class HostileSourceTests : AwkwardSource
 {
     [Fact]

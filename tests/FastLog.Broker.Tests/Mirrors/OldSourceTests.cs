@@ -9,6 +9,7 @@ using FastLog.Storage;
 namespace FastLog.Broker.Tests.Mirrors;
 
 /// <summary>One broker mirrors a source without topic ids, which begins with the batches "a b" and "c".</summary>
+[Trait("Speed", "Slow")]
 public sealed class OldSourceTests : IAsyncLifetime
 {
     private readonly OldKafka _source = new();

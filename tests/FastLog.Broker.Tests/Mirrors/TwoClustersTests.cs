@@ -9,6 +9,7 @@ namespace FastLog.Broker.Tests.Mirrors;
 public sealed class TwoClustersTests
 {
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_reversal_cuts_every_replica_keeps_the_tail_and_goes_on_under_another_leader()
     {
         var home = new BrokerCluster(3, _ => []);

@@ -6,6 +6,7 @@ using FastLog.Protocol;
 namespace FastLog.Broker.Tests.Producers;
 
 /// <summary>What an idempotent producer is told of a batch whose predecessor was refused, here or elsewhere.</summary>
+[Trait("Speed", "Slow")]
 public sealed class BatchOrderTests : IAsyncLifetime
 {
     private readonly ScratchDirectory _scratch = new(isInMemory: true);

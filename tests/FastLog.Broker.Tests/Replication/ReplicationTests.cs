@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace FastLog.Broker.Tests.Replication;
 
 /// <summary>Brokers that replicate to each other over loopback, with real disks.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ReplicationTests : IAsyncLifetime
 {
     private static readonly ReplicationConfig Quick =
@@ -332,7 +333,6 @@ public sealed class ReplicationTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
     public async Task A_throttled_follower_catches_up_slowly_and_holds_nobody_up()
     {
         _controller.Create("t", [1, 2], ("follower.replication.throttled.replicas", "0:2"));

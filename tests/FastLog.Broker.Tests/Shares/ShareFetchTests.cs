@@ -7,6 +7,7 @@ using static FastLog.Broker.Tests.Shares.Worker;
 
 namespace FastLog.Broker.Tests.Shares;
 
+[Trait("Speed", "Slow")]
 public sealed class ShareFetchTests : QueueTests
 {
     [Theory]

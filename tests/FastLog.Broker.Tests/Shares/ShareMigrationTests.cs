@@ -10,6 +10,7 @@ using FastLog.Records;
 namespace FastLog.Broker.Tests.Shares;
 
 /// <summary>Queues that Kafka 4.2.1 and an older FastLog left half consumed: see tests/KafkaData.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ShareMigrationTests : IAsyncLifetime
 {
     private const string Unfinished = "c2 f2 h2 i2 j2 k2 l2";

@@ -9,6 +9,7 @@ using FastLog.Tiering.Stores;
 namespace FastLog.Broker.Tests.Tiering;
 
 /// <summary>The metadata, and maybe the disk, come back from a copy of four records. The store has twelve.</summary>
+[Trait("Speed", "Slow")]
 public sealed class AdoptionTests : TieredTests
 {
     private IMetadataRecord[] _backup = [];

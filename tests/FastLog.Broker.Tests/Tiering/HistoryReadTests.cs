@@ -9,6 +9,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
 
+[Trait("Speed", "Slow")]
 public sealed class HistoryReadTests : TieredTests
 {
     private const int LargeChunkBytes = 64 * 1024;

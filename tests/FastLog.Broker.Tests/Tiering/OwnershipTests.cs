@@ -6,6 +6,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
 
+[Trait("Speed", "Slow")]
 public sealed class OwnershipTests : TieredTests
 {
     private Guid OwnId => Controller.Image.ClusterFolder!.Id;

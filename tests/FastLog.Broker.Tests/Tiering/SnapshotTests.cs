@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace FastLog.Broker.Tests.Tiering;
 
 /// <summary>What leaders keep in the cluster's own folder.</summary>
+[Trait("Speed", "Slow")]
 public sealed class SnapshotTests : TieredTests
 {
     private MetadataImage Image => Recorder.Metadata.Current;

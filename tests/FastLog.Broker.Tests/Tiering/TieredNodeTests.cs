@@ -10,6 +10,7 @@ using FastLog.Storage;
 namespace FastLog.Broker.Tests.Tiering;
 
 /// <summary>A whole node whose store is a directory, seen only as its clients see it.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TieredNodeTests : IAsyncLifetime
 {
     private const sbyte Topic = (sbyte)ConfigResourceType.Topic;

@@ -8,6 +8,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
 
+[Trait("Speed", "Slow")]
 public sealed class TieredReplicaTests : TieredTests
 {
     [Fact]

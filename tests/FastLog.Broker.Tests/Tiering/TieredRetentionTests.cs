@@ -8,6 +8,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
 
+[Trait("Speed", "Slow")]
 public sealed class TieredRetentionTests : TieredTests
 {
     // KAFKA-15351, KAFKA-15352, KAFKA-16146, KAFKA-16890

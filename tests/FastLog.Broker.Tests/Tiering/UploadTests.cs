@@ -7,6 +7,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
 
+[Trait("Speed", "Slow")]
 public sealed class UploadTests : TieredTests
 {
     // KAFKA-15241

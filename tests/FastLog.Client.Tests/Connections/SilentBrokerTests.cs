@@ -7,6 +7,7 @@ namespace FastLog.Client.Tests.Connections;
 
 /// <summary>A leader that answers nothing and closes nothing. No timeout of the client is short enough to help.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class SilentBrokerTests : IAsyncLifetime
 {
     private const int NeverMs = 3_600_000;

@@ -19,6 +19,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Client.Tests.Connections;
 
 /// <summary>Whatever keeps a client from its work is thrown or logged, and a token ends any wait.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TroubleTests : IAsyncLifetime
 {
     private static readonly TopicAndPartition First = new("t", 0);

@@ -8,6 +8,7 @@ using FastLog.Records;
 namespace FastLog.Client.Tests.Share;
 
 /// <summary>The share consumer and the admin calls with a broker in this process.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ShareConsumerTests : IAsyncLifetime
 {
     private static readonly TopicAndPartition Jobs = new("jobs", 0);

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Cluster.Tests.Node;
 
+[Trait("Speed", "Slow")]
 public sealed class ClusterNodeTests
 {
     private readonly SimulatedFileSystem _files = new(seed: 1);

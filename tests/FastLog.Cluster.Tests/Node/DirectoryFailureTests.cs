@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Cluster.Tests.Node;
 
 /// <summary>Two directories, the metadata in /a: what fails, what is served on, and what a restart brings back.</summary>
+[Trait("Speed", "Slow")]
 public sealed class DirectoryFailureTests : IDisposable
 {
     private readonly SimulatedFileSystem _files = new(seed: 7);

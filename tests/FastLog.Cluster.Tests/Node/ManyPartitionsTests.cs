@@ -61,6 +61,7 @@ public sealed class ManyPartitionsTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_change_that_breaks_ends_the_node()
     {
         var test = await new TestNode(new SimulatedFileSystem(seed: 1)).Start();

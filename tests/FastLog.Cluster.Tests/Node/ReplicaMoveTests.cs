@@ -43,6 +43,7 @@ public sealed class ReplicaMoveTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_move_is_turned_back_by_a_move_to_where_the_replica_lies()
     {
         var files = new SimulatedFileSystem(seed: 1);

@@ -55,6 +55,7 @@ public sealed class MetadataRecoveryTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Damage_that_a_snapshot_stands_for_costs_no_setting()
     {
         var stopped = await MakeAsync(isKilled: true, hasSnapshot: true);

@@ -106,6 +106,7 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_long_value_is_cut_in_a_page_and_whole_in_a_download()
     {
         var value = new string('x', 100_000);
@@ -131,6 +132,7 @@ public sealed class ApiTests(RunningConsole console) : IClassFixture<RunningCons
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Every_operation_is_documented_and_guarded()
     {
         await using var readOnly = await RunningConsole.StartAsync("http.console=read-only");

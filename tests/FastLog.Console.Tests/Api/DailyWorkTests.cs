@@ -85,6 +85,7 @@ public sealed class DailyWorkTests(RunningConsole console) : IClassFixture<Runni
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_dead_letter_is_sent_again_but_only_to_where_its_group_reads()
     {
         await console.SendAsync("POST topics", "{'name':'jobs'}");

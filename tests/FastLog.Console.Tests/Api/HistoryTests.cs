@@ -6,6 +6,7 @@ using FastLog.Security.Authorization;
 
 namespace FastLog.WebConsole.Tests.Api;
 
+[Trait("Speed", "Slow")]
 public sealed class HistoryTests
 {
     [Fact]

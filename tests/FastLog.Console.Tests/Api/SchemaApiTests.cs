@@ -1,5 +1,6 @@
 namespace FastLog.WebConsole.Tests.Api;
 
+[Trait("Speed", "Slow")]
 public sealed class SchemaApiTests
 {
     [Fact]

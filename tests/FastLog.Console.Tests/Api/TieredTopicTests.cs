@@ -4,6 +4,7 @@ using FastLog.Client;
 
 namespace FastLog.WebConsole.Tests.Api;
 
+[Trait("Speed", "Slow")]
 public sealed class TieredTopicTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using FastLog.Network;
 
 namespace FastLog.WebConsole.Tests.Api;
 
+[Trait("Speed", "Slow")]
 public sealed class TroubleTests
 {
     private const string Why = "t-1 has no leader";

@@ -14,6 +14,7 @@ public sealed class SessionTests
     private const string Elsewhere = "192.0.2.7";
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_session_ends_with_its_password_and_when_it_is_idle()
     {
         const string password = "a \"quoted\" \\ one;";

@@ -15,6 +15,7 @@ public sealed class AssignorPropertyTests
 
     [Theory]
     [MemberData(nameof(Cases))]
+    [Trait("Speed", "Slow")]
     public void Every_partition_has_one_owner_whatever_changes(string name, bool homogeneous) => ForEachSeed((seed, random) =>
     {
         var assignor = Named(name);

@@ -100,6 +100,7 @@ public sealed class DeadlineQueueTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void What_happens_is_what_a_plain_list_of_times_says()
     {
         for (var seed = 0; seed < 300; seed++)

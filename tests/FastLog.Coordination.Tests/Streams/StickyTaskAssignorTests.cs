@@ -6,6 +6,7 @@ namespace FastLog.Coordination.Tests.Streams;
 public sealed class StickyTaskAssignorTests
 {
     [Fact]
+    [Trait("Speed", "Slow")]
     public void Assignments_are_complete_even_and_sticky()
     {
         for (var seed = 0; seed < 300; seed++)

@@ -1,6 +1,7 @@
 namespace FastLog.Coordination.Tests.Transactions;
 
 /// <summary>Whatever crashes when: a transaction counts everywhere or nowhere, and as its producer was told.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TransactionHistoryTests
 {
     private const int SeedsCount = 150;

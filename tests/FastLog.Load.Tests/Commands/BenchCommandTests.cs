@@ -7,6 +7,7 @@ using FastLog.Load.Tests.Groups;
 namespace FastLog.Load.Tests.Commands;
 
 /// <summary>Command lines as a user types them. An @ stands for a scratch folder.</summary>
+[Trait("Speed", "Slow")]
 public sealed class BenchCommandTests : IDisposable
 {
     private readonly ScratchDirectory _scratch = new();

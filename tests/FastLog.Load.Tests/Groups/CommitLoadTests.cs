@@ -47,6 +47,7 @@ public sealed class CommitLoadTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_time_ends_a_closed_loop()
     {
         await using LoadedBroker broker = await LoadedBroker.StartAsync();

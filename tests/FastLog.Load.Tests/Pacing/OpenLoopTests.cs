@@ -3,6 +3,7 @@ using FastLog.Load.Pacing;
 
 namespace FastLog.Load.Tests.Pacing;
 
+[Trait("Speed", "Slow")]
 public sealed class OpenLoopTests
 {
     [Fact]

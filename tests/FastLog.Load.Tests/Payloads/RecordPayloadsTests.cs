@@ -3,6 +3,7 @@ using FastLog.Load.Payloads;
 
 namespace FastLog.Load.Tests.Payloads;
 
+[Trait("Speed", "Slow")]
 public sealed class RecordPayloadsTests
 {
     [Theory]

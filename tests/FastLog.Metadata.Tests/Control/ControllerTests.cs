@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace FastLog.Metadata.Tests.Control;
 
 /// <summary>The controller as brokers meet it: who is active, what counts, what happens as time passes.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ControllerTests : IDisposable
 {
     private const string ClusterId = "TestClusterAAAAAAAAAAA";

@@ -5,6 +5,7 @@ using FastLog.Protocol.Tests.Model;
 namespace FastLog.Protocol.Tests.Bounds;
 
 /// <summary>Input that is cut off or changed is decoded or refused, and never costs more than a multiple of its size.</summary>
+[Trait("Speed", "Slow")]
 public sealed class HostileInputTests
 {
     private const int MutatedFrames = 60_000;

@@ -19,6 +19,7 @@ public sealed class IssuerEndpointTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_broker_trusts_whom_its_login_names()
     {
         await using var issuer = new HttpMock(Keys, certificate: _files.Issue("CN=issuer", "127.0.0.1"));

@@ -15,6 +15,7 @@ public sealed class KeySetSourceTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task New_keys_are_taken_when_a_token_names_one_and_old_ones_stay_when_there_are_none()
     {
         Write("first");
@@ -34,6 +35,7 @@ public sealed class KeySetSourceTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Keys_that_come_late_are_found()
     {
         await using var source = Source(refreshMs: 1);

@@ -20,14 +20,12 @@ public sealed class TokenRulesTests : IDisposable
         RequiredScopes = ["b"],
     };
 
-    private readonly RSA _rsa = RSA.Create(2048);
+    // Finding a key takes far longer than a test.
+    private static readonly RSA IssuerKey = RSA.Create(2048);
+
     private readonly ECDsa _curve = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    public void Dispose()
-    {
-        _rsa.Dispose();
-        _curve.Dispose();
-    }
+    public void Dispose() => _curve.Dispose();
 
     [Theory]
     [InlineData("RS256")]
@@ -126,7 +124,7 @@ public sealed class TokenRulesTests : IDisposable
     {
         var signed = $"{Encode($$"""{"alg":"{{algorithm}}"}""")}.{Encode(Good)}";
         // Who takes the public key for a secret would believe this one.
-        var signature = HMACSHA256.HashData(_rsa.ExportSubjectPublicKeyInfo(), Encoding.ASCII.GetBytes(signed));
+        var signature = HMACSHA256.HashData(IssuerKey.ExportSubjectPublicKeyInfo(), Encoding.ASCII.GetBytes(signed));
 
         Assert.NotNull(Rules.Check($"{signed}.", Keys(), NowMs).Refusal);
         Assert.NotNull(Rules.Check($"{signed}.{Base64Url.EncodeToString(signature)}", Keys(), NowMs).Refusal);
@@ -214,7 +212,7 @@ public sealed class TokenRulesTests : IDisposable
         return JsonWebKeySet.Parse(Encoding.UTF8.GetBytes($$"""{"keys":[{{Json(rsa)}},{{json}}]}"""));
     }
 
-    private JsonWebKeySet Keys() => Keys(_rsa, _curve);
+    private JsonWebKeySet Keys() => Keys(IssuerKey, _curve);
 
     private string Sign(string claims, string algorithm)
     {
@@ -224,8 +222,8 @@ public sealed class TokenRulesTests : IDisposable
         var signature = algorithm switch
         {
             "ES256" => _curve.SignData(bytes, HashAlgorithmName.SHA256),
-            "PS512" => _rsa.SignData(bytes, HashAlgorithmName.SHA512, RSASignaturePadding.Pss),
-            _ => _rsa.SignData(bytes, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1),
+            "PS512" => IssuerKey.SignData(bytes, HashAlgorithmName.SHA512, RSASignaturePadding.Pss),
+            _ => IssuerKey.SignData(bytes, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1),
         };
         return $"{signed}.{Base64Url.EncodeToString(signature)}";
     }

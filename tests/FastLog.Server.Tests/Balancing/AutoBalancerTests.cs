@@ -5,6 +5,7 @@ using static FastLog.Server.Tests.Balancing.ModelCluster;
 
 namespace FastLog.Server.Tests.Balancing;
 
+[Trait("Speed", "Slow")]
 public sealed class AutoBalancerTests(ITestOutputHelper output)
 {
     // Each round plays days of a cluster. Change both after a change to the planners, to see more of them.

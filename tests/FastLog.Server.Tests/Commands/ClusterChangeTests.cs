@@ -9,6 +9,7 @@ using FastLog.Server.Commands;
 namespace FastLog.Server.Tests.Commands;
 
 /// <summary>What the commands that change topics and the cluster plan and do, on a broker in this process.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ClusterChangeTests : IAsyncLifetime
 {
     private const int RecordsPerPartition = 10;

@@ -15,6 +15,7 @@ using ServerProperties = FastLog.Configs.ServerProperties;
 namespace FastLog.Server.Tests.Hosting;
 
 /// <summary>A controller and a broker with different files: only the broker knows whether a change suits it.</summary>
+[Trait("Speed", "Slow")]
 public sealed class BrokerConfigChangeTests : IAsyncLifetime
 {
     private const string KeyStore = "listener.name.ssl.ssl.keystore.location";

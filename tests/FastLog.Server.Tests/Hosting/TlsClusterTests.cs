@@ -12,6 +12,7 @@ namespace FastLog.Server.Tests.Hosting;
 
 /// <summary>Nodes that speak nothing but TLS, with clients and among themselves, and know each other by their
 /// certificates.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TlsClusterTests : IAsyncLifetime
 {
     private const int NodesCount = 3;

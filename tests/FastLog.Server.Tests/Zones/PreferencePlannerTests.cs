@@ -13,6 +13,7 @@ public sealed class PreferencePlannerTests
     [InlineData("racks:r0")]
     [InlineData("racks:r1,r2")]
     [InlineData("ordered_racks:r2,r0,r1")]
+    [Trait("Speed", "Slow")]
     public void A_balance_meets_a_preference_and_later_plans_keep_it(string value)
     {
         var preference = LeaderPreference.Parse(value)!;

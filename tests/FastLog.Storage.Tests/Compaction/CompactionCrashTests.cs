@@ -87,6 +87,7 @@ public sealed class CompactionCrashTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void A_stop_at_any_step_of_the_start_that_finishes_a_swap_is_as_harmless()
     {
         List<List<byte[]>> allowed = AllowedContents(out _);

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace FastLog.Storage.Tests.Directories;
 
 /// <summary>A group commit syncs several segments at once, so they finish in any order.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ConcurrentSyncTests
 {
     private const int LogsCount = 8;

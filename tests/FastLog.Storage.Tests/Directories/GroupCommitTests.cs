@@ -37,6 +37,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Appends_during_a_backoff_share_the_round_after_it()
     {
         ManualClock clock = new();
@@ -315,6 +316,7 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Cuts_between_group_commits_are_never_undone_by_a_crash()
     {
         int seed = TestSeed.Value;

@@ -1,6 +1,7 @@
 namespace FastLog.Storage.Tests;
 
 /// <summary>On the kernel's files, where direct writes and the page cache have to agree.</summary>
+[Trait("Speed", "Slow")]
 public sealed class JournalWriterTests : IDisposable
 {
     private const byte Untouched = 0xEE;

@@ -3,6 +3,7 @@ using FastLog.Storage.Flushing.Planning;
 namespace FastLog.Storage.Tests.Flushing;
 
 /// <summary>The planner and its search on modelled devices. No clock runs here.</summary>
+[Trait("Speed", "Slow")]
 public sealed class CommitPlanningTests
 {
     public static TheoryData<int> Seeds => [.. Enumerable.Range(TestSeed.Value, 5)];

@@ -43,6 +43,7 @@ public sealed class FailedJournalDeviceTests
 
     [Theory]
     [MemberData(nameof(Uses))]
+    [Trait("Speed", "Slow")]
     public async Task A_power_cut_at_any_step_of_that_takes_nothing_acknowledged(string use)
     {
         for (var (steps, isOver) = (0, false); !isOver; steps++)

@@ -29,6 +29,7 @@ public sealed class JournalDamageTests
     [Theory]
     [InlineData(5)]
     [InlineData(Count - 1)]
+    [Trait("Speed", "Slow")]
     public void A_flipped_bit_in_any_byte_of_an_entry_is_corrected(int offset)
     {
         var entry = EntryOf(0, offset);

@@ -5,6 +5,7 @@ public sealed class JournalReplayTests
     private const int BatchesCount = 200;
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void Entries_of_many_read_windows_return_to_their_logs()
     {
         var stand = FillJournal();

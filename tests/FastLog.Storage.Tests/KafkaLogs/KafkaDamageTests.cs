@@ -4,6 +4,7 @@ using FastLog.Storage.Inspection;
 namespace FastLog.Storage.Tests.KafkaLogs;
 
 /// <summary>Damage that is done to Kafka's files is found.</summary>
+[Trait("Speed", "Slow")]
 public sealed class KafkaDamageTests(ITestOutputHelper output)
 {
     private static readonly PosixFileSystem Files = new();
@@ -29,7 +30,6 @@ public sealed class KafkaDamageTests(ITestOutputHelper output)
     [InlineData("txn-0", ".txnindex")]
     [InlineData("idempotent-2", ".snapshot")]
     [InlineData("__cluster_metadata-0", ".checkpoint")]
-    [Trait("Speed", "Slow")]
     public void Every_flipped_bit_is_found(string partition, string suffix)
     {
         int seed = TestSeed.Value;

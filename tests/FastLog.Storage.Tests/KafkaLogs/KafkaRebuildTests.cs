@@ -4,6 +4,7 @@ using FastLog.Storage.Inspection;
 namespace FastLog.Storage.Tests.KafkaLogs;
 
 /// <summary>Files that storage makes anew from Kafka's logs: as Kafka made them, byte for byte, where the rules leave no choice.</summary>
+[Trait("Speed", "Slow")]
 public sealed class KafkaRebuildTests
 {
     private static readonly PosixFileSystem Files = new();

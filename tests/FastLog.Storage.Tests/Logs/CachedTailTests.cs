@@ -32,6 +32,7 @@ public sealed class CachedTailTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Slow")]
     public async Task A_reader_never_gets_the_bytes_of_a_log_that_took_its_chunks_meanwhile(bool isCut)
     {
         const int CopiesCount = 2_000;

@@ -34,6 +34,7 @@ public sealed class IndexDamageTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Speed", "Slow")]
     public async Task Whatever_bit_of_an_index_turns_a_cut_is_where_it_was_asked_for(bool isRolled)
     {
         Random random = new(2);

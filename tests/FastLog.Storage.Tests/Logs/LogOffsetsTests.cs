@@ -61,6 +61,7 @@ public sealed class LogOffsetsTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Slow")]
     public void No_move_breaks_the_order(int seed)
     {
         var random = new Random(seed);

@@ -22,6 +22,7 @@ public sealed class PatchTests
 
     [Theory]
     [MemberData(nameof(Offsets))]
+    [Trait("Speed", "Slow")]
     public void Any_flipped_bit_of_a_batch_is_never_served_and_is_found_and_replaced(int offset)
     {
         for (var place = 0; place < BatchBytes; place++)
@@ -229,6 +230,7 @@ public sealed class PatchTests
     [Theory]
     [InlineData(19)]
     [InlineData(20)]
+    [Trait("Speed", "Slow")]
     public void A_flipped_bit_at_a_roll_without_a_checkpoint_is_replaced_and_costs_no_segment(int offset)
     {
         for (var bit = 0; bit < 8 * BatchBytes; bit++)

@@ -43,6 +43,7 @@ public sealed class SegmentChainTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void All_that_was_recorded_comes_back_with_the_records_that_it_had()
     {
         var random = TestSeed.Begin(output);
@@ -60,6 +61,7 @@ public sealed class SegmentChainTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void Damage_never_costs_a_recorded_offset_unnoticed_and_never_yields_other_records()
     {
         var random = TestSeed.Begin(output);

@@ -5,6 +5,7 @@ using static FastLog.Tiering.Tests.Stores.StoreStand;
 
 namespace FastLog.Tiering.Tests.Stores;
 
+[Trait("Speed", "Slow")]
 public sealed class DirectoryStoreTests : IDisposable
 {
     private const string Root = "/share";

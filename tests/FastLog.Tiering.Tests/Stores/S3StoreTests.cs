@@ -136,6 +136,7 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_delete_fails_when_one_object_stays()
     {
         _proxy.Fault = _ => new StoreFault.Answer(

@@ -63,6 +63,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
     }
 
     [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Trait("Speed", "Slow")]
     public async Task A_missing_object_is_told_from_a_short_one(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -141,6 +142,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
     }
 
     [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Trait("Speed", "Slow")]
     public async Task More_objects_than_a_page_holds_are_listed_and_deleted(string kind)
     {
         using var store = await OpenAsync(kind);

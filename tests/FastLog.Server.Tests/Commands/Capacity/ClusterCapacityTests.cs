@@ -7,6 +7,7 @@ using FastLog.Server.Commands.Capacity;
 
 namespace FastLog.Server.Tests.Commands.Capacity;
 
+[Trait("Speed", "Slow")]
 public sealed class ClusterCapacityTests
 {
     // It is longer than any test, so every report begins at the oldest sample.

@@ -4,6 +4,7 @@ using FsCheck.Fluent;
 
 namespace FastLog.Server.Tests.Commands.Moves;
 
+[Trait("Speed", "Slow")]
 public class BalancePlannerTests
 {
     [Fact]
