@@ -1,6 +1,6 @@
-# Installs the foreign programs that the tests use; tools/test.sh reads this file. Nothing here ends the run: what
-# cannot be installed is named in FASTLOG_TEST_MISSING, and its tests are skipped. The functions change that variable
-# and PATH, so do not call them in a subshell.
+# Installs the foreign programs that the tests use; tools/test.sh reads this file. What cannot be installed is
+# named in FASTLOG_TEST_MISSING, and its tests are skipped. The functions change that variable and PATH, so do not call
+# them in a subshell.
 # shellcheck shell=bash
 
 export FASTLOG_TEST_MISSING=
@@ -85,14 +85,16 @@ install_packages() {
 }
 
 install_node_packages() {
-  local folder=$1
+  local folder=$1 errors
   has_node || return
   # A build installs only a part of the page's packages, and removes this copy when it does.
   cmp -s "$folder/package-lock.json" "$folder/node_modules/.installed-lock.json" && return
   echo "Running npm ci in $folder"
-  (cd "$folder" && npm ci --loglevel=error --prefer-offline --no-audit --no-fund </dev/null >/dev/null &&
+  errors=$(cd "$folder" && npm ci --loglevel=error --prefer-offline --no-audit --no-fund </dev/null 2>&1 >/dev/null &&
     cp package-lock.json node_modules/.installed-lock.json) && return
+  echo "$errors"
   rm -rf "$folder/node_modules"
+  [[ $errors =~ EUSAGE|EJSONPARSE ]] && give_up "package.json and package-lock.json in $folder are broken or disagree."
   echo "npm ci failed in $folder; the tests that need it are skipped."
   return 1
 }
@@ -145,7 +147,7 @@ install_node() {
 # page can be built.
 install_page_tools() {
   install_node && install_node_packages src/FastLog.Console/Page && return
-  echo "The console's page is not built, and the tests that need Node.js are skipped."
+  echo "The console's page is neither built nor checked, and the tests that need Node.js are skipped."
   go_without node npm
 }
 

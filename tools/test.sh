@@ -68,16 +68,18 @@ install_and_build() {
   install_page_tools
   has_node || export ConsolePage=off
   selects 'Console|Interop|LoadGen|Server' && export FASTLOG_SERVER=${FASTLOG_SERVER:-$published/fastlog}
-  in_background build_and_publish
-  building=$!
-  needs_programs && install_programs
-  wait "$building"
-}
-
-# A test asks for a foreign program through these namespaces of FastLog.Testing.
-needs_programs() {
-  grep '^tests/' <<<"$projects" | xargs dirname |
-    xargs grep -rqE --include='*.cs' --exclude-dir=node_modules 'Testing\.(Programs|Stores)'
+  if ! selects 'Console|Interop|Tiering'; then
+    build_and_publish
+  elif [ -t 0 ] && [ "$EUID" -ne 0 ]; then
+    # The lines of the build would scroll over the prompt of sudo.
+    install_programs
+    build_and_publish
+  else
+    in_background build_and_publish
+    building=$!
+    install_programs
+    wait "$building"
+  fi
 }
 
 # No quick test needs the console's page, but one that is built is kept.
@@ -96,8 +98,11 @@ say "build"
 type -P dotnet >/dev/null || give_up "The tests need the .NET 10 SDK, and dotnet is not on the PATH."
 compile build tools/test-runner || give_up "the build failed"
 projects=$(dotnet "$runner" list "$@") || give_up "no test was run"
-[ -n "$projects" ] || { printf '\nNothing has changed.\n0 passed, 0 failed\n' && exit; }
+[ -n "$projects" ] ||
+  { printf '\nThe changes affect no test. --changed=COMMIT looks further back.\n0 passed, 0 failed\n' && exit; }
 "$prepare" || give_up "the build failed"
+# The interop tests need the compiler's memory. After other runs it stays for the next build.
+selects Interop && dotnet build-server shutdown --vbcscompiler >/dev/null 2>&1
 
 say "test"
 # The tests talk only to their own servers, and reading these certificates takes longer than the rest of Node's start.

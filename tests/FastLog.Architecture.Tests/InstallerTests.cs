@@ -15,6 +15,7 @@ public sealed class InstallerTests : IDisposable
         PATH=$PWD/bin
         unset FASTLOG_TEST_PYTHON FASTLOG_TEST_MINIO
         say() { echo "$*"; }
+        give_up() { echo "gives up: $*"; exit; }
         stub() { printf '#!/bin/sh\necho "called %s $*" >&3\n%s\n' "$1" "$2" >"bin/$1"; chmod +x "bin/$1"; }
         stub id 'echo 1000'
         stub npm 'mkdir node_modules'
@@ -92,6 +93,10 @@ public sealed class InstallerTests : IDisposable
         Assert.DoesNotContain("with the page", output);
         Assert.Contains("not tested against S3", output);
     }
+
+    [Fact]
+    public void A_broken_lock_file_ends_the_run() =>
+        Assert.Contains("gives up", Install("stub node 'echo v24.0.0'; stub npm 'echo code EUSAGE >&2; exit 1'"));
 
     private string Install(string stubs)
     {

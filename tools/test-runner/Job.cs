@@ -7,6 +7,9 @@ namespace FastLog.TestRunner;
 /// <param name="Lanes">How many of the queue's lanes it takes.</param>
 internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasTests, int Lanes)
 {
+    // Real nodes also need memory and a disk's syncs, which do not grow with the cores.
+    private const int ClassesAtOnceMax = 12;
+
     /// <summary>A job without a lane needs no real clock, and lives on the processor time that others leave.</summary>
     public bool IsInBackground => Lanes == 0;
 
@@ -16,9 +19,9 @@ internal sealed record Job(string Name, IReadOnlyList<string> Command, bool HasT
         var (lanes, classesAtOnce) = project.Room switch
         {
             // Each class runs several processes under load. Beside more of them, nodes starve until their sessions end.
-            "Interop" => (JobQueue.LanesCount, coresCount * 3 / 2),
+            "Interop" => (JobQueue.LanesCount, Math.Clamp(coresCount * 3 / 2, 2, ClassesAtOnceMax)),
             "Simulation" => (0, coresCount),
-            _ => (1, coresCount * 2),
+            _ => (1, Math.Min(coresCount * 2, ClassesAtOnceMax)),
         };
         return new Job(
             project.Room,

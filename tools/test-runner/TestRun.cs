@@ -44,7 +44,7 @@ internal sealed class TestRun(JobQueue queue, string resultsFolder) : IDisposabl
         var toldCount = result.Failures.Count;
 
         // While the other jobs leave no processor time, a sound job in the background makes little progress.
-        var hasEnded = process.Poll(silenceMax: TimeSpan.FromMinutes(result.Job.IsInBackground ? 45 : 15));
+        var hasEnded = process.Poll(silenceMax: TimeSpan.FromMinutes(result.Job.IsInBackground ? 45 : 20));
         foreach (var (name, message) in result.Failures.Skip(toldCount))
         {
             Say($"FAILED {name}: {message}\n");

@@ -4,6 +4,9 @@ export default {
   outputDir: "../../../artifacts/console-tests",
   reporter: "list",
   workers: 1,
+  forbidOnly: true,
+  // Playwright must report before tools/test-runner takes its silence for a hang.
+  globalTimeout: 18 * 60_000,
   timeout: 240_000,
   expect: { timeout: 60_000 },
   use: {
