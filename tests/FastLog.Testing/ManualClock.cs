@@ -128,7 +128,8 @@ public sealed class ManualClock : TimeProvider
             }
         }
 
-        public int CompareTo(Alarm? other) => Due != other!.Due ? Due.CompareTo(other.Due) : Order.CompareTo(other.Order);
+        public int CompareTo(Alarm? other) =>
+            Due != other!.Due ? Due.CompareTo(other.Due) : Order.CompareTo(other.Order);
 
         public void Dispose()
         {
