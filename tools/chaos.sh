@@ -44,4 +44,4 @@ export FASTLOG_TEST_NO_SKIPS=1
 tail -n +1 -f "$FASTLOG_CLUSTER_LINES" &
 tail_pid=$!
 dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter FullyQualifiedName~Chaos.ChaosTests \
-  --logger "console;verbosity=minimal"
+  --logger "console;verbosity=minimal" -- RunConfiguration.TreatNoTestsAsError=true

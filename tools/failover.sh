@@ -54,7 +54,7 @@ kills() {
   local code=0 tests
   for tests in ControllerFailoverTests FailoverTests; do
     dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter "FullyQualifiedName~Cluster.$tests" \
-      --logger "console;verbosity=minimal" || code=1
+      --logger "console;verbosity=minimal" -- RunConfiguration.TreatNoTestsAsError=true || code=1
   done
   exit "$code"
 }

@@ -20,7 +20,7 @@ export FASTLOG_TEST_NO_SKIPS=1
 tail -n +1 -f "$FASTLOG_KILL_LINES" &
 tail_pid=$!
 dotnet test tests/FastLog.Interop -c Release --nologo -v q --filter FullyQualifiedName~Interop.Kill. \
-  --logger "console;verbosity=normal"
+  --logger "console;verbosity=normal" -- RunConfiguration.TreatNoTestsAsError=true
 code=$?
 
 awk '{ rounds++; acknowledged[$1] = $3; found[$1] = $5; lost[$1] = $7 }

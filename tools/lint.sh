@@ -105,5 +105,6 @@ findings=$(
   formatter_findings style --severity info "${only[@]}"
   [ "${#new[@]}" -eq 0 ] || { long_lines; stray_namespaces; }
 )
-[ -z "$findings" ] || { echo "$findings"; exit 1; }
-echo "no findings; ${#new[@]} files are new"
+[ -z "$findings" ] ||
+  { printf '%s\nEach finding counts, "info" too; tools/lint.sh --mend mends most.\n' "$findings"; exit 1; }
+echo "no findings; ${#new[@]} files keep the stricter rules for new files"
