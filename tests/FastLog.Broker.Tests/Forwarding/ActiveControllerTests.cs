@@ -95,7 +95,8 @@ public sealed class ActiveControllerTests : IAsyncLifetime
     [Fact]
     public async Task Who_waits_for_a_controller_is_answered_when_the_broker_stops()
     {
-        var asked = new TaskCompletionSource();
+        // Otherwise the test would go on inside the handler, and block the thread that has to answer it.
+        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _channel.Answer = _ =>
         {
             asked.SetResult();

@@ -44,6 +44,8 @@ public sealed class KafkaDamageTests(ITestOutputHelper output)
             byte[] damaged = [.. sound];
             int at = random.Next(sound.Length);
             damaged[at] ^= (byte)(1 << random.Next(8));
+            // Kafka leaves its snapshots read-only, which only root may ignore.
+            File.SetAttributes(path, FileAttributes.Normal);
             File.WriteAllBytes(path, damaged);
             bool isSound = LogVerifier.Verify(Files, data.PathOf(partition), _ => { }).IsSound;
             // A snapshot's leader epoch, unlike a log's, is held against nothing.
