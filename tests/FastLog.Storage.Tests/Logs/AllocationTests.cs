@@ -60,8 +60,15 @@ public sealed class AllocationTests : IDisposable
         Array.ForEach(logs, log => log.Listener = meter);
         ReadOnlySequence<byte> batch = TestBatches.Sequence(TestBatches.Make(3));
         AppendAndFlush(directory, logs, batch, 100);
-        meter.Restart();
-        AppendAndFlush(directory, logs, batch, 100);
+        // Code that is not yet optimized allocates, and the runtime replaces it in the background.
+        Wait.Until(
+            () =>
+            {
+                meter.Restart();
+                AppendAndFlush(directory, logs, batch, 100);
+                return meter.AllocatedBytes == 0;
+            },
+            "a hundred commits in a row allocate nothing");
         await directory.DisposeAsync();
         Assert.True(meter.CallsCount >= 100);
         Assert.Equal(0, meter.AllocatedBytes);
