@@ -106,5 +106,5 @@ findings=$(
   [ "${#new[@]}" -eq 0 ] || { long_lines; stray_namespaces; }
 )
 [ -z "$findings" ] ||
-  { printf '%s\nEach finding counts, "info" too; tools/lint.sh --mend mends most.\n' "$findings"; exit 1; }
+  { printf '%s\nEach finding counts, "info" too; tools/lint.sh --mend fixes most.\n' "$findings"; exit 1; }
 echo "no findings; ${#new[@]} files keep the stricter rules for new files"

@@ -90,7 +90,7 @@ build_quickly() {
 
 case " $* " in
   *" --help "* | *" -h "*) sed -n '2,/^set /s/^# \?//p' tools/test.sh && exit ;;
-  *" --quick "*) prepare=build_quickly checks=(-p:BuildInParallel=true) ;;
+  *" --quick "*) prepare=build_quickly checks=(-p:RunAnalyzers=false) ;;
   *) prepare=install_and_build checks=(-p:RunAnalyzers=true -warnaserror) ;;
 esac
 

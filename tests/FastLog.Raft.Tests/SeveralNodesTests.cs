@@ -83,12 +83,15 @@ public sealed class SeveralNodesTests : IAsyncLifetime
         Assert.Empty(_nodes[1].Recorder.Events);
         Assert.Equal([1, 2, 3], _nodes[1].Quorum.Voters.Voters.Select(voter => voter.Id));
 
-        await StartAsync(2, 3);
+        // Only node 3 knows of Kafka's last epoch, so it has to take part in the election.
+        await StartAsync(3);
+        await LeaderAsync();
+        await StartAsync(2);
         var leader = await LeaderAsync();
         await leader.AppendAsync("of FastLog");
 
-        // Kafka's last leader had epoch 5. One node had gone on to 6 without a vote, so that epoch can still be won.
-        Assert.True(leader.Quorum.Leader.Epoch > 5);
+        // Kafka's last epoch was 6, and its records are the same on all nodes.
+        Assert.True(leader.Quorum.Leader.Epoch > 6);
         await Wait.UntilAsync(() => _nodes.Values.All(node => Records(node).LastOrDefault() == "of FastLog"));
         Assert.True(Records(leader).Count > 400);
         Assert.All(_nodes.Values, node => Assert.Equal(Records(leader), Records(node)));

@@ -6,6 +6,9 @@ namespace FastLog.Protocol.Tests.Bounds;
 
 /// <summary>Input that is cut off or changed is decoded or refused, and never costs more than a multiple of its size.</summary>
 [Trait("Speed", "Slow")]
+// It runs alone, because what other tests make the runtime do can count as an allocation of this thread.
+[Collection(nameof(HostileInputTests))]
+[CollectionDefinition(nameof(HostileInputTests), DisableParallelization = true)]
 public sealed class HostileInputTests
 {
     private const int MutatedFrames = 60_000;
@@ -103,20 +106,6 @@ public sealed class HostileInputTests
 
     private static bool IsRefused(byte[] bytes, string what, Action<MessageReader> decode)
     {
-        long allocatedMax = AllocatedBaseMax + (AllocatedPerByteMax * bytes.Length);
-        bool refused = IsRefused(bytes, what, decode, out long allocated);
-        if (allocated > allocatedMax)
-        {
-            // The runtime grows its own caches on whichever thread meets them. What the bytes cost, they cost again.
-            IsRefused(bytes, what, decode, out allocated);
-        }
-
-        Assert.True(allocated <= allocatedMax, $"{what}: {bytes.Length} bytes made decoding allocate {allocated}");
-        return refused;
-    }
-
-    private static bool IsRefused(byte[] bytes, string what, Action<MessageReader> decode, out long allocated)
-    {
         bool refused = false;
         long before = GC.GetAllocatedBytesForCurrentThread();
         try
@@ -132,7 +121,10 @@ public sealed class HostileInputTests
             throw new InvalidOperationException($"{what}: {Convert.ToHexString(bytes)}", e);
         }
 
-        allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.True(
+            allocated <= AllocatedBaseMax + (AllocatedPerByteMax * bytes.Length),
+            $"{what}: {bytes.Length} bytes made decoding allocate {allocated}");
         return refused;
     }
 

@@ -50,28 +50,30 @@ public sealed class AllocationTests : IDisposable
     [Fact]
     public async Task Group_commits_allocate_nothing_on_the_flushers_thread()
     {
+        // Code that is not yet optimized allocates, and the runtime replaces it in the background.
+        await Wait.UntilAsync(async () => await MeasureCommitsAsync() == 0, "the flusher's code is warm");
+
+        Assert.Equal(0, await MeasureCommitsAsync());
+    }
+
+    private static async Task<long> MeasureCommitsAsync()
+    {
+        using ScratchDirectory scratch = new();
         // The journal stays in one half: a change of halves lists the logs that are to catch up.
         LogDirectoryOptions options = LogStand.Options with { CommitJournalBytes = 64 << 20 };
         LogDirectory directory = LogDirectory.Open(
-            Path.Combine(_root, "data"), options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
+            scratch.Path, options, new PosixFileSystem(), TimeProvider.System, NullLogger.Instance);
         ThreadMeter meter = new();
         PartitionLog[] logs =
             [.. Enumerable.Range(0, 4).Select(i => directory.CreateOrOpen(new TopicPartition("t", i), LogStand.TopicId, new LogConfig()))];
         Array.ForEach(logs, log => log.Listener = meter);
         ReadOnlySequence<byte> batch = TestBatches.Sequence(TestBatches.Make(3));
         AppendAndFlush(directory, logs, batch, 100);
-        // Code that is not yet optimized allocates, and the runtime replaces it in the background.
-        Wait.Until(
-            () =>
-            {
-                meter.Restart();
-                AppendAndFlush(directory, logs, batch, 100);
-                return meter.AllocatedBytes == 0;
-            },
-            "a hundred commits in a row allocate nothing");
+        meter.Restart();
+        AppendAndFlush(directory, logs, batch, 100);
         await directory.DisposeAsync();
         Assert.True(meter.CallsCount >= 100);
-        Assert.Equal(0, meter.AllocatedBytes);
+        return meter.AllocatedBytes;
     }
 
     private static void AppendAndFlush(LogDirectory directory, PartitionLog[] logs, in ReadOnlySequence<byte> batch, int rounds)
