@@ -48,7 +48,12 @@ public readonly ref struct FollowUp : IDisposable
         {
             var work = _taken;
             (_isOffered, _taken) = (false, null);
-            work?.Execute();
+            if (work is not null)
+            {
+                // The work may serve any partition, so it must not wait even for this thread's own disk.
+                using var access = DiskAccess.None();
+                work.Execute();
+            }
         }
     }
 }

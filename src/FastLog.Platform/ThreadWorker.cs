@@ -21,7 +21,7 @@ internal sealed class ThreadWorker(string name, Func<int> turn, ThreadPriority p
             if (_thread is null && !_isClosed)
             {
                 var thread = new Thread(Run) { Name = name, IsBackground = true, Priority = priority };
-                thread.Start();
+                thread.UnsafeStart();
                 _thread = thread;
             }
         }

@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -122,6 +123,9 @@ public sealed partial class Partition : ILogListener
     public ErrorCode Failure => (ErrorCode)(short)Volatile.Read(ref _failure);
 
     internal PartitionLog Log => Replica.Log;
+
+    /// <summary>The threads that may wait for the partition's disk.</summary>
+    internal DiskExecutor Disk => Log.Disk;
 
     /// <summary>The loss in the metadata that an operator has told this leader to accept.</summary>
     internal LostOffsets? AcceptedLoss { get; set; }

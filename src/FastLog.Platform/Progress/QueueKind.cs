@@ -1,0 +1,13 @@
+namespace FastLog.Platform;
+
+/// <summary>The queues of a node that must move. Health and metrics name a queue by its kind.</summary>
+internal enum QueueKind
+{
+    Disk,
+    Metadata,
+    Controller,
+    Coordinator,
+    Fetcher,
+    Upload,
+    MirrorSync,
+}
