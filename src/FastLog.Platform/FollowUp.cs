@@ -5,50 +5,74 @@ namespace FastLog.Records;
 /// <summary>
 /// Lets a thread do the first piece of work that it gives rise to, once it is through with its own. Waking a thread of
 /// the pool costs more than sending a short answer. All further pieces go to the pool, so the thread is soon back.
+/// <para>A request that was woken takes longer than an answer, so a thread offers itself for those separately.</para>
 /// </summary>
 public readonly ref struct FollowUp : IDisposable
 {
-    [ThreadStatic]
-    private static bool _isOffered;
+    private const int WokenCountMax = 4;
 
     [ThreadStatic]
-    private static IThreadPoolWorkItem? _taken;
+    private static TakenWork? _answers;
 
-    private readonly bool _isOutermost;
+    [ThreadStatic]
+    private static TakenWork? _woken;
 
-    private FollowUp(bool isOutermost) => _isOutermost = isOutermost;
+    // Null inside of another offer of the same kind.
+    private readonly TakenWork? _opened;
+
+    private FollowUp(TakenWork taken) => (_opened, taken.IsOpen) = (taken.IsOpen ? null : taken, true);
 
     /// <summary>Offers this thread until <see cref="Dispose"/>, where it must hold no lock. It should not wait for
     /// anything meanwhile, since the work would wait along.</summary>
-    public static FollowUp Offer()
-    {
-        var offer = new FollowUp(isOutermost: !_isOffered);
-        _isOffered = true;
-        return offer;
-    }
+    public static FollowUp Offer() => new(_answers ??= new(countMax: 1));
 
     /// <summary>Has work done soon, but never inside this call. The work must be short, and neither wait nor
     /// throw.</summary>
-    public static void Queue(IThreadPoolWorkItem work)
+    public static void Queue(IThreadPoolWorkItem work) => TakeOrQueue(_answers, work);
+
+    /// <summary>Ends the offer and does the work that was taken.</summary>
+    public void Dispose() => _opened?.Close();
+
+    /// <summary>
+    /// Offers a thread that watches sockets for the few requests that it wakes, such as the fetches of two followers
+    /// after a produce. A thread of the pool takes none: a connection that receives without a pause moves there, so
+    /// under load the woken requests spread over all cores.
+    /// </summary>
+    internal static FollowUp OfferForWoken() =>
+        NodeEnvironment.Current.IsOnPool ? default : new(_woken ??= new(WokenCountMax));
+
+    /// <summary>Has a request that waited served soon, but never inside this call.</summary>
+    internal static void QueueWoken(IThreadPoolWorkItem request) => TakeOrQueue(_woken, request);
+
+    private static void TakeOrQueue(TakenWork? taken, IThreadPoolWorkItem work)
     {
-        if (_isOffered && _taken is null)
-        {
-            _taken = work;
-        }
-        else
+        if (taken?.TryAdd(work) != true)
         {
             NodeEnvironment.Current.Queue(work);
         }
     }
 
-    /// <summary>Ends the offer and does the work that was taken.</summary>
-    public void Dispose()
+    private sealed class TakenWork(int countMax)
     {
-        if (_isOutermost)
+        private readonly Queue<IThreadPoolWorkItem> _pieces = new(countMax);
+
+        public bool IsOpen { get; set; }
+
+        public bool TryAdd(IThreadPoolWorkItem work)
         {
-            var work = _taken;
-            (_isOffered, _taken) = (false, null);
-            if (work is not null)
+            if (!IsOpen || _pieces.Count == countMax)
+            {
+                return false;
+            }
+
+            _pieces.Enqueue(work);
+            return true;
+        }
+
+        public void Close()
+        {
+            IsOpen = false;
+            while (_pieces.TryDequeue(out var work))
             {
                 // The work may serve any partition, so it must not wait even for this thread's own disk.
                 using var access = DiskAccess.None();

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using FastLog.Protocol;
+using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Network;
@@ -23,7 +24,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
     private readonly ResponseQueue _queue = connection.Queue;
     private readonly ArrivalBudget.Claim _claim = new(connection.Queue.WakeReader);
-    private readonly PoolHop _hop = new() { YieldsInPool = true };
+    private readonly FairnessYield _yield = new() { YieldsInPool = true };
     private long _turnStartBytes;
     private long _countedBytes;
     private long _partialBytes;
@@ -58,7 +59,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
             if (reader.BytesReceived - _turnStartBytes > FairShareBytes)
             {
                 _turnStartBytes = reader.BytesReceived;
-                await _hop;
+                await _yield;
             }
 
             if (result.IsCanceled)
@@ -102,7 +103,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
         int requests = 0;
         _metrics = context.Metrics;
         _passStarted = _metrics?.Now() ?? 0;
-        using var woken = AfterPass.Begin();
+        using var woken = FollowUp.OfferForWoken();
         _queue.BeginPass();
         try
         {

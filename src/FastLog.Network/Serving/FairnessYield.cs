@@ -5,12 +5,11 @@ using FastLog.Records;
 namespace FastLog.Network;
 
 /// <summary>
-/// Awaiting it moves a loop to a thread of the pool; one that is there stays, by default. A loop hops before work that
-/// takes long or may wait for the disk: on a thread that watches sockets, all these would wait along
-/// (<see cref="SocketCompletions"/>).
+/// Awaiting it ends a loop's turn on a thread that others wait for, such as one that watches sockets
+/// (<see cref="SocketCompletions"/>). The loop goes on in the pool, where it must not wait for a disk either.
 /// </summary>
-/// <remarks>Each loop has a hop of its own, which keeps the continuation: so a hop allocates nothing.</remarks>
-internal sealed class PoolHop : IThreadPoolWorkItem, ICriticalNotifyCompletion
+/// <remarks>Each loop has one of its own, which keeps the continuation, so yielding allocates nothing.</remarks>
+internal sealed class FairnessYield : IThreadPoolWorkItem, ICriticalNotifyCompletion
 {
     private Action? _continuation;
 
@@ -21,7 +20,7 @@ internal sealed class PoolHop : IThreadPoolWorkItem, ICriticalNotifyCompletion
     public bool IsCompleted => !YieldsInPool && NodeEnvironment.Current.IsOnPool;
 
     /// <summary>For the compiler's await.</summary>
-    public PoolHop GetAwaiter() => this;
+    public FairnessYield GetAwaiter() => this;
 
     /// <summary>For the compiler's await.</summary>
     public void GetResult()
@@ -34,7 +33,7 @@ internal sealed class PoolHop : IThreadPoolWorkItem, ICriticalNotifyCompletion
     /// <inheritdoc/>
     public void UnsafeOnCompleted(Action continuation)
     {
-        Invariant.Check(_continuation is null, "a hop is awaited by one loop at a time");
+        Invariant.Check(_continuation is null, "a yield is awaited by one loop at a time");
         _continuation = continuation;
         NodeEnvironment.Current.Queue(this);
     }
