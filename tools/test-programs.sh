@@ -58,6 +58,7 @@ missing_packages() {
   [ -d /usr/share/gocode/src/github.com/Shopify/sarama ] || echo golang-github-shopify-sarama-dev go
   [[ $libraries == *libestr.so.0* ]] || echo libestr0 rsyslogd
   [[ $libraries == *libfastjson.so.4* ]] || echo libfastjson4 rsyslogd
+  has mkfs.ext4 || echo e2fsprogs mkfs.ext4
   has openssl || echo openssl openssl
   has strace || echo strace strace
   /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || echo python3-confluent-kafka /usr/bin/python3

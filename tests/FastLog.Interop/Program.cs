@@ -1,5 +1,6 @@
 using System.Globalization;
 using FastLog.Interop.Failover;
+using FastLog.Interop.HungDisks;
 using FastLog.Interop.Share;
 using FastLog.Interop.Transactions;
 using Xunit.Runner.InProc.SystemConsole;
@@ -8,8 +9,8 @@ namespace FastLog.Interop;
 
 /// <summary>
 /// Runs many transactional runs, one after the other: see <c>tools/exactly-once.sh</c>. It is also the program that
-/// writes with our client in such a run, the worker of the tests of queues, and what <c>tools/failover.sh</c> runs.
-/// Without one of these commands it runs the tests.
+/// writes with our client in such a run, the worker of the tests of queues, and what <c>tools/failover.sh</c> and
+/// <c>tools/hung-disks.sh</c> run. Without one of these commands it runs the tests.
 /// </summary>
 internal static class Program
 {
@@ -31,6 +32,8 @@ internal static class Program
                 return 0;
             case [FailoverCommand.Name, .. var options]:
                 return await FailoverCommand.RunAsync(options);
+            case [SweepCommand.Name, .. var options]:
+                return await SweepCommand.RunAsync(options);
             case [RunsCommand, var client, var runs, var seed]
                 when Transactor.Clients.Contains(client)
                 && int.TryParse(runs, NumberStyles.None, CultureInfo.InvariantCulture, out var runsCount)

@@ -8,8 +8,18 @@ namespace FastLog.Testing;
 /// older.</summary>
 public static class PackagedLibrdkafka
 {
-    /// <summary>Has an assembly call the build that does without libsasl2. Once for each, before its first
-    /// call.</summary>
-    public static void UseIn(Assembly caller) => NativeLibrary.SetDllImportResolver(caller, (name, assembly, path) =>
-        NativeLibrary.TryLoad($"centos8-{name}", assembly, path, out var handle) ? handle : 0);
+    private static readonly HashSet<Assembly> Callers = [];
+
+    /// <summary>Has an assembly call the build that does without libsasl2. Call it before its first call.</summary>
+    public static void UseIn(Assembly caller)
+    {
+        lock (Callers)
+        {
+            if (Callers.Add(caller))
+            {
+                NativeLibrary.SetDllImportResolver(caller, (name, assembly, path) =>
+                    NativeLibrary.TryLoad($"centos8-{name}", assembly, path, out var handle) ? handle : 0);
+            }
+        }
+    }
 }

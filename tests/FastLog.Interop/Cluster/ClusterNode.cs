@@ -68,6 +68,7 @@ internal sealed class ClusterNode(
         if (_program is not null)
         {
             Assert.False(_program.IsRunning, $"Node {id} runs already.");
+            DiskThreads.AssertNoneWrong(Output);
             await _program.DisposeAsync();
         }
 

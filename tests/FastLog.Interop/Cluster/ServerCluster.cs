@@ -24,7 +24,8 @@ internal sealed class ServerCluster : IAsyncDisposable
         NodeLinks? links,
         string[] properties,
         Machines? machines = null,
-        DiskLayout[]? layouts = null)
+        DiskLayout[]? layouts = null,
+        Func<int, string>? disksOf = null)
     {
         Links = links;
         var count = isCombined ? brokers : controllers + brokers;
@@ -58,7 +59,7 @@ internal sealed class ServerCluster : IAsyncDisposable
 
             var home = Directory.CreateDirectory(Path.Combine(_data.Path, $"node-{id}")).FullName;
             var file = Path.Combine(home, "server.properties");
-            var dataPath = Path.Combine(machines?[id].Disk?.Path ?? home, "data");
+            var dataPath = Path.Combine(disksOf?.Invoke(id) ?? machines?[id].Disk?.Path ?? home, "data");
             var node = new ClusterNode(id, brokerPort, file, dataPath, links, machines?[id])
             {
                 Layout = layouts?[id - 1] ?? DiskLayout.Plain,
@@ -77,7 +78,9 @@ internal sealed class ServerCluster : IAsyncDisposable
                 $"log.dirs={string.Join(',', node.LogDirectories)}",
                 .. journal,
                 // strace cannot tell which file an asynchronous call is about, so it could not fail one disk alone.
-                .. node.LogDirectories.Length > 1 ? ["num.sync.threads.per.data.dir=1"] : Array.Empty<string>(),
+                .. node.LogDirectories.Length > 1 && disksOf is null
+                    ? ["num.sync.threads.per.data.dir=1"]
+                    : Array.Empty<string>(),
                 "http.listeners=",
                 "group.initial.rebalance.delay.ms=0",
                 "offsets.topic.num.partitions=3",
@@ -121,6 +124,13 @@ internal sealed class ServerCluster : IAsyncDisposable
         var count = machines.Count;
         DiskLayout[] layouts = [.. Enumerable.Repeat(layout, count)];
         return StartAsync(new(count, count, isCombined: true, links: null, properties, machines, layouts));
+    }
+
+    /// <summary>The same, each with all devices, which are mounted in the folder that its id gives.</summary>
+    public static Task<ServerCluster> StartOnDisksAsync(int count, Func<int, string> disksOf, string[] properties)
+    {
+        DiskLayout[] layouts = [.. Enumerable.Repeat(DiskLayout.SecondDirectory | DiskLayout.JournalVolume, count)];
+        return StartAsync(new(count, count, isCombined: true, links: null, properties, null, layouts, disksOf));
     }
 
     /// <summary>Starts brokers of which the first is the only controller too.</summary>
@@ -261,6 +271,7 @@ internal sealed class ServerCluster : IAsyncDisposable
                 reason = e.Message;
             }
 
+            AssertNoWrongThread();
             Assert.True(Stopwatch.GetElapsedTime(begin) < WaitTimeMax,
                 $"In {WaitTimeMax.TotalSeconds} s it did not come to this: {what}. {reason}\n"
                 + string.Join('\n', Nodes.Select(node => node.Output)));
@@ -268,21 +279,32 @@ internal sealed class ServerCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Fails when a node has ended for a call to a disk, so that nobody waits for it.</summary>
+    public void AssertNoWrongThread()
+    {
+        foreach (var node in Nodes)
+        {
+            DiskThreads.AssertNoneWrong(node.Output);
+        }
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await Admin.DisposeAsync();
-        foreach (var node in Nodes)
+        try
         {
-            await node.DisposeAsync();
+            await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
         }
-
-        if (Links is not null)
+        finally
         {
-            await Links.DisposeAsync();
-        }
+            if (Links is not null)
+            {
+                await Links.DisposeAsync();
+            }
 
-        _data.Dispose();
+            _data.Dispose();
+        }
     }
 
     private static async Task<ServerCluster> StartAsync(ServerCluster cluster)

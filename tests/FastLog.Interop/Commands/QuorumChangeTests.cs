@@ -22,11 +22,7 @@ public sealed class QuorumChangeTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in _nodes.OfType<RunningProgram>())
-        {
-            await node.DisposeAsync();
-        }
-
+        await Task.WhenAll(_nodes.OfType<RunningProgram>().Select(node => node.DisposeAsync().AsTask()));
         _data.Dispose();
     }
 

@@ -142,6 +142,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
             throw new InvalidOperationException("The process still runs.");
         }
 
+        DiskThreads.AssertNoneWrong(Output.ToString());
         _process.Dispose();
         return LaunchAsync();
     }
@@ -156,6 +157,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
             throw new InvalidOperationException("The process still runs.");
         }
 
+        DiskThreads.AssertNoneWrong(Output.ToString());
         _process.Dispose();
         OutputLines lines = Launch();
         moment();
@@ -177,6 +179,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
 
         _process.Dispose();
         _data.Dispose();
+        DiskThreads.AssertNoneWrong(Output.ToString());
     }
 
     /// <summary>The arguments that give a server this port and directory.</summary>

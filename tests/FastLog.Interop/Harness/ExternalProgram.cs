@@ -36,6 +36,7 @@ internal static class ExternalProgram
             Task read = process.StandardOutput.BaseStream.CopyToAsync(output, deadline.Token);
             Task<string> errors = process.StandardError.ReadToEndAsync(deadline.Token);
             await Task.WhenAll(write, read, errors, process.WaitForExitAsync(deadline.Token));
+            DiskThreads.AssertNoneWrong(await errors);
             return new ProgramResult(process.ExitCode, output.ToArray(), await errors);
         }
         catch (OperationCanceledException)
@@ -68,7 +69,7 @@ internal static class ExternalProgram
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
-            Environment = { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot },
+            Environment = { ["DOTNET_ROOT"] = BrokerProcess.DotnetRoot, [DiskThreads.Variable] = DiskThreads.Check },
         };
         foreach ((string key, string value) in environment ?? new Dictionary<string, string>())
         {

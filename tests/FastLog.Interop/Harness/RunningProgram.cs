@@ -126,6 +126,7 @@ internal sealed class RunningProgram : IAsyncDisposable
         }
 
         _process.Dispose();
+        DiskThreads.AssertNoneWrong(Output.ToString());
     }
 
     private void OnLine(object sender, DataReceivedEventArgs e)

@@ -16,11 +16,8 @@ public sealed class SharedBrokers : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var start in _brokers.Values.Select(lazy => lazy.Value).Where(task => task.IsCompletedSuccessfully))
-        {
-            var broker = await start;
-            await broker.DisposeAsync();
-        }
+        var starts = _brokers.Values.Select(lazy => lazy.Value).Where(task => task.IsCompletedSuccessfully);
+        await Task.WhenAll(starts.Select(async start => await (await start).DisposeAsync()));
     }
 
     /// <summary>The first caller starts the broker, so a filtered run starts only those that it needs.</summary>
