@@ -35,9 +35,9 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
         _logger = logger;
         _time = time;
         _startedAt = time.GetTimestamp();
-        _appends = new PendingAppends(follower);
-        _peers = new QuorumPeers(transport, options.RequestTimeoutMs, time, logger) { OnAnswered = OnAnswered };
         _threads = new QuorumThreads(Fail);
+        _appends = new PendingAppends(follower, _threads.NoteApplied);
+        _peers = new QuorumPeers(transport, options.RequestTimeoutMs, time, logger) { OnAnswered = OnAnswered };
         _alarm = time.CreateTimer(_ => OnAlarm(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -46,7 +46,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
     public Task<RaftException> Failed => _failed.Task;
 
     /// <inheritdoc/>
-    public LeaderAndEpoch Leader => _appends.Leader;
+    public LeaderAndEpoch Leader => _declinesLead ? OtherLeader : _appends.Leader;
 
     /// <inheritdoc/>
     public long EndOffset => _log.LogEndOffset;

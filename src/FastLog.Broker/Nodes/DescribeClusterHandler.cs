@@ -104,15 +104,24 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
 
         Details?.AddTo(response, request, context);
 
-        foreach (var ailment in request.IncludeAilments ? Node?.Ailments ?? [] : [])
+        if (request.IncludeAilments && Node is not null)
         {
-            var entry = response.Ailments.Add();
-            (entry.NodeId, entry.Kind, entry.Text) = (ailment.NodeId, ailment.Name, ailment.Text);
+            AddAilments(response, Node);
         }
 
         return request.CapacityWindowMs > 0 && Details is not null
             ? Details.AddCapacityAsync(response, request.CapacityWindowMs, context)
             : ValueTask.FromResult(response);
+    }
+
+    private static void AddAilments(DescribeClusterResponse response, ClusterNode node)
+    {
+        var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text));
+        foreach (var one in ailments.Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text))))
+        {
+            var entry = response.Ailments.Add();
+            (entry.NodeId, entry.Kind, entry.Text) = one;
+        }
     }
 
     private DescribeClusterResponse Refuse(in RequestContext context, DescribeClusterRequest request)

@@ -12,13 +12,16 @@ internal sealed record DetectionTimes
     /// <summary><c>replica.lag.time.max.ms</c>: how long a disk may be slow.</summary>
     public long? LagMsMax { get; init; }
 
-    /// <summary>Whether <c>controller.quorum.fetch.timeout.ms</c> alone says when the quorum elects.</summary>
-    public bool HasFetchTimeout { get; init; }
+    /// <summary><c>controller.quorum.fetch.timeout.ms</c>: how long a controller may be silent or stuck.</summary>
+    public long? FetchTimeoutMs { get; init; }
+
+    public bool HasFetchTimeout => FetchTimeoutMs is not null;
 
     public static DetectionTimes From(BrokerConfig config) => new()
     {
         SessionTimeoutMs = config.Values.IsSet("broker.session.timeout.ms") ? config.BrokerSessionTimeoutMs : null,
         LagMsMax = config.Values.IsSet("replica.lag.time.max.ms") ? config.Replication.LagMsMax : null,
-        HasFetchTimeout = config.Values.IsSet("controller.quorum.fetch.timeout.ms"),
+        FetchTimeoutMs =
+            config.Values.IsSet("controller.quorum.fetch.timeout.ms") ? config.Quorum.FetchTimeoutMs : null,
     };
 }

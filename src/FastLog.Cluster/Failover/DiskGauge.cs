@@ -22,8 +22,6 @@ internal sealed class DiskGauge
 
     private const long ProbePeriodMs = 500;
     private const long SuspectForMs = 2_000;
-    private const long StalledProbeMs = 300;
-    private const long StalledCommitMs = 500;
 
     // A follower that lacks room tries again every second.
     private const long FullForMs = 2_000;
@@ -43,19 +41,16 @@ internal sealed class DiskGauge
     /// <summary>Whether the disk looks slow, and is to be compared with others.</summary>
     public bool IsSuspect { get; private set; }
 
-    /// <summary>Whether threads that serve sockets may be waiting for the disk.</summary>
-    public bool IsStalled { get; private set; }
-
     /// <summary>Whether writes were refused for lack of room, and it has not come back since.</summary>
     public bool IsFull { get; private set; }
 
     /// <summary>Time has passed.</summary>
-    /// <param name="commitMs">For how long the running commit has lasted; 0 when there is none.</param>
+    /// <param name="waitMs">For how long work has waited for the disk; 0 when there is none.</param>
     /// <param name="refusalsCount">Writes that were refused for lack of room, ever.</param>
     /// <param name="isAsked">Whether another disk is to be compared with this one.</param>
     /// <param name="nowMs">The time.</param>
     /// <returns>The probe to begin now; null for none.</returns>
-    public DiskProbe? Look(long commitMs, long refusalsCount, bool isAsked, long nowMs)
+    public DiskProbe? Look(long waitMs, long refusalsCount, bool isAsked, long nowMs)
     {
         if (refusalsCount != _refusalsCount)
         {
@@ -65,13 +60,12 @@ internal sealed class DiskGauge
         IsFull &= !_hasRoom || nowMs - _refusedMs < FullForMs;
 
         var runningMs = _isProbing ? nowMs - _probedMs : 0;
-        if (Math.Max(commitMs, Math.Max(runningMs, _lastSyncMs)) >= SlowMs)
+        if (Math.Max(waitMs, Math.Max(runningMs, _lastSyncMs)) >= SlowMs)
         {
             _suspectUntilMs = nowMs + SuspectForMs;
         }
 
         IsSuspect = nowMs < _suspectUntilMs;
-        IsStalled = runningMs >= StalledProbeMs || commitMs >= StalledCommitMs;
         var wanted = isAsked || IsSuspect ? DiskProbe.Sync : DiskProbe.Write;
         _lastSyncMs = wanted == DiskProbe.Sync ? _lastSyncMs : -1;
         SyncMs = runningMs >= SlowMs ? Math.Max(_lastSyncMs, runningMs) : _lastSyncMs;

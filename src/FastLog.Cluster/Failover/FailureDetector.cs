@@ -7,7 +7,7 @@ namespace FastLog.Cluster.Failover;
 /// Judges the nodes of a cluster, this one too, by their pulses. Every node runs one on nearly the same evidence. A
 /// state machine without clock, lock or network.
 /// <para>Its time passes only while its process runs, and a peer's silence counts only while this node is not stalled
-/// by its own disk or threads. No verdict is needed for safety: a wrong one costs an election.</para>
+/// by its own threads. No verdict is needed for safety: a wrong one costs an election.</para>
 /// </summary>
 /// <param name="nodeId">This node.</param>
 /// <param name="times">The timeouts that the operator has set.</param>
@@ -35,10 +35,13 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
     private (long Offset, long SinceMs) _ahead = (-1, 0);
 
     /// <summary>Whether a peer wants its slow disk compared with this node's.</summary>
-    public bool IsAskedToProbe => Others.Any(peer => IsFresh(peer) && peer.Pulse.WantsSyncProbes);
+    public bool IsAskedToProbe => FreshPulses.Any(pulse => pulse.WantsSyncProbes);
 
     /// <summary>How long a node may be silent: longer where processes have lately stood still and come back.</summary>
     public long PatienceMs => Math.Clamp(2 * _hiccupMs.At(_nowMs), PatienceMsMin, PatienceMsMax);
+
+    /// <summary>The newest pulses of the other nodes that are heard.</summary>
+    public IEnumerable<NodePulse> FreshPulses => Others.Where(IsFresh).Select(peer => peer.Pulse);
 
     private IEnumerable<Peer> Others => _peers.Values.Where(peer => peer.Id != nodeId);
 
@@ -144,6 +147,7 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
             AbsentVoters = times.HasFetchTimeout ? [] : [.. Others.Where(IsAbsentVoter).Select(peer => peer.Id)],
             MustResign = !times.HasFetchTimeout && controllerId == nodeId
                 && _peers.TryGetValue(nodeId, out var self) && IsSlowAndSpare(self),
+            IsStuck = JudgeOwnWork(own, passedMs, controllerId),
             IsOutOfDate = isBehind && _ailments.Lasting.Any(ailment => ailment.NodeId == nodeId),
             IsInMinority = IsInMinority(),
             CutOffFrom = FindCutOff(),

@@ -1,3 +1,4 @@
+using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Replication;
@@ -25,6 +26,12 @@ internal interface IWatchedNode
 
     IReadOnlyList<IWatchedDisk> Disks { get; }
 
+    /// <summary>For how long its work on the metadata has stood still. Waits for other voters do not count.</summary>
+    long StuckMs { get; }
+
+    /// <summary>Its queues that do not move.</summary>
+    IReadOnlyList<Stall> Stalls { get; }
+
     /// <summary>Its controller; null when it has none.</summary>
     Controller? Controller { get; }
 
@@ -39,6 +46,9 @@ internal interface IWatchedNode
 
     /// <summary>Gives up the lead of the quorum.</summary>
     void Resign();
+
+    /// <summary>While the node is stuck, it gives up the lead of the quorum and wins no election.</summary>
+    void SetStuck(bool isStuck);
 }
 
 /// <summary>A device of a log directory as <see cref="NodeWatch"/> sees it: that of its segments, or that of its
@@ -53,8 +63,8 @@ internal interface IWatchedDisk
 
     bool IsOffline { get; }
 
-    /// <summary>For how long the running commit has lasted; 0 when there is none.</summary>
-    long CommitMs { get; }
+    /// <summary>For how long work has waited for the disk; 0 when there is none.</summary>
+    long WaitMs { get; }
 
     /// <summary>Writes that were refused for lack of room, ever.</summary>
     long RefusalsCount { get; }

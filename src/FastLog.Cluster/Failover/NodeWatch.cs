@@ -1,3 +1,4 @@
+using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -59,6 +60,23 @@ internal sealed class NodeWatch
     public bool MayBeReplaced =>
         NowMs is var nowMs && (nowMs >= Volatile.Read(ref _awayFromMs) || nowMs < Volatile.Read(ref _caughtUpAtMs));
 
+    /// <summary>The queues that do not move on those peers that are no brokers.</summary>
+    public IReadOnlyList<Stall> ControllerStalls
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return
+                [
+                    .. from pulse in _detector.FreshPulses
+                       from stall in pulse.Stalls
+                       select new Stall(pulse.NodeId, stall.Kind, stall.Text),
+                ];
+            }
+        }
+    }
+
     private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>To be called every <see cref="FailureDetector.TickMs"/>, by one thread.</summary>
@@ -92,6 +110,8 @@ internal sealed class NodeWatch
             _handedOverMs ??= nowMs;
         }
 
+        // This remedy is not left to the pool, which may be what is stuck.
+        _node.SetStuck(_verdict.IsStuck);
         foreach (var (nodeId, route) in receivers)
         {
             _ = SendAsync(nodeId, route);
@@ -133,19 +153,25 @@ internal sealed class NodeWatch
             MetadataOffset = _image.LastOffset,
             InsyncReplicasMin = _node.InsyncReplicasMin,
             IsStalled = nowMs - _handedOverMs >= StalledPoolMs,
+            StuckMs = (int)Math.Min(_node.StuckMs, int.MaxValue),
         };
+        foreach (var stall in _node.Replicator is null ? _node.Stalls : [])
+        {
+            var entry = pulse.Stalls.Add();
+            (entry.Kind, entry.Text) = (stall.Name, stall.Text);
+        }
+
         var isAsked = _detector.IsAskedToProbe;
         foreach (var directory in _disks)
         {
             var devices = directory.Where(one => !one.Disk.IsOffline).ToList();
             foreach (var (disk, gauge) in devices)
             {
-                if (gauge.Look(disk.CommitMs, disk.RefusalsCount, isAsked, nowMs) is { } probe)
+                if (gauge.Look(disk.WaitMs, disk.RefusalsCount, isAsked, nowMs) is { } probe)
                 {
                     disk.Begin(probe, hasRoom => OnProbed(gauge, hasRoom));
                 }
 
-                pulse.IsStalled |= gauge.IsStalled;
                 pulse.WantsSyncProbes |= gauge.IsSuspect;
             }
 

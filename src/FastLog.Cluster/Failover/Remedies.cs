@@ -18,6 +18,7 @@ internal sealed class Remedies(IWatchedNode node, Func<Verdict> verdict, ILogger
     private long _remindAtMs = long.MinValue;
     private (Ailments Ailments, MetadataImage Image)? _decided;
     private volatile bool _isDeciding;
+    private bool _wasStuck;
 
     /// <summary>Does what the verdict asks for; ends when the controller has decided, if it was asked.</summary>
     public Task ApplyAsync(long nowMs)
@@ -37,6 +38,7 @@ internal sealed class Remedies(IWatchedNode node, Func<Verdict> verdict, ILogger
         node.Controller?.NoteAilments(found.Ailments);
         RemindOfOwn(found.Ailments, nowMs);
         TellCluster(found.Ailments);
+        TellStuck(found.IsStuck);
         return node.Controller is { IsActive: true } controller
             && !_isDeciding
             && found.Ailments.Lasting.Any()
@@ -73,6 +75,19 @@ internal sealed class Remedies(IWatchedNode node, Func<Verdict> verdict, ILogger
             logger.LogWarning(
                 "This faulty node gives up leadership: {Ailments}", string.Join("; ", own.Select(one => one.Text)));
         }
+    }
+
+    private void TellStuck(bool isStuck)
+    {
+        if (isStuck && !_wasStuck)
+        {
+            logger.LogWarning(
+                ClusterEvents.Of("controller-stuck"),
+                "Node {NodeId} makes no progress on the metadata, and will not be the active controller until it does",
+                node.NodeId);
+        }
+
+        _wasStuck = isStuck;
     }
 
     // All nodes see the same, so only the one that acts on it tells.

@@ -14,6 +14,9 @@ internal sealed record Verdict(Ailments Ailments)
     /// <summary>Whether this node is to leave the lead of the quorum to a voter with a quicker disk.</summary>
     public bool MustResign { get; init; }
 
+    /// <summary>Whether this node's work on the metadata stands still, so it must not lead the quorum.</summary>
+    public bool IsStuck { get; init; }
+
     /// <summary>Whether this node ails and gets no metadata that others have: they may lead in its place.</summary>
     public bool IsOutOfDate { get; init; }
 

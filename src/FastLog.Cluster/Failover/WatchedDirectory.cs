@@ -4,8 +4,8 @@ using FastLog.Storage;
 
 namespace FastLog.Cluster.Failover;
 
-/// <summary>Probes one device of a log directory on a thread of its own, which may hang for as long as the device
-/// does.</summary>
+/// <summary>Probes one device of a log directory on a further thread of its executor, so that a probe waits for the
+/// device and never for other work.</summary>
 /// <param name="directory">The directory.</param>
 /// <param name="holdsMetadata">Whether it has the metadata log.</param>
 /// <param name="files">The disks.</param>
@@ -18,10 +18,15 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
     // Less would be used up again at once.
     private const long RoomBytesMin = 8 * 1024 * 1024;
 
+    // Reads and maintenance take longer than commits on a disk that is well.
+    private static readonly TimeSpan SuspectAge = TimeSpan.FromMilliseconds(500);
+
     private static readonly byte[] Block = new byte[IFile.BlockBytes];
 
     private readonly ConcurrentQueue<(DiskProbe Probe, Action<bool> OnProbed)> _probes = [];
     private IWorker? _worker;
+    private volatile bool _isSyncDue;
+    private volatile bool _hasFile;
 
     public Guid DirectoryId => directory.DirectoryId;
 
@@ -31,7 +36,10 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     public bool IsOffline => directory.IsOffline || (isJournal && directory.JournalFailure is not null);
 
-    public long CommitMs => directory.CommitMs;
+    // A device that stalls still takes the probe's writes into the page cache. Whatever work hangs on it starts syncs.
+    public long WaitMs => directory.Disk.Progress.Oldest.Age is var age && age >= SuspectAge
+        ? (long)age.TotalMilliseconds
+        : directory.CommitMs;
 
     // A full journal refuses no write: commits sync the segments meanwhile.
     public long RefusalsCount => isJournal ? 0 : directory.NoSpaceCount;
@@ -49,10 +57,24 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
         }
     }
 
+    /// <summary>Starts the thread now, because later the process may have none to spare.</summary>
+    public void Start()
+    {
+        _worker = directory.Disk.CreateWorker("disk probe " + Path, DiskClass.Commit, Turn);
+        _worker.Wake();
+    }
+
+    /// <summary>Syncs one block, so that a device without other work shows an age when it hangs.</summary>
+    public void Sync()
+    {
+        _isSyncDue = !IsOffline;
+        _worker!.Wake();
+    }
+
     public void Begin(DiskProbe probe, Action<bool> onProbed)
     {
         _probes.Enqueue((probe, onProbed));
-        (_worker ??= NodeEnvironment.Current.CreateWorker("disk probe " + Path, Turn)).Wake();
+        _worker!.Wake();
     }
 
     /// <summary>Ends after the probe at work, and removes its file.</summary>
@@ -65,11 +87,8 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
         }
 
         _worker.Close();
-        Try(() =>
-        {
-            files.DeleteFile(FilePath);
-            return true;
-        });
+        using var access = directory.Disk.Borrow();
+        Try(DeleteFile);
     }
 
     // Whether a directory has failed is found out by the writes that matter.
@@ -87,22 +106,39 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     private int Turn()
     {
-        while (_probes.TryDequeue(out var next))
+        if (_probes.TryDequeue(out var next))
         {
             Try(() => Write(next.Probe));
             next.OnProbed(isJournal || Try(HasRoom));
         }
+        else if (_isSyncDue)
+        {
+            _isSyncDue = false;
+            Try(() => Write(DiskProbe.Sync));
+        }
 
-        return Timeout.Infinite;
+        return _isSyncDue ? 0 : Timeout.Infinite;
+    }
+
+    private bool DeleteFile()
+    {
+        if (_hasFile)
+        {
+            files.DeleteFile(FilePath);
+        }
+
+        return _hasFile;
     }
 
     private bool Write(DiskProbe probe)
     {
         using var file = files.Open(FilePath, FileOpenMode.OpenOrCreate);
+        _hasFile = true;
         file.Write(0, Block);
         if (probe == DiskProbe.Sync)
         {
             file.FlushData();
+            _isSyncDue = false;
         }
 
         return true;

@@ -1,3 +1,4 @@
+using FastLog.Cluster.Health;
 using FastLog.Cluster.Node;
 using FastLog.Cluster.Node.Network;
 using FastLog.Metadata.Control;
@@ -7,7 +8,6 @@ using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Replication;
 using FastLog.Security.Connecting;
-using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster.Failover;
@@ -22,7 +22,7 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly NodeParts _parts;
     private readonly TimeProvider _time;
-    private readonly WatchedDirectory[] _directories;
+    private readonly ProgressWatch _progress;
     private readonly PinnedBlockPool _pool = new();
     private readonly PeerConnections _toBrokers;
     private readonly PeerConnections _toControllers;
@@ -32,17 +32,13 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
     private bool _isStopped;
 
     public WatchedNode(
-        NodeParts parts, Guid incarnationId, IFileSystem files, ILoggerFactory loggers, TimeProvider time)
+        NodeParts parts, Guid incarnationId, ProgressWatch progress, ILoggerFactory loggers, TimeProvider time)
     {
         var config = parts.Config.Given;
         _parts = parts;
         _time = time;
         IncarnationId = incarnationId;
-        _directories =
-        [
-            .. parts.Directories.All.SelectMany(
-                one => WatchedDirectory.AllOf(one, one == parts.Directories.Metadata, files)),
-        ];
+        _progress = progress;
         var options = new NodeConnectionOptions
         {
             ClientId = $"fastlog-node-{config.NodeId}",
@@ -72,7 +68,11 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
 
     public int InsyncReplicasMin { get; private set; } = 1;
 
-    public IReadOnlyList<IWatchedDisk> Disks => _directories;
+    public IReadOnlyList<IWatchedDisk> Disks => _progress.Devices;
+
+    public long StuckMs => (long)_progress.Queues.OnMetadata.Max(queue => queue.Oldest.Age).TotalMilliseconds;
+
+    public IReadOnlyList<Stall> Stalls => _progress.Stalls;
 
     public Controller? Controller => _parts.Controller;
 
@@ -104,6 +104,15 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
 
     public void Resign() => _parts.Quorum.Resign(_parts.Quorum.Leader.Epoch);
 
+    public void SetStuck(bool isStuck)
+    {
+        _parts.Quorum.DeclinesLead = isStuck;
+        if (isStuck)
+        {
+            _parts.Controller.Resign();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         _parts.Metadata.Published -= OnPublished;
@@ -113,11 +122,7 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
         }
 
         await _stopping.CancelAsync().ConfigureAwait(false);
-        await NodeEnvironment.Current.Run(() =>
-        {
-            _worker?.Close();
-            Array.ForEach(_directories, directory => directory.Dispose());
-        }).ConfigureAwait(false);
+        await NodeEnvironment.Current.Run(() => _worker?.Close()).ConfigureAwait(false);
         await _toBrokers.DisposeAsync().ConfigureAwait(false);
         await _toControllers.DisposeAsync().ConfigureAwait(false);
         _pool.Dispose();

@@ -19,7 +19,7 @@ internal static class HealthMetrics
             "Log directories that failed, or could not be opened at the start.");
         meter.CreateObservableGauge(
             "fastlog.journal.offline",
-            () => JournalHealth.Read(node.AllDirectories)?.Problem is null ? 0 : 1,
+            () => JournalHealth.Read(node)?.Problem is null ? 0 : 1,
             null,
             "1 after the device of log.flush.journal.dir has failed.");
         meter.CreateObservableGauge(
@@ -29,12 +29,21 @@ internal static class HealthMetrics
             "fastlog.disk.size", () => PerDisk(node, directory => directory.TotalBytes), "By",
             "Size of the file system under a log directory, or under log.flush.journal.dir.");
         meter.CreateObservableGauge(
+            "fastlog.queue.age", () => PerQueue(node), "s",
+            "Age of the oldest work in a queue that must move, such as that of a disk; 0 while it is idle.");
+        meter.CreateObservableGauge(
             "process.max.fds", () => OpenFilesLimit.OfProcess(), null, "The limit of open file descriptors.");
     }
 
+    private static IEnumerable<Measurement<double>> PerQueue(ClusterNode node) =>
+        node.Queues.All.Select(queue => new Measurement<double>(
+            queue.Oldest.Age.TotalSeconds,
+            new KeyValuePair<string, object?>("kind", Stall.LabelOf(queue.Kind)),
+            new KeyValuePair<string, object?>("queue", queue.Name)));
+
     private static IEnumerable<Measurement<long>> PerDisk(ClusterNode node, Func<DirectoryHealth, long> read) =>
         NodeFacts.ReadDirectories(node)
-            .Concat(JournalHealth.Read(node.AllDirectories) is { } journal
+            .Concat(JournalHealth.Read(node) is { } journal
                 ? [new DirectoryHealth(journal.Path, Online: true, journal.TotalBytes, journal.FreeBytes)]
                 : [])
             .Where(directory => directory.TotalBytes > 0)

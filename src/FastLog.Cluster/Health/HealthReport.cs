@@ -35,6 +35,7 @@ public sealed record HealthReport(
             .. facts.IsBroker ? Troubles(facts) : [],
             .. CoordinatorHealth.Check(facts.CoordinatorProblems),
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
+            .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
             .. facts.Journal?.Check() is { } journal ? [journal] : Array.Empty<HealthCheck>(),
             .. facts.JournalGains.SelectMany(gain => JournalAdvice.Check(gain.Path, gain.Percent)),

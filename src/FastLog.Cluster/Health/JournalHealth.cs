@@ -1,5 +1,3 @@
-using FastLog.Storage;
-
 namespace FastLog.Cluster.Health;
 
 /// <summary>The folder of <c>log.flush.journal.dir</c>, and the device under it.</summary>
@@ -30,33 +28,7 @@ internal sealed record JournalHealth(string Path, string? Problem = null, long T
                 + "small writes are slower.");
     }
 
-    /// <summary>Reads the device that the journals of these directories share; null when they have none.</summary>
-    internal static JournalHealth? Read(IEnumerable<LogDirectory> directories)
-    {
-        var users = directories.Where(one => one.JournalFolder is not null && !one.IsOffline).ToList();
-        if (users is not [{ JournalFolder: { } path } user, ..])
-        {
-            return null;
-        }
-
-        if (users.Select(one => one.JournalFailure).OfType<Exception>().FirstOrDefault() is { } failed)
-        {
-            return new JournalHealth(path, failed.Message);
-        }
-
-        try
-        {
-            if (users.Exists(one => one.HasLostJournalFile()))
-            {
-                return new JournalHealth(path, "a journal's file is gone, so a crash would lose records");
-            }
-
-            var (totalBytes, freeBytes) = user.MeasureJournalSpace();
-            return new JournalHealth(path, Problem: null, totalBytes, freeBytes);
-        }
-        catch (DiskException failure)
-        {
-            return new JournalHealth(path, failure.Message);
-        }
-    }
+    /// <summary>The device that the journals of a node's directories share; null when they have none.</summary>
+    internal static JournalHealth? Read(ClusterNode node) => node.Progress.Surveys
+        .Select(survey => survey.Journal).OfType<JournalHealth>().MaxBy(journal => journal.Problem is not null);
 }

@@ -50,13 +50,16 @@ public sealed record NodeFacts(
     /// <summary>How its work with the object store goes; null without one.</summary>
     public UploadFacts? Uploads { get; init; }
 
+    /// <summary>Its queues that do not move.</summary>
+    internal IReadOnlyList<Stall> Stalls { get; init; } = [];
+
     /// <summary>The volume of its journals; null when they lie in the log directories.</summary>
     internal JournalHealth? Journal { get; init; }
 
     /// <summary>For each log directory, how many percent more it could take with a journal volume.</summary>
     internal IReadOnlyList<(string Path, int Percent)> JournalGains { get; init; } = [];
 
-    /// <summary>Reads them from a running node. No other node is asked.</summary>
+    /// <summary>Reads them from a running node. No other node is asked, and no disk.</summary>
     public static NodeFacts Read(ClusterNode node) => Read(node, ReadDescriptors());
 
     /// <summary>The same for a node that does not own the descriptors of this process.</summary>
@@ -69,7 +72,8 @@ public sealed record NodeFacts(
             ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
             CoordinatorProblems = node.Coordinators.FindProblems(),
             Uploads = UploadFacts.Read(node),
-            Journal = JournalHealth.Read(node.AllDirectories),
+            Journal = JournalHealth.Read(node),
+            Stalls = node.Progress.Stalls,
             JournalGains =
                 [.. node.AllDirectories.Select(one => (one.DirectoryPath, JournalAdvice.GainPercentOf(one)))],
         };
@@ -114,31 +118,24 @@ public sealed record NodeFacts(
         var configured = node.Config.IsBroker ? node.LogDirectoryPaths : [];
         return
         [
-            .. opened.Select(Measure),
+            .. node.Progress.Surveys.Select(ReadDirectory),
             .. configured.Except(opened.Select(directory => directory.DirectoryPath))
                 .Select(path => new DirectoryHealth(path, Online: false)),
         ];
     }
 
-    private static DirectoryHealth Measure(LogDirectory directory)
+    private static DirectoryHealth ReadDirectory(DirectorySurvey survey)
     {
-        if (directory.IsOffline)
-        {
-            return new DirectoryHealth(directory.DirectoryPath, Online: false);
-        }
-
-        try
-        {
-            var (totalBytes, freeBytes) = directory.Space.Measure();
-            return new DirectoryHealth(directory.DirectoryPath, Online: true, totalBytes, freeBytes)
+        var directory = survey.Directory;
+        var health = new DirectoryHealth(directory.DirectoryPath, Online: !directory.IsOffline);
+        return health.Online && directory.Space.LastMeasured is { } space
+            ? health with
             {
-                StrayBytes = directory.Strays.MeasureBytes(),
-            };
-        }
-        catch (DiskException)
-        {
-            return new DirectoryHealth(directory.DirectoryPath, Online: true);
-        }
+                TotalBytes = space.TotalBytes,
+                FreeBytes = space.UsableBytes,
+                StrayBytes = survey.StrayBytes,
+            }
+            : health;
     }
 
     private static FileDescriptors ReadDescriptors()

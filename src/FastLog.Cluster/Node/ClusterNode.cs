@@ -51,7 +51,10 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         Failed = WatchAsync(parts, _watch.Failed);
         _controller = config.IsController ? new ControllerRole(parts, incarnationId, loggers, time) : null;
         _broker = config.IsBroker ? new BrokerRole(parts, _watch, incarnationId, HasEnded, loggers, time) : null;
-        _watched = parts.Network is SocketNetwork ? new WatchedNode(parts, incarnationId, files, loggers, time) : null;
+        Progress = new ProgressWatch(parts, files, _logger, time);
+        _watched = parts.Network is SocketNetwork
+            ? new WatchedNode(parts, incarnationId, Progress, loggers, time)
+            : null;
     }
 
     /// <summary>This node's node.id.</summary>
@@ -78,6 +81,19 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     /// <summary>The nodes and disks that have stepped back, as this node sees them.</summary>
     public IReadOnlyList<Ailment> Ailments => [.. _watched?.Watch.Verdict.Ailments.Lasting ?? []];
+
+    /// <summary>Finds the queues of this node that do not move, and keeps the figures of its disks.</summary>
+    internal ProgressWatch Progress { get; }
+
+    /// <summary>The queues that must move. Parts that run above the node add theirs.</summary>
+    internal NodeQueues Queues => Progress.Queues;
+
+    /// <summary>The queues that do not move, here and on the controllers that are no brokers.</summary>
+    internal IReadOnlyList<Stall> Stalls => [.. Progress.Stalls, .. _watched?.Watch.ControllerStalls ?? []];
+
+    /// <summary>The last figures of one of <see cref="AllDirectories"/>.</summary>
+    internal DirectorySurvey SurveyOf(LogDirectory directory) =>
+        Progress.Surveys.First(survey => survey.Directory == directory);
 
     /// <summary>Whether this node was out of touch lately, so that others may lead in its place.</summary>
     public bool MayBeReplaced => _watched?.Watch.MayBeReplaced ?? false;
@@ -235,6 +251,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <exception cref="RaftException">The metadata log cannot be written.</exception>
     public async Task JoinAsync(CancellationToken cancellation = default)
     {
+        await Progress.StartAsync().ConfigureAwait(false);
         _controller?.Start();
         _watched?.Start();
         if (_broker is not null)
@@ -399,6 +416,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
             await _watched.DisposeAsync().ConfigureAwait(false);
         }
 
+        await Progress.DisposeAsync().ConfigureAwait(false);
         await _parts.Moves.DisposeAsync().ConfigureAwait(false);
         if (Mirrors is { } mirrors)
         {

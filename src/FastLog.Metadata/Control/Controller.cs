@@ -87,6 +87,12 @@ public sealed partial class Controller : IDisposable
     /// <summary>Whether this is the active controller.</summary>
     public bool IsActive => _queue.IsOpen;
 
+    /// <inheritdoc cref="DecisionQueue.Decisions"/>
+    internal QueueProgress Decisions => _queue.Decisions;
+
+    /// <inheritdoc cref="DecisionQueue.Commits"/>
+    internal QueueProgress Commits => _queue.Commits;
+
     internal ControllerState State => _state;
 
     internal BrokerSessions Sessions => _sessions!;
@@ -109,6 +115,9 @@ public sealed partial class Controller : IDisposable
     /// <param name="change">Changes it.</param>
     internal ValueTask<TResult> ReconfigureAsync<TResult>(Func<MetadataImage, TResult> change) =>
         ValueTask.FromResult(_metadata.Reconfigure(change));
+
+    /// <inheritdoc cref="DecisionQueue.Resign"/>
+    internal void Resign() => _queue.Resign();
 
     /// <summary>Answers all further requests with NOT_CONTROLLER, and ends when those at work are committed.</summary>
     internal Task EndDecidingAsync() => _queue.CloseAsync();

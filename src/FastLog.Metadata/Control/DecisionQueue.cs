@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Raft;
 using FastLog.Records;
@@ -19,6 +20,10 @@ internal sealed class DecisionQueue
     private readonly ILogger _logger;
     private readonly BackgroundWork _background;
     private List<WaitingRequest> _waiting = [];
+    private List<WaitingRequest> _taken = [];
+
+    // The step that the queue is at. Only the queue's own work changes it while that runs.
+    private QueueProgress.Ticket? _step;
     private Task _running = Task.CompletedTask;
     private bool _isRunning;
     private bool _isClosed;
@@ -45,6 +50,12 @@ internal sealed class DecisionQueue
         _logger = logger;
     }
 
+    /// <summary>For how long one decision has been due, for which this node needs no other.</summary>
+    public QueueProgress Decisions { get; } = new(QueueKind.Controller, "decisions");
+
+    /// <summary>For how long a batch has waited for the quorum. Another leader would wait for the same disks.</summary>
+    public QueueProgress Commits { get; } = new(QueueKind.Controller, "commits");
+
     /// <summary>Whether requests are taken.</summary>
     public bool IsOpen
     {
@@ -69,6 +80,25 @@ internal sealed class DecisionQueue
                 Run();
             }
         }
+    }
+
+    /// <summary>Gives up the lead and sends all who wait to the next controller, even while a turn is stuck.</summary>
+    public void Resign()
+    {
+        WaitingRequest[] unanswered;
+        lock (_gate)
+        {
+            if (_epoch is { } epoch)
+            {
+                // From here on the quorum refuses what the stuck turn may still append.
+                _quorum.Resign(epoch);
+            }
+
+            unanswered = [.. _taken, .. _waiting];
+            (_epoch, _taken, _waiting) = (null, [], []);
+        }
+
+        Array.ForEach(unanswered, request => request.Answer(ErrorCode.NotController, WhyNot()));
     }
 
     /// <summary>Decides in turn.</summary>
@@ -114,8 +144,15 @@ internal sealed class DecisionQueue
         if (!_isRunning)
         {
             _isRunning = true;
+            BeginStep(Decisions);
             _running = _background.Run(WorkAsync);
         }
+    }
+
+    private void BeginStep(QueueProgress? queue)
+    {
+        _step?.Dispose();
+        _step = queue?.Begin();
     }
 
     private string WhyNot() =>
@@ -140,11 +177,12 @@ internal sealed class DecisionQueue
     {
         lock (_gate)
         {
-            (waiting, _waiting) = (_waiting, []);
+            (waiting, _taken, _waiting) = (_waiting, _waiting, []);
             epoch = _isClosed ? null : _epoch;
             isNew = epoch is not null && !_hasBegun;
             _hasBegun |= isNew;
             _isRunning = waiting.Count > 0 || isNew;
+            BeginStep(_isRunning ? Decisions : null);
             return _isRunning;
         }
     }
@@ -178,6 +216,7 @@ internal sealed class DecisionQueue
         var turn = NewTurn(epoch);
         foreach (var request in waiting)
         {
+            BeginStep(Decisions);
             if (turn.Decide(request) is { } records)
             {
                 var refusal = await CommitAsync(turn, epoch).ConfigureAwait(false);
@@ -241,6 +280,17 @@ internal sealed class DecisionQueue
         }
     }
 
-    private ValueTask<long> AppendAsync(int epoch, MetadataRecord[] records, bool mayUseReserve) =>
-        _quorum.AppendAsync(epoch, MetadataCodec.Encode(records), mayUseReserve, CancellationToken.None);
+    private async Task AppendAsync(int epoch, MetadataRecord[] records, bool mayUseReserve)
+    {
+        var values = MetadataCodec.Encode(records);
+        BeginStep(Commits);
+        try
+        {
+            await _quorum.AppendAsync(epoch, values, mayUseReserve, CancellationToken.None).ConfigureAwait(false);
+        }
+        finally
+        {
+            BeginStep(Decisions);
+        }
+    }
 }

@@ -4,6 +4,7 @@ namespace FastLog.Platform;
 internal enum QueueKind
 {
     Disk,
+    Write,
     Metadata,
     Controller,
     Coordinator,

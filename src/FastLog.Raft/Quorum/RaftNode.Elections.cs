@@ -8,6 +8,10 @@ public sealed partial class RaftNode
 {
     private Ballot? _ballot;
 
+    /// <summary>Whether this node resigns and wins no election, from the next input on. It still asks for pre-votes,
+    /// because a voter that recovers learns from them where the logs end.</summary>
+    internal bool DeclinesLead { get; set; }
+
     // Unattached or resigned: looks for a leader until the election time.
     private long AwaitLeader()
     {
@@ -35,7 +39,7 @@ public sealed partial class RaftNode
     private long Stand()
     {
         Invariant.Check(_ballot is not null, "who stands has a ballot");
-        if (_ballot.IsWon && MayElect(_log.End, mayHaveVoted: false))
+        if (_ballot.IsWon && !DeclinesLead && MayElect(_log.End, mayHaveVoted: false))
         {
             if (Role == RaftRole.Prospective)
             {

@@ -50,7 +50,7 @@ public sealed partial class RaftNode
         var leader = _leader;
         Invariant.Check(leader is not null, "a leader keeps its epoch's state");
         var quorumEndsMs = QuorumEndsMs(leader);
-        if (_nowMs >= quorumEndsMs)
+        if (_nowMs >= quorumEndsMs || DeclinesLead)
         {
             BecomeResigned();
             return _nowMs;

@@ -6,7 +6,7 @@ namespace FastLog.Raft.Running;
 /// Stands between the log and its follower: batches that were appended here are complete once the follower has them,
 /// and the leader is the one that it was told of. Appends come and go on another thread than the follower's.
 /// </summary>
-internal sealed class PendingAppends(ILogFollower follower) : ILogFollower
+internal sealed class PendingAppends(ILogFollower follower, Action onApplied) : ILogFollower
 {
     private readonly Lock _lock = new();
     private readonly Queue<Append> _waiting = new();
@@ -74,6 +74,7 @@ internal sealed class PendingAppends(ILogFollower follower) : ILogFollower
     public void OnCommitted(CommittedBatch batch)
     {
         follower.OnCommitted(batch);
+        onApplied();
         lock (_lock)
         {
             _appliedOffset = batch.BaseOffset;

@@ -13,8 +13,8 @@ internal sealed class QuorumThreads : IDisposable
 {
     private readonly object _gate = new();
     private readonly Action<Exception> _onFailure;
-    private readonly Row _rules = new();
-    private readonly Row _applying = new();
+    private readonly Row _rules = new("quorum");
+    private readonly Row _applying = new("log");
     private Thread[] _threads = [];
 
     // Does the work of both threads in an environment that has none.
@@ -24,6 +24,9 @@ internal sealed class QuorumThreads : IDisposable
     /// <summary>What is posted before <see cref="Start"/> waits for it.</summary>
     /// <param name="onFailure">Told what ended them.</param>
     public QuorumThreads(Action<Exception> onFailure) => _onFailure = onFailure;
+
+    /// <summary>For how long each row has been at its present step.</summary>
+    public IEnumerable<QueueProgress> Progress => [_rules.Progress, _applying.Progress];
 
     /// <summary>Begins with what was posted.</summary>
     public void Start()
@@ -57,32 +60,6 @@ internal sealed class QuorumThreads : IDisposable
         }
     }
 
-    /// <summary>Has something done for the rules, at once and here when nothing else is at work for them.</summary>
-    public void Run(Action action)
-    {
-        lock (_gate)
-        {
-            if (_rules.IsBusy || _rules.Waiting.Count > 0 || _isStopped)
-            {
-                _rules.Waiting.Enqueue(action);
-                return;
-            }
-
-            _rules.IsBusy = true;
-        }
-
-        Do(action);
-        lock (_gate)
-        {
-            _rules.IsBusy = false;
-            WakeOne();
-            if (_isStopped)
-            {
-                Monitor.PulseAll(_gate);
-            }
-        }
-    }
-
     /// <summary>Has something given to the follower. Called by what is done for the rules: who did that looks for more
     /// to do.</summary>
     public void PostApplying(Action action)
@@ -93,13 +70,18 @@ internal sealed class QuorumThreads : IDisposable
         }
     }
 
+    /// <summary>The follower has taken one of many batches. Called on the thread that gives them.</summary>
+    public void NoteApplied() => _applying.Ticket?.Renew();
+
     /// <summary>Works on the caller's thread until something holds, or all has ended.</summary>
     public void Work(Func<bool> isDone)
     {
         Row? row = null;
         while (TakeNext(ref row, isDone) is { } action)
         {
+            using var ticket = row!.Ticket = row.Progress.Begin();
             Do(action);
+            row.Ticket = null;
         }
     }
 
@@ -120,14 +102,6 @@ internal sealed class QuorumThreads : IDisposable
         foreach (var thread in _threads.Where(thread => thread.IsAlive && thread != Thread.CurrentThread))
         {
             thread.Join();
-        }
-
-        lock (_gate)
-        {
-            while (_rules.IsBusy && !_threads.Contains(Thread.CurrentThread))
-            {
-                Monitor.Wait(_gate);
-            }
         }
     }
 
@@ -187,8 +161,12 @@ internal sealed class QuorumThreads : IDisposable
         }
     }
 
-    private sealed class Row
+    private sealed class Row(string name)
     {
+        public QueueProgress Progress { get; } = new(QueueKind.Metadata, name);
+
+        public QueueProgress.Ticket? Ticket { get; set; }
+
         public Queue<Action> Waiting { get; } = new();
 
         public bool IsBusy { get; set; }

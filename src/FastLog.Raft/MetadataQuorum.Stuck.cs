@@ -1,0 +1,44 @@
+using FastLog.Platform;
+using FastLog.Raft.Quorum;
+
+namespace FastLog.Raft;
+
+/// <content>A voter whose work stands still.</content>
+public sealed partial class MetadataQuorum
+{
+    private volatile bool _declinesLead;
+
+    /// <summary>The ages of the work for the rules, and of the work for the log's follower.</summary>
+    internal IEnumerable<QueueProgress> Progress => _threads.Progress;
+
+    /// <summary>While this is set, the node resigns and wins no election. It still votes and replicates. Setting it
+    /// waits for nothing; one thread does so.</summary>
+    internal bool DeclinesLead
+    {
+        get => _declinesLead;
+        set
+        {
+            if (_declinesLead == value)
+            {
+                return;
+            }
+
+            _declinesLead = value;
+            Post(replica =>
+            {
+                replica.Node.DeclinesLead = value;
+                replica.OnTime(NowMs);
+            });
+        }
+    }
+
+    // A follower that is stuck is told of no new leader, so the rules are asked. They may be stuck too.
+    private LeaderAndEpoch OtherLeader
+    {
+        get
+        {
+            var node = _replica!.Node;
+            return new LeaderAndEpoch(node.Role == RaftRole.Follower ? node.LeaderId : QuorumState.NoNode, node.Epoch);
+        }
+    }
+}
