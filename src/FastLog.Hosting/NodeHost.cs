@@ -1,5 +1,6 @@
 using System.Net;
 using FastLog.Broker;
+using FastLog.Cluster.Capacity;
 using FastLog.Configs;
 using FastLog.Hosting.Balancing;
 using FastLog.Hosting.Capacity;
@@ -107,7 +108,7 @@ public sealed class NodeHost : IAsyncDisposable
             server = await BrokerServer
                 .StartAsync(config, options.Files, options.Loggers, options.Time, cancellationToken)
                 .ConfigureAwait(false);
-            server.Capacity?.ReadHost = new LinuxHost(KernelFiles.Real).Read;
+            server.Capacity?.ReadHost = new LinuxHost(KernelFiles.Real).Knowing(NodeSample.PathsOf(server.Node)).Read;
             registry.Start(server, log);
             console.Start(server, registry, options);
             return new NodeHost(config, server, console, registry, options);

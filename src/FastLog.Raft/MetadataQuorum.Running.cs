@@ -78,18 +78,18 @@ public sealed partial class MetadataQuorum
         _threads.Start();
     }
 
-    private void Post(Action<QuorumReplica> input) => _threads.Post(() => Take(input));
-
-    private void Take(Action<QuorumReplica> input)
+    private void Post(Action<QuorumReplica> input) => _threads.Post(() =>
     {
+        // The rules can do nothing without their disk, so their thread may wait for it.
+        using var access = _log.Disk.Borrow();
         input(_replica!);
         AfterInput(_replica!);
-    }
+    });
 
     private Task<T> AskAsync<T>(Action<QuorumReplica, TaskCompletionSource<T>> ask)
     {
         var source = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _threads.Run(() => Take(replica =>
+        Post(replica =>
         {
             try
             {
@@ -99,7 +99,7 @@ public sealed partial class MetadataQuorum
             {
                 source.SetException(refusal);
             }
-        }));
+        });
         return UnlessEndedAsync(source.Task);
     }
 

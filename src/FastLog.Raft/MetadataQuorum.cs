@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Raft.Log;
 using FastLog.Raft.Quorum;
 using FastLog.Raft.Running;
@@ -85,10 +86,16 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
         ArgumentNullException.ThrowIfNull(directory);
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(time);
-        var stored = new LogOpening(directory, files, options.Log, options.Node, logger).Open();
+        StoredLog stored;
+        using (directory.Disk.Borrow())
+        {
+            stored = new LogOpening(directory, files, options.Log, options.Node, logger).Open();
+        }
+
         var quorum = new MetadataQuorum(stored.Log, options, follower, transport, time, logger);
         try
         {
+            using var access = directory.Disk.Borrow();
             quorum.Start(stored, files, options, transport);
             return quorum;
         }
@@ -132,7 +139,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
         }
 
         // Not on the thread of the quorum: a large one takes its time.
-        write();
+        await _log.Disk.RunAsync(DiskClass.Maintenance, write).ConfigureAwait(false);
         await AskAsync<bool>((replica, kept) =>
         {
             replica.KeepSnapshot(end);
@@ -175,6 +182,7 @@ public sealed partial class MetadataQuorum : IMetadataQuorum, ILogListener, IAsy
         _alarm.Dispose();
         _ended.TrySetResult(new RaftException($"{_log.DirectoryPath}: the node is shutting down"));
         _peers.Dispose();
+        using var access = _log.Disk.Borrow();
         _replica?.Dispose();
     }
 }

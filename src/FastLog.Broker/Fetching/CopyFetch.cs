@@ -1,6 +1,5 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
-using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -11,7 +10,7 @@ namespace FastLog.Broker.Fetching;
 /// <summary>The fetch of a broker that repairs or compares its replica. It needs the rights of a follower.</summary>
 internal static class CopyFetch
 {
-    /// <summary>Answers on another thread, since it reads the disk.</summary>
+    /// <summary>Answers when the replica's disk has been read.</summary>
     public static void Begin(in RequestContext context, ReplicaRegistry replicas, byte[] body)
     {
         var request = new FetchRequest();
@@ -20,6 +19,6 @@ internal static class CopyFetch
         var asker = refusal == ErrorCode.None ? context.WithoutQuota() : context;
         asker.Response.MarkWaiting();
         _ = RequestHandler<FetchRequest, FetchResponse>.AnswerLaterAsync(
-            asker, new(NodeEnvironment.Current.Run(() => CopyService.Answer(replicas, request, refusal))));
+            asker, new(CopyService.AnswerAsync(replicas, request, refusal)));
     }
 }

@@ -20,7 +20,7 @@ public sealed record DiskLoad(long TotalBytes, long FreeBytes, IReadOnlyList<Rep
 /// <summary>Measures a broker's disks, and puts them into heartbeats and out again.</summary>
 internal static class BrokerLoadReport
 {
-    /// <summary>Asks the file systems, which may take long.</summary>
+    /// <summary>Reads the last measurements, and waits for no disk.</summary>
     public static IReadOnlyList<DiskLoad> Measure(IEnumerable<LogDirectory> directories, ReplicaRegistry replicas)
     {
         var led = replicas.Partitions.Select(partition => new TopicPartition(partition.Topic, partition.Index))
@@ -28,14 +28,10 @@ internal static class BrokerLoadReport
         List<DiskLoad> disks = [];
         foreach (var directory in directories.Where(directory => !directory.IsOffline))
         {
-            try
+            // A disk that cannot be measured has no room to offer.
+            if (directory.Space.LastMeasured is var (totalBytes, freeBytes))
             {
-                var (totalBytes, freeBytes) = directory.Space.Measure();
                 disks.Add(new(totalBytes, freeBytes, [.. directory.Logs.Select(LoadOf)]));
-            }
-            catch (DiskException)
-            {
-                // A disk that cannot be measured has no room to offer.
             }
         }
 

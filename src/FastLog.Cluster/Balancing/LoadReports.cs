@@ -22,7 +22,7 @@ public sealed class LoadReports(int nodeId, Func<IReadOnlyList<DiskLoad>>? measu
     private readonly Dictionary<int, LoadReport> _reports = [];
     private long? _ageMsMax;
 
-    // A disk may hang, and a heartbeat must not wait for it.
+    // A broker may have thousands of replicas, and a heartbeat must not wait until they are listed.
     private Task<IReadOnlyList<DiskLoad>>? _measuring;
 
     private long NowMs => (long)time.GetElapsedTime(0).TotalMilliseconds;

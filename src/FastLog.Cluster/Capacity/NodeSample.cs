@@ -21,6 +21,10 @@ internal sealed record NodeSample(double AtSeconds)
 
     public Dictionary<long, (ClientName Client, Work Work)> Connections { get; init; } = [];
 
+    /// <summary>The directories whose devices a sample may ask for.</summary>
+    public static IEnumerable<string> PathsOf(ClusterNode node) =>
+        node.LogDirectories.SelectMany(one => new[] { one.DirectoryPath, one.JournalFolder }).OfType<string>();
+
     /// <summary>Reads all but the connections, which the node does not know.</summary>
     public static NodeSample Read(ClusterNode node, double atSeconds, Func<IEnumerable<string>, HostSample> readHost)
     {

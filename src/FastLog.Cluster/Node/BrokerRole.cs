@@ -122,7 +122,7 @@ internal sealed class BrokerRole : IAsyncDisposable
         if (_parts.Replicas.Replicas.Any(replica => replica.LostEndOffset >= 0))
         {
             // The controller has been told. After another crash the old checkpoint would vouch for new records.
-            _parts.Maintenance.CheckpointHighWatermarks();
+            await _parts.Maintenance.CheckpointHighWatermarksAsync().ConfigureAwait(false);
         }
     }
 

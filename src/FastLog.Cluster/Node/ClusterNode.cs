@@ -351,15 +351,11 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         }
 
         await EndRolesAsync().ConfigureAwait(false);
-        _parts.Maintenance.Dispose();
+        await _parts.Maintenance.DisposeAsync().ConfigureAwait(false);
         _parts.Cleaner.Dispose();
-        foreach (var directory in _parts.Directories.All)
-        {
-            // A fetcher may have ended on a thread of the very commit that this waits for.
-            await NodeEnvironment.Current.Run(directory.FlushAll).ConfigureAwait(false);
-        }
-
-        _parts.Maintenance.CheckpointHighWatermarks();
+        await Task.WhenAll(AllDirectories.Select(one => one.Disk.RunAsync(DiskClass.Commit, one.FlushAll)))
+            .ConfigureAwait(false);
+        await _parts.Maintenance.CheckpointHighWatermarksAsync().ConfigureAwait(false);
         Replicas.Close();
         await _parts.CloseAsync().ConfigureAwait(false);
         _logger.LogInformation("Node {NodeId} stopped", NodeId);
@@ -402,7 +398,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     {
         _isStopped = 1;
         await EndRolesAsync().ConfigureAwait(false);
-        _parts.Maintenance.Dispose();
+        await _parts.Maintenance.DisposeAsync().ConfigureAwait(false);
         _parts.Cleaner.Dispose();
         await _parts.CloseAsync().ConfigureAwait(false);
     }

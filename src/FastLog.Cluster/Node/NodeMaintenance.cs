@@ -1,14 +1,18 @@
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster;
 
-/// <summary>What a node does every so often: checkpoints, overdue flushes, producers to forget, logs to try
-/// again.</summary>
+/// <summary>
+/// What a node does every so often: checkpoints, overdue flushes, producers to forget, logs to try again. Each job runs
+/// for each directory by itself, on the threads of its disk. A tick that finds the last run unfinished is left out.
+/// </summary>
 internal sealed class NodeMaintenance(
-    IReadOnlyList<LogDirectory> directories, ReplicaRegistry replicas, ILogger<NodeMaintenance> logger) : IDisposable
+    IReadOnlyList<LogDirectory> directories, ReplicaRegistry replicas, ILogger<NodeMaintenance> logger)
+    : IAsyncDisposable
 {
     // Kafka's log.flush.scheduler has a period of this order too.
     private const long ShortPeriodMs = 1000;
@@ -16,99 +20,99 @@ internal sealed class NodeMaintenance(
     // A file is closed at the second look that finds it unused. Opening it again costs microseconds.
     private const long IdleFilesPeriodMs = 60 * 1000;
 
-    private readonly List<ITimer> _timers = [];
-    private readonly List<Lock> _gates = [];
-    private bool _isDisposed;
+    // Each takes a few small reads: ten thousand segments are seen within a minute, and no client notices.
+    private const int SegmentEndsPerLookMax = 200;
+
+    private readonly List<Job> _jobs = [];
 
     public void Start(Func<BrokerConfig> config, TimeProvider time)
     {
         var given = config();
-        Every(ShortPeriodMs, time, FlushOverdue);
-        Every(ShortPeriodMs, time, WriteBehind);
-        Every(ShortPeriodMs, time, replicas.RetryIncomplete);
-        Every(ShortPeriodMs, time, replicas.GiveUpDamaged);
-        Every(ShortPeriodMs, time, KeepReserves);
-        Every(given.RecoveryPointCheckpointIntervalMs, time, CheckpointRecoveryPoints);
-        Every(given.HighWatermarkCheckpointIntervalMs, time, CheckpointHighWatermarks);
-        Every(IdleFilesPeriodMs, time, CloseIdleFiles);
-        Every(given.LogRetentionCheckIntervalMs, time, DeleteOldSegments, given.LogInitialTaskDelayMs);
-        Every(given.ProducerIdExpirationCheckIntervalMs, time, () => ExpireProducers(config().ProducerIdExpirationMs));
+        InMemory(ShortPeriodMs, FlushOverdue);
+        InMemory(ShortPeriodMs, replicas.RetryIncomplete);
+        InMemory(ShortPeriodMs, replicas.GiveUpDamaged);
+        InMemory(given.ProducerIdExpirationCheckIntervalMs, () => ExpireProducers(config().ProducerIdExpirationMs));
+        OnDisks(ShortPeriodMs, directory => directory.WriteBehind(), kind: DiskClass.WriteOut);
+        OnDisks(ShortPeriodMs, LookAtSpace);
+        OnDisks(ShortPeriodMs, CheckSegmentEnds);
+        OnDisks(given.RecoveryPointCheckpointIntervalMs, directory => directory.CheckpointRecoveryPoints());
+        OnDisks(given.HighWatermarkCheckpointIntervalMs, CheckpointHighWatermarks);
+        OnDisks(IdleFilesPeriodMs, directory => directory.CloseIdleFiles());
+        OnDisks(given.LogRetentionCheckIntervalMs, DeleteOldSegments, given.LogInitialTaskDelayMs);
+
+        void InMemory(long periodMs, Action action) =>
+            _jobs.Add(new Job(() => Run(action), DoAtOnce, time, periodMs, periodMs));
+
+        void OnDisks(
+            long periodMs, Action<LogDirectory> action, long? delayMs = null, DiskClass kind = DiskClass.Maintenance) =>
+            _jobs.AddRange(directories.Select(one => new Job(
+                () => Run(() => action(one)), job => one.Disk.Queue(kind, job), time, delayMs ?? periodMs, periodMs)));
     }
 
-    public void CheckpointHighWatermarks()
-    {
-        foreach (var directory in directories)
-        {
-            directory.CheckpointHighWatermarks(
-                OfDirectory(directory).Where(mark => !replicas.HasUnrecordedLoss(mark.Key)));
-        }
-    }
-
-    public void Dispose()
-    {
-        // Taking the gates waits for what is running; nothing starts after.
-        Volatile.Write(ref _isDisposed, true);
-        foreach (var gate in _gates)
-        {
-            gate.Enter();
-            gate.Exit();
-        }
-
-        foreach (var timer in _timers)
-        {
-            timer.Dispose();
-        }
-    }
+    public Task CheckpointHighWatermarksAsync() => OnAllDisksAsync(CheckpointHighWatermarks);
 
     /// <summary>Lets the segments go that retention does not keep.</summary>
-    public void DeleteOldSegments()
+    public Task DeleteOldSegmentsAsync() => OnAllDisksAsync(DeleteOldSegments);
+
+    /// <summary>Waits for what is under way; nothing starts after.</summary>
+    public ValueTask DisposeAsync() => new(Task.WhenAll(_jobs.Select(job => job.EndAsync())));
+
+    private static void DoAtOnce(IDiskWork work)
     {
-        foreach (var directory in directories)
-        {
-            directory.DeleteOldSegments(OfDirectory(directory));
-        }
+        work.Run();
+        work.Finish();
     }
 
-    // A gate for each: a job that is long at work, or ticks at the same moment, does not cost another its turn.
-    private void Every(long periodMs, TimeProvider time, Action action, long? delayMs = null)
+    // Health, metrics and balancing read the last measurement, so that they never wait for a disk.
+    private static void LookAtSpace(LogDirectory directory)
     {
-        var gate = new Lock();
-        _gates.Add(gate);
-        var delay = TimeSpan.FromMilliseconds(delayMs ?? periodMs);
-        _timers.Add(time.CreateTimer(_ => Run(action, gate), null, delay, TimeSpan.FromMilliseconds(periodMs)));
-    }
-
-    private void Run(Action action, Lock gate)
-    {
-        // A tick that comes while the job is still at work can be left out.
-        if (!gate.TryEnter())
-        {
-            return;
-        }
-
+        directory.Space.KeepReserve();
         try
         {
-            if (!Volatile.Read(ref _isDisposed))
-            {
-                action();
-            }
+            directory.Space.Measure();
+        }
+        catch (DiskException)
+        {
+            // A disk that has failed says so at its next write.
+        }
+    }
+
+    private Task OnAllDisksAsync(Action<LogDirectory> action) =>
+        Task.WhenAll(directories.Select(one => one.Disk.RunAsync(DiskClass.Maintenance, () => action(one))));
+
+    private void Run(Action action)
+    {
+        try
+        {
+            action();
         }
         catch (Exception exception) when (exception is IOException or InvalidOperationException)
         {
             logger.LogError(exception, "Maintenance of the log directories failed");
         }
-        finally
-        {
-            gate.Exit();
-        }
     }
 
-    private IEnumerable<KeyValuePair<TopicPartition, long>> OfDirectory(LogDirectory directory)
+    private IEnumerable<Replica> ReplicasIn(LogDirectory directory) =>
+        replicas.Replicas.Where(replica => replica.Log.Disk == directory.Disk);
+
+    private IEnumerable<KeyValuePair<TopicPartition, long>> HighWatermarksIn(LogDirectory directory) =>
+        ReplicasIn(directory).Select(replica => KeyValuePair.Create(replica.Log.Partition, replica.HighWatermark));
+
+    private void CheckpointHighWatermarks(LogDirectory directory) => directory.CheckpointHighWatermarks(
+        HighWatermarksIn(directory).Where(mark => !replicas.HasUnrecordedLoss(mark.Key)));
+
+    private void DeleteOldSegments(LogDirectory directory) => directory.DeleteOldSegments(HighWatermarksIn(directory));
+
+    private void CheckSegmentEnds(LogDirectory directory)
     {
-        var prefix = directory.DirectoryPath + Path.DirectorySeparatorChar;
-        return replicas.Replicas
-            .Where(replica => replica.Log.DirectoryPath.StartsWith(prefix, StringComparison.Ordinal))
-            .Select(replica => KeyValuePair.Create(replica.Log.Partition, replica.HighWatermark));
+        var checksLeft = SegmentEndsPerLookMax;
+        foreach (var replica in ReplicasIn(directory))
+        {
+            while (checksLeft > 0 && replica.Log.Scrub.CheckNextSegmentEnd())
+            {
+                checksLeft--;
+            }
+        }
     }
 
     private void FlushOverdue()
@@ -119,43 +123,57 @@ internal sealed class NodeMaintenance(
         }
     }
 
-    private void WriteBehind()
-    {
-        foreach (var directory in directories)
-        {
-            directory.WriteBehind();
-        }
-    }
-
-    private void KeepReserves()
-    {
-        foreach (var directory in directories)
-        {
-            directory.Space.KeepReserve();
-        }
-    }
-
-    private void CheckpointRecoveryPoints()
-    {
-        foreach (var directory in directories)
-        {
-            directory.CheckpointRecoveryPoints();
-        }
-    }
-
-    private void CloseIdleFiles()
-    {
-        foreach (var directory in directories)
-        {
-            directory.CloseIdleFiles();
-        }
-    }
-
     private void ExpireProducers(long expirationMs)
     {
         foreach (var replica in replicas.Replicas)
         {
             replica.Log.ExpireProducers(expirationMs);
+        }
+    }
+
+    /// <summary>Periodic work, of which one run at most is under way.</summary>
+    private sealed class Job : IDiskWork
+    {
+        private readonly Lock _lock = new();
+        private readonly Action _action;
+        private readonly ITimer _timer;
+        private TaskCompletionSource? _run;
+        private bool _hasEnded;
+
+        public Job(Action action, Action<IDiskWork> begin, TimeProvider time, long delayMs, long periodMs)
+        {
+            _action = action;
+            _timer = time.CreateTimer(
+                _ => Tick(begin), null, TimeSpan.FromMilliseconds(delayMs), TimeSpan.FromMilliseconds(periodMs));
+        }
+
+        public void Run() => _action();
+
+        public void Finish() => _run!.SetResult();
+
+        public Task EndAsync()
+        {
+            _timer.Dispose();
+            lock (_lock)
+            {
+                _hasEnded = true;
+                return _run?.Task ?? Task.CompletedTask;
+            }
+        }
+
+        private void Tick(Action<IDiskWork> begin)
+        {
+            lock (_lock)
+            {
+                if (_hasEnded || _run is { Task.IsCompleted: false })
+                {
+                    return;
+                }
+
+                _run = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
+
+            begin(this);
         }
     }
 }

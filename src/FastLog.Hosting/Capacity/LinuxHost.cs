@@ -15,17 +15,23 @@ internal sealed class LinuxHost(KernelFiles files)
     // Resolving a path touches its disk, which may hang later. So each path is resolved once.
     private readonly Dictionary<string, Mount?> _mounts = [];
 
+    /// <summary>Finds the mounts of directories while the node starts, so that no later reading touches them.</summary>
+    public LinuxHost Knowing(IEnumerable<string> directories)
+    {
+        foreach (var directory in directories)
+        {
+            MountOf(directory);
+        }
+
+        return this;
+    }
+
     public HostSample Read(IEnumerable<string> directories)
     {
         Dictionary<string, DeviceSample> devices = [];
         foreach (var directory in directories)
         {
-            if (!_mounts.TryGetValue(directory, out var mount))
-            {
-                _mounts[directory] = mount = FindMount(files.Resolve(directory));
-            }
-
-            if (mount is not null && ReadDevice(mount) is { } device)
+            if (MountOf(directory) is { } mount && ReadDevice(mount) is { } device)
             {
                 devices[directory] = device;
             }
@@ -33,6 +39,10 @@ internal sealed class LinuxHost(KernelFiles files)
 
         return new HostSample(ReadCpu(), devices);
     }
+
+    private Mount? MountOf(string directory) => _mounts.TryGetValue(directory, out var mount)
+        ? mount
+        : _mounts[directory] = FindMount(files.Resolve(directory));
 
     // A later mount hides an earlier one at the same place.
     private Mount? FindMount(string path) => (

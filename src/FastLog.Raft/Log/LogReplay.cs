@@ -56,7 +56,7 @@ internal sealed class LogReplay(PartitionLog log, ILogFollower follower, Metadat
         using var scratch = new PooledBufferWriter();
         try
         {
-            while (batches.MoveNext())
+            while (ReadNext(batches))
             {
                 Replay(new RecordBatchView(batches.Batch.Span), scratch);
             }
@@ -109,6 +109,13 @@ internal sealed class LogReplay(PartitionLog log, ILogFollower follower, Metadat
         _snapshot = null;
         Volatile.Write(ref _nextOffset, whole.EndOffset);
         Give(whole);
+    }
+
+    // Only the read may wait for the metadata disk. The follower may not, though partitions can lie on the same one.
+    private bool ReadNext(BatchCursor batches)
+    {
+        using var access = log.Disk.Borrow();
+        return batches.MoveNext();
     }
 
     private void Give(MetadataSnapshot whole)

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Raft.Quorum;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -9,7 +10,7 @@ namespace FastLog.Raft.Log;
 /// folder, and Kafka passes over it. How far the log has come is written at once, but synced by a timer: no append
 /// waits for it, and a power cut may leave it a second behind. One writer at a time.
 /// </summary>
-internal sealed class PromisesFile : IDisposable
+internal sealed class PromisesFile : IDiskWork, IDisposable
 {
     public const string FileName = "fastlog-quorum-promises";
     public const int SyncDelayMs = 1_000;
@@ -21,12 +22,13 @@ internal sealed class PromisesFile : IDisposable
     private int _isUnsynced;
 
     /// <summary>Opens the file, which holds these promises.</summary>
-    public PromisesFile(IFileSystem files, string directory, Promises held, TimeProvider time, ILogger logger)
+    public PromisesFile(IFileSystem files, DiskExecutor disk, Promises held, TimeProvider time, ILogger logger)
     {
         Current = held;
         _logger = logger;
-        _file = files.Open(PathIn(directory), FileOpenMode.ReadWrite);
-        _timer = time.CreateTimer(_ => Sync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _file = files.Open(PathIn(disk.Path), FileOpenMode.ReadWrite);
+        _timer = time.CreateTimer(
+            _ => disk.Queue(DiskClass.WriteOut, this), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
         // The process before may have been killed before it synced.
         SyncLater();
@@ -80,6 +82,12 @@ internal sealed class PromisesFile : IDisposable
             Sync();
             _file.Dispose();
         }
+    }
+
+    void IDiskWork.Run() => Sync();
+
+    void IDiskWork.Finish()
+    {
     }
 
     private static byte[] ReadBytes(IFileSystem files, string directory)

@@ -31,7 +31,7 @@ public sealed partial class QuorumReplica
         _view = new QuorumLogView(_log, _snapshots, _voters);
         _replay = new LogReplay(_log, follower, stored.Snapshot);
         Node = new RaftNode(options, stored.Promises.State, _view, nowMs, stored.Promises);
-        _promises = new PromisesFile(files, Path.GetDirectoryName(_log.DirectoryPath)!, stored.Promises, time, logger);
+        _promises = new PromisesFile(files, _log.Disk, stored.Promises, time, logger);
     }
 
     /// <summary>Starts; committed records go to the follower as soon as they are known to be.</summary>

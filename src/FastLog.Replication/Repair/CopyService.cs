@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -25,6 +26,37 @@ public static class CopyService
     {
         ArgumentNullException.ThrowIfNull(replicas);
         ArgumentNullException.ThrowIfNull(request);
+        return AnswerFrom(Find(replicas, request), request, refusal);
+    }
+
+    /// <summary>Answers on the threads of the partition's disk. A hung disk does not keep the asker waiting.</summary>
+    internal static async Task<FetchResponse> AnswerAsync(
+        ReplicaRegistry replicas, FetchRequest request, ErrorCode refusal)
+    {
+        if (refusal != ErrorCode.None || Find(replicas, request) is not { } partition)
+        {
+            return AnswerFrom(null, request, refusal);
+        }
+
+        try
+        {
+            var kind = request.Topics[0].Partitions[0].DigestEndOffset >= 0 ? DiskClass.Maintenance : DiskClass.Replica;
+            return await partition.Disk.RunUnlessHungAsync(kind, () => AnswerFrom(partition, request, refusal))
+                .ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return AnswerFrom(null, request, ErrorCode.KafkaStorageError);
+        }
+    }
+
+    private static Partition? Find(ReplicaRegistry replicas, FetchRequest request) =>
+        request.Topics is [{ Partitions: [var asked, ..] } topic, ..]
+            ? replicas.FindReadable(topic.TopicId, asked.Partition)
+            : null;
+
+    private static FetchResponse AnswerFrom(Partition? partition, FetchRequest request, ErrorCode refusal)
+    {
         var response = new FetchResponse { IsCopy = true };
         if (request.Topics.Count == 0 || request.Topics[0] is not { Partitions.Count: > 0 } topic)
         {
@@ -37,8 +69,7 @@ public static class CopyService
         try
         {
             data.ErrorCode = refusal != ErrorCode.None ? refusal
-                : replicas.FindReadable(topic.TopicId, asked.Partition) is not { } partition
-                    ? ErrorCode.NotLeaderOrFollower
+                : partition is null ? ErrorCode.NotLeaderOrFollower
                 : asked.DigestEndOffset >= 0 ? Digest(partition, asked, data)
                 : Read(partition, asked, data);
         }

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
@@ -71,13 +72,15 @@ internal sealed class RangeSearch(
             {
                 // A leader that cannot be asked now may be of either kind, so it is waited for.
                 RefetchOffset ??= answer.Kind != CopyKind.Unknown ? firstOffset : null;
-                NoteMissing(firstOffset, endOffset, [brokerId]);
+                await NoteMissingAsync(firstOffset, endOffset, [brokerId]).ConfigureAwait(false);
                 return endOffset;
             }
 
             // Others leave out the batches that compaction has emptied, and may have removed tombstones by time alone.
             if (answer.Kind == CopyKind.Records && (answer.IsUnderstood || !replica.Log.MayHaveGaps)
-                && Patch.Add(firstOffset, endOffset, answer.Batches, answer.Aborted) is var next && next > firstOffset)
+                && await OnDiskAsync(() => Patch.Add(firstOffset, endOffset, answer.Batches, answer.Aborted))
+                    .ConfigureAwait(false) is var next
+                && next > firstOffset)
             {
                 NoteFound(firstOffset, next, brokerId);
                 return next;
@@ -85,9 +88,10 @@ internal sealed class RangeSearch(
 
             if (answer.Kind == CopyKind.Records && firstOffset == segmentOffset
                 && RecordBatchHeader.TryRead(answer.Batches, out var first)
-                && replica.Log.Repair.TryWidenFirstHole(first.BaseOffset))
+                && await OnDiskAsync(() => replica.Log.Repair.TryWidenFirstHole(first.BaseOffset))
+                    .ConfigureAwait(false))
             {
-                NoteMissing(firstOffset, endOffset, [brokerId]);
+                await NoteMissingAsync(firstOffset, endOffset, [brokerId]).ConfigureAwait(false);
                 return endOffset;
             }
 
@@ -109,23 +113,44 @@ internal sealed class RangeSearch(
             }
         }
 
-        if (awaited.Count == 0 && TakeFromStrays(firstOffset, missingEnd) is var foundEnd && foundEnd > firstOffset)
+        if (awaited.Count == 0
+            && await TakeFromStraysAsync(firstOffset, missingEnd).ConfigureAwait(false) is var foundEnd
+            && foundEnd > firstOffset)
         {
             NoteFound(firstOffset, foundEnd, copies.NodeId);
             return foundEnd;
         }
 
         RefetchOffset ??= isRefused ? firstOffset : null;
-        NoteMissing(firstOffset, missingEnd, awaited);
+        await NoteMissingAsync(firstOffset, missingEnd, awaited).ConfigureAwait(false);
         return missingEnd;
     }
 
     // Not for a compacted log: an old copy would bring back keys whose tombstones are gone.
-    private long TakeFromStrays(long firstOffset, long endOffset) => directories
-        .Where(directory => !directory.IsOffline && !replica.Log.MayHaveGaps && replica.Log.EpochOf(firstOffset) >= 0)
-        .SelectMany(directory => directory.Strays.Read(replica.Log, firstOffset, CopyService.BytesMax))
-        .Select(batches => Patch.Add(firstOffset, endOffset, batches, []))
-        .FirstOrDefault(next => next > firstOffset);
+    private async Task<long> TakeFromStraysAsync(long firstOffset, long endOffset)
+    {
+        var log = replica.Log;
+        var mayFit = !log.MayHaveGaps && log.EpochOf(firstOffset) >= 0;
+        foreach (var directory in directories.Where(directory => mayFit && !directory.IsOffline))
+        {
+            // A hung disk ends this try, so that nothing is called lost that it may have.
+            var found = await directory.Disk.RunUnlessHungAsync(
+                DiskClass.Maintenance, () => directory.Strays.Read(log, firstOffset, CopyService.BytesMax).ToList())
+                .ConfigureAwait(false);
+            foreach (var batches in found)
+            {
+                var end = await OnDiskAsync(() => Patch.Add(firstOffset, endOffset, batches, [])).ConfigureAwait(false);
+                if (end > firstOffset)
+                {
+                    return end;
+                }
+            }
+        }
+
+        return firstOffset;
+    }
+
+    private Task<T> OnDiskAsync<T>(Func<T> work) => replica.Log.Disk.RunAsync(DiskClass.Maintenance, work);
 
     private void NoteFound(long firstOffset, long endOffset, int brokerId)
     {
@@ -139,14 +164,15 @@ internal sealed class RangeSearch(
         }
     }
 
-    private void NoteMissing(long firstOffset, long endOffset, List<int> awaited)
+    private async Task NoteMissingAsync(long firstOffset, long endOffset, List<int> awaited)
     {
         var state = awaited.Count > 0 ? DamageState.Waiting : DamageState.Lost;
         var report = new DamageReport(replica.Log.Partition, firstOffset, endOffset, state, awaited);
         if (state == DamageState.Lost && Patch.MaySkip(firstOffset)
             && skipped.Any(given => given.FirstOffset <= firstOffset && endOffset <= given.EndOffset))
         {
-            Patch.Skip(firstOffset, endOffset);
+            await replica.Log.Disk.RunAsync(DiskClass.Maintenance, () => Patch.Skip(firstOffset, endOffset))
+                .ConfigureAwait(false);
             Skipped.Add(report);
         }
         else

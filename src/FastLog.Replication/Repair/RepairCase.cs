@@ -14,6 +14,7 @@ internal sealed class RepairCase
     private long _retryAtMs;
     private int _backoffMs;
     private int _leaderEpoch;
+    private bool _isTaken;
 
     /// <summary>The ranges that were logged and counted.</summary>
     public List<DamagedRange> Told { get; } = [];
@@ -47,6 +48,11 @@ internal sealed class RepairCase
         _backoffMs = 0;
         Volatile.Write(ref _retryAtMs, 0);
     }
+
+    /// <summary>Takes the case until <see cref="Release"/>. A replica that moves is looked at for two disks.</summary>
+    public bool TryTake() => !Interlocked.Exchange(ref _isTaken, true);
+
+    public void Release() => Volatile.Write(ref _isTaken, false);
 
     public bool IsDue(long nowMs) => nowMs >= Volatile.Read(ref _retryAtMs);
 

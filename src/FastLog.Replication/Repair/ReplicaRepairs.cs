@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
@@ -9,6 +10,7 @@ namespace FastLog.Replication.Repair;
 /// <summary>
 /// Replaces the damaged ranges of this broker's replicas by the records of other replicas, one segment at a time. The
 /// replica stays in sync meanwhile, and leads if it led: it may be the only one that is whole somewhere else.
+/// Each log directory is looked after by itself, so a disk that hangs holds up only its own repairs.
 /// </summary>
 public sealed class ReplicaRepairs : IAsyncDisposable
 {
@@ -20,21 +22,16 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     private readonly ConcurrentDictionary<Replica, RepairCase> _cases = new();
     private readonly ReplicationContext _context;
     private readonly ReplicaRegistry _replicas;
-    private readonly CopyClient _copies;
+    private readonly ILeaderConnector _connector;
     private readonly ILogger _logger;
-    private readonly BackgroundLoop _loop;
-    private readonly BackgroundLoop _reclaiming;
+    private readonly List<CopyClient> _clients = [];
+    private readonly List<BackgroundLoop> _loops = [];
     private long _foundCount;
     private long _repairedCount;
 
     internal ReplicaRepairs(
-        ReplicationContext context, ReplicaRegistry replicas, ILeaderConnector connector, ILogger logger)
-    {
-        (_context, _replicas, _logger) = (context, replicas, logger);
-        _copies = new CopyClient(context, connector);
-        _loop = new BackgroundLoop(context, LookAsync, logger);
-        _reclaiming = new BackgroundLoop(context, ReclaimAsync, logger);
-    }
+        ReplicationContext context, ReplicaRegistry replicas, ILeaderConnector connector, ILogger logger) =>
+        (_context, _replicas, _connector, _logger) = (context, replicas, connector, logger);
 
     /// <summary>How many damaged ranges were found since the start.</summary>
     public long FoundCount => Volatile.Read(ref _foundCount);
@@ -54,10 +51,11 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     /// <summary>The pause between looks for damage. Each walks all replicas, so thousands make it longer.</summary>
     internal int CalmLookMs { get; private set; } = LookMs;
 
-    /// <summary>Whether damage was met that has not had its first try.</summary>
+    /// <summary>Whether damage was met that has not had its first try, on a disk that answers.</summary>
     public bool IsBusy => _replicas.Replicas.Any(replica =>
         replica.Log.Damage is { Offset: not null } damage
-        && (damage.HasNews || _cases.GetValueOrDefault(replica) is not { Reports.Count: > 0 }));
+        && (damage.HasNews || _cases.GetValueOrDefault(replica) is not { Reports.Count: > 0 })
+        && !replica.Log.Disk.IsHung());
 
     /// <summary>Gives up lost records, so that readers pass them. All replicas are asked for them once more.</summary>
     /// <param name="partition">Topic and number.</param>
@@ -86,63 +84,74 @@ public sealed class ReplicaRepairs : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _reclaiming.DisposeAsync().ConfigureAwait(false);
-        await _loop.DisposeAsync().ConfigureAwait(false);
-        await _copies.DisposeAsync().ConfigureAwait(false);
+        await Task.WhenAll(_loops.Select(loop => loop.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(_clients.Select(client => client.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
 
     /// <summary>Begins, once the replicas are open.</summary>
     internal void Start()
     {
-        _loop.Start(LookMs);
-        _reclaiming.Start(LooksPerReclaim * CalmLookMs);
+        foreach (var directory in _replicas.Directories)
+        {
+            var copies = new CopyClient(_context, _connector);
+            _clients.Add(copies);
+            Repeat(LookMs, cancellation => LookAsync(directory.Disk, copies, cancellation));
+            Repeat(LooksPerReclaim * CalmLookMs, cancellation => ReclaimAsync(directory, cancellation));
+        }
     }
 
-    private Task<int> ReclaimAsync(CancellationToken cancellation)
+    private void Repeat(int pauseMs, Func<CancellationToken, Task<int>> stepAsync)
     {
-        foreach (var directory in _replicas.Directories.Where(directory => !directory.IsOffline))
+        _loops.Add(new BackgroundLoop(_context, stepAsync, _logger));
+        _loops[^1].Start(pauseMs);
+    }
+
+    private List<Replica> ReplicasOn(DiskExecutor disk, Func<Replica, bool> isWanted) =>
+        [.. _replicas.Replicas.Where(replica => replica.Log.Disk == disk && isWanted(replica))];
+
+    private async Task<int> ReclaimAsync(LogDirectory directory, CancellationToken cancellation)
+    {
+        if (!directory.IsOffline)
         {
-            directory.Strays.Reclaim(FindCommitted, cancellation);
+            await directory.Disk
+                .RunAsync(DiskClass.Maintenance, () => directory.Strays.Reclaim(FindCommitted, cancellation))
+                .ConfigureAwait(false);
         }
 
-        return Task.FromResult(LooksPerReclaim * CalmLookMs);
+        return LooksPerReclaim * CalmLookMs;
 
         (PartitionLog, long)? FindCommitted(TopicPartition partition) =>
             _replicas.FindReplica(partition) is { } replica
             && replica is { Leading: not null } or { Following.AgreesWithLeader: true }
+            && (replica.Log.Disk == directory.Disk || !replica.Log.Disk.StandsStill())
                 ? (replica.Log, replica.HighWatermark)
                 : null;
     }
 
     // What the leader lacks must not keep a follower from the records behind it.
-    private async Task PassHolesAsync(CancellationToken cancellation)
+    private async Task PassHolesAsync(DiskExecutor disk, CopyClient copies, CancellationToken cancellation)
     {
-        foreach (var replica in _replicas.Replicas.Where(one => one.Following?.BlockedOffset is not null).ToList())
+        foreach (var replica in ReplicasOn(disk, one => one.Following?.BlockedOffset is not null))
         {
             if (replica.Following is { BlockedOffset: { } offset } follower
-                && await _copies.ReadAsync(replica.Image.Leader, replica, offset, cancellation).ConfigureAwait(false)
+                && await copies.ReadAsync(replica.Image.Leader, replica, offset, cancellation).ConfigureAwait(false)
                     is { Kind: CopyKind.Damaged } answer)
             {
-                follower.PassHole(answer.Batches);
+                await replica.Log.Writes.RunAsync(DiskClass.Replica, () => follower.PassHole(answer.Batches))
+                    .ConfigureAwait(false);
             }
         }
     }
 
-    private async Task<int> LookAsync(CancellationToken cancellation)
+    private async Task<int> LookAsync(DiskExecutor disk, CopyClient copies, CancellationToken cancellation)
     {
-        await PassHolesAsync(cancellation).ConfigureAwait(false);
-        foreach (var replica in _replicas.Replicas.Where(replica => replica.State != ReplicaState.Whole).ToList())
+        await PassHolesAsync(disk, copies, cancellation).ConfigureAwait(false);
+        foreach (var replica in ReplicasOn(disk, replica => replica.State != ReplicaState.Whole))
         {
-            var known = _cases.GetOrAdd(replica, _ => new RepairCase());
-            known.NoteLeaderEpoch(replica.Image.LeaderEpoch);
-            if (known.IsDue(_context.NowMs) || replica.Log.Damage.HasNews)
-            {
-                known.BackOff(_context.NowMs);
-                await RepairAsync(replica, known, cancellation).ConfigureAwait(false);
-            }
+            await RepairIfDueAsync(replica, copies, cancellation).ConfigureAwait(false);
         }
 
-        foreach (var replica in _cases.Keys)
+        foreach (var replica in _cases.Keys.Where(replica => replica.Log.Disk == disk))
         {
             if (replica.State == ReplicaState.Whole || _replicas.FindReplica(replica.Log.Partition) != replica)
             {
@@ -153,14 +162,37 @@ public sealed class ReplicaRepairs : IAsyncDisposable
 
         if (_cases.IsEmpty)
         {
-            await _copies.DisposeAsync().ConfigureAwait(false);
+            await copies.DisposeAsync().ConfigureAwait(false);
         }
 
         CalmLookMs = Math.Clamp(_replicas.Replicas.Count() / ReplicasPerLookMs, LookMs, LookMsMax);
         return _cases.IsEmpty ? CalmLookMs : LookMs;
     }
 
-    private async Task RepairAsync(Replica replica, RepairCase known, CancellationToken cancellation)
+    private async Task RepairIfDueAsync(Replica replica, CopyClient copies, CancellationToken cancellation)
+    {
+        var known = _cases.GetOrAdd(replica, _ => new RepairCase());
+        if (!known.TryTake())
+        {
+            return;
+        }
+
+        try
+        {
+            known.NoteLeaderEpoch(replica.Image.LeaderEpoch);
+            if (known.IsDue(_context.NowMs) || replica.Log.Damage.HasNews)
+            {
+                known.BackOff(_context.NowMs);
+                await RepairAsync(replica, known, copies, cancellation).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            known.Release();
+        }
+    }
+
+    private async Task RepairAsync(Replica replica, RepairCase known, CopyClient copies, CancellationToken cancellation)
     {
         var log = replica.Log;
         List<DamagedRange> ranges = [];
@@ -168,17 +200,18 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         long? refetchOffset = null;
         try
         {
-            ranges = log.Repair.FindDamage(cancellation);
+            ranges = await OnDiskAsync(() => log.Repair.FindDamage(cancellation)).ConfigureAwait(false);
             TellFound(replica, known, ranges);
             foreach (var ofSegment in ranges.GroupBy(range => range.SegmentOffset))
             {
-                var search = new RangeSearch(replica, ofSegment.Key, _copies, _replicas.Directories, known.Skipped);
+                var search = new RangeSearch(replica, ofSegment.Key, copies, _replicas.Directories, known.Skipped);
                 foreach (var range in ofSegment)
                 {
                     await search.SearchAsync(range, cancellation).ConfigureAwait(false);
                 }
 
-                if (!search.Patch.IsEmpty && log.Repair.TryApply(search.Patch, cancellation))
+                if (!search.Patch.IsEmpty
+                    && await OnDiskAsync(() => log.Repair.TryApply(search.Patch, cancellation)).ConfigureAwait(false))
                 {
                     known.NoteProgress();
                     TellApplied(replica, search);
@@ -191,9 +224,9 @@ public sealed class ReplicaRepairs : IAsyncDisposable
                     : null;
             }
 
-            reports.AddRange(ReportDoubt(replica, known));
+            reports.AddRange(await OnDiskAsync(() => ReportDoubt(replica, known)).ConfigureAwait(false));
         }
-        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        catch (Exception failure) when (failure is IOException or LogUnavailableException or TimeoutException)
         {
             // A directory that failed says so itself, and a full one too.
             _logger.LogDebug(
@@ -208,6 +241,8 @@ public sealed class ReplicaRepairs : IAsyncDisposable
         {
             TellMissing(replica, known, reports);
         }
+
+        Task<T> OnDiskAsync<T>(Func<T> work) => log.Disk.RunAsync(DiskClass.Maintenance, work);
     }
 
     // With another holder the registry gives such a replica up.

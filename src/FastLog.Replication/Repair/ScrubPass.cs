@@ -9,6 +9,7 @@ namespace FastLog.Replication.Repair;
 internal sealed class ScrubPass
 {
     private readonly Queue<TopicPartition> _left;
+    private readonly Queue<(TopicPartition Partition, long Offset)> _putOff = [];
     private readonly long _plannedBytes;
     private long _readBytes;
 
@@ -49,6 +50,10 @@ internal sealed class ScrubPass
 
     public long Offset { get; private set; }
 
+    /// <summary>Where the next run of the broker is to go on; null when the pass has ended.</summary>
+    public (TopicPartition Partition, long Offset)? Next =>
+        _putOff.TryPeek(out var first) ? first : Partition is { } partition ? (partition, Offset) : null;
+
     /// <summary>Where that log ended when its turn came, so that appends do not keep the pass there.</summary>
     public long? EndOffset { get; set; }
 
@@ -73,9 +78,24 @@ internal sealed class ScrubPass
         CountRead(step.SizeInBytes);
     }
 
+    /// <summary>Reads the rest of this partition after all others.</summary>
+    public void PutOff()
+    {
+        _putOff.Enqueue((_left.Peek(), Offset));
+        NextPartition();
+    }
+
     public void NextPartition()
     {
         _left.Dequeue();
         (Offset, EndOffset, Store) = (0, null, null);
+        if (_left.Count == 0 && _putOff.TryPeek(out var first))
+        {
+            Offset = first.Offset;
+            while (_putOff.TryDequeue(out var place))
+            {
+                _left.Enqueue(place.Partition);
+            }
+        }
     }
 }

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
 using FastLog.Storage;
@@ -26,6 +27,7 @@ public sealed partial class Scrubber : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly BackgroundLoop _loop;
     private ScrubCheckpoint _stored = new(0, null, []);
+    private Task _storing = Task.CompletedTask;
     private volatile ScrubPass? _pass;
     private volatile Verification? _verification;
     private long _beganMs;
@@ -116,14 +118,21 @@ public sealed partial class Scrubber : IAsyncDisposable
         if (_isStarted)
         {
             _isStarted = false;
+            await _storing.ConfigureAwait(false);
             Store(isUrgent: true);
+            await _storing.ConfigureAwait(false);
         }
     }
 
     /// <summary>Goes on where the last run of the broker has stopped, once the replicas are open.</summary>
     internal void Start()
     {
-        _stored = Home?.ReadScrubCheckpoint() ?? _stored;
+        if (Home is { } home)
+        {
+            using var access = home.Disk.Borrow();
+            _stored = home.ReadScrubCheckpoint() ?? _stored;
+        }
+
         _beganMs = _stored.BeganMs;
         _pass = _stored.Next is { } next ? new ScrubPass(_replicas.Replicas, next) : null;
         foreach (var (partition, offset) in _stored.Damaged)
@@ -221,7 +230,13 @@ public sealed partial class Scrubber : IAsyncDisposable
                 return 0;
             }
         }
-        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        catch (TimeoutException) when (pass == _pass && OverdueMs == 0)
+        {
+            // The disk hangs. It has until the end of the period, when the other disks need their next pass.
+            pass.PutOff();
+            return IdleMs;
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException or TimeoutException)
         {
             _logger.LogWarning(
                 "{Partition} could not be scanned for damaged records: {Problem}", pass.Partition, failure.Message);
@@ -242,11 +257,15 @@ public sealed partial class Scrubber : IAsyncDisposable
     private async Task<int> ScrubLogAsync(
         ScrubPass pass, Replica replica, long endOffset, long bytesPerSecond, CancellationToken cancellation)
     {
-        var offset = pass.Offset;
-        replica.Log.Repair.RestoreIfDeleted(offset, cancellation);
+        var (log, offset) = (replica.Log, pass.Offset);
         var committedEnd = Math.Min(endOffset, replica.HighWatermark);
-        var step = replica.Log.Scrub.Step(
-            offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));
+        var step = await log.Disk.RunUnlessHungAsync(DiskClass.Maintenance, () =>
+        {
+            cancellation.ThrowIfCancellationRequested();
+            log.Repair.RestoreIfDeleted(offset, cancellation);
+            return log.Scrub.Step(
+                offset, offset < committedEnd ? committedEnd : endOffset, ScrubSchedule.StepBytes(bytesPerSecond));
+        }).ConfigureAwait(false);
         if (step.NextOffset <= committedEnd)
         {
             await _comparison.CompareAsync(replica, offset, step, pass.Uncompared, cancellation).ConfigureAwait(false);
@@ -259,6 +278,11 @@ public sealed partial class Scrubber : IAsyncDisposable
     // Damage is stored too, so that a restart does not make a broker look well.
     private void Store(bool isUrgent)
     {
+        if (!_storing.IsCompleted || Home is not { } home)
+        {
+            return;
+        }
+
         List<(TopicPartition Partition, long Offset)> damaged =
         [
             .. _repairs.Reports.Select(report => (report.Partition, report.FirstOffset))
@@ -266,14 +290,14 @@ public sealed partial class Scrubber : IAsyncDisposable
                 .Union(_stored.Damaged.Where(place => _replicas.FindReplica(place.Partition)?.Log.Damage.Offset >= 0))
                 .OrderBy(place => place.Item2),
         ];
-        (TopicPartition, long)? next = _pass is { Partition: { } partition } pass ? (partition, pass.Offset) : null;
+        var next = _pass?.Next;
         var hasNews = _beganMs != _stored.BeganMs
             || (next is null) != (_stored.Next is null)
             || damaged.Count != _stored.Damaged.Count;
         if (hasNews || (next != _stored.Next && (isUrgent || _context.NowMs - _storedAtMs >= CheckpointMs)))
         {
             (_stored, _storedAtMs) = (new ScrubCheckpoint(_beganMs, next, damaged), _context.NowMs);
-            Home?.WriteScrubCheckpoint(_stored);
+            _storing = home.Disk.RunAsync(DiskClass.Maintenance, () => home.WriteScrubCheckpoint(_stored));
         }
     }
 

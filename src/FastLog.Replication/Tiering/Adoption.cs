@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Restore;
@@ -82,7 +83,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
     private async Task<(List<RemoteSegment> Segments, bool IsInConflict)> ChooseAsync(RemoteLog found)
     {
         List<RemoteSegment> chosen = [];
-        if (!found.Segments.Exists(IsOnDisk) && HasNewRecordsBelowStart(found))
+        if (!found.Segments.Exists(IsOnDisk) && await HasNewRecordsBelowStartAsync(found).ConfigureAwait(false))
         {
             return (chosen, true);
         }
@@ -118,12 +119,13 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
         Math.Max(Math.Max(segment.FirstOffset, _start), _localStart) < Math.Min(segment.EndOffset, _localEnd);
 
     // No batch is left to compare, and the marked start must not delete what was written after it was marked.
-    private bool HasNewRecordsBelowStart(RemoteLog found) =>
-        Math.Max(_localStart, remote.EndOffset) < Math.Min(_start, _localEnd) && MayHaveNewRecords(found);
+    private async Task<bool> HasNewRecordsBelowStartAsync(RemoteLog found) =>
+        Math.Max(_localStart, remote.EndOffset) < Math.Min(_start, _localEnd)
+        && await MayHaveNewRecordsAsync(found).ConfigureAwait(false);
 
     // A restart forgets that writes went on without the store, so their times count too.
-    private bool MayHaveNewRecords(RemoteLog found) => led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
-        || led.Log.MaxTimestampMs > found.Segments.Max(segment => (long?)segment.MaxTimestampMs);
+    private Task<bool> MayHaveNewRecordsAsync(RemoteLog found) => led.Log.Disk.RunAsync(DiskClass.Replica, () => led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
+        || led.Log.MaxTimestampMs > found.Segments.Max(segment => (long?)segment.MaxTimestampMs));
 
     // Epochs repeat when the metadata goes back, so the last batch that both have is compared.
     private async Task<bool> FitsLogAsync(RemoteSegment segment, RemoteLog found)
@@ -140,7 +142,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
             return false;
         }
 
-        await led.Tiering.OffSocketAsync(() =>
+        await led.Log.Disk.RunAsync(DiskClass.Replica, () =>
         {
             using var batches = led.Log.ReadBatches(end - 1, _localEnd, readBytesMax: 0);
             own = batches.MoveNext() && batches.Header.BaseOffset < end ? batches.Header : null;
@@ -150,7 +152,7 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
         // Without an unclean election since that leader, only such a copy can lead with them.
         var isCopy = IsMetadataOld || led.Partition.Replica.Image.UncleanEpoch <= uploaded?.PartitionLeaderEpoch;
         return uploaded == own || (own?.PartitionLeaderEpoch < uploaded?.PartitionLeaderEpoch
-            && _localEnd < found.EndOffset && isCopy && !MayHaveNewRecords(found));
+            && _localEnd < found.EndOffset && isCopy && !await MayHaveNewRecordsAsync(found).ConfigureAwait(false));
     }
 
     /// <returns>The start that takes none of the log's own records.</returns>

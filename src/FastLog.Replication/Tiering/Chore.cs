@@ -1,3 +1,5 @@
+using FastLog.Storage;
+
 namespace FastLog.Replication.Tiering;
 
 /// <summary>Something to do again and again, one run at a time. Its <see cref="ChorePool"/> keeps its state.</summary>
@@ -9,6 +11,9 @@ internal sealed class Chore(string title, Func<Task<bool>> runAsync, Cancellatio
     private volatile string? _problem;
 
     public string Title => title;
+
+    /// <summary>The log whose disk it waits for; null when it needs none.</summary>
+    public PartitionLog? Log { get; init; }
 
     public bool HasEnded => ended.IsCancellationRequested;
 

@@ -1,8 +1,10 @@
+using FastLog.Platform;
+
 namespace FastLog.Replication.Tiering;
 
 /// <summary>Runs chores in turn, so many at once. One that failed pauses, each time twice as long.</summary>
 /// <param name="context">The broker.</param>
-/// <param name="workersMax">How many run at once.</param>
+/// <param name="workersMax">How many run at once, beside those whose disk hangs.</param>
 /// <param name="backoffMsMax">The longest pause.</param>
 /// <param name="onFailed">Hears what failed, and why.</param>
 internal sealed class ChorePool(
@@ -14,9 +16,8 @@ internal sealed class ChorePool(
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
-    private readonly Queue<Chore> _waiting = new();
+    private readonly DiskSeats<Chore> _seats = new(workersMax, chore => chore.Log?.Disk);
     private readonly List<Task> _workers = [];
-    private int _workersCount;
 
     /// <summary>Has a chore run if there is a reason, unless it is under way or pauses.</summary>
     public void Offer(Chore chore, bool isDue)
@@ -30,13 +31,21 @@ internal sealed class ChorePool(
             else if (!chore.IsUnderWay && context.NowMs >= chore.RetryAtMs)
             {
                 chore.IsUnderWay = true;
-                _waiting.Enqueue(chore);
-                if (_workersCount < workersMax())
-                {
-                    _workersCount++;
-                    _workers.RemoveAll(worker => worker.IsCompleted);
-                    _workers.Add(context.Background.Run(WorkAsync));
-                }
+                _seats.Ask(chore);
+                FillSeats();
+            }
+        }
+    }
+
+    /// <summary>Begins the chores that may run. To be called now and then, since a disk may begin to hang.</summary>
+    public void FillSeats()
+    {
+        lock (_lock)
+        {
+            while (_seats.Admit() is { } chore)
+            {
+                _workers.RemoveAll(worker => worker.IsCompleted);
+                _workers.Add(context.Background.Run(() => WorkAsync(chore)));
             }
         }
     }
@@ -50,9 +59,9 @@ internal sealed class ChorePool(
         }
     }
 
-    private async Task WorkAsync()
+    private async Task WorkAsync(Chore first)
     {
-        while (TakeNext() is { } chore)
+        for (var chore = first; chore is not null; chore = TakeNext(chore))
         {
             var (hasMore, problem) = (false, (string?)null);
             try
@@ -76,17 +85,12 @@ internal sealed class ChorePool(
         }
     }
 
-    private Chore? TakeNext()
+    private Chore? TakeNext(Chore done)
     {
         lock (_lock)
         {
-            if (_workersCount <= workersMax() && _waiting.TryDequeue(out var chore))
-            {
-                return chore;
-            }
-
-            _workersCount--;
-            return null;
+            _seats.Leave(done);
+            return _seats.Admit();
         }
     }
 
@@ -99,7 +103,7 @@ internal sealed class ChorePool(
             chore.RetryAtMs = context.NowMs + chore.BackoffMs;
             if (hasMore)
             {
-                _waiting.Enqueue(chore);
+                _seats.Ask(chore);
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using FastLog.Storage.Logs;
@@ -34,10 +35,16 @@ internal sealed record LedFolder(
     public Task<StoredPartition> ListAsync(long lastOffset = long.MaxValue) =>
         StoredPartition.ListAsync(Store, Names, firstOffset: 0, lastOffset, End);
 
+    /// <summary>What the disk has from an offset on; see <see cref="SegmentRanges.From"/>.</summary>
+    public Task<List<SegmentRange>> ReadRangesAsync(long offset, long expiredBeforeMs = long.MinValue) =>
+        Log.Disk.RunAsync(DiskClass.Maintenance, () => Log.Ranges.From(offset, expiredBeforeMs));
+
     /// <summary>Stores a range's batches and their indexes, and gives its manifest.</summary>
     public Task<SegmentManifest> UploadAsync(SegmentRange range, RemoteSegment segment) =>
         new SegmentUpload(Log, range, Tiering.Options.ChunkBytes, Tiering.Context.Background)
-            .RunAsync(Store, Names, segment, Tiering.Quota, End);
+        {
+            Progress = Tiering.Uploads,
+        }.RunAsync(Store, Names, segment, Tiering.Quota, End);
 
     public Task PutAsync(SegmentManifest manifest) =>
         Store.PutAsync(Names.Of(manifest.Segment, ObjectNames.Manifest), manifest.Encode(), End);

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
 using FastLog.Tiering.Objects;
@@ -35,7 +36,7 @@ internal sealed class SnapshotWriter : IDisposable
         _prefix = new ObjectNames(folder, partition.Index).Prefix;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _end = _ended.Token;
-        _chore = new Chore($"Writing the snapshot of {partition}", StepAsync, _end);
+        _chore = new Chore($"Writing the snapshot of {partition}", StepAsync, _end) { Log = partition.Log };
     }
 
     public string? Problem => _chore.Problem;
@@ -132,7 +133,8 @@ internal sealed class SnapshotWriter : IDisposable
         var hasLost = chain.Parts[^1].EndOffset > _partition.Log.LogEndOffset;
         if (!hasLost && await ReadLastBatchAsync(chain).ConfigureAwait(false) is { } saved)
         {
-            await _tiering.OffSocketAsync(() => hasLost = CommittedBatches.HasReplaced(_partition, saved))
+            hasLost = await _partition.Disk
+                .RunAsync(DiskClass.Maintenance, () => CommittedBatches.HasReplaced(_partition, saved))
                 .ConfigureAwait(false);
         }
 
@@ -166,10 +168,9 @@ internal sealed class SnapshotWriter : IDisposable
     {
         own.NoteCleaner(_partition, NowMs);
         var partBytes = _tiering.Options.ChunkBytes;
-        var (bytes, end) = (ReadOnlyMemory<byte>.Empty, 0L);
         var target = own.TargetOffset ??= _partition.LastStableOffset;
-        await _tiering.OffSocketAsync(
-            () => (bytes, end) = CommittedBatches.Read(_partition, own.EndOffset, target, partBytes))
+        var (bytes, end) = await _partition.Disk
+            .RunAsync(DiskClass.Maintenance, () => CommittedBatches.Read(_partition, own.EndOffset, target, partBytes))
             .ConfigureAwait(false);
         if (own.IsOutdatedBy(_partition, NowMs))
         {

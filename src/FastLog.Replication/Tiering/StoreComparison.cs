@@ -1,5 +1,4 @@
 using FastLog.Metadata.Images;
-using FastLog.Storage.Logs;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Restore;
 using FastLog.Tiering.Stores;
@@ -27,7 +26,7 @@ internal sealed class StoreComparison
     public StoreComparison(LedFolder led)
     {
         _led = led;
-        _chore = new Chore($"Comparing {led.Partition} with the object store", CompareAsync, led.End);
+        _chore = new Chore($"Comparing {led.Partition} with the object store", CompareAsync, led.End) { Log = led.Log };
     }
 
     /// <summary>Whether the leader may upload and delete.</summary>
@@ -222,9 +221,7 @@ internal sealed class StoreComparison
         var hasUploaded = false;
         foreach (var segment in _led.Faults.Lacking.Where(one => !one.IsGap && one.EndOffset > _led.Log.LogStartOffset))
         {
-            List<SegmentRange> ranges = [];
-            await _led.Tiering.OffSocketAsync(() => ranges = _led.Log.Ranges.From(segment.FirstOffset))
-                .ConfigureAwait(false);
+            var ranges = await _led.ReadRangesAsync(segment.FirstOffset).ConfigureAwait(false);
             if (ranges is [{ IsActive: false } range, ..]
                 && (range.EndOffset, range.SizeInBytes) == (segment.EndOffset, segment.SizeInBytes))
             {

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Storage.Logs;
 using FastLog.Tiering;
@@ -32,9 +33,9 @@ internal sealed class TieredLeader
         Comparison = new StoreComparison(led);
         _sweeper = new FolderSweeper(led);
         _backlog = new UploadBacklog(_tiering.Context.Time);
-        _upload = new Chore($"Uploading {_partition}", UploadAsync, led.End);
-        _trim = new Chore($"Retention of {_partition}", TrimAsync, led.End);
-        _roll = new Chore($"Rolling {_partition}", RollAsync, led.End);
+        _upload = new Chore($"Uploading {_partition}", UploadAsync, led.End) { Log = led.Log };
+        _trim = new Chore($"Retention of {_partition}", TrimAsync, led.End) { Log = led.Log };
+        _roll = new Chore($"Rolling {_partition}", RollAsync, led.End) { Log = led.Log };
     }
 
     public string? Problem => Comparison.Problem ?? _upload.Problem ?? _trim.Problem ?? _sweeper.Problem
@@ -54,10 +55,19 @@ internal sealed class TieredLeader
         ? _tiering.Context.Time.GetUtcNow().ToUnixTimeMilliseconds() - retentionMs
         : long.MinValue;
 
-    /// <summary>Begins what is due. One caller at a time.</summary>
+    /// <summary>Begins what is due in the store. One caller at a time.</summary>
     public void Look(RemoteLog remote)
     {
         Comparison.Look();
+        if (Comparison.IsPassed)
+        {
+            _sweeper.Look(remote);
+        }
+    }
+
+    /// <summary>Begins what is due for the segments. One caller at a time, on a thread of their disk.</summary>
+    public void LookAtSegments(RemoteLog remote)
+    {
         var waiting = _partition.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
@@ -65,10 +75,6 @@ internal sealed class TieredLeader
         _tiering.Trimmers.Offer(_trim, !_partition.Replica.AwaitsStore && start > remote.StartOffset);
         _tiering.Trimmers.Offer(
             _roll, _backlog.IsRollDue(waiting, _partition.Settings, _tiering.Config.TaskIntervalMs));
-        if (Comparison.IsPassed)
-        {
-            _sweeper.Look(remote);
-        }
     }
 
     public StoreScrub BeginScrub(bool readsObjects) => new(_led, Comparison, readsObjects);
@@ -88,10 +94,10 @@ internal sealed class TieredLeader
         ExpiredBeforeMs,
         _partition.Settings.IsDeleted ? _partition.Settings.RetentionBytes : -1);
 
-    private Task<bool> RollAsync()
+    private async Task<bool> RollAsync()
     {
-        _partition.Log.Roll();
-        return Task.FromResult(false);
+        await _partition.Disk.RunAsync(DiskClass.Maintenance, _partition.Log.Roll).ConfigureAwait(false);
+        return false;
     }
 
     private async Task<bool> TrimAsync()
@@ -101,7 +107,8 @@ internal sealed class TieredLeader
             return false;
         }
 
-        var retained = StartAfterRetention(remote, _partition.Log.Ranges.From(remote.EndOffset, ExpiredBeforeMs));
+        var waiting = await _led.ReadRangesAsync(remote.EndOffset, ExpiredBeforeMs).ConfigureAwait(false);
+        var retained = StartAfterRetention(remote, waiting);
         if (Math.Max(retained, StartAfterDeletion(remote)) is var start && start > remote.StartOffset)
         {
             await _partition.RaiseRemoteStartAsync(_led.LeaderEpoch, remote.Folder, start, _led.End)
@@ -136,7 +143,7 @@ internal sealed class TieredLeader
             await _tiering.Store.ListAsync(_led.Names.OfStart(long.MaxValue), null, _led.End).ConfigureAwait(false);
         }
 
-        var ranges = Uploadable(_partition.Log.Ranges.From(remote.EndOffset))
+        var ranges = Uploadable(await _led.ReadRangesAsync(remote.EndOffset).ConfigureAwait(false))
             .Take(_upload.BackoffMs > 0 ? 1 : SegmentsAtOnce)
             .ToList();
 

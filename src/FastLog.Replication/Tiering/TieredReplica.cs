@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
+using FastLog.Storage;
 using FastLog.Tiering.Objects;
 using FastLog.Tiering.Restore;
 using FastLog.Tiering.Stores;
@@ -30,6 +32,7 @@ internal sealed class TieredReplica : IDisposable
     private readonly Chore _skip;
     private readonly Chore _drop;
     private byte[]? _damagedIndexes;
+    private bool _isLookedAt;
     private long _seenEndOffset;
     private volatile int _seenLeaderEpoch;
 
@@ -45,9 +48,9 @@ internal sealed class TieredReplica : IDisposable
         _givenUp = before?._folder == folder ? before._givenUp : new(concurrencyLevel: 1, capacity: 0);
         _ownership = Ownership;
         _probe = new Chore($"Finding the end of {replica} in the object store", ProbeAsync, _end);
-        _check = new Chore($"Finding {replica} in the object store", CheckAsync, _end);
-        _skip = new Chore($"Starting {replica} from the object store", SkipAsync, _end);
-        _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end);
+        _check = new Chore($"Finding {replica} in the object store", CheckAsync, _end) { Log = replica.Log };
+        _skip = new Chore($"Starting {replica} from the object store", SkipAsync, _end) { Log = replica.Log };
+        _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end) { Log = replica.Log };
         Leader = _leading is null
             ? null
             : new TieredLeader(new(tiering, _leading, _leaderEpoch, Names, _end) { GivenUp = _givenUp });
@@ -69,7 +72,7 @@ internal sealed class TieredReplica : IDisposable
         Remote is not null && _replica.Leading == _leading && _replica.Image.LeaderEpoch == _leaderEpoch
         && Ownership == _ownership;
 
-    /// <summary>Begins what is due.</summary>
+    /// <summary>Begins what is due, as far as memory tells.</summary>
     public void Look()
     {
         if (Remote is not { } remote)
@@ -78,12 +81,39 @@ internal sealed class TieredReplica : IDisposable
         }
 
         LookAtProbe(remote);
-        _tiering.Followers.Offer(_check, IsCheckDue(remote));
         _tiering.Followers.Offer(
             _skip, _replica.Following is not null && _replica.Log.LogEndOffset < remote.EndOffset);
         _tiering.Trimmers.Offer(_drop, DroppableEnd(remote) > _replica.Log.LogStartOffset);
         _replica.ReleaseUploaded(_folder, SpareEnd(remote));
         Leader?.Look(remote);
+    }
+
+    /// <summary>Begins what is due by the ages and sizes of the segments. It runs on a thread of their disk.</summary>
+    public void LookAtSegments()
+    {
+        // The threads of two disks may come for a log that moves.
+        if (_end.IsCancellationRequested || Remote is not { } remote || Interlocked.Exchange(ref _isLookedAt, true))
+        {
+            return;
+        }
+
+        try
+        {
+            _tiering.Followers.Offer(_check, IsCheckDue(remote));
+            Leader?.LookAtSegments(remote);
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        {
+            // A log that is damaged or offline has said so itself.
+            _tiering.Logger.LogDebug(
+                failure,
+                "{Partition}: tiered storage skips this partition for now, because its local log cannot be read",
+                _replica);
+        }
+        finally
+        {
+            Volatile.Write(ref _isLookedAt, false);
+        }
     }
 
     public void Dispose()
@@ -146,7 +176,9 @@ internal sealed class TieredReplica : IDisposable
             return false;
         }
 
-        var (end, epoch) = (UnwantedEnd(remote, first, remote.EndOffset), remote.Segments[^1].LeaderEpoch);
+        var end = await _replica.Log.Disk
+            .RunAsync(DiskClass.Maintenance, () => UnwantedEnd(remote, first, remote.EndOffset)).ConfigureAwait(false);
+        var epoch = remote.Segments[^1].LeaderEpoch;
         var segments = remote.SegmentsIn(first, epoch == _seenLeaderEpoch ? Math.Max(end, first + 1) : long.MaxValue)
             .ToList();
 
@@ -190,7 +222,7 @@ internal sealed class TieredReplica : IDisposable
             producers = await ReadProducersAsync(Names.Of(newest, ObjectNames.Indexes)).ConfigureAwait(false);
         }
 
-        await _tiering.OffSocketAsync(() =>
+        await _replica.Log.Writes.RunAsync(DiskClass.Replica, () =>
         {
             if (Remote is not null)
             {
@@ -229,9 +261,10 @@ internal sealed class TieredReplica : IDisposable
         }
     }
 
-    private Task<bool> DropAsync()
+    private Task<bool> DropAsync() => _replica.Log.Disk.RunAsync(DiskClass.Maintenance, () =>
     {
-        if (Remote is { } remote && DroppableEnd(remote) is var end && end <= _replica.Log.LogEndOffset)
+        if (!_drop.HasEnded && Remote is { } remote && DroppableEnd(remote) is var end
+            && end <= _replica.Log.LogEndOffset)
         {
             if (end > Math.Max(remote.StartOffset, _replica.Log.LogStartOffset))
             {
@@ -245,6 +278,6 @@ internal sealed class TieredReplica : IDisposable
             _replica.Log.AdvanceLogStart(end);
         }
 
-        return Task.FromResult(false);
-    }
+        return false;
+    });
 }

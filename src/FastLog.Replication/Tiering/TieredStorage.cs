@@ -16,7 +16,8 @@ namespace FastLog.Replication.Tiering;
 
 /// <summary>
 /// The tiered storage of one broker. Every second it has each tiered replica look what is due; the work is done in
-/// pools, so that a store that hangs holds up neither retention nor the next look.
+/// pools, so that a store that hangs holds up neither retention nor the next look. Segments are looked at by the
+/// threads of their own disk.
 /// </summary>
 public sealed class TieredStorage : IAsyncDisposable
 {
@@ -25,6 +26,7 @@ public sealed class TieredStorage : IAsyncDisposable
     private readonly Lock _looking = new();
     private readonly ConcurrentDictionary<Replica, TieredReplica> _tiered = new();
     private readonly ConcurrentDictionary<RemoteFolder, RetiredFolder> _retired = new();
+    private readonly Dictionary<DiskExecutor, Task> _diskLooks = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly ReplicaRegistry _replicas;
     private readonly TieringContext _tiering;
@@ -69,6 +71,9 @@ public sealed class TieredStorage : IAsyncDisposable
 
     internal StoreOwnership Ownership => _tiering.Ownership;
 
+    /// <inheritdoc cref="TieringContext.Uploads"/>
+    internal QueueProgress Uploads => _tiering.Uploads;
+
     /// <summary>Offsets of the partitions led here that neither the store nor this broker's disk has.</summary>
     internal IEnumerable<DamageReport> Reports => _tiered.SelectMany(
         pair => pair.Value.Leader?.Comparison.FindLost() ?? [],
@@ -98,11 +103,7 @@ public sealed class TieredStorage : IAsyncDisposable
         }
 
         await Reader.DisposeAsync().ConfigureAwait(false);
-        var idle = Task.WhenAll(
-            _tiering.Copiers.WhenIdleAsync(),
-            _tiering.Sweepers.WhenIdleAsync(),
-            _tiering.Trimmers.WhenIdleAsync(),
-            _tiering.Followers.WhenIdleAsync());
+        var idle = Task.WhenAll(_tiering.Pools.Select(pool => pool.WhenIdleAsync()).Concat(_diskLooks.Values));
 
         // A write to a share that hangs cannot be cancelled, and must not keep the broker from stopping.
         await idle.WaitAsync(TimeSpan.FromSeconds(5), _tiering.Context.Time)
@@ -136,6 +137,7 @@ public sealed class TieredStorage : IAsyncDisposable
                 Reader.Tidy();
                 LookAtReplicas();
                 LookAtCluster();
+                _tiering.Pools.ForEach(pool => pool.FillSeats());
             }
         }
         finally
@@ -165,18 +167,28 @@ public sealed class TieredStorage : IAsyncDisposable
                 _tiered[replica] = tiered = new TieredReplica(_tiering, replica, remote.Folder, tiered);
             }
 
-            try
+            tiered?.Look();
+        }
+
+        foreach (var ofDisk in replicas.Where(_tiered.ContainsKey).GroupBy(one => one.Log.Disk, one => _tiered[one]))
+        {
+            if (_diskLooks.GetValueOrDefault(ofDisk.Key) is not { IsCompleted: false })
             {
-                tiered?.Look();
+                _diskLooks[ofDisk.Key] = LookAtSegmentsAsync(ofDisk.Key, [.. ofDisk]);
             }
-            catch (Exception failure) when (failure is IOException or LogUnavailableException)
-            {
-                // A log that is damaged or offline has said so itself.
-                _tiering.Logger.LogDebug(
-                    failure,
-                    "{Partition}: tiered storage skips this partition for now, because its local log cannot be read",
-                    replica);
-            }
+        }
+    }
+
+    private async Task LookAtSegmentsAsync(DiskExecutor disk, List<TieredReplica> replicas)
+    {
+        try
+        {
+            await disk.RunAsync(DiskClass.Maintenance, () => replicas.ForEach(replica => replica.LookAtSegments()))
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            _tiering.Trouble.OnFailed($"Looking at the segments in {disk.Path}", failure);
         }
     }
 

@@ -1,6 +1,7 @@
 using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Tiering;
@@ -89,6 +90,11 @@ internal sealed class TieringContext
     /// <summary>Read the small objects that replicas need.</summary>
     public ChorePool Followers { get; }
 
+    public List<ChorePool> Pools => [Copiers, Sweepers, Trimmers, Followers];
+
+    /// <summary>How long segments that are being uploaded have stood still.</summary>
+    public QueueProgress Uploads { get; } = new(QueueKind.Upload, "segments");
+
     /// <summary>Has the controller record a step, and returns when this broker's metadata shows it.</summary>
     /// <exception cref="IOException">It refuses.</exception>
     /// <exception cref="TimeoutException">It may or may not be recorded.</exception>
@@ -116,11 +122,4 @@ internal sealed class TieringContext
             throw new TimeoutException("this broker timed out waiting for the latest cluster metadata");
         }
     }
-
-    /// <summary>Waits for the disk on another thread than the one that brought an answer.</summary>
-    public Task OffSocketAsync(Action work) => Context.Background.Run(() =>
-    {
-        work();
-        return Task.CompletedTask;
-    });
 }

@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Storage;
 
 /// <summary>
-/// The threads that compact logs: each takes the dirtiest log that is due, cleans it and looks again; when none is due it
-/// sleeps. Damage in a log takes that log out, a full disk puts it off, a failed disk takes the directory offline.
+/// The threads that compact logs: each takes the dirtiest log of its directory that is due, cleans it and looks again;
+/// when none is due it sleeps. Damage in a log takes that log out, a full disk puts it off, a failed disk takes the
+/// directory offline.
 /// <para>Lifecycle: <see cref="Start"/> once, <see cref="Reconfigure"/> at any time, then Dispose, which waits for the threads,
 /// before the directories close.</para>
 /// </summary>
@@ -96,33 +97,33 @@ public sealed partial class LogCleaner : IDisposable
     /// Tries the dirtiest log that is due, on the caller's thread; false when none is. One that cannot be cleaned now is
     /// not tried again with the same <paramref name="cleaning"/>, so that it keeps no other one waiting.
     /// </summary>
-    internal bool CleanNext(LogCleaning cleaning, CancellationToken stop = default)
+    internal bool CleanNext(LogDirectory directory, LogCleaning cleaning, CancellationToken stop = default)
     {
-        if (Choose(cleaning.PutOff) is not (LogDirectory directory, PartitionLog log, long bound))
+        if (Choose(directory, cleaning.PutOff) is not var (log, bound))
             return false;
         if (!TryClean(cleaning, directory, log, bound, stop))
             cleaning.PutOff.Add(log);
         return true;
     }
 
-    private (LogDirectory Directory, PartitionLog Log, long Bound)? Choose(HashSet<PartitionLog> putOff)
+    private (PartitionLog Log, long Bound)? Choose(LogDirectory directory, HashSet<PartitionLog> putOff)
     {
-        (LogDirectory, PartitionLog, long)? dirtiest = null;
-        double ratioMax = -1;
-        foreach (LogDirectory directory in _directories)
+        (PartitionLog, long)? dirtiest = null;
+        var ratioMax = -1.0;
+        foreach (var log in directory.IsOffline ? [] : directory.Logs)
         {
-            foreach (PartitionLog log in directory.IsOffline ? [] : directory.Logs)
+            if (log is { Config.IsCompacted: true, Compaction: { IsUncleanable: false, IsRunning: false } }
+                && log.Disk == directory.Disk
+                && !putOff.Contains(log)
+                && _lastStableOffsetOf(log) is { } bound
+                && TryLookAt(directory, log, bound) is { } range
+                && range.IsDue(log.Config)
+                && range.DirtyRatio > ratioMax)
             {
-                if (!log.Config.IsCompacted || log.Compaction.IsUncleanable || log.Compaction.IsRunning || putOff.Contains(log)
-                    || _lastStableOffsetOf(log) is not { } bound)
-                    continue;
-                if (TryLookAt(directory, log, bound) is { } range && range.IsDue(log.Config) && range.DirtyRatio > ratioMax)
-                {
-                    ratioMax = range.DirtyRatio;
-                    dirtiest = (directory, log, bound);
-                }
+                (dirtiest, ratioMax) = ((log, bound), range.DirtyRatio);
             }
         }
+
         return dirtiest;
     }
 

@@ -1,18 +1,19 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage;
 using FastLog.Storage.Logs;
-using FastLog.Storage.Segments;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Tiering.Objects;
 
 /// <summary>One attempt to copy a closed range of a log to the store. It reads the range twice, because the store
-/// wants the checksum before the bytes.</summary>
+/// wants the checksum before the bytes. The disk is read part by part, so none of its threads waits for the store.
+/// </summary>
 /// <param name="log">The log, which checks what it gives.</param>
 /// <param name="range">The range, below the last stable offset.</param>
 /// <param name="chunkBytes">How large a <see cref="Chunk"/> may get.</param>
-/// <param name="background">Where the disk is read.</param>
+/// <param name="background">Where it goes on after a wait for a quota of its own.</param>
 public sealed partial class SegmentUpload(
     PartitionLog log, SegmentRange range, int chunkBytes, BackgroundWork background)
 {
@@ -24,6 +25,11 @@ public sealed partial class SegmentUpload(
     private uint _crc;
     private int _sentBytes;
     private long _maxTimestampMs = RecordBatchHeader.NoTimestamp;
+
+    private delegate Task<ReadOnlyMemory<byte>> ReadPart();
+
+    /// <summary>Hears of each part. A wait for the quota is wanted, so it does not count.</summary>
+    internal QueueProgress? Progress { get; init; }
 
     /// <summary>Stores the batches and their indexes.</summary>
     /// <param name="store">The store.</param>
@@ -46,13 +52,18 @@ public sealed partial class SegmentUpload(
             .. all.Where((entry, index) => entry.StartOffset < range.EndOffset
                 && (index + 1 == all.Length || all[index + 1].StartOffset > range.FirstOffset)),
         ];
-        var (aborted, snapshot) =
-            (log.AbortedRanges(range.FirstOffset, range.EndOffset), log.ProducerSnapshotAt(range.EndOffset));
+
+        // The quota is asked without waiting for the disk, so that segments get it in their order.
+        var state = OnDiskAsync(() =>
+            (log.AbortedRanges(range.FirstOffset, range.EndOffset), log.ProducerSnapshotAt(range.EndOffset)));
         await quota.TakeAsync(range.SizeInBytes, cancellation).ConfigureAwait(false);
+        using var ticket = Progress?.Begin(log.Partition.ToString());
         try
         {
-            await IndexAsync(cancellation).ConfigureAwait(false);
-            await SendAsync(store, names.Of(segment, ObjectNames.Log), cancellation).ConfigureAwait(false);
+            var name = names.Of(segment, ObjectNames.Log);
+            await state.ConfigureAwait(false);
+            await CopyAsync(readAsync => IndexAsync(readAsync, cancellation), ticket).ConfigureAwait(false);
+            await CopyAsync(readAsync => SendAsync(readAsync, store, name, cancellation), ticket).ConfigureAwait(false);
         }
         finally
         {
@@ -66,45 +77,53 @@ public sealed partial class SegmentUpload(
                 $"the log of {log.Partition} changed at offset {_nextOffset} while its segment was being uploaded");
         }
 
+        var (aborted, snapshot) = await state.ConfigureAwait(false);
         var indexes = new SegmentIndexes(_chunks, aborted, snapshot).Encode();
         await store.PutAsync(names.Of(segment, ObjectNames.Indexes), indexes, cancellation).ConfigureAwait(false);
         var timestampMs = _maxTimestampMs < 0 ? range.MaxTimestampMs : _maxTimestampMs;
         return new(SegmentManifest.CurrentVersion, segment with { MaxTimestampMs = timestampMs }, epochs);
     }
 
-    private async Task IndexAsync(CancellationToken cancellation)
+    private Task<T> OnDiskAsync<T>(Func<T> work) => log.Disk.RunAsync(DiskClass.Maintenance, work);
+
+    private async Task CopyAsync(Func<ReadPart, Task> useAsync, QueueProgress.Ticket? ticket)
     {
-        using var copy = log.Ranges.OpenCopy(range);
-        while (_position < range.SizeInBytes)
+        // The copy keeps its file on this disk, also when the log moves to another one.
+        var (copy, disk) = await OnDiskAsync(() => (log.Ranges.OpenCopy(range), log.Disk)).ConfigureAwait(false);
+        try
         {
-            cancellation.ThrowIfCancellationRequested();
-            Index((await ReadAsync(copy).ConfigureAwait(false)).Span);
+            await useAsync(() =>
+            {
+                ticket?.Renew();
+                return disk.RunAsync(DiskClass.Maintenance, () => copy.Next(Math.Min(PartBytesMax, chunkBytes)));
+            }).ConfigureAwait(false);
+        }
+        finally
+        {
+            await disk.RunAsync(DiskClass.Maintenance, copy.Dispose).ConfigureAwait(false);
         }
     }
 
-    private async Task SendAsync(IObjectStore store, string name, CancellationToken cancellation)
+    private async Task IndexAsync(ReadPart readAsync, CancellationToken cancellation)
     {
-        using var copy = log.Ranges.OpenCopy(range);
+        while (_position < range.SizeInBytes)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            Index((await readAsync().ConfigureAwait(false)).Span);
+        }
+    }
+
+    private async Task SendAsync(ReadPart readAsync, IObjectStore store, string name, CancellationToken cancellation)
+    {
         await store.PutAsync(name, range.SizeInBytes, _crc, NextPartAsync, cancellation).ConfigureAwait(false);
 
         async Task<ReadOnlyMemory<byte>> NextPartAsync()
         {
-            var part = await ReadAsync(copy).ConfigureAwait(false);
+            var part = await readAsync().ConfigureAwait(false);
             await _paceAsync(part.Length).ConfigureAwait(false);
             _sentBytes += part.Length;
             return part;
         }
-    }
-
-    private async Task<ReadOnlyMemory<byte>> ReadAsync(SegmentCopy copy)
-    {
-        ReadOnlyMemory<byte> part = default;
-        await background.Run(() =>
-        {
-            part = copy.Next(Math.Min(PartBytesMax, chunkBytes));
-            return Task.CompletedTask;
-        }).ConfigureAwait(false);
-        return part;
     }
 
     private void Index(ReadOnlySpan<byte> part)
