@@ -69,6 +69,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: fastlog_queue_age_seconds{job="fastlog",instance="a",kind="disk",queue="/data"}
+        values: 0x9 60+60x60
+      - series: fastlog_queue_age_seconds{job="fastlog",instance="a",kind="mirror-sync",queue="mirrors"}
+        values: 30x70
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: FastLogQueueStuck
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: fastlog, instance: a, kind: disk, queue: /data }
+            exp_annotations:
+              summary: "The disk queue '/data' of a is held up."
+              action: "Run 'fastlog cluster health', which says what it waits for, and since when."
+              runbook: faults.md#work-is-stuck
+
+  - interval: 1m
+    input_series:
       - series: fastlog_partitions_offline{job="fastlog",instance="a"}
         values: 0x9 2x60
     promql_expr_test:

@@ -53,6 +53,18 @@ groups:
           action: "Find the node with 'fastlog cluster health', and check its machine, network or disk."
           runbook: faults.md#failover
 
+      - alert: FastLogQueueStuck
+        expr: >-
+          max_over_time(fastlog_queue_age_seconds{kind!~"upload|mirror-sync"}[1m]) > 5
+          or max_over_time(fastlog_queue_age_seconds[1m]) > 300
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.kind }} queue '{{ $labels.queue }}' of {{ $labels.instance }} is held up."
+          action: "Run 'fastlog cluster health', which says what it waits for, and since when."
+          runbook: faults.md#work-is-stuck
+
       - alert: FastLogOfflinePartitions
         expr: max by (job) (fastlog_partitions_offline) > 0
         for: 1m

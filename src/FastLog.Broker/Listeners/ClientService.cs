@@ -78,6 +78,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
         Telemetry = new ClientMetricsReceiver(view, config.TelemetryBytesMax, time);
         Coordinators = new CoordinatorHost(node, config, ProducerIds, BackgroundWork.OnPool, loggers, time);
         node.Coordinators.Watch(Coordinators.FindProblems);
+        node.Queues.Watch(() => Coordinators.Progress);
         History = new BrokerHistory(node, Coordinators, time);
         Capacity = new CapacityService(this);
         var handlers = ApiTable.CreateHandlers(api => api.OnBrokers?.Invoke(this));

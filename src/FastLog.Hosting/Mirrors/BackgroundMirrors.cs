@@ -3,6 +3,7 @@ using FastLog.Broker;
 using FastLog.Cluster;
 using FastLog.Metadata.Images;
 using FastLog.Operations.Mirrors;
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 using static FastLog.Protocol.Messages.DescribeMirrorsResponse;
 
@@ -17,6 +18,7 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
 
     private readonly BrokerServer _server;
     private readonly ClusterNode _node;
+    private readonly QueueProgress _progress = new(QueueKind.MirrorSync, "mirrors");
 
     // By the id of the mirror. A ledger outlasts its sync, so a paused mirror still says how old its comparison is.
     private readonly ConcurrentDictionary<Guid, SyncLedger> _ledgers = [];
@@ -26,6 +28,7 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
     public BackgroundMirrors(BrokerServer server, ILoggerFactory loggers, TimeProvider time)
     {
         (_server, _node) = (server, server.Node);
+        _node.Queues.Watch(() => [_progress]);
         server.Syncs?.ComparisonsOf = ComparisonsOf;
         _running = _node.Config.IsBroker ? RunAsync(loggers, time) : Task.CompletedTask;
     }
@@ -61,7 +64,7 @@ internal sealed class BackgroundMirrors : IAsyncDisposable
             foreach (var mirror in mirrors.FindAll(mirror => !syncs.Exists(sync => sync.Serves(mirror))))
             {
                 var ledger = _ledgers.GetOrAdd(mirror.Id, new SyncLedger(time));
-                syncs.Add(new HostedSync(_server, mirror, ledger, loggers.CreateLogger(LoggerName), time));
+                syncs.Add(new HostedSync(_server, mirror, ledger, _progress, loggers.CreateLogger(LoggerName), time));
             }
         }
     }

@@ -4,6 +4,7 @@ using FastLog.Client;
 using FastLog.Cluster;
 using FastLog.Metadata.Images;
 using FastLog.Operations.Mirrors;
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Hosting.Mirrors;
@@ -21,6 +22,7 @@ internal sealed class HostedSync : IAsyncDisposable
     private readonly ClusterNode _node;
     private readonly MirrorImage _mirror;
     private readonly SyncLedger _ledger;
+    private readonly QueueProgress _progress;
     private readonly ILogger _log;
     private readonly bool _isAlone;
 
@@ -29,10 +31,16 @@ internal sealed class HostedSync : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
 
-    public HostedSync(BrokerServer server, MirrorImage mirror, SyncLedger ledger, ILogger log, TimeProvider time)
+    public HostedSync(
+        BrokerServer server,
+        MirrorImage mirror,
+        SyncLedger ledger,
+        QueueProgress progress,
+        ILogger log,
+        TimeProvider time)
     {
         (_server, _node, _mirror, _ledger, _log) = (server, server.Node, mirror, ledger, log);
-        _isAlone = IsAlone;
+        (_progress, _isAlone) = (progress, IsAlone);
         _running = RunAsync(time);
     }
 
@@ -104,6 +112,7 @@ internal sealed class HostedSync : IAsyncDisposable
                 (part, problem) => ReportAsync(link, part, problem))
             {
                 Ledger = _ledger,
+                WatchTurn = part => _progress.Begin($"the {part} of mirror {_mirror.Name}"),
             };
             await sync.RunAsync(time, _stop.Token).ConfigureAwait(false);
         }

@@ -46,6 +46,9 @@ public sealed class MirrorSync
     /// <summary>Gets the outcome of each turn.</summary>
     internal SyncLedger Ledger { get; init; }
 
+    /// <summary>Is told the name of a part whose turn begins. Its result is disposed when the turn ends.</summary>
+    internal Func<string, IDisposable>? WatchTurn { get; init; }
+
     /// <summary>Runs until it is cancelled, or the source refuses the login, whose secret may have changed.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken cancellationToken)
     {
@@ -108,6 +111,7 @@ public sealed class MirrorSync
 
     private async Task TakeTurnAsync(string name, Func<Task<List<string>>> turn, CancellationToken cancellationToken)
     {
+        using var watched = WatchTurn?.Invoke(name);
         List<string> problems;
 #pragma warning disable CA1031 // Whatever the source answers, the part tries again.
         try

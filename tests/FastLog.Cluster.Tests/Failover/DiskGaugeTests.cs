@@ -19,7 +19,7 @@ public sealed class DiskGaugeTests
         LookAt(3_200);
         Assert.Equal(1, gauge.SyncMs);
 
-        DiskProbe? LookAt(long nowMs) => gauge.Look(commitMs: 0, refusalsCount: 0, isAsked: false, nowMs);
+        DiskProbe? LookAt(long nowMs) => gauge.Look(waitMs: 0, refusalsCount: 0, isAsked: false, nowMs);
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class DiskGaugeTests
     {
         Assert.Equal(DiskProbe.Write, Probe(0));
         Assert.Null(Probe(100));
-        Assert.Equal(DiskProbe.Sync, Probe(200, commitMs: 150));
+        Assert.Equal(DiskProbe.Sync, Probe(200, waitMs: 150));
         Assert.Equal(DiskProbe.Sync, Probe(700));
         Assert.Equal(DiskProbe.Write, Probe(3_000));
         Assert.Equal(-1, _gauge.SyncMs);
@@ -38,10 +38,10 @@ public sealed class DiskGaugeTests
     [Fact]
     public void A_write_that_hangs_counts_while_it_lasts()
     {
-        _gauge.Look(commitMs: 0, refusalsCount: 0, isAsked: false, nowMs: 0);
+        _gauge.Look(waitMs: 0, refusalsCount: 0, isAsked: false, nowMs: 0);
 
-        Assert.Null(_gauge.Look(commitMs: 0, refusalsCount: 0, isAsked: false, nowMs: 1_500));
-        Assert.Equal((1_500, true, true), (_gauge.SyncMs, _gauge.IsSuspect, _gauge.IsStalled));
+        Assert.Null(_gauge.Look(waitMs: 0, refusalsCount: 0, isAsked: false, nowMs: 1_500));
+        Assert.Equal((1_500, true), (_gauge.SyncMs, _gauge.IsSuspect));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class DiskGaugeTests
         foreach (var (nowMs, refusalsCount, hasRoom) in
             new[] { (0, 0, false), (1_000, 1, false), (9_000, 1, true), (10_000, 2, true), (13_000, 2, true) })
         {
-            _gauge.Look(commitMs: 0, refusalsCount, isAsked: false, nowMs);
+            _gauge.Look(waitMs: 0, refusalsCount, isAsked: false, nowMs);
             _gauge.OnProbed(hasRoom, nowMs);
             seen.Add(_gauge.IsFull);
         }
@@ -59,9 +59,9 @@ public sealed class DiskGaugeTests
         Assert.Equal([false, true, true, true, false], seen);
     }
 
-    private DiskProbe? Probe(long nowMs, long commitMs = 0, bool isAsked = false)
+    private DiskProbe? Probe(long nowMs, long waitMs = 0, bool isAsked = false)
     {
-        var probe = _gauge.Look(commitMs, refusalsCount: 0, isAsked, nowMs);
+        var probe = _gauge.Look(waitMs, refusalsCount: 0, isAsked, nowMs);
         if (probe is not null)
         {
             _gauge.OnProbed(hasRoom: true, nowMs + 5);

@@ -280,7 +280,7 @@ public sealed class FailureDetectorTests
     [Fact]
     public void Timeouts_that_the_operator_has_set_hold()
     {
-        Begin(new DetectionTimes { SessionTimeoutMs = 9_000, LagMsMax = 30_000, HasFetchTimeout = true });
+        Begin(new DetectionTimes { SessionTimeoutMs = 9_000, LagMsMax = 30_000, FetchTimeoutMs = 2_000 });
         At(1).IsPaused = true;
         Assert.InRange(RunUntil(() => Seen(by: 2) == "1 Silent"), 9_000, 9_200);
         Assert.Empty(At(2).Verdict.AbsentVoters);
@@ -288,6 +288,48 @@ public sealed class FailureDetectorTests
         At(1).IsPaused = false;
         (At(1).SyncMs, At(2).SyncMs, At(3).SyncMs) = (3_000, 5, 5);
         Assert.InRange(RunUntil(() => Seen(by: 2) == "1 SlowDisk"), 30_000, 30_300);
+    }
+
+    [Theory]
+    [InlineData(null, 3_000)]
+    [InlineData(2_000L, 3_000)]
+    [InlineData(9_000L, 9_000)]
+    public void A_controller_is_stuck_until_its_work_moves_and_gets_longer_next_time(long? fetchMs, long limitMs)
+    {
+        Begin(new DetectionTimes { FetchTimeoutMs = fetchMs });
+        At(1).IsBlocked = At(3).IsPaused = true;
+        Assert.Equal(limitMs, RunUntil(() => At(1).Verdict.IsStuck));
+        Run(60_000);
+        Assert.True(At(1).Verdict.IsStuck);
+
+        At(1).IsBlocked = false;
+        Assert.Equal(FailureDetector.TickMs, RunUntil(() => !At(1).Verdict.IsStuck));
+
+        At(1).IsBlocked = true;
+        Assert.Equal(2 * limitMs, RunUntil(() => At(1).Verdict.IsStuck));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_controller_stays_while_no_voter_would_do_better(int nodesCount)
+    {
+        Begin(new DetectionTimes(), nodesCount);
+        Array.ForEach(_nodes, node => node.IsBlocked = true);
+
+        Run(60_000);
+
+        Assert.DoesNotContain(_nodes, node => node.Verdict.IsStuck);
+    }
+
+    [Fact]
+    public void Work_that_aged_in_a_pause_of_the_process_is_not_stuck()
+    {
+        At(1).IsBlocked = true;
+        Pause(1, 20_000);
+        Run(2_000);
+
+        Assert.False(At(1).Verdict.IsStuck);
     }
 
     private void Begin(DetectionTimes times, int nodesCount = 3)
@@ -359,6 +401,8 @@ public sealed class FailureDetectorTests
 
         public bool IsStalled { get; set; }
 
+        public bool IsBlocked { get; set; }
+
         public bool IsDeaf { get; set; }
 
         public int SyncMs { get; set; } = -1;
@@ -372,7 +416,9 @@ public sealed class FailureDetectorTests
         public void Tick(long number)
         {
             var passedMs = (number - Pulse.Number) * FailureDetector.TickMs;
+            var stuckMs = IsBlocked ? Pulse.StuckMs + (int)passedMs : 0;
             Pulse = new() { NodeId = Id, Number = number, IsStalled = IsStalled, MetadataOffset = MetadataOffset };
+            Pulse.StuckMs = stuckMs;
             var disk = Pulse.Disks.Add();
             (disk.HoldsMetadata, disk.SyncMs) = (true, SyncMs);
             Verdict = Detector.Judge(Pulse, passedMs, controllerId: 1);

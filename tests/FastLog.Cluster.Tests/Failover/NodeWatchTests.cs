@@ -1,4 +1,5 @@
 using FastLog.Cluster.Failover;
+using FastLog.Cluster.Health;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -62,6 +63,25 @@ public sealed class NodeWatchTests
 
         var reading = Assert.Single(pulse.Disks);
         Assert.Equal((hanging, 1_500, true), (reading.Path, reading.SyncMs, pulse.WantsSyncProbes));
+        Assert.False(pulse.IsStalled);
+    }
+
+    [Fact]
+    public void The_stalls_of_a_node_that_is_no_broker_reach_its_peers()
+    {
+        Stall stall = new(2, "disk-stuck", "it hangs");
+        var (here, peer) = (Ticked(new Node()), Ticked(new Node { NodeId = 2, Stalls = [stall] }));
+
+        here.Answer(peer.Answer(default));
+
+        Assert.Equal([stall], here.ControllerStalls);
+
+        static NodeWatch Ticked(Node node)
+        {
+            var watch = new NodeWatch(node, new(), new ManualClock(), NullLogger.Instance, new InlineWork());
+            watch.Tick();
+            return watch;
+        }
     }
 
     private static long MsUntilPeerIsMissed(long firstTickMs, long pauseMs = FailureDetector.TickMs)
@@ -99,7 +119,7 @@ public sealed class NodeWatchTests
 
         public bool IsOffline => false;
 
-        public long CommitMs => 0;
+        public long WaitMs => 0;
 
         public long RefusalsCount => 0;
 
@@ -116,7 +136,7 @@ public sealed class NodeWatchTests
     {
         public const string ClusterId = "c";
 
-        public int NodeId => 1;
+        public int NodeId { get; init; } = 1;
 
         public Guid IncarnationId => Guid.Empty;
 
@@ -130,6 +150,10 @@ public sealed class NodeWatchTests
 
         public IReadOnlyList<IWatchedDisk> Disks { get; init; } = [];
 
+        public long StuckMs => 0;
+
+        public IReadOnlyList<Stall> Stalls { get; init; } = [];
+
         public Controller? Controller => null;
 
         public Replicator? Replicator => null;
@@ -140,6 +164,8 @@ public sealed class NodeWatchTests
         public void OnVoterAbsent(int nodeId) => Assert.Fail("There are no voters.");
 
         public void Resign() => Assert.Fail("This node is no controller.");
+
+        public void SetStuck(bool isStuck) => Assert.False(isStuck);
 
         private static MetadataImage WithBrokers(params int[] ids)
         {

@@ -57,6 +57,7 @@ public sealed class JournalVolumeTests
         var test = await StartWithRecordsAsync();
 
         _files.Lose(FormatFile.ReadJournal(_files, "/b")!);
+        await test.Node.SurveyOf(test.Node.LogDirectories[1]).RefreshAsync();
 
         Assert.Contains("a crash would lose records", NodeFacts.Read(test.Node).Journal!.Problem);
         await test.Stop();
