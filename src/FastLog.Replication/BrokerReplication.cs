@@ -1,6 +1,7 @@
 using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Network;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Repair;
 using Microsoft.Extensions.Logging;
@@ -59,6 +60,9 @@ internal sealed class BrokerReplication : IAsyncDisposable
 
     /// <summary>Looks for damage in the background.</summary>
     public Scrubber Scrubber { get; }
+
+    /// <summary>What the fetchers have to bring to the disks. Waiting for a leader does not count.</summary>
+    public IEnumerable<QueueProgress> Queues => [_replicator.Context.FollowerWrites, _replicator.Context.MirrorWrites];
 
     /// <summary>Replicas that do not follow their leader because it lacks committed records.</summary>
     public int RefusingCount => _replicas.Replicas.Count(replica => replica.Following?.RefusesLeader == true);

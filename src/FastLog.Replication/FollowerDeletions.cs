@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 using FastLog.Storage;
@@ -7,23 +8,19 @@ namespace FastLog.Replication;
 
 /// <summary>
 /// Deletes on followers what their leaders have deleted. That takes several syncs for each partition, so no fetcher
-/// waits for it. The partitions of a log directory take turns, and a disk that hangs holds up no other.
+/// waits for it, and it stays off the line that a log's appends take. The partitions of a disk take turns.
 /// </summary>
 internal sealed partial class FollowerDeletions
 {
-    private readonly Lock _lock = new();
-    private readonly Dictionary<string, Task> _lastByDirectory = [];
+    private readonly ConcurrentDictionary<DiskExecutor, DiskLine> _lines = [];
 
     /// <summary>Raises a log's start, also if this broker leads by then. A failure makes the follower pause.</summary>
     public Task DeleteBeforeAsync(IFollower follower, long offset, ILogger logger)
     {
         var log = follower.Replica.Log;
-        var (directory, delete) = (Path.GetDirectoryName(log.DirectoryPath)!, log.DeferLogStart(offset));
-        lock (_lock)
-        {
-            return _lastByDirectory[directory] = NodeEnvironment.Current.RunAfter(
-                _lastByDirectory.GetValueOrDefault(directory, Task.CompletedTask), _ => Run(delete, follower, logger));
-        }
+        var delete = log.DeferLogStart(offset);
+        return _lines.GetOrAdd(log.Disk, static disk => new(() => disk))
+            .RunAsync(DiskClass.Replica, () => Run(delete, follower, logger));
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Nobody awaits it, so only the log can tell of a failure.")]

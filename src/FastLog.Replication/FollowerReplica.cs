@@ -1,7 +1,6 @@
 using System.Buffers;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using FastLog.Records;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -11,17 +10,17 @@ namespace FastLog.Replication;
 /// <summary>
 /// One partition that this broker follows in one leader epoch: does with its log what <see cref="FollowerState"/>
 /// decides.
-/// <para>Whoever fetches for it holds its gate while the log is written, and <see cref="Stop"/> takes the gate too:
-/// once it has returned no record of the old leader reaches the log any more.</para>
+/// <para>It appends to memory under its gate, and makes every other change within <see cref="PartitionLog.Writes"/>.
+/// No change begins after <see cref="Stop"/>.</para>
 /// </summary>
-internal sealed class FollowerReplica : IFollower, ILogListener
+internal sealed partial class FollowerReplica : IFollower, ILogListener
 {
     // Nobody reads here until this broker leads, and then consumers that are little behind find records in memory.
     private const int CachedTailBytes = 16 * 1024 * 1024;
     private const int SlowDiskPauseMs = 100;
     private const int DeletionLookMs = 20;
 
-    private readonly Lock _gate = new();
+    private readonly FollowerGate _gate = new();
     private readonly ReplicationContext _context;
     private readonly FollowerState _state;
     private readonly ILogger _logger;
@@ -33,7 +32,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     private long _leaderLogStart = -1;
     private long _doubtedOffset = -1;
     private long _blockedOffset = -1;
-    private bool _isStopped;
+    private volatile bool _isStopped;
     private bool _isInSync;
 
     public FollowerReplica(Replica replica, ReplicationContext context, ILogger logger)
@@ -66,6 +65,8 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>Who fetches for it now; null for nobody.</summary>
     public ReplicaFetcher? Fetcher => Volatile.Read(ref _fetcher);
 
+    public bool IsStopped => _isStopped;
+
     /// <summary>The epoch it follows in.</summary>
     public int LeaderEpoch => _state.LeaderEpoch;
 
@@ -93,10 +94,9 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>With which others it is to be fetched now.</summary>
     public FetchLane LaneAt(long nowMs) => _state.LaneAt(nowMs);
 
-    /// <summary>Another fetcher goes on for it.</summary>
-    public void MoveTo(ReplicaFetcher fetcher)
+    public void MoveTo(ReplicaFetcher? fetcher)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (!_isStopped)
             {
@@ -111,7 +111,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <param name="isAhead">Whether the fetch may go beyond what is on the disk.</param>
     public FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             // A fetch for a log whose directory has failed would bring the replica back into the ISR.
             if (_isStopped || !Log.Set.IsUsable || _state.RefusesLeader)
@@ -125,12 +125,19 @@ internal sealed class FollowerReplica : IFollower, ILogListener
                 return null;
             }
 
+            if (_gate.IsAtDisk)
+            {
+                // In the middle of a cut, the log's end and its epochs need not fit each other.
+                retryAtMs = Math.Min(retryAtMs, nowMs + (Log.Writes.IsHanging ? SlowDiskPauseMs : 1));
+                return null;
+            }
+
             var (start, end, durableEnd) = (Log.LogStartOffset, Log.LogEndOffset, Log.DurableEndOffset);
             var isDiskSlow = durableEnd < end && _context.Ailments.Find(Replica.Image, _context.NodeId) is not null;
             if (isDiskSlow || (durableEnd < end && !isAhead))
             {
                 // The leader takes the offset for what is on this disk. What this broker appended as a leader, or the
-                // partition's other fetcher, may not be there yet. More for a slow disk would hold up the other disks.
+                // partition's other fetcher, may not be there yet. A slow disk gets no more until it has caught up.
                 retryAtMs = Math.Min(retryAtMs, nowMs + (isDiskSlow ? SlowDiskPauseMs : 1));
                 return null;
             }
@@ -164,123 +171,48 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>Whether the log still ends as a fetch said, and all of it is on the disk by now.</summary>
     public bool HasSynced(in FetchAsk asked)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             // The log of one that was stopped may have been cut and filled again by another leader.
-            return !_isStopped && Log.Set.IsUsable && Log.DurableEndOffset == asked.Offset
+            return !_isStopped && !_gate.IsAtDisk && Log.Set.IsUsable && Log.DurableEndOffset == asked.Offset
                 && Log.EpochOf(asked.Offset - 1) == asked.LastEpoch;
         }
     }
 
-    /// <summary>Takes what the leader sent: appends it, or cuts the log.</summary>
-    /// <param name="asked">What was asked for.</param>
-    /// <param name="data">What came.</param>
-    /// <returns>What is left to do: only <see cref="FollowerStepKind.AskOffsets"/> is not done yet.</returns>
-    public FollowerStep OnAnswer(in FetchAsk asked, FetchResponse.PartitionData data)
+    public AnswerCost CostOf(FetchResponse.PartitionData data) =>
+        data.DivergingEpoch.EndOffset >= 0 ? AnswerCost.Cut
+        : data.Records.SizeInBytes <= 0 ? AnswerCost.Memory
+        : Log.MayRollFor(data.Records.Bytes) ? AnswerCost.Roll
+        : Log.Gathering.IsGathering ? AnswerCost.Memory
+        : AnswerCost.Write;
+
+    public FollowerStep? TryAnswerInMemory(
+        in FetchAsk asked, FetchResponse.PartitionData data, out BatchAdmission? admission)
     {
-        lock (_gate)
+        admission = null;
+        using (_gate.Enter())
         {
-            if (_isStopped)
+            if (_isStopped || _gate.IsAtDisk)
             {
-                return FollowerStep.None;
+                return _isStopped ? FollowerStep.None : null;
             }
 
-            Volatile.Write(ref _blockedOffset, data.ErrorCode == ErrorCode.CorruptMessage ? asked.Offset : -1);
-            var records = data.Records.Bytes;
-            var diverging = new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
-            var answer = new FetchAnswer(data.ErrorCode, !records.IsEmpty, diverging)
+            var step = Judge(asked, data);
+            if (step.Kind is FollowerStepKind.Truncate or FollowerStepKind.Restart
+                || (step.Kind == FollowerStepKind.Append && !TryAppendToMemory(data.Records.Bytes, out admission)))
             {
-                LogStartOffset = data.LogStartOffset,
-                TombstonesGoneBelow = data.TombstonesGoneBelow,
-                KnownGoneBelow = Log.Compaction.TombstonesGoneBelow,
-                HasOpenTransaction = asked.Offset < data.TombstonesGoneBelow
-                    && Log.LastStableOffset(asked.Offset) < asked.Offset,
-            };
-            var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, _endOfEpoch, _context.NowMs);
-            // Where the logs part, the leader's offsets are those of other records.
-            var agrees = data.ErrorCode == ErrorCode.None && diverging.EndOffset < 0
-                && step.Kind != FollowerStepKind.AskAgain;
-            if (agrees)
-            {
-                Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
-                _leaderLogStart = data.LogStartOffset;
-                Log.Damage.NoteConfirmed();
+                return null;
             }
 
-            if (step.Kind == FollowerStepKind.Truncate)
-            {
-                // A leader that copied a compacted log may know nothing of a whole epoch, and lack no record for that.
-                var lacksFrom = Replica.Settings.IsCompacted ? diverging.EndOffset : step.Offset;
-                var isOlderCopy = Log.Damage.Doubts.Age == CopyAge.Older
-                    || (Log.Damage.Doubts.Age == CopyAge.MaybeOlder && Partition.HighWatermark <= data.HighWatermark);
-                Truncate(step.Offset, lacksFrom, isOlderCopy);
-            }
-            else
-            {
-                Do(step, records);
-            }
-
-            if (agrees && step.Kind != FollowerStepKind.Restart && Replica.Settings.IsCompacted)
-            {
-                // Under a leader that tells nothing, compaction goes by time alone, as in Kafka.
-                Log.Compaction.ReleaseTombstonesBelow(
-                    asked.CleanedOffset < 0
-                        ? null
-                        : Math.Max(data.TombstonesGoneBelow, Log.Compaction.TombstonesGoneBelow));
-            }
-
-            if (agrees)
-            {
-                _state.OnApplied(Log.LogEndOffset, data.HighWatermark);
-                // Of what came, more may be read once it is on the disk.
-                AdvanceHighWatermark();
-            }
-
+            Conclude(asked, data, step);
             return step;
-        }
-    }
-
-    /// <summary>The leader does not have the offset that was asked for, but told where its log starts and
-    /// ends.</summary>
-    public void OnLeaderOffsets(long leaderStart, long leaderEnd)
-    {
-        lock (_gate)
-        {
-            if (!_isStopped)
-            {
-                Do(_state.OnLeaderOffsets(leaderStart, leaderEnd, Log.LogEndOffset, _context.NowMs), default);
-            }
-        }
-    }
-
-    /// <summary>Drops the log if it ends before an offset, and goes on there: the object store has the rest.</summary>
-    public void SkipTo(long offset, ReadOnlyMemory<byte> producerSnapshot)
-    {
-        lock (_gate)
-        {
-            if (!_isStopped && Log.LogEndOffset < offset)
-            {
-                Cut(offset, (log, start) => log.TruncateFullyAndStartAt(start, producerSnapshot));
-            }
-        }
-    }
-
-    /// <summary>Takes the leader's hole at <see cref="BlockedOffset"/> for its own, and fetches behind it.</summary>
-    public void PassHole(byte[] placeholder)
-    {
-        lock (_gate)
-        {
-            if (!_isStopped && BlockedOffset is not null && !OfThisLeader(new(placeholder)).IsEmpty)
-            {
-                Guarded(() => Log.AppendHole(placeholder));
-            }
         }
     }
 
     /// <summary>The leader could not be asked.</summary>
     public void BackOff()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _state.BackOff(_context.NowMs);
         }
@@ -289,7 +221,7 @@ internal sealed class FollowerReplica : IFollower, ILogListener
     /// <summary>The controller changed the partition, and the leader and its epoch stay.</summary>
     public void OnImage()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var isInSync = IsInSyncNow;
             if (_isInSync && !isInSync)
@@ -305,11 +237,12 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         }
     }
 
-    /// <summary>Follows no more. Returns when nothing is being written for it.</summary>
+    /// <summary>Follows no more, and waits for nothing. A change that has begun goes on, so the replica takes its next
+    /// role behind <see cref="PartitionLog.Writes"/>.</summary>
     /// <param name="reason">What consumers that wait here are told.</param>
     public void Stop(ErrorCode reason)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             _isStopped = true;
             Volatile.Write(ref _fetcher, null);
@@ -333,23 +266,74 @@ internal sealed class FollowerReplica : IFollower, ILogListener
 
     public override string ToString() => Replica.ToString();
 
+    // Where the logs part, the leader's offsets are those of other records.
+    private static bool Agrees(FetchResponse.PartitionData data, in FollowerStep step) =>
+        data is { ErrorCode: ErrorCode.None, DivergingEpoch.EndOffset: < 0 } && step.Kind != FollowerStepKind.AskAgain;
+
     private void AdvanceHighWatermark() =>
         Partition.AdvanceHighWatermark(Math.Min(Volatile.Read(ref _leaderHighWatermark), Log.DurableEndOffset));
 
-    private void Do(in FollowerStep step, in ReadOnlySequence<byte> records)
+    /// <summary>Decides what an answer calls for. Doing so twice does no harm to one that changes the log.</summary>
+    private FollowerStep Judge(in FetchAsk asked, FetchResponse.PartitionData data)
     {
-        switch (step.Kind)
+        Volatile.Write(ref _blockedOffset, data.ErrorCode == ErrorCode.CorruptMessage ? asked.Offset : -1);
+        var diverging = new EpochEndOffset(data.DivergingEpoch.Epoch, data.DivergingEpoch.EndOffset);
+        var answer = new FetchAnswer(data.ErrorCode, !data.Records.Bytes.IsEmpty, diverging)
         {
-            case FollowerStepKind.Append:
-                Append(records);
-                break;
-            case FollowerStepKind.Truncate:
-                Truncate(step.Offset, step.Offset);
-                break;
-            case FollowerStepKind.Restart:
-                Cut(step.Offset, static (log, offset) => log.TruncateFullyAndStartAt(offset));
-                break;
+            LogStartOffset = data.LogStartOffset,
+            TombstonesGoneBelow = data.TombstonesGoneBelow,
+            KnownGoneBelow = Log.Compaction.TombstonesGoneBelow,
+            HasOpenTransaction = asked.Offset < data.TombstonesGoneBelow
+                && Log.LastStableOffset(asked.Offset) < asked.Offset,
+        };
+        var step = _state.OnAnswer(asked, answer, Log.LogEndOffset, _endOfEpoch, _context.NowMs);
+        if (Agrees(data, step))
+        {
+            Volatile.Write(ref _leaderHighWatermark, data.HighWatermark);
+            _leaderLogStart = data.LogStartOffset;
+            Log.Damage.NoteConfirmed();
         }
+
+        return step;
+    }
+
+    /// <summary>The log has taken an answer.</summary>
+    private void Conclude(in FetchAsk asked, FetchResponse.PartitionData data, in FollowerStep step)
+    {
+        if (_isStopped || !Agrees(data, step))
+        {
+            return;
+        }
+
+        if (step.Kind != FollowerStepKind.Restart && Replica.Settings.IsCompacted)
+        {
+            // Under a leader that tells nothing, compaction goes by time alone, as in Kafka.
+            var goneBelow = Math.Max(data.TombstonesGoneBelow, Log.Compaction.TombstonesGoneBelow);
+            Log.Compaction.ReleaseTombstonesBelow(asked.CleanedOffset < 0 ? null : goneBelow);
+        }
+
+        _state.OnApplied(Log.LogEndOffset, data.HighWatermark);
+        // Of what came, more may be read once it is on the disk.
+        AdvanceHighWatermark();
+    }
+
+    /// <summary>Takes the plain case. Gaps and refusals are left to <see cref="Append"/>.</summary>
+    private bool TryAppendToMemory(in ReadOnlySequence<byte> answered, out BatchAdmission? admission)
+    {
+        admission = null;
+        var records = OfThisLeader(answered);
+        if (records.IsEmpty || FetchedBatches.HaveGap(records, Log.LogEndOffset))
+        {
+            return false;
+        }
+
+        if (Log.TryAppendToMemory(records, AppendOrigin.Replication, -1, guard: null, out var admitted, out var result))
+        {
+            return result.Error == AppendError.None;
+        }
+
+        admission = admitted;
+        return false;
     }
 
     /// <summary>
@@ -362,139 +346,5 @@ internal sealed class FollowerReplica : IFollower, ILogListener
         var end = Log.LogEndOffset;
         var epochBefore = end == _doubtedOffset ? int.MinValue : Log.EpochOf(end - 1);
         return FetchedBatches.InEpochs(records, epochBefore, LeaderEpoch);
-    }
-
-    private void Append(in ReadOnlySequence<byte> answered)
-    {
-        var records = OfThisLeader(answered);
-        if (records.IsEmpty)
-        {
-            _doubtedOffset = Log.LogEndOffset;
-            _logger.LogDebug(
-                "{Partition}: the leader sent a batch with an unexpected leader epoch at offset {Offset}; this "
-                + "follower will fetch it again",
-                this,
-                _doubtedOffset);
-            _state.BackOff(_context.NowMs);
-            return;
-        }
-
-        if (RecordBatchHeader.TryRead(records, out var first) && FetchedBatches.HaveGap(records, Log.LogEndOffset))
-        {
-            // Also for a compacted topic: the gap must not look like a lost segment when its policy changes.
-            Guarded(Log.NoteLeaderCompacted);
-        }
-
-        var result = Log.Append(records, AppendOrigin.Replication, leaderEpoch: -1);
-        if (result.Error == AppendError.UnexpectedOffset && Log.LogStartOffset == Log.LogEndOffset
-            && first.NextOffset > Log.LogEndOffset)
-        {
-            // The leader's log starts inside of a batch, and batches are whole.
-            Cut(first.BaseOffset, static (log, offset) => log.TruncateFullyAndStartAt(offset));
-            result = Log.Append(records, AppendOrigin.Replication, leaderEpoch: -1);
-        }
-
-        if (result.Error != AppendError.None)
-        {
-            // The directory says once a minute that it is full, for all of its partitions.
-            _logger.Log(
-                result.Error == AppendError.NoSpace ? LogLevel.Debug : LogLevel.Warning,
-                "{Partition}: records of the leader from offset {Offset} on cannot be appended: {Problem}",
-                this,
-                Log.LogEndOffset,
-                result.Message);
-            _state.BackOff(_context.NowMs);
-        }
-    }
-
-    /// <summary>Cuts the log, but takes nothing committed unless an unclean election was decided since.</summary>
-    /// <param name="offset">Where to cut.</param>
-    /// <param name="leaderLacksFrom">From where on the leader has other records, or none.</param>
-    /// <param name="isOlderCopy">The log counts as a backup, so its high watermark proves nothing.</param>
-    private void Truncate(long offset, long leaderLacksFrom, bool isOlderCopy = false)
-    {
-        var highWatermark = Partition.HighWatermark;
-        if (Math.Max(leaderLacksFrom, Log.LogStartOffset) < highWatermark)
-        {
-            if (Log.LogEndOffset < Replica.Remote?.EndOffset)
-            {
-                // What is in the store is final, and this log is about to go on behind it.
-                _state.BackOff(_context.NowMs);
-                return;
-            }
-
-            var image = Replica.Image;
-            if (Log.EpochOf(highWatermark - 1) >= image.UncleanEpoch && !Replica.Settings.IsUncleanElectionEnabled
-                && !isOlderCopy)
-            {
-                Refuse(offset, highWatermark);
-                return;
-            }
-
-            string? folder = null;
-            Guarded(() => folder = Log.Repair.KeepAside(offset));
-            if (folder is null)
-            {
-                return;
-            }
-
-            CommittedCut.Report(Replica, _context, _logger, (offset, highWatermark), folder, isOlderCopy);
-        }
-
-        Cut(offset, static (log, offset) => log.TruncateTo(offset));
-    }
-
-    private void Refuse(long offset, long highWatermark)
-    {
-        _state.RefuseLeader();
-        _logger.LogError(
-            "{Partition}: leader {Leader} lacks the committed offsets from {Offset} to {HighWatermark}. This replica "
-            + "keeps them and does not follow it; the controller is asked for another leader. If none is found and you "
-            + "want to discard these records, stop this broker and move {Folder} out of its log directory",
-            this,
-            Replica.Image.Leader,
-            offset,
-            highWatermark,
-            Log.DirectoryPath);
-        _context.ReportSoon();
-    }
-
-    private void Cut(long offset, Action<PartitionLog, long> cut)
-    {
-        _logger.LogInformation(
-            "{Partition}: truncating the log to {Offset}, to match leader epoch {Epoch}; it ended at {End}",
-            this,
-            offset,
-            _state.LeaderEpoch,
-            Log.LogEndOffset);
-        var highWatermark = Partition.HighWatermark;
-        // The flusher may not have told of its last sync yet, and after the cut it would tell of a lower end.
-        Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
-        Guarded(() => cut(Log, offset));
-        if (Log.LogEndOffset < highWatermark)
-        {
-            // Offsets of a partition never go back, so that one ends here.
-            var before = Partition;
-            Volatile.Write(ref _partition, Partition.OfFollower(Replica, _logger, Log.LogEndOffset));
-            before.Fail(ErrorCode.NotLeaderOrFollower);
-        }
-
-        // A cut syncs by itself, so no flush will tell of this end.
-        Partition.AdvanceDurableWaiters(Log.DurableEndOffset);
-    }
-
-    private void Guarded(Action change)
-    {
-        try
-        {
-            change();
-        }
-        catch (Exception failure) when (failure is IOException or LogUnavailableException)
-        {
-            // A directory that failed says so itself; a full one may have room again later.
-            _logger.LogDebug(
-                failure, "{Partition}: this follower could not update its local log, and will retry", this);
-            _state.BackOff(_context.NowMs);
-        }
     }
 }

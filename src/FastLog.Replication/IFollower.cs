@@ -1,10 +1,12 @@
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
+using FastLog.Storage;
 
 namespace FastLog.Replication;
 
 /// <summary>What a <see cref="ReplicaFetcher"/> fetches for: a follower of another broker, or a leader that mirrors
-/// another cluster.</summary>
+/// another cluster. Only <see cref="OnAnswer"/> and <see cref="OnLeaderOffsets"/> may wait for the disk; their caller
+/// holds <see cref="PartitionLog.Writes"/>.</summary>
 internal interface IFollower
 {
     Replica Replica { get; }
@@ -30,8 +32,8 @@ internal interface IFollower
     /// <summary>With which others it is to be fetched now.</summary>
     FetchLane LaneAt(long nowMs);
 
-    /// <summary>Another fetcher goes on for it.</summary>
-    void MoveTo(ReplicaFetcher fetcher);
+    /// <summary>Another fetcher goes on for it; null while it is on its way to one.</summary>
+    void MoveTo(ReplicaFetcher? fetcher);
 
     /// <inheritdoc cref="FollowerReplica.Next"/>
     FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false);
@@ -39,8 +41,18 @@ internal interface IFollower
     /// <inheritdoc cref="FollowerReplica.HasSynced"/>
     bool HasSynced(in FetchAsk asked) => false;
 
+    /// <summary>Guesses what an answer needs.</summary>
+    AnswerCost CostOf(FetchResponse.PartitionData data);
+
+    /// <summary>Does what <see cref="OnAnswer"/> does, if that needs no disk.</summary>
+    /// <param name="asked">What was asked for.</param>
+    /// <param name="data">What came.</param>
+    /// <param name="admission">What is known of records that need the disk, so that they are checked once.</param>
+    /// <returns>Null when the log is unchanged, and the answer is left to <see cref="OnAnswer"/>.</returns>
+    FollowerStep? TryAnswerInMemory(in FetchAsk asked, FetchResponse.PartitionData data, out BatchAdmission? admission);
+
     /// <inheritdoc cref="FollowerReplica.OnAnswer"/>
-    FollowerStep OnAnswer(in FetchAsk asked, FetchResponse.PartitionData data);
+    FollowerStep OnAnswer(in FetchAsk asked, FetchResponse.PartitionData data, in BatchAdmission? admission = null);
 
     /// <inheritdoc cref="FollowerReplica.OnLeaderOffsets"/>
     void OnLeaderOffsets(long leaderStart, long leaderEnd);

@@ -12,13 +12,12 @@ internal sealed partial class ReplicaFetcher
     {
         var ends = await AskOffsetsAsync(connection, followers, _ => OffsetQueries.Latest).ConfigureAwait(false);
         var starts = await AskOffsetsAsync(connection, followers, one => one.StartQuery).ConfigureAwait(false);
-        await LeaveSocketThread();
         foreach (var follower in followers)
         {
             var partition = follower.Replica.Log.Partition;
             if (ends.TryGetValue(partition, out var end) && starts.TryGetValue(partition, out var start))
             {
-                follower.OnLeaderOffsets(start, end);
+                _writer.DeferCut(follower, () => follower.OnLeaderOffsets(start, end));
             }
             else
             {

@@ -1,17 +1,15 @@
-using System.Runtime.CompilerServices;
 using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
-using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication;
 
 /// <summary>
-/// Fetches for many partitions from one leader over one connection, round after round. Each leader has one for every
-/// <see cref="FetchLane"/>. A partition changes over when the other fetcher begins a round, so that nothing waits for a
-/// long poll.
+/// Fetches for many partitions of one disk from one leader over one connection, round after round. There is one for
+/// every <see cref="FetchLane"/>. A partition changes over when the other fetcher begins a round, so that nothing waits
+/// for a long poll. The loop goes on upon threads of sockets and disks, and so never blocks.
 /// <para>Each fetch tells the leader what is on the disk. <see cref="FetchWindow"/> says whether the next one waits for
 /// the sync of what came, or goes ahead of it. A sync that ends while a fetch is out is reported apart.</para>
 /// </summary>
@@ -22,26 +20,23 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     private const int ThrottledPauseMs = 100;
 
-    // A fetch that waits at the leader cannot take in a partition whose roll has ended, so it waits only briefly.
-    private const int RollLookMs = 1;
-
     // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
     // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.
     private const int SweepMs = 100;
 
     private readonly Lock _lock = new();
+    private readonly ReplicaFetchers _owner;
     private readonly int _leaderId;
+    private readonly DiskExecutor _disk;
     private readonly FetchLane _lane;
     private readonly ReplicationContext _context;
-    private readonly ILeaderConnector _connector;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
     private readonly HashSet<IFollower> _arrivals = [];
     private readonly FollowerFetchSession _session = new();
     private readonly FetchWindow _window = new();
     private readonly SyncReporter _reporter;
-    private readonly FollowerRolls _rolls;
-    private readonly List<IFollower> _outOfRange = [];
+    private readonly AnswerWriter _writer;
     private readonly FetchRequest _request = new();
     private readonly FetchResponse _response = new();
     private List<IFollower> _followers = [];
@@ -49,30 +44,21 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private ILeaderConnection? _connection;
     private Task _loop = Task.CompletedTask;
     private bool _isFailing;
-    private long _fetchedBytes;
     private long _busyTimestamps;
     private long _answeredMs;
     private long _sweepAtMs;
 
-    private ReplicaFetcher(
-        int leaderId,
-        FetchLane lane,
-        ReplicationContext context,
-        ILeaderConnector connector,
-        ILogger logger)
+    private ReplicaFetcher(ReplicaFetchers owner, int leaderId, DiskExecutor disk, FetchLane lane)
     {
-        _leaderId = leaderId;
-        _lane = lane;
-        _context = context;
-        _news = context.Background.NewSignal();
-        _connector = connector;
-        _logger = logger;
-        _reporter = new SyncReporter(leaderId, connector, logger, _stopping.Token);
-        _rolls = new FollowerRolls(context.Background, logger);
+        (_owner, _leaderId, _disk, _lane) = (owner, leaderId, disk, lane);
+        (_context, _logger) = (owner.Context, owner.Logger);
+        _news = _context.Background.NewSignal();
+        _reporter = new SyncReporter(leaderId, owner.Connector, _logger, _stopping.Token);
+        _writer = new AnswerWriter(owner, disk);
     }
 
     /// <summary>Bytes of records that came from the leader.</summary>
-    public long FetchedBytes => Volatile.Read(ref _fetchedBytes);
+    public long FetchedBytes => _writer.FetchedBytes;
 
     /// <summary>The time spent on appends, and on fetches of records that were already waiting at the leader.</summary>
     public TimeSpan BusyTime => _context.Time.GetElapsedTime(0, Volatile.Read(ref _busyTimestamps));
@@ -80,18 +66,14 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     /// <summary>When the leader last answered. A partition that it left out had no news then.</summary>
     public long AnsweredMs => Volatile.Read(ref _answeredMs);
 
-    // Those of the same leader, by their lane.
+    // Those of the same share, by their lane.
     private ReplicaFetcher[] Lanes { get; set; } = [];
 
-    /// <summary>Starts the fetchers of a leader, one for each lane.</summary>
-    public static IReadOnlyList<ReplicaFetcher> Start(
-        int leaderId,
-        ReplicationContext context,
-        ILeaderConnector connector,
-        ILogger logger)
+    /// <summary>Starts the fetchers of a share, one for each lane.</summary>
+    public static IReadOnlyList<ReplicaFetcher> Start(ReplicaFetchers owner, int leaderId, DiskExecutor disk)
     {
         ReplicaFetcher[] lanes = [.. Enum.GetValues<FetchLane>()
-            .Select(lane => new ReplicaFetcher(leaderId, lane, context, connector, logger))];
+            .Select(lane => new ReplicaFetcher(owner, leaderId, disk, lane))];
         foreach (var fetcher in lanes)
         {
             fetcher.Lanes = lanes;
@@ -99,7 +81,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
         foreach (var fetcher in lanes)
         {
-            fetcher._loop = context.Background.Run(fetcher.RunAsync);
+            fetcher._loop = owner.Context.Background.Run(fetcher.RunAsync);
         }
 
         return lanes;
@@ -113,6 +95,19 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             _arrivals.Add(follower);
             _context.Background.Give(_news);
         }
+    }
+
+    /// <summary>Gives a partition whose log has moved to a fetcher of its new disk. For any thread.</summary>
+    public bool TryPassOn(IFollower follower)
+    {
+        if (follower.Replica.Log.Disk == _disk)
+        {
+            return false;
+        }
+
+        follower.MoveTo(null);
+        _owner.Add(_leaderId, follower);
+        return true;
     }
 
     /// <summary>Stops after what is being written.</summary>
@@ -131,7 +126,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
 
         await _loop.ConfigureAwait(false);
-        await _rolls.Ended.ConfigureAwait(false);
+        await _writer.DeferredEnd.ConfigureAwait(false);
         await _reporter.DisposeAsync().ConfigureAwait(false);
         _stopping.Dispose();
     }
@@ -142,6 +137,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         {
             if (_window.NextWait() is { } sync)
             {
+                using var ticket = _owner.Progress.Begin(_disk.Path);
                 await sync.ConfigureAwait(false);
                 continue;
             }
@@ -215,7 +211,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var options = _context.Options;
         _followers.RemoveAll(follower => follower.Fetcher != this);
         _session.Begin(_request);
-        _rolls.ForgetEnded();
+        _writer.ReleaseFinished();
         if (nowMs >= _sweepAtMs)
         {
             _sweepAtMs = nowMs + SweepMs;
@@ -224,14 +220,14 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
         foreach (var follower in _followers)
         {
-            if (_session.TryRepeat(follower))
+            if (_session.TryRepeat(follower) || TryPassOn(follower))
             {
                 continue;
             }
 
-            if (_rolls.Holds(follower))
+            if (_writer.Holds(follower))
             {
-                retryAtMs = Math.Min(retryAtMs, nowMs + RollLookMs);
+                retryAtMs = Math.Min(retryAtMs, nowMs + _writer.LookMs(nowMs));
                 continue;
             }
 
@@ -288,7 +284,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             static news => ((TaskCompletionSource)news!).TrySetResult(), news, pause, Timeout.InfiniteTimeSpan);
         await using (alarm.ConfigureAwait(false))
         {
-            await news.Task.ConfigureAwait(false);
+            await Task.WhenAny(news.Task, _writer.NextRelease ?? news.Task).ConfigureAwait(false);
         }
     }
 
@@ -297,23 +293,21 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var connection = _connection;
         if (connection is null)
         {
-            connection = await _connector.ConnectAsync(_leaderId, _stopping.Token).ConfigureAwait(false);
+            connection = await _owner.Connector.ConnectAsync(_leaderId, _stopping.Token).ConfigureAwait(false);
             Volatile.Write(ref _connection, connection);
         }
 
         Complete(_request, connection.FetchVersion, retryAtMs);
-        _outOfRange.Clear();
         long? busySince = _response.HasMore ? _context.Time.GetTimestamp() : null;
         using (await AskAsync(connection).ConfigureAwait(false))
         {
             busySince ??= _context.Time.GetTimestamp();
             _session.OnResponse(_response);
-            if (!TryHandOverRolls() && !NodeEnvironment.Current.IsOnPool)
-            {
-                await LeaveSocketThread();
-            }
-
-            Apply();
+            using var ticket = _owner.Progress.Begin(_disk.Path);
+            var barrier = await _writer.WriteAsync(_response, _session, _window.LastSync).ConfigureAwait(false);
+            var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail && _writer.IsWorthReport
+                && _reporter.GetReady(_context.NowMs);
+            _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport);
             Volatile.Write(ref _busyTimestamps, _busyTimestamps + _context.Time.GetTimestamp() - busySince.Value);
         }
 
@@ -330,9 +324,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             _followers.RemoveAt(0);
         }
 
-        if (_outOfRange.Count > 0)
+        if (_writer.OutOfRange.Count > 0)
         {
-            await AskRangesAsync(connection, _outOfRange).ConfigureAwait(false);
+            await AskRangesAsync(connection, _writer.OutOfRange).ConfigureAwait(false);
         }
     }
 
@@ -369,99 +363,6 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         {
             request.ReplicaId = _context.NodeId;
         }
-    }
-
-    // A roll or a cut syncs, and the thread that read the answer watches the sockets of others too.
-    private static ConfiguredTaskAwaitable LeaveSocketThread() =>
-        Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-
-    /// <returns>Whether the rest of the answer neither rolls nor cuts a log.</returns>
-    private bool TryHandOverRolls()
-    {
-        var isRestQuick = true;
-        foreach (var topic in _response.Responses)
-        {
-            foreach (var data in topic.Partitions)
-            {
-                if (data.DivergingEpoch.EndOffset >= 0)
-                {
-                    isRestQuick = false;
-                }
-                else if (data.Records.SizeInBytes > 0
-                    && _session.Find(topic.TopicId, data.PartitionIndex) is var (follower, ask)
-                    && follower.Partition.MayRollFor(data.Records.Bytes))
-                {
-                    isRestQuick &= TryHandOverRoll(follower, ask, data);
-                }
-            }
-        }
-
-        return isRestQuick;
-    }
-
-    // No producer waits for a mirror, so it rolls within its round.
-    private bool TryHandOverRoll(IFollower follower, in FetchAsk ask, FetchResponse.PartitionData data)
-    {
-        var isTaken = follower is FollowerReplica replica && data.ErrorCode == ErrorCode.None
-            && _rolls.TryTake(replica, ask, data, _window.LastSync, _context.Options.FetchBytesMax);
-        if (isTaken)
-        {
-            Count(follower, data.Records.SizeInBytes);
-        }
-
-        return isTaken;
-    }
-
-    private void Count(IFollower follower, int fetchedBytes)
-    {
-        Volatile.Write(ref _fetchedBytes, _fetchedBytes + fetchedBytes);
-        if (follower.IsThrottled)
-        {
-            _context.FollowerQuota.Add(fetchedBytes, _context.NowMs);
-        }
-    }
-
-    private void Apply()
-    {
-        var barrier = new CommitBarrier(_context.Background);
-        var (bytesBefore, appendsCount) = (_fetchedBytes, 0L);
-        var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail;
-        using var together = OneCommit.Begin();
-        foreach (var topic in _response.Responses)
-        {
-            foreach (var data in topic.Partitions)
-            {
-                if (_session.Find(topic.TopicId, data.PartitionIndex) is not { } found)
-                {
-                    continue;
-                }
-
-                var (follower, ask) = found;
-                _session.Wake(follower);
-                if (_rolls.Holds(follower))
-                {
-                    continue;
-                }
-
-                var step = follower.OnAnswer(ask, data);
-                if (step.Kind == FollowerStepKind.AskOffsets)
-                {
-                    _outOfRange.Add(follower);
-                }
-                else if (step.Kind == FollowerStepKind.Append)
-                {
-                    Count(follower, data.Records.SizeInBytes);
-                    appendsCount++;
-                    barrier.Add(follower.Partition, follower.Replica.Log.LogEndOffset);
-                    // A replica with a fault is not fetched ahead for, so no report would tell of it.
-                    canReport = canReport && _context.Ailments.Find(follower.Replica.Image, _context.NodeId) is null;
-                }
-            }
-        }
-
-        // Fetching ahead makes more rounds, and each costs something for every partition in it.
-        canReport &= (_fetchedBytes - bytesBefore) / Math.Max(1, appendsCount) >= _context.Options.FetchAheadBytesMin;
-        _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport && _reporter.GetReady(_context.NowMs));
     }
 
     private async Task FailAsync(Exception reason)

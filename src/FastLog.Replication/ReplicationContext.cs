@@ -1,5 +1,6 @@
 using FastLog.Configs;
 using FastLog.Metadata.Control;
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Security.Quotas;
 
@@ -44,6 +45,12 @@ internal sealed class ReplicationContext(
 
     /// <summary>What throttled followers here fetched.</summary>
     public SampledRate FollowerQuota { get; } = new(options().QuotaWindowsCount, options().QuotaWindowMs);
+
+    /// <summary>The answers of leaders that are being written or synced.</summary>
+    public QueueProgress FollowerWrites { get; } = new(QueueKind.Fetcher, "replicas");
+
+    /// <summary>The same for the sources of mirrors.</summary>
+    public QueueProgress MirrorWrites { get; } = new(QueueKind.Fetcher, "mirrors");
 
     public FollowerDeletions Deletions { get; } = new();
 

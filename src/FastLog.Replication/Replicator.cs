@@ -44,12 +44,13 @@ internal sealed class Replicator : IAsyncDisposable
     /// <summary>What all replicas share.</summary>
     public ReplicationContext Context { get; }
 
-    /// <summary>Another broker leads a replica of this one, or none does.</summary>
+    /// <summary>Another broker leads a replica of this one, or none does. A new epoch begins only once the writes of
+    /// the role before have ended (<see cref="FollowerReplica.Stop"/>).</summary>
     public void Follow(Replica replica)
     {
         var image = replica.Image;
         var following = replica.Following;
-        if (following?.LeaderEpoch == image.LeaderEpoch)
+        if (following is { IsStopped: false } && following.LeaderEpoch == image.LeaderEpoch)
         {
             following.OnImage();
             return;
@@ -166,6 +167,12 @@ internal sealed class Replicator : IAsyncDisposable
             if (ailment is { Kind: AilmentKind.SlowDisk, DirectoryId: not null })
             {
                 replica.Following?.Partition.ReleaseFetchers();
+            }
+
+            if (replica.Following is { Fetcher: { } fetcher } follower)
+            {
+                // The fetcher may hang with a disk that the log has just left.
+                fetcher.TryPassOn(follower);
             }
         }
 

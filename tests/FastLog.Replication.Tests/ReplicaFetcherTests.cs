@@ -4,6 +4,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -14,7 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace FastLog.Replication.Tests;
 
 /// <summary>Broker 2 gets ten records from a leader that has more. Its syncs and its clock wait for the test.</summary>
-public sealed class ReplicaFetcherTests : IAsyncLifetime
+public sealed partial class ReplicaFetcherTests : IAsyncLifetime
 {
     private const int Epoch = 5;
 
@@ -22,23 +23,24 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     private readonly TaskCompletionSource _maySync = new();
     private readonly ManualClock _clock = new();
     private readonly Leader _leader = new();
-    private readonly GatedWork _background = new();
     private readonly LogDirectory _directory;
-    private readonly LogDirectoryOptions _busyOptions;
+    private readonly LogDirectory _busy;
     private readonly PartitionLog _log;
     private readonly ReplicationContext _context;
+    private readonly ReplicaFetchers _fetchers;
     private readonly IReadOnlyList<ReplicaFetcher> _lanes;
     private ReplicationConfig _options = new() { FetchAheadBytesMin = 0 };
 
     public ReplicaFetcherTests()
     {
         var options = new LogDirectoryOptions { ClusterId = "cluster", NodeId = 2, CommitJournalBytes = 0 };
-        _busyOptions = options with { BusyAppendsMin = 0 };
+        _busy = LogDirectory.Open("/busy", options with { BusyAppendsMin = 0 }, _files, _clock, NullLogger.Instance);
         _directory = LogDirectory.Open("/data", options, _files, new ManualClock(), NullLogger.Instance);
         _log = _directory.CreateOrOpen(new TopicPartition("t", 0), Guid.NewGuid(), new LogConfig());
         _context = new ReplicationContext(
-            nodeId: 2, () => 1, () => _options, _ => default, isrChanges: null!, _clock, _background);
-        _lanes = ReplicaFetcher.Start(leaderId: 1, _context, _leader, NullLogger.Instance);
+            nodeId: 2, () => 1, () => _options, _ => default, isrChanges: null!, _clock);
+        _fetchers = new(_context, _leader, NullLogger.Instance);
+        _lanes = ReplicaFetcher.Start(_fetchers, leaderId: 1, _log.Disk);
     }
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -46,13 +48,14 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         _maySync.TrySetResult();
-        _background.Gate?.TrySetResult();
         await _leader.DisposeAsync();
         foreach (var lane in _lanes)
         {
             await lane.DisposeAsync();
         }
 
+        await _fetchers.DisposeAsync();
+        await _busy.DisposeAsync();
         await _directory.DisposeAsync();
     }
 
@@ -100,19 +103,18 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_partition_that_rolls_is_left_out_while_the_others_go_on(bool isStopped)
     {
-        await using var directory = LogDirectory.Open("/busy", _busyOptions, _files, _clock, NullLogger.Instance);
         var oneBatch = new LogConfig { SegmentBytes = TestBatches.Make(10).Length + 1 };
-        var rolling = directory.CreateOrOpen(new TopicPartition("t", 1), _log.TopicId, oneBatch);
+        var rolling = _busy.CreateOrOpen(new TopicPartition("t", 1), _log.TopicId, oneBatch);
         var follower = Follow(rolling);
         follower.OnAnswer(new FetchAsk(Epoch, 0, -1, 0), new() { HighWatermark = 100, Records = NextRecords() });
         await Wait.UntilAsync(() => rolling.DurableEndOffset == 10);
-        _lanes[(int)FetchLane.CatchUp].Add(Follow(_log));
+        _fetchers.Add(leaderId: 1, Follow(Create(_busy, 0)));
         var fetch = await _leader.NextFetchAsync();
-        _lanes[(int)FetchLane.CatchUp].Add(follower);
+        _fetchers.Add(leaderId: 1, follower);
         fetch = await AnswerAndGoOnAsync(fetch);
         Assert.Equal([(0, 0), (1, 10)], fetch.Asked);
 
-        _background.Gate = new();
+        _ = rolling.Writes.RunAsync(DiskClass.Replica, WaitForTest);
         Fill(fetch, highWatermark: 100);
         var data = fetch.Response.Responses[0].Partitions.Add();
         (data.PartitionIndex, data.HighWatermark) = (1, 100);
@@ -126,18 +128,12 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
             follower.Stop(ErrorCode.NotLeaderOrFollower);
         }
 
-        _background.Gate.SetResult();
-        await Wait.UntilAsync(() => _background.RunsCount == 1 && rolling.DurableEndOffset == rolling.LogEndOffset);
+        _maySync.SetResult();
+        await Wait.UntilAsync(() => rolling.Writes.IsIdle && rolling.DurableEndOffset == rolling.LogEndOffset);
         Assert.Equal(isStopped ? (1, 10) : (2, 20), (rolling.SegmentCount, rolling.LogEndOffset));
         while (!isStopped && !fetch.Asked.Contains((1, 20)))
         {
             fetch = await AnswerAndGoOnAsync(fetch);
-        }
-
-        Task<Fetch> AnswerAndGoOnAsync(Fetch answered)
-        {
-            answered.Answered.SetResult();
-            return _leader.NextFetchAsync();
         }
     }
 
@@ -376,8 +372,16 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         };
         Fill(fetch, highWatermark);
 
-        // On a thread of the pool the fetcher goes on at once, and so has planned its next step when this returns.
-        await Task.Run(fetch.Answered.SetResult);
+        // The thread that has written the answer plans the next step at once.
+        var end = _log.LogEndOffset;
+        fetch.Answered.SetResult();
+        await Wait.UntilAsync(() => _log.LogEndOffset > end && _log.Writes.IsIdle);
+    }
+
+    private Task<Fetch> AnswerAndGoOnAsync(Fetch answered)
+    {
+        answered.Answered.SetResult();
+        return _leader.NextFetchAsync();
     }
 
     private void Fill(Fetch fetch, long highWatermark)
@@ -394,24 +398,6 @@ public sealed class ReplicaFetcherTests : IAsyncLifetime
         public TaskCompletionSource Answered { get; } = new();
 
         public required (int Partition, long Offset)[] Asked { get; init; }
-    }
-
-    /// <summary>Once it has a gate, work waits for that and is counted.</summary>
-    private sealed class GatedWork : BackgroundWork
-    {
-        private int _runsCount;
-
-        public TaskCompletionSource? Gate { get; set; }
-
-        public int RunsCount => Volatile.Read(ref _runsCount);
-
-        public override async Task Run(Func<Task> work)
-        {
-            var gate = Gate;
-            await (gate?.Task ?? Task.CompletedTask).ConfigureAwait(false);
-            await base.Run(work).ConfigureAwait(false);
-            Interlocked.Add(ref _runsCount, gate is null ? 0 : 1);
-        }
     }
 
     private sealed class Leader : ILeaderConnector, ILeaderConnection, IDisposable

@@ -36,11 +36,25 @@ internal sealed class DiskLine(Func<DiskExecutor> disk) : IDiskQueue, IDiskWork
         disk().Queue(kind, this);
     }
 
-    void IDiskWork.Run() => _first!.Run();
-
-    void IDiskWork.Finish()
+    /// <summary>Takes an idle line until <see cref="Exit"/>, if the caller is a thread of its disk. So one piece of
+    /// work can write many logs.</summary>
+    public bool TryEnter()
     {
-        _first!.Finish();
+        lock (_lock)
+        {
+            if (_first is not null || !disk().IsCurrent)
+            {
+                return false;
+            }
+
+            MoveTo(this);
+            return true;
+        }
+    }
+
+    /// <summary>Lets the next piece begin.</summary>
+    public void Exit()
+    {
         (DiskClass Kind, IDiskWork Work) next;
         lock (_lock)
         {
@@ -54,6 +68,14 @@ internal sealed class DiskLine(Func<DiskExecutor> disk) : IDiskQueue, IDiskWork
         }
 
         disk().Queue(next.Kind, this);
+    }
+
+    void IDiskWork.Run() => _first!.Run();
+
+    void IDiskWork.Finish()
+    {
+        _first!.Finish();
+        Exit();
     }
 
     private void MoveTo(IDiskWork work)

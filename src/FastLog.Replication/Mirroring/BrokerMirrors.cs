@@ -3,6 +3,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Network;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -35,9 +36,11 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
 
     // Log starts wait for the disk, and no switch is to wait for them.
     private readonly BackgroundLoop _starts;
+    private readonly Dictionary<DiskExecutor, Task> _startsByDisk = [];
     private volatile ImmutableSortedDictionary<Guid, MirrorSource> _sources =
         ImmutableSortedDictionary<Guid, MirrorSource>.Empty;
 
+    private Task _dropping = Task.CompletedTask;
     private bool _mayStart = true;
     private bool _areStartsDue;
 
@@ -115,7 +118,9 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
 
         await _looks.DisposeAsync().ConfigureAwait(false);
         await _starts.DisposeAsync().ConfigureAwait(false);
-        await DropSourcesAsync(_ => true).ConfigureAwait(false);
+        DropSources(_ => true);
+        await Task.WhenAll(_startsByDisk.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _dropping.ConfigureAwait(false);
         _blocks.Dispose();
     }
 
@@ -157,6 +162,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
                 OnChanged(delta.After);
             }
         };
+        _replicas.Retried += () => OnChanged(_metadata.Current);
         OnChanged(_metadata.Current);
     }
 
@@ -192,7 +198,7 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
     {
         var image = _metadata.Current;
         var topics = MirroredIn(image).Where(topic => LedOf(topic).Any()).ToList();
-        await FollowMirrorsAsync(image, topics).ConfigureAwait(false);
+        FollowMirrors(image, topics);
         var request = new ReportMirrorsRequest { BrokerId = _context.NodeId, BrokerEpoch = _context.BrokerEpoch };
         foreach (var partition in topics.SelectMany(LedOf))
         {
@@ -216,15 +222,14 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
             : CalmLookMs;
     }
 
-    private async Task FollowMirrorsAsync(MetadataImage image, List<TopicImage> topics)
+    private void FollowMirrors(MetadataImage image, List<TopicImage> topics)
     {
         var copied = topics
             .Where(topic => topic.Mirror!.IsCopying)
             .GroupBy(topic => topic.Mirror!.MirrorId, topic => topic.Name)
             .Where(names => image.Mirrors.GetValueOrDefault(names.Key) is { IsPaused: false })
             .ToDictionary(names => names.Key, names => names.ToArray());
-        await DropSourcesAsync(id => !copied.ContainsKey(id) || !_sources[id].Serves(image.Mirrors[id]))
-            .ConfigureAwait(false);
+        DropSources(id => !copied.ContainsKey(id) || !_sources[id].Serves(image.Mirrors[id]));
         foreach (var (id, names) in copied)
         {
             if (_sources.TryGetValue(id, out var source))
@@ -238,27 +243,50 @@ public sealed partial class BrokerMirrors : IAsyncDisposable
         }
     }
 
-    private async Task DropSourcesAsync(Func<Guid, bool> isDropped)
+    // A fetcher ends when its disk has taken its last answer, and the other mirrors do not wait for that.
+    private void DropSources(Func<Guid, bool> isDropped)
     {
         foreach (var (id, source) in _sources.Where(one => isDropped(one.Key)))
         {
             _sources = _sources.Remove(id);
-            await source.DisposeAsync().ConfigureAwait(false);
+            _dropping = Task.WhenAll(_dropping, source.DisposeAsync().AsTask());
         }
     }
 
     private async Task<int> FollowStartsAsync(CancellationToken stopping)
     {
-        var topics = Interlocked.Exchange(ref _areStartsDue, false) ? MirroredIn(_metadata.Current) : [];
-        foreach (var partition in topics.SelectMany(LedOf))
+        foreach (var (disk, ended) in _startsByDisk.Where(one => one.Value.IsCompleted).ToList())
         {
-            if (partition.Mirroring is { } mirrored && !stopping.IsCancellationRequested)
+            // The loop logs a failure.
+            _startsByDisk.Remove(disk);
+            await ended.ConfigureAwait(false);
+        }
+
+        var topics = Interlocked.Exchange(ref _areStartsDue, false) ? MirroredIn(_metadata.Current) : [];
+        foreach (var ofDisk in topics.SelectMany(LedOf).GroupBy(partition => partition.Disk))
+        {
+            if (_startsByDisk.ContainsKey(ofDisk.Key))
             {
-                await mirrored.FollowStartAsync().ConfigureAwait(false);
+                FollowStartsSoon();
+            }
+            else
+            {
+                _startsByDisk.Add(ofDisk.Key, FollowInTurnAsync(ofDisk));
             }
         }
 
         return LookMs;
+
+        async Task FollowInTurnAsync(IEnumerable<Partition> partitions)
+        {
+            foreach (var partition in partitions)
+            {
+                if (partition.Mirroring is { } mirrored && !stopping.IsCancellationRequested)
+                {
+                    await mirrored.FollowStartAsync().ConfigureAwait(false);
+                }
+            }
+        }
     }
 
     private IEnumerable<Partition> LedOf(TopicImage topic) => Enumerable.Range(0, topic.PartitionsCount)

@@ -21,6 +21,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     private volatile ReplicaFetcher? _fetcher;
     private long _refusedOffset;
     private long? _listingsAtRefusal;
+    private int _doubtsCount;
 
     // A session tells nothing of a partition without news, but always answers for one that joins it.
     private bool _leavesSession = true;
@@ -63,20 +64,20 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     public FetchLane LaneAt(long nowMs) => _pace.LaneAt(nowMs);
 
-    public void MoveTo(ReplicaFetcher fetcher) => _fetcher = fetcher;
+    public void MoveTo(ReplicaFetcher? fetcher) => _fetcher = fetcher;
 
     public FetchAsk? Next(long nowMs, ref long retryAtMs, bool isAhead = false)
     {
-        lock (owner.Gate)
+        using (owner.Gate.Enter())
         {
             if (!Partition.HasEnoughInSyncReplicas && nowMs >= _pace.RetryAtMs)
             {
-                _agreement.Doubt();
+                Doubt();
                 Wait(MirroredPartition.TooFewInSync);
             }
 
             var offset = OffsetToAsk;
-            if (_leavesSession || nowMs < _pace.RetryAtMs || !owner.IsReadyFor(offset))
+            if (_leavesSession || owner.Gate.IsAtDisk || nowMs < _pace.RetryAtMs || !owner.IsReadyFor(offset))
             {
                 _leavesSession = false;
                 retryAtMs = Math.Min(retryAtMs, Math.Max(_pace.RetryAtMs, nowMs + HoldMs));
@@ -87,54 +88,41 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
         }
     }
 
-    public FollowerStep OnAnswer(in FetchAsk asked, FetchResponse.PartitionData data)
+    public AnswerCost CostOf(FetchResponse.PartitionData data) =>
+        data.Records.SizeInBytes > 0 ? AnswerCost.Write : AnswerCost.Memory;
+
+    public FollowerStep? TryAnswerInMemory(
+        in FetchAsk asked, FetchResponse.PartitionData data, out BatchAdmission? admission)
     {
-        lock (owner.Gate)
+        admission = null;
+        using (owner.Gate.Enter())
         {
-            if (!IsCurrent || asked.Offset != OffsetToAsk)
+            // Below its end the log is read for a comparison, and beyond it a bridge is appended.
+            var isQuiet = data.Records.Bytes.IsEmpty && asked.Offset == Log.LogEndOffset;
+            return isQuiet && !owner.Gate.IsAtDisk ? Take(asked, data) : null;
+        }
+    }
+
+    public FollowerStep OnAnswer(
+        in FetchAsk asked, FetchResponse.PartitionData data, in BatchAdmission? admission = null)
+    {
+        using (owner.Gate.Enter())
+        {
+            var doubtsCount = _doubtsCount;
+            var step = Take(asked, data);
+            if (_doubtsCount != doubtsCount)
             {
-                return FollowerStep.None;
+                // Another lane may have lost its connection while this answer was at the disk.
+                _agreement.Doubt();
             }
 
-            var end = Log.LogEndOffset;
-            owner.NoteQuiet();
-            if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
-            {
-                _refusedOffset = asked.Offset;
-                return new(FollowerStepKind.AskOffsets);
-            }
-
-            if (data.ErrorCode != ErrorCode.None)
-            {
-                Interrupt($"The source cluster returned the error {data.ErrorCode.Name()}.");
-            }
-            else if (_agreement.IsProbing || data.HighWatermark < end)
-            {
-                _agreement.OnSourceShort();
-                Wait(
-                    $"The source cluster has records up to offset {data.HighWatermark}, while the mirrored log ends at "
-                    + $"{end}. The mirror is waiting for the source.");
-            }
-            else if (MirrorBatches.ForeignFormatOf(data.Records.Bytes) is { } format)
-            {
-                owner.Fail(MirrorAdvice.ForeignFormat(format, asked.Offset));
-            }
-            else if (TryCopy(asked.Offset, data))
-            {
-                (Problem, _listingsAtRefusal) = (null, null);
-                _agreement.Agree();
-                _pace.OnServed(hasRecords: Log.LogEndOffset > end, source.Context.NowMs);
-                _pace.OnApplied(Log.LogEndOffset, data.HighWatermark);
-                owner.OnSourceOffsets(data.LogStartOffset, data.HighWatermark);
-            }
-
-            return Log.LogEndOffset > end ? new(FollowerStepKind.Append) : FollowerStep.None;
+            return step;
         }
     }
 
     public void OnLeaderOffsets(long leaderStart, long leaderEnd)
     {
-        lock (owner.Gate)
+        using (owner.Gate.Enter())
         {
             if (!IsCurrent || _refusedOffset != OffsetToAsk)
             {
@@ -171,7 +159,7 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     public void BackOff()
     {
-        lock (owner.Gate)
+        using (owner.Gate.Enter())
         {
             Interrupt(Problem ?? "The source cluster did not return the start and end offsets of the partition.");
         }
@@ -179,9 +167,9 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
 
     public void OnDisconnected(string? reason)
     {
-        lock (owner.Gate)
+        using (owner.Gate.Enter())
         {
-            _agreement.Doubt();
+            Doubt();
             owner.NoteQuiet();
             Problem = reason ?? Problem;
         }
@@ -191,6 +179,48 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     private bool IsPlaceConfirmed() =>
         source.ListingsCount >= (_listingsAtRefusal ??= source.ListingsCount) + source.ListingsToConfirm
         && source.Listing.Find(Partition.Topic, place.TopicId, Partition.Index) == place;
+
+    private FollowerStep Take(in FetchAsk asked, FetchResponse.PartitionData data)
+    {
+        if (!IsCurrent || asked.Offset != OffsetToAsk)
+        {
+            return FollowerStep.None;
+        }
+
+        var end = Log.LogEndOffset;
+        owner.NoteQuiet();
+        if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
+        {
+            _refusedOffset = asked.Offset;
+            return new(FollowerStepKind.AskOffsets);
+        }
+
+        if (data.ErrorCode != ErrorCode.None)
+        {
+            Interrupt($"The source cluster returned the error {data.ErrorCode.Name()}.");
+        }
+        else if (_agreement.IsProbing || data.HighWatermark < end)
+        {
+            _agreement.OnSourceShort();
+            Wait(
+                $"The source cluster has records up to offset {data.HighWatermark}, while the mirrored log ends at "
+                + $"{end}. The mirror is waiting for the source.");
+        }
+        else if (MirrorBatches.ForeignFormatOf(data.Records.Bytes) is { } format)
+        {
+            owner.Fail(MirrorAdvice.ForeignFormat(format, asked.Offset));
+        }
+        else if (TryCopy(asked.Offset, data))
+        {
+            (Problem, _listingsAtRefusal) = (null, null);
+            _agreement.Agree();
+            _pace.OnServed(hasRecords: Log.LogEndOffset > end, source.Context.NowMs);
+            _pace.OnApplied(Log.LogEndOffset, data.HighWatermark);
+            owner.OnSourceOffsets(data.LogStartOffset, data.HighWatermark);
+        }
+
+        return Log.LogEndOffset > end ? new(FollowerStepKind.Append) : FollowerStep.None;
+    }
 
     private bool TryCopy(long askedOffset, FetchResponse.PartitionData data)
     {
@@ -229,7 +259,9 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
                 return false;
             }
 
-            return owner.AdmitsGapsIn(news, sourceEnd)
+            // It may have been replaced while it read, and the source's settings are no longer known then.
+            return IsCurrent
+                && owner.AdmitsGapsIn(news, sourceEnd)
                 && TryBridge(Math.Min(askedOffset, first.BaseOffset))
                 && (news.IsEmpty || Succeeds(owner.Append(news)));
         }
@@ -240,23 +272,29 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     }
 
     // Where this log has an empty batch, the source may have none to compare.
-    private bool IsGap(long offset, long end)
-    {
-        using var own = Log.ReadBatches(offset, end, readBytesMax: 0);
-        return own.MoveNext() && own.Header is { RecordsCount: 0, HasProducerId: false };
-    }
+    private bool IsGap(long offset, long end) =>
+        ReadOwn(offset, end).Header is { RecordsCount: 0, HasProducerId: false };
 
     private bool TryCompare(in RecordBatchHeader theirs, long end)
     {
         var offset = Math.Min(theirs.LastOffset, end - 1);
-        using var own = Log.ReadBatches(offset, end, readBytesMax: 0);
-        if (theirs.NextOffset > end || (own.MoveNext() && !SourceAgreement.Matches(own.Header, theirs)))
+        var (header, status) = ReadOwn(offset, end);
+        if (theirs.NextOffset > end || (header is { } own && !SourceAgreement.Matches(own, theirs)))
         {
             owner.Fail(MirrorAdvice.Diverged(offset));
             return false;
         }
 
-        return Succeeds(own.Status == ReadStatus.Ok ? null : $"Offset {offset} cannot be read from the local log.");
+        return Succeeds(status == ReadStatus.Ok ? null : $"Offset {offset} cannot be read from the local log.");
+    }
+
+    private (RecordBatchHeader? Header, ReadStatus Status) ReadOwn(long offset, long end)
+    {
+        using (owner.Gate.LeaveForDisk())
+        {
+            using var own = Log.ReadBatches(offset, end, readBytesMax: 0);
+            return (own.MoveNext() ? own.Header : null, own.Status);
+        }
     }
 
     private bool TryBridge(long offset) => offset <= Log.LogEndOffset || Succeeds(owner.SkipTo(offset));
@@ -265,16 +303,22 @@ internal sealed class MirrorFollower(MirroredPartition owner, MirrorSource sourc
     {
         if (problem is not null)
         {
-            _agreement.Doubt();
+            Doubt();
             Wait(problem);
         }
 
         return problem is null;
     }
 
+    private void Doubt()
+    {
+        _doubtsCount++;
+        _agreement.Doubt();
+    }
+
     private void Interrupt(string problem)
     {
-        _agreement.Doubt();
+        Doubt();
         source.ListSoon();
         Wait(problem);
     }

@@ -124,6 +124,7 @@ internal sealed class MirrorSource : IAsyncDisposable
             // Their failures are shown with the partitions.
             _fetchers[hasTopicIds] = fetchers = new(Context, new Connector(this, hasTopicIds), NullLogger.Instance)
             {
+                IsForMirror = true,
                 SharesCount = () => Context.Options.MirrorFetchersCount,
             };
         }

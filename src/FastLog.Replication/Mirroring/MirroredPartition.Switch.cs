@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol.Messages;
 using FastLog.Storage;
 
@@ -12,12 +13,13 @@ internal sealed partial class MirroredPartition
 {
     private bool _isSealed;
     private string? _switchProblem;
+    private string? _sealProblem;
 
     /// <summary>Does the next step of a switch, if one is due.</summary>
     /// <returns>What the metadata does not show yet; null for nothing.</returns>
     public ReportMirrorsRequest.PartitionData? Advance()
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             var recorded = Recorded;
             if (Topic.IsCopying)
@@ -28,6 +30,12 @@ internal sealed partial class MirroredPartition
                     : _tombstones.IsToRecord(recorded.Mark, keptMs) ? _tombstones.Passed
                     : null;
                 return _fault is not null || isEpochDue || mark is not null ? NewReport(mark) : null;
+            }
+
+            // Nothing is copied behind the end that is reported: work that begins later finds the topic switched.
+            if (!Log.Writes.IsIdle)
+            {
+                return null;
             }
 
             var end = Log.LogEndOffset;
@@ -55,9 +63,17 @@ internal sealed partial class MirroredPartition
                 return NewReport();
             }
 
-            _switchProblem = end == 0 ? null : Append(new(MirrorBatches.Seal(end, OpenTransactions(), UnixMs)));
-            _isSealed = _switchProblem is null;
+            _ = Log.Writes.RunAsync(DiskClass.Commit, () => Seal(end));
             return null;
+        }
+    }
+
+    private void Seal(long end)
+    {
+        using (Gate.Enter())
+        {
+            _sealProblem = end == 0 ? null : Append(new(MirrorBatches.Seal(end, OpenTransactions(), UnixMs)));
+            _isSealed = _sealProblem is null;
         }
     }
 

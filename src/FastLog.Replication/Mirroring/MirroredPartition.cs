@@ -40,8 +40,8 @@ internal sealed partial class MirroredPartition(
     private CommittedCopy _committed = CommittedCopy.None;
     private long _advancedMs = context.NowMs;
 
-    /// <summary>Held while the log is written: nothing is copied behind the end that a switch reports.</summary>
-    public Lock Gate { get; } = new();
+    /// <summary>Guards this state and that of its followers.</summary>
+    public FollowerGate Gate { get; } = new();
 
     public Partition Partition => partition;
 
@@ -76,7 +76,7 @@ internal sealed partial class MirroredPartition(
     {
         MirrorFollower? begun = null;
         SourcePlace place;
-        lock (Gate)
+        using (Gate.Enter())
         {
             NoteQuiet();
 
@@ -134,7 +134,7 @@ internal sealed partial class MirroredPartition(
             return false;
         }
 
-        _tombstones.Pass(recorded.Mark ?? _tombstones.Passed ?? new(end, Log.ReadLastWrittenMs()));
+        _tombstones.Pass(recorded.Mark ?? _tombstones.Passed ?? new(end, ReadLastWrittenMs()));
         if (!_tombstones.MayMiss(records, end, UnixMs, keptMs))
         {
             return true;
@@ -146,27 +146,14 @@ internal sealed partial class MirroredPartition(
         return false;
     }
 
-    /// <summary>Appends batches with their offsets, in this leader's epoch. The caller holds the gate.</summary>
+    /// <summary>Appends batches with their offsets, in this leader's epoch. The caller holds the gate and
+    /// <see cref="PartitionLog.Writes"/>.</summary>
     /// <returns>Null, or why they were not appended.</returns>
     public string? Append(in ReadOnlySequence<byte> records)
     {
-        try
+        if (Write(records) is { } problem)
         {
-            if (FetchedBatches.HaveGap(records, Log.LogEndOffset))
-            {
-                Log.NoteLeaderCompacted();
-            }
-        }
-        catch (Exception failure) when (failure is IOException or LogUnavailableException)
-        {
-            return failure.Message;
-        }
-
-        MirrorBatches.Stamp(records, partition.LeaderEpoch);
-        var error = partition.Replicate(records, AppendOrigin.Mirror, null, isAcksAll: true, null, out var appended);
-        if (error != ErrorCode.None)
-        {
-            return $"Offset {Log.LogEndOffset} cannot be appended: {appended.Message ?? error.Message()}";
+            return problem;
         }
 
         _advancedMs = context.NowMs;
@@ -223,7 +210,7 @@ internal sealed partial class MirroredPartition(
     /// <summary>A complete copy was still so when its fetcher last got an answer without news of it.</summary>
     public void NoteQuiet()
     {
-        if (IsComplete && _follower!.Fetcher is { } fetcher)
+        if (IsComplete && !Gate.IsAtDisk && _follower!.Fetcher is { } fetcher)
         {
             _completeMs = Math.Max(_completeMs, fetcher.AnsweredMs);
             NoteSourceEnd(_completeMs);
@@ -241,11 +228,11 @@ internal sealed partial class MirroredPartition(
         mirrors.LookSoon();
     }
 
-    /// <summary>Deletes what the source has deleted. Waits for the disk.</summary>
+    /// <summary>Deletes what the source has deleted.</summary>
     public Task FollowStartAsync()
     {
         long start;
-        lock (Gate)
+        using (Gate.Enter())
         {
             start = IsCopying ? Math.Min(_sourceStart, partition.HighWatermark) : 0;
             AskForStart();
@@ -257,12 +244,12 @@ internal sealed partial class MirroredPartition(
     /// <summary>Adds what only the leader knows to what the metadata says.</summary>
     public void Describe(DescribeMirrorsResponse.PartitionData data)
     {
-        lock (Gate)
+        using (Gate.Enter())
         {
             data.SourceEndOffset = _sourceEnd;
             if (!Topic.IsCopying)
             {
-                data.Problem = partition.HasEnoughInSyncReplicas ? _switchProblem : TooFewInSync;
+                data.Problem = partition.HasEnoughInSyncReplicas ? _switchProblem ?? _sealProblem : TooFewInSync;
                 return;
             }
 
@@ -275,6 +262,34 @@ internal sealed partial class MirroredPartition(
                 : data.Problem is null ? MirrorState.Mirroring
                 : MirrorState.Waiting);
         }
+    }
+
+    private string? Write(in ReadOnlySequence<byte> records)
+    {
+        using var absence = Gate.LeaveForDisk();
+        try
+        {
+            if (FetchedBatches.HaveGap(records, Log.LogEndOffset))
+            {
+                Log.NoteLeaderCompacted();
+            }
+        }
+        catch (Exception failure) when (failure is IOException or LogUnavailableException)
+        {
+            return failure.Message;
+        }
+
+        MirrorBatches.Stamp(records, partition.LeaderEpoch);
+        var error = partition.Replicate(records, AppendOrigin.Mirror, null, isAcksAll: true, null, out var appended);
+        return error == ErrorCode.None
+            ? null
+            : $"Offset {Log.LogEndOffset} cannot be appended: {appended.Message ?? error.Message()}";
+    }
+
+    private long ReadLastWrittenMs()
+    {
+        using var absence = Gate.LeaveForDisk();
+        return Log.ReadLastWrittenMs();
     }
 
     // A partition that only waits for its turn, while others fill the answers, has not stalled.

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Mirroring;
@@ -38,8 +39,15 @@ internal sealed class ProducersNotReset : MirrorMistake
 /// <summary>A write gets in among the source's records.</summary>
 internal sealed class WriteBeforeSwitch : MirrorMistake
 {
-    protected override void OnSwitching(MirroredPartition mirrored) =>
-        mirrored.Append(new(TestBatches.Make(baseOffset: mirrored.Partition.Log.LogEndOffset)));
+    protected override void OnSwitching(MirroredPartition mirrored)
+    {
+        var log = mirrored.Partition.Log;
+        _ = log.Writes.RunAsync(DiskClass.Commit, () =>
+        {
+            using var gate = mirrored.Gate.Enter();
+            mirrored.Append(new(TestBatches.Make(baseOffset: log.LogEndOffset)));
+        });
+    }
 }
 
 /// <summary>The sync takes a revocation for done that has deleted nothing.</summary>
