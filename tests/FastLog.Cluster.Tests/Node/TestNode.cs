@@ -22,6 +22,8 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
 
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
+    public ManualClock Clock { get; private set; } = new();
+
     public IReadOnlyList<string> Properties { get; init; } = [];
 
     public IReadOnlyList<string> Directories { get; } = directories.Length == 0 ? ["/data"] : directories;
@@ -34,7 +36,8 @@ internal sealed class TestNode(SimulatedFileSystem files, params string[] direct
         // The simulated disk copies the whole journal at each crash.
         var config = ConfigOf(
             [$"log.dirs={string.Join(',', Directories)}", "log.flush.journal.bytes=1048576", .. Properties]);
-        _node = await ClusterNode.StartAsync(config, files, Loggers, new ManualClock());
+        Clock = new ManualClock();
+        _node = await ClusterNode.StartAsync(config, files, Loggers, Clock);
         return this;
     }
 
