@@ -11,7 +11,7 @@ internal readonly ref struct DiskAccess
 
     private readonly Rights _before;
 
-    private DiskAccess(in Rights rights) => (_before, _current) = (_current, rights);
+    private DiskAccess(Rights rights) => (_before, _current) = (_current, rights);
 
     /// <summary>Whether the thread is in a scope of <see cref="MemoryOnly"/>.</summary>
     public static bool IsMemoryOnly => _current.IsMemoryOnly;
@@ -40,11 +40,13 @@ internal readonly ref struct DiskAccess
             DiskThreadCheck.Fail(disk, rights.Disk, call, path);
         }
 
-        rights.Ticket?.Subject = path;
         if (rights.Kind != DiskClass.Commit)
         {
             rights.Ticket?.Renew();
         }
+
+        rights.Ticket?.Subject = path;
+        rights.Ticket?.WaitsFor = disk.Progress;
     }
 
     public void Dispose() => _current = _before;

@@ -48,6 +48,9 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
         }
     }
 
+    /// <summary>Starts the first thread, because later the process may have none to spare.</summary>
+    public void Start() => _ = this.RunAsync(DiskClass.Maintenance, () => { });
+
     public void Queue(DiskClass kind, IDiskWork work)
     {
         var ticket = Progress.Begin();

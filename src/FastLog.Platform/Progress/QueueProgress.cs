@@ -26,7 +26,7 @@ internal sealed class QueueProgress(QueueKind kind, string name)
         {
             lock (_lock)
             {
-                return _open.MinBy(ticket => ticket.Since) is { } oldest
+                return _open.Where(ticket => ticket.WaitsFor == this).MinBy(ticket => ticket.Since) is { } oldest
                     ? (_time.GetElapsedTime(oldest.Since), oldest.Subject)
                     : default;
             }
@@ -39,7 +39,7 @@ internal sealed class QueueProgress(QueueKind kind, string name)
         lock (_lock)
         {
             var ticket = _spare.TryPop(out var spare) ? spare : new Ticket(this);
-            (ticket.Place, ticket.Subject) = (_open.Count, subject);
+            (ticket.Place, ticket.Subject, ticket.WaitsFor) = (_open.Count, subject, this);
             ticket.Renew();
             _open.Add(ticket);
             return ticket;
@@ -68,6 +68,9 @@ internal sealed class QueueProgress(QueueKind kind, string name)
 
         /// <summary>What the work waits for, such as a file or a partition.</summary>
         public string? Subject { get; set; }
+
+        /// <summary>Work that waits for another queue, as a move does for its other disk, has no age here.</summary>
+        internal QueueProgress? WaitsFor { get; set; }
 
         internal int Place { get; set; }
 

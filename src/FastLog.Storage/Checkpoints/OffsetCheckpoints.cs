@@ -13,6 +13,9 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
     public const string CopySuffix = ".copy";
 
     private readonly Lock _lock = new();
+
+    // Any thread may look an offset up, so that takes a lock which no write holds.
+    private readonly Lock _lookupLock = new();
     private readonly OffsetCheckpointFile _file = new(resources.Files, Path.Combine(directory, name));
     private readonly OffsetCheckpointFile? _copy = name == OffsetCheckpointFile.LogStart
         ? new(resources.Files, Path.Combine(directory, name + CopySuffix))
@@ -61,7 +64,7 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
     {
         get
         {
-            lock (_lock)
+            lock (_lookupLock)
                 return _offsets.GetValueOrDefault(partition);
         }
     }
@@ -127,7 +130,10 @@ internal sealed class OffsetCheckpoints(DirectoryResources resources, string dir
     public void Drop(IEnumerable<TopicPartition> partitions)
     {
         lock (_lock)
-            _dropped.UnionWith(partitions.Where(_offsets.Remove));
+        {
+            lock (_lookupLock)
+                _dropped.UnionWith(partitions.Where(_offsets.Remove));
+        }
     }
 
     /// <summary>Writes if the file has entries that were dropped.</summary>

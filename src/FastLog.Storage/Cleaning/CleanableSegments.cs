@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>Sums up a log's segments for the rules that decide what is cleaned, and in which groups.</summary>
@@ -11,14 +13,17 @@ internal static class CleanableSegments
         bound = Math.Min(bound, producers.LastStableOffset(bound));
         var (config, cleanedOffset, segments) = (set.Config, set.NotedCleanedOffset, set.Segments);
         var needsTimes = config.MinCompactionLagMs > 0 || config.MaxCompactionLagMs < long.MaxValue;
-        var summaries = Array.ConvertAll(segments, segment =>
+        var summaries = ImmutableArray.CreateRange(segments, segment =>
             Summarize(set, segment, needsTimes && segment.NextOffset > cleanedOffset && segment != segments[^1]));
-        return CleanableRange.Of(summaries, cleanedOffset, set.LogStartOffset, bound, config, set.NowMs);
+        return CleanableRange.Of(summaries.AsSpan(), cleanedOffset, set.LogStartOffset, bound, config, set.NowMs);
     }
 
     /// <summary>Segments as <see cref="SegmentGroups"/> sees them; indexes are opened for it.</summary>
-    public static SegmentSummary[] SummarizeIndexes(LogSegment[] segments) => Array.ConvertAll(segments, segment =>
-        new SegmentSummary(segment.BaseOffset, segment.NextOffset, segment.SizeInBytes, IndexBytesOf(segment), -1, -1));
+    public static SegmentSummary[] SummarizeIndexes(ImmutableArray<LogSegment> segments) =>
+    [
+        .. segments.Select(segment => new SegmentSummary(
+            segment.BaseOffset, segment.NextOffset, segment.SizeInBytes, IndexBytesOf(segment), -1, -1)),
+    ];
 
     private static long IndexBytesOf(LogSegment segment)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Platform;
 using FastLog.Records;
 
@@ -66,7 +67,7 @@ internal sealed class LogCleaning : IDisposable
     {
         long started = log.Set.Store.Resources.Time.GetTimestamp();
         long cutsCount = log.Set.CutsCount;
-        LogSegment[] segments = log.Set.Segments;
+        var segments = log.Set.Segments;
         CleanableRange range = CleanableSegments.Find(log.Set, log.Producers, upperBoundOffset);
         CleanerRun run = new() { FirstDirtyOffset = range.FirstDirtyOffset, EndOffset = range.FirstDirtyOffset };
         if (range.IsEmpty)
@@ -95,7 +96,7 @@ internal sealed class LogCleaning : IDisposable
 
     private CleanerRun Run(
         PartitionLog log,
-        LogSegment[] segments,
+        ImmutableArray<LogSegment> segments,
         in CleanableRange range,
         SegmentBatchReader reader,
         CleanerRun run,
@@ -104,7 +105,7 @@ internal sealed class LogCleaning : IDisposable
         if (!TryMapKeys(log, segments, range, reader))
             return run with { Outcome = CleanerOutcome.LogChanged };
         long endOffset = _keys.LatestOffset + 1;
-        LogSegment[] cleanable = [.. segments.TakeWhile(segment => segment.BaseOffset < endOffset)];
+        ImmutableArray<LogSegment> cleanable = [.. segments.TakeWhile(segment => segment.BaseOffset < endOffset)];
         CleaningContext context = new(
             _keys,
             log.Producers.LastOfProducers(),
@@ -135,7 +136,7 @@ internal sealed class LogCleaning : IDisposable
     }
 
     /// <summary>Notes the newest offset of every key from the first dirty offset on, until the map is full.</summary>
-    private bool TryMapKeys(PartitionLog log, LogSegment[] segments, in CleanableRange range, SegmentBatchReader reader)
+    private bool TryMapKeys(PartitionLog log, ImmutableArray<LogSegment> segments, in CleanableRange range, SegmentBatchReader reader)
     {
         // No two records have one offset, so there are not more keys than offsets.
         _keys.Reset(
@@ -187,7 +188,7 @@ internal sealed class LogCleaning : IDisposable
 
     private bool TryCleanGroup(
         PartitionLog log,
-        LogSegment[] group,
+        ImmutableArray<LogSegment> group,
         CleaningContext context,
         CleanedTransactions transactions,
         SegmentBatchReader reader,
@@ -236,7 +237,7 @@ internal sealed class LogCleaning : IDisposable
     /// <summary>Copies what stays of a group; false when the log has let go of one of its segments.</summary>
     private bool TryCopy(
         PartitionLog log,
-        LogSegment[] group,
+        ImmutableArray<LogSegment> group,
         CleaningContext context,
         CleanedTransactions transactions,
         SegmentBatchReader reader,

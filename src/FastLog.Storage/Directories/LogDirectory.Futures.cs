@@ -7,9 +7,6 @@ namespace FastLog.Storage;
 /// <content>Logs that come here from another directory of the node: see <see cref="FutureLog"/>.</content>
 public sealed partial class LogDirectory
 {
-    // A move ends under locks of two directories: one at a time, so that no two wait for each other.
-    private static readonly Lock MoveLock = new();
-
     private readonly ConcurrentDictionary<TopicPartition, FutureLog> _futures = new();
 
     /// <summary>The logs that are on their way here.</summary>
@@ -93,14 +90,12 @@ public sealed partial class LogDirectory
         {
             // Whatever it is by now, this much is committed.
             Checkpoints.HighWatermarks.Set(partition, source.CheckpointedHighWatermark(partition));
-            lock (MoveLock)
+            // A move takes these locks of its source only, so two opposite moves do not wait for each other.
+            lock (source.LockOf(partition))
             {
-                lock (source.LockOf(partition))
+                lock (source._changeLock)
                 {
-                    lock (source._changeLock)
-                    {
-                        MoveHere(future, source);
-                    }
+                    MoveHere(future, source);
                 }
             }
         }
@@ -168,6 +163,7 @@ public sealed partial class LogDirectory
 
         // Before it moves: a failure from then on is its failure too.
         _logs[partition] = log;
+        DiskThreadCheck.NoteMove(source.Disk, Disk);
         try
         {
             future.Switch();

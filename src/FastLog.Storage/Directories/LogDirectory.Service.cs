@@ -71,12 +71,6 @@ public sealed partial class LogDirectory
     {
         if (Interlocked.Exchange(ref _isDisposed, true))
             return;
-        foreach (Lock opening in _partitionLocks)
-        {
-            // Whoever opens a log has it opened before the logs are closed; nobody begins after.
-            opening.Enter();
-            opening.Exit();
-        }
         // Joining the flusher and syncing block; not on the caller's thread.
         await NodeEnvironment.Current.Run(Close).ConfigureAwait(false);
     }
@@ -93,7 +87,12 @@ public sealed partial class LogDirectory
 
     void ILogHome.SyncNames() => SyncRootIfDirty();
 
-    void ILogHome.ForgetJournaled(LogCommits log) => _journal?.Forget(log);
+    void ILogHome.ForgetJournaled(LogCommits log)
+    {
+        // The journal never has the metadata log, and the quorum must not wait for the journal's device.
+        if (!log.Set.Partition.IsMetadata)
+            _journal?.Forget(log);
+    }
 
     private void Fail(Exception failure)
     {
@@ -225,6 +224,13 @@ public sealed partial class LogDirectory
 
     private void Close()
     {
+        using var access = Disk.Borrow();
+        foreach (Lock opening in _partitionLocks)
+        {
+            // Whoever opens a log has it opened before the logs are closed; nobody begins after.
+            opening.Enter();
+            opening.Exit();
+        }
         StopFlusher();
         Space.Removal.Dispose();
         foreach (FutureLog future in _futures.Values)
@@ -249,6 +255,7 @@ public sealed partial class LogDirectory
         Space.KeepReserve();
         _journal?.Dispose();
         _directoryLock.Dispose();
+        Disk.Close();
     }
 
     // After a stop the directory is whole without the journal's device.

@@ -53,21 +53,22 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         bool startsThreads)
     {
         DirectoryPath = path;
+        Disk = new DiskExecutor(path) { StartsThreads = startsThreads };
         _options = options;
         var openFiles = new OpenSegmentFiles(
             options.OpenFilesMax > 0 ? options.OpenFilesMax : OpenFilesLimit.ForSegments(), CatchUpSoon, FailAnywhere);
-        _files = files = new RoomMakingFileSystem(files, openFiles.MakeRoom);
+        _files = files = new RoomMakingFileSystem(new OwnedFileSystem(files, Disk), openFiles.MakeRoom);
         _logger = logger;
-        _resources = new DirectoryResources(path, options, files, time, logger, () => IsOffline)
+        _resources = new DirectoryResources(Disk, options, files, time, logger, () => IsOffline)
         {
             OpenFiles = openFiles,
-            Writeback = new Writeback(path, options.WritebackStepBytes, Fail) { StartsThreads = startsThreads },
+            Writeback = new Writeback(Disk, options.WritebackStepBytes, Fail),
         };
         Checkpoints = new DirectoryCheckpoints(path, _resources);
         _directoryLock = directoryLock;
         _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
-        var batch = new DiskBatch("sync " + path, startsThreads ? options.SyncThreadsMax : 1);
-        _flusher = new GroupCommitFlusher(path, this, _resources, _journal, batch, Fail);
+        var batch = new DiskBatch(Disk, startsThreads ? options.SyncThreadsMax : 1);
+        _flusher = new GroupCommitFlusher(this, _resources, _journal, batch, Fail);
         _journal?.OnHalfFull = (number, logs) =>
             _flusher.Enqueue(CatchUp.OfHalf(logs, startsThreads, () => FreeHalf(number)));
         _journal?.UseReserve = Space.UseReserve;
@@ -145,6 +146,9 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     internal DirectoryCheckpoints Checkpoints { get; }
 
+    /// <summary>The threads that may wait for this directory and its journal.</summary>
+    internal DiskExecutor Disk { get; }
+
     /// <summary>The folder of log.flush.journal.dir that was in use at the start; null for none.</summary>
     internal string? JournalFolder { get; private set; }
 
@@ -181,19 +185,16 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? path);
         }
         IDisposable directoryLock = TakeLock(path, files);
-        LogDirectory? directory = null;
         try
         {
-            directory = new LogDirectory(path, options, files, time, logger, directoryLock, startsFlusher);
-            directory.Load();
+            var directory = new LogDirectory(path, options, files, time, logger, directoryLock, startsFlusher);
+            directory.LoadOrRelease();
             if (startsFlusher)
                 directory._flusher.Start();
             return directory;
         }
         catch
         {
-            directory?.Space.Removal.Dispose();
-            directory?._journal?.Dispose();
             directoryLock.Dispose();
             throw;
         }
@@ -216,6 +217,26 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     internal void RunCatchUp() => _flusher.RunCatchUp();
 
     internal void RunWriteback() => _resources.Writeback.RunWaiting();
+
+    private void LoadOrRelease()
+    {
+        using var access = Disk.Borrow();
+        try
+        {
+            Load();
+        }
+        catch
+        {
+            Space.Removal.Dispose();
+            _journal?.Dispose();
+            Disk.Close();
+            throw;
+        }
+
+        // The first figure for those who must not ask the disk.
+        _ = Space.Lacks(0);
+        Disk.Start();
+    }
 
     private void Load()
     {

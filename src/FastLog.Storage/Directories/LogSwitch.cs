@@ -19,45 +19,38 @@ internal static class LogSwitch
     public static void Move(PartitionLog log, ILogHome home, Func<SegmentSet> complete, Func<bool> isInDoubt)
     {
         var set = log.Set;
-        lock (set.ShapeLock)
+        using var kept = set.KeepSegments();
+        using var paused = set.PauseAppends();
+        if (!set.IsUsable)
         {
-            lock (set.Lock)
+            throw new LogUnavailableException(set.Partition);
+        }
+
+        var oldSegments = set.Segments;
+        try
+        {
+            log.Commits.Suspend(() =>
             {
-                if (!set.IsUsable)
-                {
-                    throw new LogUnavailableException(set.Partition);
-                }
+                // Counted like a cut: who began a flush of the files here must not count it for those there.
+                set.CountCut();
+                set.Home.ForgetJournaled(log.Commits);
+                log.Commits.JournaledSequence = 0;
+                var copy = complete();
+                set.MoveTo(home, copy.Store, copy.Segments);
+                log.Commits.CommitAll();
+            });
+        }
+        catch (DiskException) when (isInDoubt())
+        {
+            // Appending here might be in vain: the next start may find the log there.
+            set.IsClosed = true;
+            set.ReleaseFiles();
+            throw;
+        }
 
-                var oldSegments = set.Segments;
-                try
-                {
-                    // Counted like a cut: who began a flush of the files here must not count it for those there.
-                    set.CountCut();
-                    set.Home.ForgetJournaled(log.Commits);
-                    log.Commits.JournaledSequence = 0;
-                    var copy = complete();
-                    set.MoveTo(home, copy.Store, copy.Segments);
-                    log.Commits.CommitAll();
-                }
-                catch (DiskException) when (isInDoubt())
-                {
-                    // Appending here might be in vain: the next start may find the log there.
-                    set.IsClosed = true;
-                    set.ReleaseFiles();
-                    throw;
-                }
-                catch
-                {
-                    // What was being flushed is to be flushed once more.
-                    log.Commits.MarkDirty();
-                    throw;
-                }
-
-                foreach (var segment in oldSegments)
-                {
-                    segment.Log.Retire();
-                }
-            }
+        foreach (var segment in oldSegments)
+        {
+            segment.Log.Retire();
         }
     }
 
@@ -97,9 +90,9 @@ internal static class LogSwitch
     /// <summary>The copy ends, and its files live on in the log that it was made for.</summary>
     public static SegmentSet HandOver(PartitionLog log)
     {
-        lock (log.Set.ShapeLock)
+        using (log.Set.KeepSegments())
         {
-            lock (log.Set.Lock)
+            using (log.Set.PauseAppends())
             {
                 log.Set.IsClosed = true;
                 return log.Set;

@@ -38,6 +38,8 @@ public sealed class StrayFolders
                 : new StrayComparison(_files, path, log);
             try
             {
+                // The log may have moved to another disk since.
+                using var access = log.Disk.Borrow();
                 if (comparison.IsRedundant(endOffset, cancellation))
                 {
                     Delete(folder, path);

@@ -41,7 +41,7 @@ internal sealed unsafe partial class AsyncIo : IDisposable
     /// <summary>False when the request has to be done by a call that blocks.</summary>
     public bool TryAdd(DiskRequest request)
     {
-        if (request.File is not PosixFile file
+        if (((request.File as OwnedFile)?.For("io_submit") ?? request.File) is not PosixFile file
             || _requests.Count == RequestsMax
             || (request.IsWrite ? file.DirectHandle : file.Handle) is not { IsInvalid: false, IsClosed: false } handle
             || !TrySetUp())

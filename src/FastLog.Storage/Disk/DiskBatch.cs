@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -5,13 +7,13 @@ namespace FastLog.Storage;
 /// <see cref="AsyncIo"/>; threads do whatever that cannot take. Each request succeeds or fails by itself.
 /// <para>One caller at a time. It allocates nothing once it has as many requests as a batch needs.</para>
 /// </summary>
-/// <param name="name">The name of the threads.</param>
+/// <param name="disk">The disk that the threads belong to.</param>
 /// <param name="threadsMax">With 1 the caller does all requests itself, in order.</param>
-internal sealed class DiskBatch(string name, int threadsMax) : IDisposable
+internal sealed class DiskBatch(DiskExecutor disk, int threadsMax) : IDisposable
 {
     private readonly List<DiskRequest> _requests = [];
     private readonly List<DiskRequest> _blocking = [];
-    private readonly SyncThreads _threads = new(name, threadsMax);
+    private readonly SyncThreads _threads = new("sync " + disk.Path, threadsMax);
     private readonly AsyncIo _asyncIo = new();
     private Action<int>? _run;
     private int _count;
@@ -69,11 +71,17 @@ internal sealed class DiskBatch(string name, int threadsMax) : IDisposable
         _asyncIo.Dispose();
     }
 
+    private void RunOne(int number)
+    {
+        using var access = disk.Borrow();
+        _blocking[number].Run();
+    }
+
     private void RunBlocking()
     {
         if (_blocking.Count > 0)
         {
-            _threads.Run(_blocking.Count, _run ??= number => _blocking[number].Run());
+            _threads.Run(_blocking.Count, _run ??= RunOne);
             _blocking.Clear();
         }
     }

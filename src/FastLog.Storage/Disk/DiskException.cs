@@ -29,6 +29,7 @@ public sealed class DiskException : IOException
         Operation = operation;
         Path = path;
         ErrorNumber = errorNumber;
+        IsFinal = inner is DiskException { IsFinal: true };
     }
 
     /// <summary>The operation that failed, by its system call's name.</summary>
@@ -41,14 +42,15 @@ public sealed class DiskException : IOException
     public int ErrorNumber { get; }
 
     /// <summary>The file or directory does not exist.</summary>
-    public bool IsNotFound => ErrorNumber == NoSuchFile;
+    public bool IsNotFound => !IsFinal && ErrorNumber == NoSuchFile;
 
     /// <summary>
     /// The disk or the quota is full: the one failure that may pass by itself. Never said of a sync: with delayed
     /// allocation a full disk (ENOSPC) or quota (EDQUOT) may show only there, and the kernel then drops the pages it could
     /// not write and marks them clean. A second sync would succeed without them, so a failed one is final whatever its reason.
     /// </summary>
-    public bool IsOutOfSpace => ErrorNumber is OutOfSpace or QuotaExceeded
+    public bool IsOutOfSpace => !IsFinal
+        && ErrorNumber is OutOfSpace or QuotaExceeded
         && Operation is not ("fdatasync" or "fsync" or "syncfs" or "sync_file_range");
 
     /// <summary>
@@ -56,7 +58,8 @@ public sealed class DiskException : IOException
     /// That says nothing about the disk, and all else on it is served on.
     /// </summary>
     public bool IsRefused =>
-        ErrorNumber is Libc.NotPermitted or Libc.PermissionDenied or NoDirectory or IsDirectory
+        !IsFinal
+        && ErrorNumber is Libc.NotPermitted or Libc.PermissionDenied or NoDirectory or IsDirectory
         && Operation is "open" or "stat" or "readdir" or "unlink" or "rmdir";
 
     /// <summary>The device cannot read these bytes, its file system finds them wrong, or the file is gone.</summary>
@@ -64,7 +67,12 @@ public sealed class DiskException : IOException
         is ("pread", InputOutputError or BadChecksum or BadStructure) or ("open", NoSuchFile);
 
     /// <summary>No descriptor was left for the file.</summary>
-    internal bool IsOutOfDescriptors => ErrorNumber is TooManyFilesInSystem or TooManyFilesInProcess;
+    internal bool IsOutOfDescriptors => !IsFinal && ErrorNumber is TooManyFilesInSystem or TooManyFilesInProcess;
+
+    private bool IsFinal { get; init; }
+
+    /// <summary>The same cause, met in a step that cannot be taken back. It takes the directory offline.</summary>
+    internal DiskException AsFinal() => new(Operation, Path, ErrorNumber, this) { IsFinal = true };
 
     // The number is Linux's, and means something else to another system.
     private static string? TextOf(int errorNumber, Exception? inner) =>

@@ -60,4 +60,12 @@ public interface IFile : IReadableFile, IDisposable
     /// is full or cannot promise that. <see cref="Truncate"/> gives back what lies behind the length.
     /// </summary>
     bool TryReserve(long position, long sizeInBytes) => false;
+
+    /// <summary>Reads without waiting for the disk; false when the page cache lacks some of the bytes. A file that
+    /// cannot tell just reads.</summary>
+    internal bool TryReadCached(long position, Span<byte> buffer, out int read)
+    {
+        read = Read(position, buffer);
+        return true;
+    }
 }

@@ -22,6 +22,7 @@ internal static unsafe partial class Libc
     public const long Ext4 = 0xEF53;
     public const long Xfs = 0x58465342;
     public const long Tmpfs = 0x01021994;
+    public const int NoWait = 8;
 
     /// <summary>O_WRONLY | O_CLOEXEC | O_DIRECT; null on processors whose number for the last is not known here.</summary>
     public static int? DirectWriteFlags => RuntimeInformation.ProcessArchitecture switch
@@ -76,6 +77,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "pread", SetLastError = true)]
     public static partial nint Read(SafeFileHandle file, byte* bytes, nuint count, long position);
+
+    [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
+    public static partial nint ReadWith(SafeFileHandle file, IoVector* vectors, int count, long position, int flags);
 
     // SEEK_END.
     public const int FromEnd = 2;

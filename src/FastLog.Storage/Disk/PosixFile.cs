@@ -49,6 +49,23 @@ internal sealed unsafe class PosixFile(string path, SafeFileHandle handle) : IFi
         return total;
     }
 
+    bool IFile.TryReadCached(long position, Span<byte> buffer, out int read)
+    {
+        fixed (byte* start = buffer)
+        {
+            Libc.IoVector vector = new() { Base = start, Length = (nuint)buffer.Length };
+            read = (int)Libc.ReadWith(handle, &vector, 1, position, Libc.NoWait);
+        }
+
+        // tmpfs and some others cannot tell. Callers ask only for bytes that they expect in memory.
+        if (read < 0 && Marshal.GetLastPInvokeError() is Libc.OperationNotSupported or Libc.NoSuchCall)
+        {
+            read = Read(position, buffer);
+        }
+
+        return read == buffer.Length;
+    }
+
     public void Write(long position, ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)

@@ -175,6 +175,16 @@ internal sealed class LeaderEpochCache
             SetStored();
     }
 
+    /// <summary>The file has these entries. A leader may have begun an epoch while it was written.</summary>
+    public void MarkStoredIfStill(EpochEntry[] written)
+    {
+        lock (_lock)
+        {
+            if (_entries.SequenceEqual(written))
+                SetStored();
+        }
+    }
+
     /// <summary>The write failed: it is still to be written.</summary>
     public void MarkDirty()
     {

@@ -35,7 +35,7 @@ internal sealed class GroupCommitFlusher
     private bool _isStopping;
 
     public GroupCommitFlusher(
-        string name, ILogHome home, DirectoryResources resources, CommitJournal? journal, DiskBatch batch,
+        ILogHome home, DirectoryResources resources, CommitJournal? journal, DiskBatch batch,
         Action<Exception> onFailure)
     {
         (_home, _resources, _batch, _onFailure) = (home, resources, batch, onFailure);
@@ -43,7 +43,7 @@ internal sealed class GroupCommitFlusher
         _schedule = new CommitSchedule(resources.Options, journal, resources.Traffic, () => NowMs);
         _segmentStep = new SegmentStep(home, batch);
         _runners = [.. Enumerable.Range(0, RunnersCount)
-            .Select(_ => new Runner("flusher " + name, new JournalStep(home, journal, resources.Traffic), Turn))];
+            .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal, resources.Traffic), Turn))];
     }
 
     /// <summary>What was committed through the journal.</summary>
@@ -225,7 +225,9 @@ internal sealed class GroupCommitFlusher
         {
             while (!condition() && !_isStopping)
             {
-                Monitor.Wait(_gate);
+                // Many logs may take long. The steps report a disk that hangs, so this wait does not age.
+                DiskAccess.BeforeWait(_resources.Disk, "a sync", _resources.Disk.Path);
+                Monitor.Wait(_gate, TimeSpan.FromSeconds(1));
             }
         }
     }
@@ -357,8 +359,9 @@ internal sealed class GroupCommitFlusher
 
     private sealed class Runner
     {
-        public Runner(string name, JournalStep journalStep, Func<Runner, int> turn) =>
-            (JournalStep, Worker) = (journalStep, NodeEnvironment.Current.CreateWorker(name, () => turn(this)));
+        public Runner(DiskExecutor disk, JournalStep journalStep, Func<Runner, int> turn) =>
+            (JournalStep, Worker) =
+                (journalStep, disk.CreateWorker("flusher " + disk.Path, DiskClass.Commit, () => turn(this)));
 
         public CommitStep Step { get; } = new();
 

@@ -61,8 +61,7 @@ internal sealed class JournalStep(ILogHome home, CommitJournal? journal, DeviceT
         using var answer = FollowUp.Offer();
         foreach (ref readonly var flush in CollectionsMarshal.AsSpan(_flushes))
         {
-            // A roll holds its log's lock while it syncs, and the other logs would wait for that.
-            if (hadRoom && !flush.Log.Set.IsRolling)
+            if (hadRoom)
             {
                 flush.Log.CompleteFlush(flush, isInFile: false);
                 tally = tally.With(flush);

@@ -63,7 +63,7 @@ internal struct GatherRule()
     /// <summary>True when the log has had no append for a while; it is not busy from then on.</summary>
     public bool TryRest(long nowMs)
     {
-        if (Math.Abs(nowMs - _appendedMs) < IdleMsMin)
+        if (!IsIdle(nowMs))
         {
             return false;
         }
@@ -71,6 +71,8 @@ internal struct GatherRule()
         _closeAppendsCount = 0;
         return true;
     }
+
+    public readonly bool IsIdle(long nowMs) => Math.Abs(nowMs - _appendedMs) >= IdleMsMin;
 
     private Readers ReadersAt(long nowMs, int unreadMsMin)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using FastLog.Platform;
 using FastLog.Storage.Flushing;
 using Microsoft.Win32.SafeHandles;
 
@@ -78,6 +79,11 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
         var sizeInBytes = head.Length + payload.Length;
         if (position + sizeInBytes > Volatile.Read(ref _reservedEnd))
         {
+            if (DiskAccess.IsMemoryOnly)
+            {
+                return false;
+            }
+
             lock (_writing)
             {
                 var backlogBytes = position - Math.Min(position, WrittenEnd);
@@ -350,7 +356,7 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
     // Even a lack of space is final here: the appends were accepted.
     private DiskException Fail(DiskException failure)
     {
-        DiskException final = new(failure.Operation, failure.Path, DiskException.InputOutputError, failure);
+        var final = failure.AsFinal();
         file.NoteSyncFailed(final);
         return final;
     }

@@ -29,6 +29,9 @@ internal readonly struct BatchAdmission
 
     public int BatchesCount { get; private init; }
 
+    /// <summary>Whether a batch aborts a transaction, which is noted in a file of its own.</summary>
+    public bool HasAbort { get; private init; }
+
     public long LastOffset { get; private init; }
 
     /// <summary>Bytes of whole batches; a replica's fetch may end within one.</summary>
@@ -94,6 +97,7 @@ internal readonly struct BatchAdmission
     {
         RecordBatchHeader first = default;
         int count = 0;
+        bool hasAbort = false;
         long lastOffset = -1;
         long maxTimestampMs = RecordBatchHeader.NoTimestamp;
         ReadOnlySequence<byte> rest = records;
@@ -113,6 +117,8 @@ internal readonly struct BatchAdmission
             else if (mayEndWithinBatch && header.BaseOffset <= lastOffset)
                 return Refuse(AppendError.UnexpectedOffset, "The batches' offsets do not increase.");
             count++;
+            hasAbort |= header.IsControl
+                && EndMarker.Read(header, batch.Slice(RecordBatchHeader.SizeInBytes)) is { IsAbort: true };
             lastOffset = header.LastOffset;
             maxTimestampMs = Math.Max(maxTimestampMs, header.MaxTimestamp);
             rest = rest.Slice(header.TotalSizeInBytes);
@@ -121,6 +127,7 @@ internal readonly struct BatchAdmission
         {
             First = first,
             BatchesCount = count,
+            HasAbort = hasAbort,
             LastOffset = lastOffset,
             SizeInBytes = records.Length - rest.Length,
             MaxTimestampMs = maxTimestampMs,

@@ -1,9 +1,10 @@
 using System.Buffers;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
 
-/// <content>Appending: judge, sequence, write once, account, publish.</content>
+/// <content>Appending: the choice between memory and disk, and the checks and offsets of a batch.</content>
 public sealed partial class PartitionLog
 {
     [ThreadStatic]
@@ -12,6 +13,9 @@ public sealed partial class PartitionLog
     private long _appendedBytes;
     private long _appendedRecords;
     private long _appendedBatches;
+
+    // The count of elections when the running append was judged.
+    private int _judgedElectionsCount;
 
     /// <summary>What was appended since the log was opened; bytes as they lie in the log.</summary>
     public (long Bytes, long Records, long Batches) Totals =>
@@ -33,22 +37,35 @@ public sealed partial class PartitionLog
         AppendOrigin origin,
         int leaderEpoch,
         bool mayUseReserve = false,
-        TransactionGuard? guard = null)
+        TransactionGuard? guard = null) =>
+        Append(records, Admit(records, origin, guard), origin, leaderEpoch, mayUseReserve);
+
+    /// <summary>
+    /// Appends or refuses batches if that needs no disk. Otherwise it changes nothing and returns false, and the caller
+    /// appends them with their admission on <see cref="Writes"/>. Each caller keeps its own batches in order.
+    /// </summary>
+    internal bool TryAppendToMemory(
+        in ReadOnlySequence<byte> records,
+        AppendOrigin origin,
+        int leaderEpoch,
+        TransactionGuard? guard,
+        out BatchAdmission admission,
+        out AppendResult result)
     {
-        LogConfig config = Config;
-        long nowMs = Set.NowMs;
-        BatchAdmission admission = origin == AppendOrigin.Client
-            ? BatchAdmission.OfClient(records, config, nowMs)
-            : BatchAdmission.OfTrusted(
-                records, mayEndWithinBatch: origin is AppendOrigin.Replication or AppendOrigin.Mirror);
-        if (admission.Error != AppendError.None)
-            return admission.ToRefusal();
-        if (guard is not null)
-            admission = admission with { Guard = guard };
-        return admission.Reencoding is { } reencoding
-            ? AppendReencoded(records, admission, reencoding, leaderEpoch, config, nowMs)
-            : AppendAdmitted(records, admission, origin, leaderEpoch, config, nowMs, mayUseReserve);
+        admission = Admit(records, origin, guard);
+        var appended = TryAppend(records, admission, origin, leaderEpoch, Reach.Memory);
+        result = appended.GetValueOrDefault();
+        return appended is not null;
     }
+
+    /// <summary>Appends batches that were checked already. It may wait for the disk.</summary>
+    internal AppendResult Append(
+        in ReadOnlySequence<byte> records,
+        in BatchAdmission admission,
+        AppendOrigin origin,
+        int leaderEpoch,
+        bool mayUseReserve = false) =>
+        TryAppend(records, admission, origin, leaderEpoch, mayUseReserve ? Reach.Reserve : Reach.Disk)!.Value;
 
     /// <summary>Copies a hole of the leader's log, so that this one can take the records behind it.</summary>
     /// <param name="placeholder">What <see cref="PartitionRepair.PlaceholderAt"/> gave there. It is ignored unless it
@@ -63,33 +80,63 @@ public sealed partial class PartitionLog
                 && header.BaseOffset == LogEndOffset)
             {
                 var batch = new ReadOnlySequence<byte>(placeholder, 0, RecordBatchHeader.SizeInBytes);
-                WriteRun(batch, header.BaseOffset, header.LastOffset, header.MaxTimestamp, Config, Set.NowMs);
+                _judgedElectionsCount = _electionsCount;
+                if (TryWrite(default, batch, header, header.LastOffset, header.MaxTimestamp, hasAbort: false) is null)
+                    return;
                 Damage.UnreplayedOffset ??= header.BaseOffset;
                 Damage.ReportBatch(Set.Segments[^1], Set.Segments[^1].SizeInBytes - (int)batch.Length, header.BaseOffset);
             }
         });
-        AnnounceAppend(Commits.Listener, LogEndOffset, becameDurable: !Config.SyncsBeforeAck, Config);
+        AnnounceAppend(Commits.Listener, LogEndOffset, becameDurable: !Config.SyncsBeforeAck);
     }
 
     /// <summary>Whether a producer's batch would leave a gap, or be its first here with a sequence above 0.</summary>
     public bool LacksBatchBefore(in RecordBatchHeader header)
     {
-        lock (Set.Lock)
+        using (Set.InMemory())
         {
             return Producers.Table.LacksBatchBefore(header);
         }
     }
 
+    /// <summary>Checks batches as far as that needs no state of the log. It takes no lock.</summary>
+    internal BatchAdmission Admit(in ReadOnlySequence<byte> records, AppendOrigin origin, TransactionGuard? guard)
+    {
+        BatchAdmission admission = origin == AppendOrigin.Client
+            ? BatchAdmission.OfClient(records, Config, Set.NowMs)
+            : BatchAdmission.OfTrusted(
+                records, mayEndWithinBatch: origin is AppendOrigin.Replication or AppendOrigin.Mirror);
+        return guard is null ? admission : admission with { Guard = guard };
+    }
+
+    /// <returns>Null when the batches need the disk and may use only memory.</returns>
+    private AppendResult? TryAppend(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch, Reach reach)
+    {
+        if (admission.Error != AppendError.None)
+            return admission.ToRefusal();
+        bool mayGather = Gathering.IsGathering && !admission.HasAbort;
+        if (reach == Reach.Memory && !mayGather && Set.IsUsable)
+            return null;
+        if (admission.Reencoding is { } reencoding)
+            return AppendReencoded(records, admission, reencoding, leaderEpoch, reach);
+        // A thread of the disk tries memory first too. Its pause would send the next append to the disk, and so on.
+        Outcome? outcome = !Set.IsUsable ? Unusable
+            : mayGather ? AppendInMemory(records, admission, origin, leaderEpoch)
+            : null;
+        if (outcome is null && reach != Reach.Memory)
+            outcome = AppendAtDisk(records, admission, origin, leaderEpoch, reach == Reach.Reserve);
+        if (outcome is { IsWritten: true } written)
+            AnnounceAppend(written.Listener, written.Result.LastOffset + 1, written.IsDurable);
+        return outcome?.Result;
+    }
+
     // For a compression.type that differs from the producer's.
     // Packed before the log's lock is taken: several producers of one partition pack side by side.
-    private AppendResult AppendReencoded(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        BatchReencoding reencoding,
-        int leaderEpoch,
-        LogConfig config,
-        long nowMs)
+    private AppendResult? AppendReencoded(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, BatchReencoding reencoding, int leaderEpoch, Reach reach)
     {
+        LogConfig config = Config;
         BatchReencoder reencoder = _reencoder ??= new BatchReencoder();
         try
         {
@@ -102,9 +149,7 @@ public sealed partial class PartitionLog
                 config.MaxMessageBytes,
                 out ReadOnlySequence<byte> reencoded);
             BatchAdmission final = admission.AfterReencoding(error, reencoded, config);
-            return final.Error == AppendError.None
-                ? AppendAdmitted(reencoded, final, AppendOrigin.Client, leaderEpoch, config, nowMs)
-                : final.ToRefusal();
+            return TryAppend(reencoded, final, AppendOrigin.Client, leaderEpoch, reach);
         }
         finally
         {
@@ -112,18 +157,24 @@ public sealed partial class PartitionLog
         }
     }
 
-    private AppendResult AppendAdmitted(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        AppendOrigin origin,
-        int leaderEpoch,
-        LogConfig config,
-        long nowMs,
-        bool mayUseReserve = false)
+    private Outcome? AppendInMemory(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
     {
-        AppendResult result;
-        bool becameDurable;
-        ILogEvents? listener;
+        using var memory = Set.InMemory();
+        try
+        {
+            return Set.AreAppendsPaused ? null : JudgeAndWrite(records, admission, origin, leaderEpoch);
+        }
+        catch (Exception failure) when (failure is NeedsDiskException or DiskException)
+        {
+            // All that can need a file comes before the first change.
+            return null;
+        }
+    }
+
+    private Outcome AppendAtDisk(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch, bool mayUseReserve)
+    {
         try
         {
             if (!mayUseReserve)
@@ -131,63 +182,58 @@ public sealed partial class PartitionLog
                 Set.Store.Space.RequireReserve();
             }
 
-            lock (Set.Lock)
+            using var paused = Set.PauseAppends();
+            while (true)
             {
-                long durableBefore = DurableEndOffset;
-                result = AppendLocked(records, admission, origin, leaderEpoch, config, nowMs);
-                becameDurable = DurableEndOffset > durableBefore;
-                listener = Commits.Listener;
+                if (JudgeAndWrite(records, admission, origin, leaderEpoch) is { } outcome)
+                    return outcome;
+                // An election came during the write. A leader's batch is judged again, in the new epoch.
+                if (origin == AppendOrigin.Replication)
+                    return Refused(AppendError.NotLeader, "The leader epoch has changed.");
             }
         }
         catch (DiskException failure) when (failure.IsOutOfSpace)
         {
             if (mayUseReserve && Set.Store.Space.TryMakeRoom())
-                return AppendAdmitted(records, admission, origin, leaderEpoch, config, nowMs, mayUseReserve);
+                return AppendAtDisk(records, admission, origin, leaderEpoch, mayUseReserve);
             Set.Store.Space.ReportRefusal(failure);
-            return AppendResult.Failed(AppendError.NoSpace, "No space left on the log directory's device.");
+            return Refused(AppendError.NoSpace, "No space left on the log directory's device.");
         }
         catch (DiskException failure)
         {
             Set.Home.Fail(failure);
-            return AppendResult.Failed(AppendError.StorageError, "The log directory failed.");
+            return Refused(AppendError.StorageError, "The log directory failed.");
         }
-        if (result.Error == AppendError.None && !result.IsDuplicate && admission.BatchesCount > 0)
-            AnnounceAppend(listener, result.LastOffset + 1, becameDurable, config);
-        return result;
     }
 
-    private AppendResult AppendLocked(
-        in ReadOnlySequence<byte> records,
-        in BatchAdmission admission,
-        AppendOrigin origin,
-        int leaderEpoch,
-        LogConfig config,
-        long nowMs)
+    /// <inheritdoc cref="TryWrite" path="/returns"/>
+    private Outcome? JudgeAndWrite(
+        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
     {
         if (!Set.IsUsable)
-            return AppendResult.Failed(AppendError.StorageError, "The log is closed or its directory is offline.");
+            return Unusable;
         if (admission.BatchesCount == 0)
-            return Appended(LogEndOffset, LogEndOffset - 1, -1);
-        // An epoch in which this broker led and wrote nothing must not claim a gap that compaction left at the leader.
-        if (origin == AppendOrigin.Replication && admission.First.BaseOffset > LogEndOffset)
-            Set.Epochs.TruncateFromEnd(LogEndOffset);
-        if (origin == AppendOrigin.Replication)
-            return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, config, nowMs);
-        if (leaderEpoch < _fencedBelowEpoch)
-            return AppendResult.Failed(AppendError.NotLeader, "Another broker leads the partition.");
-        leaderEpoch = Math.Max(leaderEpoch, _begunEpoch);
-        if (origin == AppendOrigin.Mirror)
+            return new Outcome(Appended(LogEndOffset, LogEndOffset - 1, -1));
+        using (Set.InMemory())
         {
-            return admission.First.PartitionLeaderEpoch == leaderEpoch
-                ? AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission, config, nowMs)
-                : AppendResult.Failed(AppendError.NotLeader, "The leader epoch has changed.");
+            _judgedElectionsCount = _electionsCount;
+            // An epoch in which this broker led and wrote nothing must not claim a gap that compaction left at the leader.
+            if (origin == AppendOrigin.Replication && admission.First.BaseOffset > LogEndOffset)
+                Set.Epochs.TruncateFromEnd(LogEndOffset);
+            if (origin != AppendOrigin.Replication && leaderEpoch < _fencedBelowEpoch)
+                return Refused(AppendError.NotLeader, "Another broker leads the partition.");
+            leaderEpoch = Math.Max(leaderEpoch, _begunEpoch);
         }
 
+        if (origin == AppendOrigin.Mirror && admission.First.PartitionLeaderEpoch != leaderEpoch)
+            return Refused(AppendError.NotLeader, "The leader epoch has changed.");
+        if (origin is AppendOrigin.Replication or AppendOrigin.Mirror)
+            return AppendAsGiven(records.Slice(0, admission.SizeInBytes), admission);
         if (admission.First.HasProducerId && Judge(records, admission, origin) is { } verdict)
-            return verdict;
+            return new Outcome(verdict);
         return admission.BatchesCount == 1
-            ? AppendOne(records, admission, leaderEpoch, StampOf(origin, admission, config, nowMs), config, nowMs)
-            : AppendRenumbered(records, admission, leaderEpoch, config, nowMs);
+            ? AppendOne(records, admission, origin, leaderEpoch)
+            : AppendRenumbered(records, admission, leaderEpoch);
     }
 
     private AppendResult? Judge(in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin)
@@ -199,25 +245,32 @@ public sealed partial class PartitionLog
         }
 
         var stored = new RetryLookup(Set);
-        if (origin == AppendOrigin.Client && Producers.Table.FindForgetful(header) is { } producer)
+        if (origin == AppendOrigin.Client && Producers.FindForgetful(header) is { } producer)
             stored.RecallEarlierBatches(producer);
         ProducerBatch duplicate = default;
-        SequenceCheck check = origin == AppendOrigin.Client
-            ? Producers.Table.Check(header, out duplicate)
-            : Producers.Table.CheckCoordinator(
-                header,
-                header.IsControl ? EndMarker.Read(header, records.Slice(RecordBatchHeader.SizeInBytes)) : null,
-                admission.Guard);
-        bool mayOpen = check == SequenceCheck.Accepted && header.IsTransactional && !header.IsControl;
-        if (mayOpen && admission.Guard is { } guard)
-            check = Producers.Table.CheckTransaction(header, guard);
+        SequenceCheck check;
+        bool isNewest;
+        using (Set.InMemory())
+        {
+            check = origin == AppendOrigin.Client
+                ? Producers.Table.Check(header, out duplicate)
+                : Producers.Table.CheckCoordinator(
+                    header,
+                    header.IsControl ? EndMarker.Read(header, records.Slice(RecordBatchHeader.SizeInBytes)) : null,
+                    admission.Guard);
+            bool mayOpen = check == SequenceCheck.Accepted && header.IsTransactional && !header.IsControl;
+            if (mayOpen && admission.Guard is { } guard)
+                check = Producers.Table.CheckTransaction(header, guard);
+            isNewest = check == SequenceCheck.Duplicate && duplicate == Producers.Table.Find(header.ProducerId)!.Batches.Newest;
+        }
+
         switch (check)
         {
             case SequenceCheck.Accepted:
                 return null;
             case SequenceCheck.Duplicate when !stored.HasBatchAt(duplicate.FirstOffset, out var isSkipped):
                 // Only a producer's last batch can be appended again without breaking its order.
-                return isSkipped && duplicate == Producers.Table.Find(header.ProducerId)!.Batches.Newest
+                return isSkipped && isNewest
                     ? null
                     : AppendResult.Failed(AppendError.StorageError, "The stored copy of the batch is damaged.");
             case SequenceCheck.Duplicate:
@@ -243,19 +296,20 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>The timestamp to write over the header's with its type; null to leave both.</summary>
-    private static long? StampOf(AppendOrigin origin, in BatchAdmission admission, LogConfig config, long nowMs)
+    private long? StampOf(AppendOrigin origin, in BatchAdmission admission, LogConfig config)
     {
         if (origin != AppendOrigin.Client)
             return null;
         if (config.MessageTimestampType == TimestampType.LogAppendTime)
-            return nowMs;
+            return Set.NowMs;
         return admission.First.MaxTimestamp == admission.MaxTimestampMs ? null : admission.MaxTimestampMs;
     }
 
     /// <summary>The way of a produce request: a patched copy of the header and the payload where it lies, in one write.</summary>
-    private AppendResult AppendOne(
-        in ReadOnlySequence<byte> batch, in BatchAdmission admission, int leaderEpoch, long? stampMs, LogConfig config, long nowMs)
+    private Outcome? AppendOne(in ReadOnlySequence<byte> batch, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
     {
+        LogConfig config = Config;
+        long? stampMs = StampOf(origin, admission, config);
         Span<byte> patched = stackalloc byte[RecordBatchHeader.SizeInBytes];
         batch.Slice(0, RecordBatchHeader.SizeInBytes).CopyTo(patched);
         ReadOnlySequence<byte> payload = batch.Slice(RecordBatchHeader.SizeInBytes);
@@ -270,17 +324,14 @@ public sealed partial class PartitionLog
         bool isHeader = RecordBatchHeader.TryRead(patched, out RecordBatchHeader header);
         Invariant.Check(isHeader && header.BaseOffset == baseOffset, "a patched header reads as it was written");
 
-        LogSegment active = Rolls.SegmentFor(baseOffset, new RollRule(batch.Length, header.LastOffset, header.MaxTimestamp, nowMs), config);
-        using SegmentFile held = active.Log.Acquire();
-        long position = Gathering.Write(active, patched, payload, config, nowMs);
-        Account(active, header, position, payload, config);
-        Publish(active, header.NextOffset, position + batch.Length, admission.First.RecordsCount, batchesCount: 1, config);
-        return Appended(baseOffset, header.LastOffset, config.MessageTimestampType == TimestampType.LogAppendTime ? stampMs ?? -1 : -1);
+        Outcome? outcome = TryWrite(patched, payload, header, header.LastOffset, header.MaxTimestamp, admission.HasAbort);
+        return config.MessageTimestampType == TimestampType.LogAppendTime && outcome is { } written
+            ? written with { Result = written.Result with { LogAppendTimeMs = stampMs ?? -1 } }
+            : outcome;
     }
 
     /// <summary>Several batches of this process: numbered in a copy, so that they are written all or none.</summary>
-    private AppendResult AppendRenumbered(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, int leaderEpoch, LogConfig config, long nowMs)
+    private Outcome? AppendRenumbered(in ReadOnlySequence<byte> records, in BatchAdmission admission, int leaderEpoch)
     {
         byte[] copy = ArrayPool<byte>.Shared.Rent(checked((int)admission.SizeInBytes));
         try
@@ -296,7 +347,8 @@ public sealed partial class PartitionLog
                 next += header.LastOffsetDelta + 1L;
                 rest = rest[(int)header.TotalSizeInBytes..];
             }
-            return WriteRun(new ReadOnlySequence<byte>(copy, 0, bytes.Length), LogEndOffset, next - 1, admission.MaxTimestampMs, config, nowMs);
+            RecordBatchHeader.TryRead(bytes, out RecordBatchHeader first);
+            return TryWrite(default, new(copy, 0, bytes.Length), first, next - 1, admission.MaxTimestampMs, admission.HasAbort);
         }
         finally
         {
@@ -304,71 +356,27 @@ public sealed partial class PartitionLog
         }
     }
 
-    private AppendResult AppendAsGiven(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, LogConfig config, long nowMs)
+    private Outcome? AppendAsGiven(in ReadOnlySequence<byte> records, in BatchAdmission admission)
     {
         _hasCopied = true;
-        long first = admission.First.BaseOffset;
-        if (first < LogEndOffset)
-            return AppendResult.Failed(AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");
-        return WriteRun(records, first, admission.LastOffset, admission.MaxTimestampMs, config, nowMs);
+        if (admission.First.BaseOffset < LogEndOffset)
+            return Refused(AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");
+        return TryWrite(default, records, admission.First, admission.LastOffset, admission.MaxTimestampMs, admission.HasAbort);
     }
 
-    private AppendResult WriteRun(
-        in ReadOnlySequence<byte> records, long firstOffset, long lastOffset, long maxTimestampMs, LogConfig config, long nowMs)
+    private void AnnounceAppend(ILogEvents? listener, long logEndOffset, bool becameDurable)
     {
-        LogSegment active = Rolls.SegmentFor(firstOffset, new RollRule(records.Length, lastOffset, maxTimestampMs, nowMs), config);
-        using SegmentFile held = active.Log.Acquire();
-        long position = Gathering.Write(active, default, records, config, nowMs);
-        long end = position + records.Length;
-        long recordsCount = 0;
-        int batchesCount = 0;
-        for (ReadOnlySequence<byte> rest = records; !rest.IsEmpty;)
-        {
-            RecordBatchHeader.TryRead(rest, out RecordBatchHeader header);
-            Account(active, header, position, rest.Slice(RecordBatchHeader.SizeInBytes), config);
-            recordsCount += header.RecordsCount;
-            batchesCount++;
-            position += header.TotalSizeInBytes;
-            rest = rest.Slice(header.TotalSizeInBytes);
-        }
-        Invariant.Check(position == end, "all batches written are accounted for");
-        Publish(active, lastOffset + 1, end, recordsCount, batchesCount, config);
-        return Appended(firstOffset, lastOffset, -1);
-    }
-
-    private void Account(
-        LogSegment active, in RecordBatchHeader header, long position, in ReadOnlySequence<byte> payload, LogConfig config)
-    {
-        active.Hints.Remember(active.Relative(header.BaseOffset), (int)position);
-        active.Appender.Account(header, (int)position, config.IndexIntervalBytes);
-        Set.Epochs.Assign(header.PartitionLeaderEpoch, header.BaseOffset);
-        if (header.HasProducerId)
-            Producers.AccountProducer(active, header, payload);
-    }
-
-    private void Publish(
-        LogSegment active, long nextOffset, long sizeInBytes, long recordsCount, int batchesCount, LogConfig config)
-    {
-        // The log's lock is held, so plain additions count right.
-        _appendedBytes += sizeInBytes - active.SizeInBytes;
-        _appendedRecords += recordsCount;
-        _appendedBatches += batchesCount;
-        active.Appender.Publish(nextOffset, sizeInBytes);
-        Set.Offsets.Append(nextOffset, isDurable: !config.SyncsBeforeAck);
-        // A replicated batch may hold no records any more, and has to be synced all the same.
-        Commits.CountUnflushed(Math.Max(recordsCount, 1));
-    }
-
-    private void AnnounceAppend(ILogEvents? listener, long logEndOffset, bool becameDurable, LogConfig config)
-    {
-        Commits.MarkDirtyIfDue(config);
+        Commits.MarkDirtyIfDue(Config);
         if (listener is null)
             return;
         listener.OnAppended(logEndOffset);
         if (becameDurable)
             listener.OnDurableEndAdvanced(logEndOffset);
     }
+
+    private static Outcome Unusable => Refused(AppendError.StorageError, "The log is closed or its directory is offline.");
+
+    private static Outcome Refused(AppendError error, string message) => new(AppendResult.Failed(error, message));
 
     private AppendResult Appended(long baseOffset, long lastOffset, long appendTimeMs, bool isDuplicate = false) => new()
     {
@@ -379,4 +387,16 @@ public sealed partial class PartitionLog
         LogStartOffset = LogStartOffset,
         IsDuplicate = isDuplicate,
     };
+
+    /// <summary>What an append may use; each includes the one before.</summary>
+    private enum Reach
+    {
+        Memory,
+        Disk,
+        Reserve,
+    }
+
+    /// <summary>The result of an append, and who is told of it once the locks are free.</summary>
+    private readonly record struct Outcome(
+        AppendResult Result, bool IsWritten = false, bool IsDurable = false, ILogEvents? Listener = null);
 }

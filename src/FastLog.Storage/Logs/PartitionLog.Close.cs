@@ -10,7 +10,7 @@ public sealed partial class PartitionLog
     /// <exception cref="DiskException">Something could not be written or synced: the stop was not clean.</exception>
     internal void CloseCleanly(bool isOneOfMany)
     {
-        lock (Set.ShapeLock)
+        using (Set.KeepSegments())
         {
             try
             {
@@ -25,7 +25,7 @@ public sealed partial class PartitionLog
 
     private void CloseLocked(bool isOneOfMany)
     {
-        lock (Set.Lock)
+        using (Set.PauseAppends())
         {
             if (Set.IsClosed)
                 return;
@@ -61,15 +61,18 @@ public sealed partial class PartitionLog
     /// <summary>Lets go of the files without another word to the disk: the log is deleted, or its directory failed.</summary>
     internal void Abandon()
     {
-        lock (Set.ShapeLock)
+        using (Set.KeepSegments())
         {
-            lock (Set.Lock)
+            using (Set.PauseAppends())
             {
                 if (Set.IsClosed)
                     return;
-                Set.IsClosed = true;
-                // Count a cut: the flusher then writes nothing more of this log to the commit journal.
-                Set.CountCut();
+                using (Set.InMemory())
+                {
+                    Set.IsClosed = true;
+                    // Count a cut: the flusher then writes nothing more of this log to the commit journal.
+                    Set.CountCut();
+                }
                 Set.ReleaseFiles();
             }
         }

@@ -5,6 +5,7 @@ public sealed partial class PartitionLog
 {
     private int _fencedBelowEpoch;
     private int _begunEpoch = -1;
+    private int _electionsCount;
     private long _epochBegunMs;
     private bool _hasCopied;
 
@@ -20,7 +21,7 @@ public sealed partial class PartitionLog
     /// <summary>Notes where a leader epoch starts, while nobody appends; see <see cref="BeginEpoch"/>.</summary>
     public void AssignEpoch(int epoch, long startOffset)
     {
-        lock (Set.Lock)
+        using (Set.InMemory())
         {
             Set.Epochs.Assign(epoch, startOffset);
         }
@@ -35,10 +36,11 @@ public sealed partial class PartitionLog
     /// </summary>
     public void BeginEpoch(int epoch)
     {
-        lock (Set.Lock)
+        using (Set.InMemory())
         {
             Set.Epochs.Assign(epoch, LogEndOffset);
             _begunEpoch = epoch;
+            _electionsCount++;
             Damage.NoteConfirmed();
             Volatile.Write(ref _epochBegunMs, Set.NowMs);
         }
@@ -58,8 +60,9 @@ public sealed partial class PartitionLog
     /// </summary>
     public void Fence(int epoch)
     {
-        lock (Set.Lock)
+        using (Set.InMemory())
         {
+            _electionsCount += epoch > _fencedBelowEpoch ? 1 : 0;
             _fencedBelowEpoch = Math.Max(_fencedBelowEpoch, epoch);
         }
     }

@@ -112,7 +112,7 @@ public sealed partial class PartitionLog
 
     /// <summary>When the last records were written here, whatever their timestamps are.</summary>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public long ReadLastWrittenMs() => Array.FindLast(Set.Segments, segment => segment.SizeInBytes > 0) is { } last
+    public long ReadLastWrittenMs() => Set.Segments.LastOrDefault(segment => segment.SizeInBytes > 0) is { } last
         ? Set.Store.Files.FileModifiedMs(last.Log.File.Path)
         : Set.NowMs;
 }

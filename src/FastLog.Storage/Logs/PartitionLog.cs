@@ -1,3 +1,5 @@
+using FastLog.Platform;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -21,6 +23,7 @@ public sealed partial class PartitionLog
         Gathering = new LogGathering(Set);
         Reader = new LogReader(Set, Gathering);
         Producers = new LogProducers(Set, loaded.Producers);
+        Producers.LoadAborts();
         Rolls = new LogRolls(Set, Commits, Producers, Gathering);
         Scrub = new LogScrub(Set, Reader);
         Repair = new PartitionRepair(Set, Producers, Rolls);
@@ -107,7 +110,7 @@ public sealed partial class PartitionLog
         get => (Commits.Listener as Announcer)?.Listener;
         set
         {
-            lock (Set.Lock)
+            using (Set.InMemory())
                 Commits.Listener = value is null ? null : new Announcer(this, value);
         }
     }
@@ -121,6 +124,12 @@ public sealed partial class PartitionLog
 
     /// <inheritdoc cref="SegmentSet.Condition"/>
     internal LogCondition Condition => Set.Condition;
+
+    /// <summary>The threads that may wait for the log's disk.</summary>
+    internal DiskExecutor Disk => Set.Store.Resources.Disk;
+
+    /// <summary>Takes the appends and cuts that need the disk, in their order.</summary>
+    internal DiskLine Writes => field ?? Interlocked.CompareExchange(ref field, new(() => Disk), null) ?? field;
 
     internal SegmentSet Set { get; }
 

@@ -45,7 +45,7 @@ internal readonly struct AbortSearch(SegmentSet set)
     public void FindAborted(long fromOffset, long upperBoundOffset, List<AbortedTransactionEntry> found)
     {
         found.Clear();
-        LogSegment[] segments = set.Segments;
+        var segments = set.Segments;
         for (int i = segments.FloorIndex(fromOffset); i < segments.Length; i++)
         {
             if (TryCollect(segments[i], fromOffset, upperBoundOffset, found) is { } isComplete)

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>One log as the flusher sees it: what is still to be committed, and who hears when it is.</summary>
@@ -7,6 +9,7 @@ internal sealed class LogCommits(SegmentSet set)
     private ILogEvents? _listener;
     private long _unflushedRecords;
     private long _lastFlushMs;
+    private bool _isSuspended;
     private volatile int _cachedTailBytes = int.MaxValue;
 
     public SegmentSet Set => set;
@@ -46,8 +49,8 @@ internal sealed class LogCommits(SegmentSet set)
     public long UnwrittenBytes =>
         set.Segments[^1] is var active ? Math.Max(0, active.SizeInBytes - active.Log.WrittenEnd) : 0;
 
-    /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock, which a roll holds to sync.</summary>
-    public bool MayUseJournal => !set.IsRolling && !set.HasUnsyncedNames && !set.Partition.IsMetadata;
+    /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock.</summary>
+    public bool MayUseJournal => !set.HasUnsyncedNames && !set.Partition.IsMetadata;
 
     /// <summary>Has the flusher come by.</summary>
     public void MarkDirty() => set.Home.MarkDirty(this);
@@ -85,9 +88,9 @@ internal sealed class LogCommits(SegmentSet set)
             set.Home.MarkDirty(this);
             return false;
         }
-        lock (set.Lock)
+        using (set.InMemory())
         {
-            if (!set.IsUsable || home != set.Home)
+            if (!set.IsUsable || home != set.Home || _isSuspended)
                 return false;
             _unflushedRecords = 0;
             // An append queues its log even when the running round has taken its bytes.
@@ -105,7 +108,7 @@ internal sealed class LogCommits(SegmentSet set)
     /// </summary>
     public bool TryBeginCatchUp(ILogHome home, out PendingFlush flush)
     {
-        lock (set.Lock)
+        using (set.InMemory())
         {
             // A log that has moved away was synced before.
             var isNeeded = set.IsUsable && home == set.Home && set.LogEndOffset > set.RecoveryPoint;
@@ -136,10 +139,10 @@ internal sealed class LogCommits(SegmentSet set)
         if (!flush.IsCommitted)
             return;
         ILogEvents? listener = null;
-        lock (set.Lock)
+        using (set.InMemory())
         {
             // A cut meanwhile has synced what it left, and what this flush committed may be gone.
-            if (flush.CutsCount == set.CutsCount)
+            if (StillCounts(flush))
             {
                 flush.Segments[^1].Appender.CommittedBytes = flush.ToPosition;
                 listener = set.Offsets.Commit(flush.TargetOffset) ? Listener : null;
@@ -162,15 +165,39 @@ internal sealed class LogCommits(SegmentSet set)
     /// <summary>Lets the recovery point follow a catch-up whose files are synced.</summary>
     public void CompleteCatchUp(in PendingFlush flush)
     {
-        lock (set.Lock)
+        using (set.InMemory())
         {
-            if (flush.IsCommitted && flush.CutsCount == set.CutsCount)
+            if (flush.IsCommitted && StillCounts(flush))
                 set.Offsets.AdvanceRecoveryPoint(Math.Min(flush.TargetOffset, set.Offsets.CommittedEndOffset));
         }
     }
 
     /// <summary>Syncs the files as they are, asking for no lock: all that was committed is then in them.</summary>
     public void SyncFiles() => SyncSegments(set.Segments, recoveryPoint: -1, target: long.MaxValue);
+
+    /// <summary>
+    /// Runs a cut or a move, which ends with <see cref="CommitAll"/>. The flusher passes the log over meanwhile and
+    /// does not wait for it, so the other logs of the disk go on.
+    /// </summary>
+    public void Suspend(Action rewrite)
+    {
+        using (set.InMemory())
+            _isSuspended = true;
+        try
+        {
+            rewrite();
+        }
+        finally
+        {
+            using (set.InMemory())
+                _isSuspended = false;
+            // The rewrite has failed, so what was being flushed is to be flushed once more.
+            if (set.LogEndOffset > set.Offsets.CommittedEndOffset)
+                MarkDirty();
+        }
+    }
+
+    private bool StillCounts(in PendingFlush flush) => !_isSuspended && flush.CutsCount == set.CutsCount;
 
     private PendingFlush TakeStock(bool directoryIsDirty) => new()
     {
@@ -180,7 +207,8 @@ internal sealed class LogCommits(SegmentSet set)
         TargetOffset = set.LogEndOffset,
         FromPosition = set.Segments[^1].Appender.CommittedBytes,
         ToPosition = set.Segments[^1].SizeInBytes,
-        CutsCount = set.CutsCount,
+        // A catch-up syncs the files of a suspended log too, because the journal may drop its entries afterwards.
+        CutsCount = _isSuspended ? -1 : set.CutsCount,
         DirectoryIsDirty = directoryIsDirty,
     };
 
@@ -197,12 +225,13 @@ internal sealed class LogCommits(SegmentSet set)
     /// <summary>All that the log holds is synced in its own files. The caller holds the log's lock.</summary>
     public void CommitAll()
     {
+        using var memory = set.InMemory();
         _unflushedRecords = 0;
         set.Offsets.CommitAll();
         set.Segments[^1].Appender.CommittedBytes = set.Segments[^1].SizeInBytes;
     }
 
-    public static void SyncSegments(LogSegment[] segments, long recoveryPoint, long target)
+    public static void SyncSegments(ImmutableArray<LogSegment> segments, long recoveryPoint, long target)
     {
         int last = segments.Length - 1;
         int first = last;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>Takes records away: from a log's end (truncation), and from its start (DeleteRecords).</summary>
@@ -63,7 +65,7 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
             LogCommits.SyncSegments(set.Segments, set.RecoveryPoint, set.LogEndOffset);
         }
 
-        lock (set.Lock)
+        using (set.PauseAppends())
         {
             // After a later roll at the start, a power cut could take the snapshot and leave no batch to replay.
             if (offset == set.LogEndOffset && producers.Table.Count > 0 && set.Segments[^1].SizeInBytes > 0)
@@ -74,7 +76,7 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
 
         producers.KeepProducers(set.Segments.FloorIndex(offset));
         set.RaiseNotedStart(offset);
-        lock (set.Lock)
+        using (set.PauseAppends())
         {
             StartAt(offset);
         }
@@ -103,14 +105,15 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
     {
         if (count == 0)
             return;
-        LogSegment[] removed = set.Segments[..count];
-        set.Segments = set.Segments[count..];
-        set.HasUnsyncedNames = true;
+        var removed = set.Segments[..count];
+        set.Replace(..count);
         foreach (LogSegment segment in removed)
         {
             set.Store.Remove(segment, set.Config.FileDeleteDelayMs);
             set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
         }
+        using (set.InMemory())
+            set.HasUnsyncedNames = true;
     }
 
     /// <summary>Cuts within the log; false, and nothing is changed, when it would end before its start.</summary>
@@ -124,14 +127,13 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
         if (end < set.LogStartOffset)
             return false;
         // A recovery point beyond the cut would vouch for bytes that are written there later.
-        LowerEnds(end);
-        FinishCut(() =>
+        Cut(end, () =>
         {
             RemoveSegmentsBehind(keep);
             LogSegment cut = CutSegment(floor, end, position);
-            LogSegment[] segments = [.. set.Segments[..keep], cut];
+            ImmutableArray<LogSegment> segments = [.. set.Segments[..keep], cut];
             LogCommits.SyncSegments(segments, recoveryPoint: -1, target: long.MaxValue);
-            set.Segments = segments;
+            set.Replace(keep.., cut);
             set.Offsets.CutTo(end);
             SettleCut();
         });
@@ -140,14 +142,13 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
 
     public void RestartAt(long offset, ReadOnlyMemory<byte> producerSnapshot = default)
     {
-        LowerEnds(Math.Min(offset, set.Segments[0].BaseOffset));
-        FinishCut(() =>
+        Cut(Math.Min(offset, set.Segments[0].BaseOffset), () =>
         {
             producers.RemoveSnapshots();
             RemoveSegmentsBehind(-1);
             producers.PlaceProducerSnapshot(offset, producerSnapshot.Span);
             PersistLogStart(offset);
-            set.Segments = [set.Store.Create(offset, set.Config.Preallocate ? set.Config.SegmentBytes : 0)];
+            set.Replace(.., set.Store.Create(offset, set.Config.Preallocate ? set.Config.SegmentBytes : 0));
             set.Offsets.RestartAt(offset);
             // The last epoch that was known need not have lasted up to the new start.
             set.Epochs.TruncateFromEnd(0);
@@ -156,17 +157,18 @@ internal sealed class LogCuts(SegmentSet set, LogCommits commits, LogProducers p
     }
 
     // A cut that stops half-way leaves no log to go on with, so here even a full disk takes the directory offline.
-    private static void FinishCut(Action finish)
+    private void Cut(long offset, Action finish) => commits.Suspend(() =>
     {
+        LowerEnds(offset);
         try
         {
             finish();
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
         {
-            throw new DiskException(failure.Operation, failure.Path, DiskException.InputOutputError, failure);
+            throw failure.AsFinal();
         }
-    }
+    });
 
     private void LowerEnds(long offset)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Platform;
 using FastLog.Storage.Gathering;
 
 namespace FastLog.Storage;
@@ -33,7 +34,13 @@ internal sealed class LogGathering(SegmentSet set)
             active.Appender.WriteBehind();
         }
 
-        lock (set.Lock)
+        // An append that meets the pause has to change threads, so there is no pause without need.
+        if (!active.Index.HasManyBuffered && !active.TimeIndex.HasManyBuffered && !_gatherRule.IsIdle(set.NowMs))
+        {
+            return;
+        }
+
+        using (set.PauseAppends())
         {
             if (!set.IsUsable)
             {
@@ -41,7 +48,7 @@ internal sealed class LogGathering(SegmentSet set)
             }
 
             using var held = set.Segments[^1].Log.Acquire();
-            set.Segments[^1].Appender.StoreGatheredEntries();
+            set.Segments[^1].Appender.StoreManyEntries();
             if (_gatherRule.TryRest(set.NowMs))
             {
                 _isGathering = false;
@@ -50,8 +57,8 @@ internal sealed class LogGathering(SegmentSet set)
         }
     }
 
-    /// <returns>Where the bytes start in the segment.</returns>
-    public int Write(
+    /// <returns>Where the bytes start in the segment; null when they need the disk and may use only memory.</returns>
+    public int? Write(
         LogSegment active, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, LogConfig config, long nowMs)
     {
         // What is acknowledged without a sync must survive the death of the process, so the kernel gets it at once.
@@ -67,6 +74,11 @@ internal sealed class LogGathering(SegmentSet set)
             {
                 return active.SizeInBytes;
             }
+        }
+
+        if (DiskAccess.IsMemoryOnly)
+        {
+            return null;
         }
 
         var position = active.Appender.Write(head, payload);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
@@ -12,6 +13,9 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
 {
     private volatile ProducerStateTable _producers = loaded;
 
+    // The aborts that the table does not count and that may not be committed; null when their index cannot be read.
+    private List<AbortedTransactionEntry>? _earlierAborts;
+
     /// <summary>Read and changed under the log's lock.</summary>
     public ProducerStateTable Table => _producers;
 
@@ -20,7 +24,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     {
         get
         {
-            lock (set.Lock)
+            using (set.InMemory())
             {
                 return _producers.FirstOpenTransactionOffset;
             }
@@ -41,7 +45,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
             return highWatermark;
         }
 
-        lock (set.Lock)
+        using (set.InMemory())
         {
             var stable = Math.Min(_producers.Undecided.LastStableOffset(highWatermark), StableByIndex(highWatermark));
             return Math.Min(Math.Max(stable, set.LogStartOffset), highWatermark);
@@ -59,10 +63,17 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     public TransactionGuard? GuardTransaction(
         long producerId, short producerEpoch, int baseSequence, bool movesEpoch = false)
     {
-        lock (set.Lock)
+        using (set.InMemory())
         {
             return _producers.Guard(producerId, producerEpoch, baseSequence, movesEpoch, set.NowMs);
         }
+    }
+
+    /// <inheritdoc cref="ProducerStateTable.FindForgetful"/>
+    public ProducerState? FindForgetful(in RecordBatchHeader header)
+    {
+        using var memory = set.InMemory();
+        return _producers.FindForgetful(header);
     }
 
     public void AccountProducer(LogSegment active, in RecordBatchHeader header, in ReadOnlySequence<byte> payload)
@@ -70,14 +81,14 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         var marker = header.IsControl ? EndMarker.Read(header, payload) : null;
         if (_producers.Append(header, marker) is { } aborted)
         {
-            active.Transactions.Append(aborted);
+            active.Transactions.Add(aborted);
         }
     }
 
     public Dictionary<long, LastOfProducer> LastOfProducers()
     {
         Dictionary<long, LastOfProducer> last = [];
-        lock (set.Lock)
+        using (set.InMemory())
         {
             foreach (var producer in _producers.Producers)
             {
@@ -90,13 +101,16 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     }
 
     /// <summary>Rebuilds the table after a cut. The caller holds the log's lock.</summary>
-    public void Rebuild() => _producers = ReplayProducers();
+    public void Rebuild() => Adopt(ReplayProducers(), keepsGuards: false);
+
+    /// <summary>Reads what <see cref="LastStableOffset"/> needs of the disk, after a start or a repair.</summary>
+    public void LoadAborts() => Adopt(_producers, keepsGuards: false);
 
     /// <summary>The producers that the log knows, for DescribeProducers.</summary>
     public List<ActiveProducer> ActiveProducers()
     {
         List<ActiveProducer> producers = [];
-        lock (set.Lock)
+        using (set.InMemory())
         {
             foreach (var producer in _producers.Producers)
             {
@@ -118,7 +132,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     /// <returns>How many were forgotten.</returns>
     public int ExpireProducers(long expirationMs)
     {
-        lock (set.Lock)
+        using (set.InMemory())
         {
             return _producers.Expire(set.NowMs, expirationMs);
         }
@@ -131,7 +145,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         var snapshot = ReadProducerSnapshot(offset);
         if (snapshot is null)
         {
-            set.RunLocked(() => snapshot = ProducerSnapshot.Encode(_producers.Before(offset)));
+            set.RunLocked(() => snapshot = Encode(TableBefore(offset)));
         }
 
         return snapshot!;
@@ -141,7 +155,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     public (long FirstOffset, long EndOffset) UndecidedAt(DamagedRange range)
     {
         // The shape lock keeps the segments, and holds up no append.
-        lock (set.ShapeLock)
+        using (set.KeepSegments())
         {
             try
             {
@@ -171,12 +185,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
     {
         if (set.Damage.UnreplayedOffset is not null)
         {
-            set.RunLocked(() =>
-            {
-                var producers = ReplayProducers();
-                producers.CopyGuardsOf(_producers);
-                _producers = producers;
-            });
+            set.RunLocked(() => Adopt(ReplayProducers(), keepsGuards: true));
         }
     }
 
@@ -194,7 +203,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
 
     private ProducerStateTable ReplayProducers()
     {
-        var sound = Array.FindAll(set.Segments, segment => !segment.IsDamaged);
+        var sound = set.Segments.Where(segment => !segment.IsDamaged).ToArray();
         var unindexed = set.Segments.Where(segment => segment.NextOffset > set.Damage.UnreplayedOffset);
         var replay = NewReplay(set.Segments);
         var producers = replay.Rebuild(unindexed.Select(segment => segment.BaseOffset).ToHashSet());
@@ -203,7 +212,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         return producers;
     }
 
-    public ProducerReplay NewReplay(LogSegment[] segments) =>
+    public ProducerReplay NewReplay(ImmutableArray<LogSegment> segments) =>
         new(set.Store, set.Store.Files.ListFiles(set.Store.Directory), segments,
             set.LogStartOffset, set.MayHaveGaps, set.MakeReady);
 
@@ -220,9 +229,9 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
         var startOffset = set.Segments[removedCount].BaseOffset;
         if (ReadProducerSnapshot(startOffset) is null)
         {
-            lock (set.Lock)
+            using (set.PauseAppends())
             {
-                WriteProducerSnapshot(set.Store, startOffset, producers: _producers.Before(startOffset));
+                WriteProducerSnapshot(set.Store, startOffset, producers: TableBefore(startOffset));
             }
         }
 
@@ -255,7 +264,7 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
             return;
         }
 
-        void Write() => store.Snapshot(offset).WriteUnsynced(ProducerSnapshot.Encode(producers ?? _producers));
+        void Write() => store.Snapshot(offset).WriteUnsynced(Encode(producers ?? _producers));
         try
         {
             if (writing is null)
@@ -308,18 +317,55 @@ internal sealed class LogProducers(SegmentSet set, ProducerStateTable loaded)
 
     // A snapshot forgets ended transactions. But an abort that is not committed may be cut off, with its entry in the
     // index, and the records would pass for committed. A commit that is cut off is only written again.
-    private long StableByIndex(long highWatermark)
+    private long StableByIndex(long highWatermark) =>
+        highWatermark >= _producers.Undecided.KnownFrom ? highWatermark
+        : _earlierAborts is null ? set.LogStartOffset
+        : FirstOffsetOf(_earlierAborts, endingFrom: highWatermark);
+
+    private static long FirstOffsetOf(List<AbortedTransactionEntry> aborts, long endingFrom) =>
+        aborts.Where(abort => abort.LastOffset >= endingFrom).Min(abort => (long?)abort.FirstOffset) ?? endingFrom;
+
+    private void Adopt(ProducerStateTable producers, bool keepsGuards)
     {
+        var aborts = ReadAbortsBefore(producers.Undecided.KnownFrom);
+        using var memory = set.InMemory();
+        if (keepsGuards)
+        {
+            producers.CopyGuardsOf(_producers);
+        }
+
+        (_earlierAborts, _producers) = (aborts, producers);
+    }
+
+    // What lies below the checkpointed high watermark is committed, and no cut takes it.
+    private List<AbortedTransactionEntry>? ReadAbortsBefore(long endOffset)
+    {
+        var committedEnd = Math.Max(set.LogStartOffset, set.Home.Checkpoints?.HighWatermarks[set.Partition] ?? 0);
+        List<AbortedTransactionEntry> aborts = [];
         try
         {
-            return highWatermark < _producers.Undecided.KnownFrom && highWatermark > set.LogStartOffset
-                ? new AbortSearch(set).AbortedBetween(highWatermark, highWatermark).Min(one => (long?)one.FirstOffset)
-                    ?? highWatermark
-                : highWatermark;
+            if (committedEnd < endOffset)
+            {
+                new AbortSearch(set).FindAborted(committedEnd, endOffset, aborts);
+            }
+
+            return aborts;
         }
         catch (LogUnavailableException)
         {
-            return set.LogStartOffset;
+            return null;
         }
+    }
+
+    private ProducerStateTable TableBefore(long offset)
+    {
+        using var memory = set.InMemory();
+        return _producers.Before(offset);
+    }
+
+    private byte[] Encode(ProducerStateTable producers)
+    {
+        using var memory = set.InMemory();
+        return ProducerSnapshot.Encode(producers);
     }
 }

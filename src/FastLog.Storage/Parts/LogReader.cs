@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -29,7 +31,7 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
         {
             if (!set.IsUsable)
                 return ReadResult.Empty(ReadStatus.StorageError, offset);
-            LogSegment[] segments = set.Segments;
+            var segments = set.Segments;
             long end = segments[^1].NextOffset;
             if (offset < set.LogStartOffset || offset > end)
             {
@@ -62,19 +64,27 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
             return read;
         }
 
-        while (read.SizeInBytes > 0 && !HoldsRecord(read, offset))
+        try
         {
-            var next = Read(read.NextOffset, maxBytes, upperBoundOffset, atLeastOneBatch);
-            if (next.Status == ReadStatus.Ok && next.SizeInBytes == 0)
+            while (read.SizeInBytes > 0 && !HoldsRecord(read, offset))
             {
-                return read with { IsWithoutRecords = true };
+                var next = Read(read.NextOffset, maxBytes, upperBoundOffset, atLeastOneBatch);
+                if (next.Status == ReadStatus.Ok && next.SizeInBytes == 0)
+                {
+                    return read with { IsWithoutRecords = true };
+                }
+
+                read.Lease!.Dispose();
+                read = next;
             }
 
-            read.Lease!.Dispose();
-            read = next;
+            return read;
         }
-
-        return read;
+        catch
+        {
+            read.Lease!.Dispose();
+            throw;
+        }
     }
 
     /// <summary>
@@ -93,7 +103,7 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
         while (true)
         {
             aborted.Clear();
-            LogSegment[] segments = set.Segments;
+            var segments = set.Segments;
             var end = Math.Min(lastStableOffset, set.Damage.Offset is null ? long.MaxValue : set.Damage.DecidedEndFrom(offset));
             if (end <= offset && offset < lastStableOffset && offset >= set.LogStartOffset)
             {
@@ -106,6 +116,11 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
             try
             {
                 new AbortSearch(set).AbortedTransactions(offset, read.NextOffset, aborted);
+            }
+            catch (NeedsDiskException)
+            {
+                read.Lease!.Dispose();
+                throw;
             }
             catch (LogUnavailableException)
             {
@@ -132,11 +147,19 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
     /// </summary>
     public bool MayReadFromDisk(long offset, int maxBytes)
     {
-        LogSegment[] segments = set.Segments;
+        var segments = set.Segments;
         if (offset >= segments[^1].NextOffset || offset < set.LogStartOffset)
             return false;
         int index = segments.FloorIndex(offset);
-        return !segments[index].IsReady || !SegmentReader.IsAtHand(set.ViewOf(segments, index), offset, maxBytes);
+        using var access = DiskAccess.MemoryOnly();
+        try
+        {
+            return !segments[index].IsReady || !SegmentReader.IsAtHand(set.ViewOf(segments, index), offset, maxBytes);
+        }
+        catch (NeedsDiskException)
+        {
+            return true;
+        }
     }
 
     /// <summary>Checks what a <see cref="Read"/> is about to find, and keeps it: for who would read it again.</summary>
@@ -159,7 +182,7 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
     }
 
     private ReadStatus TryRead(
-        LogSegment[] segments, long offset, int maxBytes, long limit, bool atLeastOneBatch, out ReadResult result,
+        ImmutableArray<LogSegment> segments, long offset, int maxBytes, long limit, bool atLeastOneBatch, out ReadResult result,
         CheckedBytes? kept = null)
     {
         result = ReadResult.Empty(ReadStatus.Ok, offset);
@@ -187,7 +210,6 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
                     set.Damage.ReportBatch(segment, region.Position, offset);
                 if (status != ReadStatus.Ok || region.SizeInBytes == 0)
                 {
-                    segment.Log.Dispose();
                     if (status != ReadStatus.Ok || !region.IsPastEnd)
                         return status;
                     if (i + 1 < segments.Length && set.IsUncutSince(segments) && set.IsRefusedAtEndOf(segment, offset))
@@ -214,8 +236,12 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
             catch (DiskException failure)
             {
                 set.ReportIfUnreadable(segments, segment, failure);
-                segment.Log.Dispose();
                 return ReadStatus.StorageError;
+            }
+            finally
+            {
+                if (result.Lease is null)
+                    segment.Log.Dispose();
             }
         }
         return ReadStatus.Ok;

@@ -60,7 +60,7 @@ internal sealed class LogRetention(SegmentSet set, LogProducers producers, LogRo
         set.RunBesideAppends(() =>
         {
             int count;
-            lock (set.Lock)
+            using (set.PauseAppends())
             {
                 count = CountOldSegments(highWatermark);
                 if (count == set.Segments.Length && !rolls.TryRollAway())
@@ -103,7 +103,7 @@ internal sealed class LogRetention(SegmentSet set, LogProducers producers, LogRo
     {
         if (!set.IsUsable)
             return false;
-        LogSegment[] segments = set.Segments;
+        var segments = set.Segments;
         LogSegment first = segments[0];
         LogConfig config = set.Config;
         return first.NextOffset <= highWatermark

@@ -1,4 +1,5 @@
 using System.Buffers;
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -11,7 +12,7 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
     /// should append, so it may be wrong. It takes no lock.
     /// </summary>
     public bool MayRollFor(in ReadOnlySequence<byte> records) =>
-        set.IsRolling
+        set.AreAppendsPaused
         || (gathering.IsGathering
             && RecordBatchHeader.TryRead(records, out var first)
             && new RollRule(records.Length, set.LogEndOffset, first.MaxTimestamp, set.NowMs)
@@ -41,33 +42,25 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
     }
 
     /// <summary>The active segment, ready to be written; a new one if the rule asks for that.</summary>
-    public LogSegment SegmentFor(long firstOffset, in RollRule rule, LogConfig config)
+    /// <returns>Null when that needs the disk and the append may use only memory.</returns>
+    public LogSegment? SegmentFor(long firstOffset, in RollRule rule, LogConfig config)
     {
         LogSegment active = set.Segments[^1];
         using SegmentFile held = active.Log.Acquire();
         set.MakeReady(active);
         if (rule.IsDue(active, set.Partition, config))
+        {
+            if (DiskAccess.IsMemoryOnly)
+                return null;
             RollAt(firstOffset, config);
+        }
         if (set.Segments[^1].SizeInBytes == 0)
             set.Segments[^1].FirstAppendMs = rule.NowMs;
         return set.Segments[^1];
     }
 
-    public void RollAt(long baseOffset, LogConfig config)
-    {
-        set.IsRolling = true;
-        try
-        {
-            AddSegment(baseOffset, config);
-        }
-        finally
-        {
-            set.IsRolling = false;
-        }
-    }
-
     // All that can fail for lack of space comes before anything is changed: a full disk leaves the log as it was.
-    private void AddSegment(long baseOffset, LogConfig config)
+    public void RollAt(long baseOffset, LogConfig config)
     {
         LogSegment active = set.Segments[^1];
         using SegmentFile held = active.Log.Acquire();
@@ -84,8 +77,7 @@ internal sealed class LogRolls(SegmentSet set, LogCommits commits, LogProducers 
         new RecoveryAids(set).WriteEpochsIfMisleading();
         LogSegment next = set.Store.Create(baseOffset, config.Preallocate ? config.SegmentBytes : 0);
         producers.WriteProducerSnapshot(set.Store, baseOffset);
-        set.Segments = [.. set.Segments, next];
-        set.HasUnsyncedNames = true;
+        set.Roll(next);
         commits.MarkDirty();
     }
 }

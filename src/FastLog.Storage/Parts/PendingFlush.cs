@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>What one log had written and not yet committed when the flusher came by.</summary>
@@ -6,7 +8,7 @@ internal struct PendingFlush
     public required LogCommits Log { get; init; }
 
     /// <summary>The log's segments at that moment; the last one is where the bytes are.</summary>
-    public required LogSegment[] Segments { get; init; }
+    public required ImmutableArray<LogSegment> Segments { get; init; }
 
     /// <summary>The log's recovery point at that moment: all below was synced in the segments' own files.</summary>
     public required long RecoveryPoint { get; init; }
@@ -35,7 +37,7 @@ internal struct PendingFlush
     public readonly bool HasRolled => DirectoryIsDirty || Segments is [.., { IsSealedAndSynced: false }, _];
 
     /// <summary>The older segments that were not synced since they were sealed.</summary>
-    public readonly ArraySegment<LogSegment> UnsyncedOlderSegments
+    public readonly ImmutableArray<LogSegment> UnsyncedOlderSegments
     {
         get
         {
@@ -45,7 +47,7 @@ internal struct PendingFlush
                 first--;
             }
 
-            return new(Segments, first, Segments.Length - 1 - first);
+            return Segments[first..^1];
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class RecoveryAids(SegmentSet set)
     /// </summary>
     public void StoreRecoveryAids()
     {
-        lock (set.Lock)
+        using (set.PauseAppends())
         {
             if (!set.IsUsable)
             {
@@ -42,7 +42,7 @@ internal sealed class RecoveryAids(SegmentSet set)
     /// <summary>Writes the table beside its file; null when the log is not this directory's any more.</summary>
     public StagedEpochs? StageEpochs(ILogHome home)
     {
-        lock (set.Lock)
+        using (set.PauseAppends())
         {
             if (!set.IsUsable || home != set.Home)
             {
@@ -59,11 +59,12 @@ internal sealed class RecoveryAids(SegmentSet set)
     public bool TryPlaceEpochs(StagedEpochs staged) => IfUnchanged(staged, staged.File.PlaceStaged);
 
     /// <summary>Its name is synced too.</summary>
-    public void CountEpochsStored(StagedEpochs staged) => IfUnchanged(staged, set.Epochs.MarkStored);
+    public void CountEpochsStored(StagedEpochs staged) =>
+        IfUnchanged(staged, () => set.Epochs.MarkStoredIfStill(staged.Entries));
 
     private bool IfUnchanged(StagedEpochs staged, Action step)
     {
-        lock (set.Lock)
+        using (set.PauseAppends())
         {
             var isUnchanged = set.IsUsable
                 && staged.Store == set.Store

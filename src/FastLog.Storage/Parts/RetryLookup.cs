@@ -15,6 +15,8 @@ internal readonly struct RetryLookup(SegmentSet set)
     /// </summary>
     public void RecallEarlierBatches(ProducerState producer)
     {
+        // The search may be long even in the page cache, so it is always for a thread of the disk.
+        set.Store.BeforeLock();
         var (end, count, bytes) = (producer.Batches.Oldest.FirstOffset, (long)RecalledOffsetsMin, 0L);
         while (end > set.Segments[0].BaseOffset
             && bytes < RecalledBytesMax
@@ -107,6 +109,7 @@ internal readonly struct RetryLookup(SegmentSet set)
             }
         }
 
+        using var memory = set.InMemory();
         foreach (var batch in found)
         {
             producer.Batches.AddOldest(batch);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -23,7 +24,7 @@ internal sealed class SegmentReplacement(SegmentSet set)
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     public bool TryPersistTombstoneOffset(long cutsCount)
     {
-        lock (set.ShapeLock)
+        using (set.KeepSegments())
         {
             if (!set.IsUsable || cutsCount != set.CutsCount)
             {
@@ -39,7 +40,7 @@ internal sealed class SegmentReplacement(SegmentSet set)
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     public bool TryPersistCleanedOffset(long offset, long cutsCount)
     {
-        lock (set.ShapeLock)
+        using (set.KeepSegments())
         {
             if (!set.IsUsable || cutsCount != set.CutsCount)
                 return false;
@@ -57,7 +58,7 @@ internal sealed class SegmentReplacement(SegmentSet set)
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     public LogSegment? CreateCleaned(long baseOffset)
     {
-        lock (set.ShapeLock)
+        using (set.KeepSegments())
         {
             if (!set.IsUsable)
                 return null;
@@ -85,15 +86,12 @@ internal sealed class SegmentReplacement(SegmentSet set)
     /// not all there any more; then nothing was changed. Appends wait only while the array of segments is replaced.
     /// </summary>
     /// <exception cref="DiskException">The disk is full, and nothing was changed; or it failed.</exception>
-    public bool TryReplace(LogSegment[] replaced, LogSegment cleaned, bool isCompacted = true)
+    public bool TryReplace(ImmutableArray<LogSegment> replaced, LogSegment cleaned, bool isCompacted = true)
     {
-        lock (set.ShapeLock)
+        using (set.KeepSegments())
         {
-            lock (set.Lock)
-            {
-                if (!set.IsUsable || IndexOf(replaced) < 0)
-                    return false;
-            }
+            if (!set.IsUsable || IndexOf(replaced) < 0)
+                return false;
             set.Compaction.HasRun |= isCompacted;
             set.Store.List.Delete();
             SegmentSwap.Begin(set.Store, cleaned.BaseOffset);
@@ -104,7 +102,7 @@ internal sealed class SegmentReplacement(SegmentSet set)
             catch (DiskException failure) when (failure.IsOutOfSpace)
             {
                 // Begun, a swap has to be finished: by the next start, if not here.
-                throw new DiskException(failure.Operation, failure.Path, DiskException.InputOutputError, failure);
+                throw failure.AsFinal();
             }
             return true;
         }
@@ -119,17 +117,17 @@ internal sealed class SegmentReplacement(SegmentSet set)
             SegmentSwap.GiveUp(set.Store, cleaned.BaseOffset);
     }
 
-    private void FinishReplacing(LogSegment[] replaced, LogSegment cleaned)
+    private void FinishReplacing(ImmutableArray<LogSegment> replaced, LogSegment cleaned)
     {
         // All its files are open and held by whoever wrote them, so nobody asks for them by name before they have it.
         cleaned.Log.ChangeNameEnd("");
-        lock (set.Lock)
+        using (set.PauseAppends())
         {
             int first = IndexOf(replaced);
             Invariant.Check(first >= 0, "no segment goes while another holds the shape lock");
             // It is synced, but the flusher takes the mark to be true of all segments before it too.
-            cleaned.IsSealedAndSynced = Array.TrueForAll(replaced, segment => segment.IsSealedAndSynced);
-            set.Segments = [.. set.Segments[..first], cleaned, .. set.Segments[(first + replaced.Length)..]];
+            cleaned.IsSealedAndSynced = replaced.All(segment => segment.IsSealedAndSynced);
+            set.Replace(first..(first + replaced.Length), cleaned);
         }
         foreach (LogSegment segment in replaced)
             set.Store.Remove(segment, set.Config.FileDeleteDelayMs);
@@ -139,16 +137,16 @@ internal sealed class SegmentReplacement(SegmentSet set)
         if (cleaned.Transactions.Count == 0)
             cleaned.Transactions.Reset();
         // Producers are replayed from the snapshots at the end of the log; these are of no use without their segments.
-        foreach (LogSegment segment in replaced.AsSpan(1))
+        foreach (LogSegment segment in replaced[1..])
             set.Store.Snapshot(segment.BaseOffset).DeleteUnsynced();
     }
 
-    private int IndexOf(LogSegment[] neighbours)
+    private int IndexOf(ImmutableArray<LogSegment> neighbours)
     {
-        int first = Array.IndexOf(set.Segments, neighbours[0]);
+        int first = set.Segments.IndexOf(neighbours[0]);
         bool isWhole = first >= 0
             && first + neighbours.Length < set.Segments.Length
-            && set.Segments.AsSpan(first, neighbours.Length).SequenceEqual(neighbours);
+            && set.Segments.AsSpan(first, neighbours.Length).SequenceEqual(neighbours.AsSpan());
         return isWhole ? first : -1;
     }
 }

@@ -1,16 +1,19 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using FastLog.Records;
 
 namespace FastLog.Storage;
 
 /// <summary>
-/// The segments of one log, with their offsets, their epochs and the two locks that guard them. Each part of a log
-/// works on this set, so no part needs to know the whole log.
-/// <para>Concurrency: appends and cuts take <see cref="Lock"/>, one after the other. Reads take no lock: they see an
-/// array of segments and each segment's tail, both replaced as a whole. Whoever takes segments away also holds
-/// <see cref="ShapeLock"/>, so that files are swapped and new starts are synced while appends go on.</para>
+/// The segments of one log, with their offsets, their epochs and the locks that guard them. Each part of a log works on
+/// this set, so no part needs to know the whole log.
+/// <para>Concurrency: reads take no lock. They see a list of segments and each segment's tail, both replaced as a
+/// whole. Any thread works <see cref="InMemory"/>. Only the disk's threads <see cref="PauseAppends"/> and
+/// <see cref="KeepSegments"/>, and the operations that change the list check that they have.</para>
 /// </summary>
 internal sealed class SegmentSet : ISegmentsOwner
 {
+    private readonly LogLocks _locks = new();
     private volatile ILogHome _home;
     private volatile SegmentStore _store;
     private LogSegment[] _array;
@@ -22,7 +25,7 @@ internal sealed class SegmentSet : ISegmentsOwner
         ILogHome home, TopicPartition partition, Guid topicId, SegmentStore store, LogConfig config, LoadedLog loaded)
     {
         (_home, _store, _config, Partition, TopicId) = (home, store, config, partition, topicId);
-        (_array, Epochs) = (loaded.Segments, loaded.Epochs);
+        (_array, Epochs) = ([.. loaded.Segments], loaded.Epochs);
         Offsets = new LogOffsets(loaded.LogStartOffset, loaded.LogEndOffset);
         Compaction = new CompactionState(
             Offsets, NotedCleanedOffset, home.Checkpoints?.TombstoneOffsets[partition] ?? 0);
@@ -30,10 +33,6 @@ internal sealed class SegmentSet : ISegmentsOwner
         Array.ForEach(Array.FindAll(_array, segment => segment.IsDamaged), Damage.NoteFoundAtStart);
         store.OnTruncated = ReportTruncated;
     }
-
-    public Lock Lock { get; } = new();
-
-    public Lock ShapeLock { get; } = new();
 
     public TopicPartition Partition { get; }
 
@@ -53,16 +52,8 @@ internal sealed class SegmentSet : ISegmentsOwner
 
     public LogConfig Config => Volatile.Read(ref _config);
 
-    /// <summary>The segments from the oldest to the active one. The array is replaced as a whole.</summary>
-    public LogSegment[] Segments
-    {
-        get => Volatile.Read(ref _array);
-        set
-        {
-            Invariant.Check(Lock.IsHeldByCurrentThread, "segments are replaced under the log's lock");
-            Volatile.Write(ref _array, value);
-        }
-    }
+    /// <summary>The segments from the oldest to the active one. Callers get the list of one moment.</summary>
+    public ImmutableArray<LogSegment> Segments => ImmutableCollectionsMarshal.AsImmutableArray(Volatile.Read(ref _array));
 
     public string DirectoryPath => _store.Directory;
 
@@ -89,12 +80,8 @@ internal sealed class SegmentSet : ISegmentsOwner
 
     public bool IsUsable => !IsClosed && !_home.IsOffline;
 
-    /// <summary>Whether a roll holds the lock while it syncs.</summary>
-    public bool IsRolling
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    }
+    /// <summary>Whether a thread of the disk works on the log's end, so that no append may go to memory.</summary>
+    public bool AreAppendsPaused => _locks.AreAppendsPaused;
 
     /// <summary>Whether a segment was made or removed since the log's folder was last synced.</summary>
     public bool HasUnsyncedNames { get; set; }
@@ -158,9 +145,11 @@ internal sealed class SegmentSet : ISegmentsOwner
     }
 
     /// <summary>The log goes on in the files of another directory. The caller holds both locks.</summary>
-    public void MoveTo(ILogHome home, SegmentStore store, LogSegment[] segments)
+    public void MoveTo(ILogHome home, SegmentStore store, ImmutableArray<LogSegment> segments)
     {
-        (_home, _store, Segments) = (home, store, segments);
+        using var memory = InMemory();
+        (_home, _store) = (home, store);
+        Replace(.., segments.AsSpan());
         store.OnTruncated = ReportTruncated;
         HasUnsyncedNames = false;
         Epochs.MarkDirty();
@@ -168,6 +157,40 @@ internal sealed class SegmentSet : ISegmentsOwner
 
     /// <summary>Returns once a crash cannot bring back a start below the offset.</summary>
     public void RaiseNotedStart(long offset) => _home.Checkpoints?.WriteLogStarts([(this, offset)]);
+
+    /// <summary>Guards producers, offsets and epochs until the scope ends. Nothing in it waits for the disk.</summary>
+    public LogLocks.MemoryScope InMemory() => _locks.InMemory();
+
+    /// <summary>Keeps the log's end where it is until the scope ends. Commits and reads go on.</summary>
+    public LogLocks.Pause PauseAppends()
+    {
+        _store.BeforeLock();
+        return _locks.PauseAppends();
+    }
+
+    /// <summary>Lets nobody else remove or replace a segment until the scope ends. Appends and rolls go on.</summary>
+    public Lock.Scope KeepSegments()
+    {
+        _store.BeforeLock();
+        return _locks.KeepSegments();
+    }
+
+    /// <summary>Makes a new segment the active one. Its name is synced with the next commit.</summary>
+    public void Roll(LogSegment next)
+    {
+        Invariant.Check(_locks.HasPausedAppends, "no append runs beside a roll");
+        using var memory = InMemory();
+        Volatile.Write(ref _array, [.. _array, next]);
+        HasUnsyncedNames = true;
+    }
+
+    /// <summary>Puts segments, or none, in the place of a range of others. The caller removes the old files.</summary>
+    public void Replace(Range range, params ReadOnlySpan<LogSegment> segments)
+    {
+        Invariant.Check(_locks.KeepsSegments && _locks.HasPausedAppends, "segments are replaced under both locks");
+        using var memory = InMemory();
+        Volatile.Write(ref _array, [.. _array[..range.Start], .. segments, .. _array[range.End..]]);
+    }
 
     public void ReleaseFiles()
     {
@@ -181,7 +204,7 @@ internal sealed class SegmentSet : ISegmentsOwner
     // A full disk does not: an action takes the space it needs before it changes anything, so the caller may try again.
     public void RunLocked(Action action) => RunBesideAppends(() =>
     {
-        lock (Lock)
+        using (PauseAppends())
         {
             ThrowIfUnusable();
             action();
@@ -193,7 +216,7 @@ internal sealed class SegmentSet : ISegmentsOwner
     {
         try
         {
-            lock (ShapeLock)
+            using (KeepSegments())
             {
                 ThrowIfUnusable();
                 action();
@@ -207,9 +230,9 @@ internal sealed class SegmentSet : ISegmentsOwner
     }
 
     // A cut shortens the file before readers see the new segments: what they met meanwhile is no damage.
-    public bool IsUncutSince(LogSegment[] segments) => !IsBeingCut && segments == Segments;
+    public bool IsUncutSince(ImmutableArray<LogSegment> segments) => !IsBeingCut && segments == Segments;
 
-    public SegmentView ViewOf(LogSegment[] segments, int index) =>
+    public SegmentView ViewOf(ImmutableArray<LogSegment> segments, int index) =>
         new(segments[index], isSealed: index < segments.Length - 1, Epochs, Damage.Others.HaveCopies, NowMs);
 
     /// <summary>Checks the indexes of a segment before its first use. The caller holds its file.</summary>
@@ -220,6 +243,7 @@ internal sealed class SegmentSet : ISegmentsOwner
             return;
         }
 
+        _store.BeforeLock();
         SegmentReadying.MakeReady(segment, Config.IndexIntervalBytes, _store.Logger);
         if (segment.IsDamaged)
         {
@@ -238,7 +262,7 @@ internal sealed class SegmentSet : ISegmentsOwner
             }
         }
 
-        lock (Lock)
+        using (InMemory())
         {
             return (segment.MaxTimestampMs, segment.MaxTimestampOffset);
         }
@@ -279,12 +303,12 @@ internal sealed class SegmentSet : ISegmentsOwner
     /// <exception cref="DiskException">The disk failed.</exception>
     public void ListSegments()
     {
-        lock (ShapeLock)
+        using (KeepSegments())
         {
             var segments = Segments;
             var isNeeded = MayHaveGaps
                 || Config.RetentionBytes >= 0
-                || Array.Exists(segments, segment => segment.Transactions.Checksum != 0);
+                || segments.Any(segment => segment.Transactions.Checksum != 0);
             // Of a damaged log the list from before is the true one.
             if (isNeeded && IsUsable && Damage.Offset is null)
             {
@@ -302,7 +326,7 @@ internal sealed class SegmentSet : ISegmentsOwner
         }
     }
 
-    public void ReportIfUnreadable(LogSegment[] segments, LogSegment segment, DiskException failure)
+    public void ReportIfUnreadable(ImmutableArray<LogSegment> segments, LogSegment segment, DiskException failure)
     {
         if (failure.IsUnreadable && IsUsable && IsUncutSince(segments))
         {
@@ -339,7 +363,7 @@ internal sealed class SegmentSet : ISegmentsOwner
 
     private void ReportTruncated(SegmentFile file, int foundBytes)
     {
-        if (Array.FindLast(Segments, segment => segment.Log == file) is { } truncated)
+        if (Segments.LastOrDefault(segment => segment.Log == file) is { } truncated)
         {
             Damage.ReportTruncated(truncated, foundBytes);
         }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -16,7 +17,7 @@ internal sealed class TimeSearch(SegmentSet set, LogReader reader)
         OfOneState(segments => FindTimestamp(segments, timestampMs, Math.Max(firstOffset, set.LogStartOffset)));
 
     // A batch may begin before the log's start: of its records only those from firstOffset on count.
-    private TimestampedOffset FindTimestamp(LogSegment[] segments, long timestampMs, long firstOffset)
+    private TimestampedOffset FindTimestamp(ImmutableArray<LogSegment> segments, long timestampMs, long firstOffset)
     {
         long start = set.LogStartOffset;
         foreach (LogSegment segment in segments)
@@ -49,11 +50,11 @@ internal sealed class TimeSearch(SegmentSet set, LogReader reader)
     public long MaxTimestampMs => OfOneState(segments => segments.Max(segment => set.MaxTimestampOf(segment).TimestampMs));
 
     // A segment that is removed or replaced while it is looked at gives no answer, or a wrong one.
-    private T OfOneState<T>(Func<LogSegment[], T> question)
+    private T OfOneState<T>(Func<ImmutableArray<LogSegment>, T> question)
     {
         while (true)
         {
-            LogSegment[] segments = set.Segments;
+            var segments = set.Segments;
             try
             {
                 T answer = question(segments);

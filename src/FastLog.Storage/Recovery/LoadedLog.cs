@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>What is known of a log before it is opened.</summary>
@@ -30,7 +32,7 @@ internal readonly record struct LoadRequest(
 /// <summary>A log as it was found and put right; everything in it is synced.</summary>
 internal sealed class LoadedLog
 {
-    public required LogSegment[] Segments { get; init; }
+    public required ImmutableArray<LogSegment> Segments { get; init; }
 
     public required LeaderEpochCache Epochs { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Records;
 using FastLog.Storage.Recovery;
 using Microsoft.Extensions.Logging;
@@ -356,7 +357,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
         end = _segments[^1].NextOffset;
         long start = Math.Max(request.LogStartOffset, _segments[0].BaseOffset);
         _epochs.Finish(_segments, start, MayHaveGaps);
-        LogSegment[] segments = [.. _segments];
+        ImmutableArray<LogSegment> segments = [.. _segments];
         // The replay removes snapshots beyond the end, and they must stay away when the log gets there again.
         _isChanged |= names.Any(name => SegmentNames.TryParse(name, SegmentNames.Snapshot, out long offset) && offset > end);
         var replay = new ProducerReplay(store, names, segments, start, MayHaveGaps, MakeReady);
@@ -396,7 +397,7 @@ internal sealed class LogLoader(SegmentStore store, TopicPartition partition, Lo
     private void StartEmptyAt(long offset)
     {
         // Out of the list first: if the disk fails here, what is in it is let go of once more.
-        LogSegment[] old = [.. _segments];
+        ImmutableArray<LogSegment> old = [.. _segments];
         _segments.Clear();
         foreach (LogSegment segment in old)
             segment.Log.Retire();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using FastLog.Records;
 
 namespace FastLog.Storage;
@@ -191,7 +192,7 @@ public sealed class LogScrub
     }
 
     // A step that found no batch stands behind the segment's last one.
-    private ScrubStep Ended(in ScrubStep step, LogSegment[] segments, in SegmentView view)
+    private ScrubStep Ended(in ScrubStep step, ImmutableArray<LogSegment> segments, in SegmentView view)
     {
         if (step.SizeInBytes > 0)
         {

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -10,8 +12,8 @@ namespace FastLog.Storage;
 internal sealed class MarkerSearch(SegmentSet set, LogProducers producers, DamagedRange lost)
 {
     private readonly ProducerReplay _replay = producers.NewReplay(set.Segments);
-    private readonly LogSegment[] _segments =
-        Array.FindAll(set.Segments, segment => segment.NextOffset > lost.FirstOffset);
+    private readonly ImmutableArray<LogSegment> _segments =
+        set.Segments.RemoveAll(segment => segment.NextOffset <= lost.FirstOffset);
 
     /// <summary>The markers, in no order.</summary>
     public List<LostMarker> Markers { get; } = [];
@@ -26,7 +28,7 @@ internal sealed class MarkerSearch(SegmentSet set, LogProducers producers, Damag
     /// <summary>Searches under the shape lock, which keeps the segments from being replaced.</summary>
     public static MarkerSearch Run(SegmentSet set, LogProducers producers, DamagedRange lost)
     {
-        lock (set.ShapeLock)
+        using (set.KeepSegments())
         {
             return set.IsUsable
                 ? new MarkerSearch(set, producers, lost).Search()
@@ -132,7 +134,7 @@ internal sealed class MarkerSearch(SegmentSet set, LogProducers producers, Damag
             return;
         }
 
-        var areAbortsKnown = set.Damage.UnreplayedOffset is null && Array.TrueForAll(_segments, HasWholeIndex);
+        var areAbortsKnown = set.Damage.UnreplayedOffset is null && _segments.All(HasWholeIndex);
         var taken = Markers.Select(marker => marker.Offset).ToHashSet();
         var offset = lost.FirstOffset;
         foreach (var transaction in open

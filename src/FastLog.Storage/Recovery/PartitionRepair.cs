@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -24,7 +25,7 @@ public sealed class PartitionRepair
 
     private SegmentStore Store => _set.Store;
 
-    private LogSegment[] Segments => _set.Segments;
+    private ImmutableArray<LogSegment> Segments => _set.Segments;
 
     /// <summary>
     /// The damaged ranges, in their order. Reads each segment in which damage was met since the last call, and forgets
@@ -78,7 +79,7 @@ public sealed class PartitionRepair
             {
                 var hole = CreateHole(offset, index: 0);
                 Damage.NoteFoundAtStart(hole);
-                _set.Segments = [hole, .. Segments[1..]];
+                _set.Replace(..1, hole);
                 Store.Remove(first, delayMs: 0);
                 Store.SyncDirectory();
                 isWidened = true;
@@ -128,6 +129,8 @@ public sealed class PartitionRepair
             var wasMarked = Store.TruncationMarker(segment.BaseOffset).Exists;
             var isApplied = patched.TryReplace(_set.ViewOf(segments, index), cancellation);
 
+            // The new segment may have aborts that were lost.
+            _set.RunBesideAppends(_producers.LoadAborts);
             // Reads the new segment back.
             SurveyNoted(cancellation);
             if (wasMarked && Damage.Ranges.Any(range => range.SegmentOffset == segment.BaseOffset))
@@ -308,7 +311,7 @@ public sealed class PartitionRepair
         }
 
         Damage.NoteFoundAtStart(hole);
-        _set.Segments = [.. Segments[..index], segment.EndingAt(offset), hole, .. Segments[(index + 1)..]];
+        _set.Replace(index..(index + 1), segment.EndingAt(offset), hole);
     });
 
     // Placeholders from an offset to the end of a sealed segment.

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>
@@ -13,7 +15,7 @@ namespace FastLog.Storage;
 internal sealed class ProducerReplay(
     SegmentStore store,
     IEnumerable<string> names,
-    LogSegment[] segments,
+    ImmutableArray<LogSegment> segments,
     long logStartOffset,
     bool mayHaveGaps,
     Action<LogSegment> makeReady)
@@ -52,7 +54,7 @@ internal sealed class ProducerReplay(
         table.Undecided.KnownFrom = from;
 
         // What the newest snapshot knows may be more than the batches before it still tell: two walks, not one.
-        var older = Array.FindAll(segments, one => one.BaseOffset < from && unindexed.Contains(one.BaseOffset));
+        var older = segments.RemoveAll(one => one.BaseOffset >= from || !unindexed.Contains(one.BaseOffset));
         if (older.Length > 0)
         {
             Walk(older[0].BaseOffset, older[^1].NextOffset, (segment, _) => unindexed.Contains(segment.BaseOffset)

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -26,13 +27,14 @@ internal sealed class DelayedRemoval : IDisposable
     private bool _isTicking;
     private bool _isAtWork;
 
-    public DelayedRemoval(IFileSystem files, TimeProvider time, ILogger logger, Func<bool> isDiskFull)
+    public DelayedRemoval(
+        DiskExecutor disk, IFileSystem files, TimeProvider time, ILogger logger, Func<bool> isDiskFull)
     {
         _files = files;
         _time = time;
         _logger = logger;
         _isDiskFull = isDiskFull;
-        _timer = time.CreateTimer(_ => OnTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => OnTick(disk), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public void Add(string path, long delayMs)
@@ -86,11 +88,15 @@ internal sealed class DelayedRemoval : IDisposable
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    // Thousands of folders take many periods, and each tick would tie up one more thread of the pool.
-    private void OnTick()
+    // Thousands of folders take many periods, and each tick would tie up one more thread of the disk.
+    private void OnTick(DiskExecutor disk)
     {
-        if (Interlocked.Exchange(ref _isAtWork, true))
-            return;
+        if (!Interlocked.Exchange(ref _isAtWork, true))
+            _ = disk.RunAsync(DiskClass.Maintenance, RemoveShare);
+    }
+
+    private void RemoveShare()
+    {
         try
         {
             RemoveDue(CountShareOfTick());

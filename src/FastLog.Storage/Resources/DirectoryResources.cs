@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Storage.Flushing;
 using FastLog.Storage.Gathering;
 using Microsoft.Extensions.Logging;
@@ -8,19 +9,21 @@ namespace FastLog.Storage;
 internal sealed class DirectoryResources
 {
     public DirectoryResources(
-        string path,
+        DiskExecutor disk,
         LogDirectoryOptions options,
         IFileSystem files,
         TimeProvider time,
         ILogger logger,
         Func<bool> isOffline)
     {
-        (Options, Files, Time, Logger) = (options, files, time, logger);
+        (Disk, Options, Files, Time, Logger) = (disk, options, files, time, logger);
         ProducerIdExpirationMs = options.ProducerIdExpirationMs;
         IndexCache = new IndexCache(options.IndexCacheBytes);
         TailCache = options.AppendBufferBytes >= TailCache.ChunkBytes ? new TailCache(options) : null;
-        Space = new DirectorySpace(path, this, isOffline);
+        Space = new DirectorySpace(disk.Path, this, isOffline);
     }
+
+    public DiskExecutor Disk { get; }
 
     public LogDirectoryOptions Options { get; }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -15,16 +16,20 @@ public sealed class DirectorySpace
     private (long? AtMs, long RefusalsCount) _reported;
     private long _refusalsCount;
     private long _fullMs;
+    private volatile StrongBox<DiskSpace>? _measured;
 
     internal DirectorySpace(string path, DirectoryResources resources, Func<bool> isOffline)
     {
         (_path, _resources, _isOffline) = (path, resources, isOffline);
-        Removal = new DelayedRemoval(resources.Files, resources.Time, resources.Logger, () => IsFull);
+        Removal = new DelayedRemoval(resources.Disk, resources.Files, resources.Time, resources.Logger, () => IsFull);
         Reserve = new SpaceReserve(resources.Files, path, resources.Options.SpaceReserveBytes, resources.Logger);
     }
 
     /// <summary>How often a write was refused for lack of space.</summary>
     public long RefusalsCount => Volatile.Read(ref _refusalsCount);
+
+    /// <summary>What <see cref="Measure"/> last found, for threads that must not wait for the disk.</summary>
+    internal DiskSpace? LastMeasured => _measured?.Value;
 
     internal SpaceReserve Reserve { get; }
 
@@ -37,7 +42,7 @@ public sealed class DirectorySpace
 
     /// <summary>Size and free space of the file system that the directory lies in.</summary>
     /// <exception cref="DiskException">The disk does not say; the directory stays as it is.</exception>
-    public DiskSpace Measure() => _resources.Files.SpaceOf(_path);
+    public DiskSpace Measure() => (_measured = new(_resources.Files.SpaceOf(_path))).Value;
 
     /// <summary>Fills the reserve again as far as there is room. Producers are refused until it is whole.</summary>
     public void KeepReserve()

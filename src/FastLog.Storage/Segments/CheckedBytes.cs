@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 
 namespace FastLog.Storage;
 
@@ -12,13 +13,13 @@ public sealed class CheckedBytes : IDisposable
     private static long _heldBytes;
 
     private readonly ISegmentsOwner _owner;
-    private readonly LogSegment[] _segments;
+    private readonly ImmutableArray<LogSegment> _segments;
     private SegmentFile? _file;
     private byte[]? _buffer;
     private int _position;
     private int _length;
 
-    internal CheckedBytes(ISegmentsOwner owner, LogSegment[] segments) => (_owner, _segments) = (owner, segments);
+    internal CheckedBytes(ISegmentsOwner owner, ImmutableArray<LogSegment> segments) => (_owner, _segments) = (owner, segments);
 
     /// <summary>The bytes of a later read of the same log; empty unless all of them are here.</summary>
     public ReadOnlyMemory<byte> Of(in ReadResult read) =>

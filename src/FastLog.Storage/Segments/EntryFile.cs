@@ -1,20 +1,21 @@
+using FastLog.Platform;
 using FastLog.Records;
 
 namespace FastLog.Storage;
 
 /// <summary>
 /// A file of fixed-size entries in rising order, the ground of both indexes. The newest entries wait in a small buffer
-/// until it is full, so an append costs no system call and the tail is looked up in memory; older ones are read through
-/// the directory's <see cref="IndexCache"/>. Safe for one writer and many readers: each call takes the
-/// file's own lock.
+/// until the writer stores them, so an append costs no system call and the tail is looked up in memory; older ones are
+/// read through the directory's <see cref="IndexCache"/>. Safe for one writer and many readers. Appends and reads from
+/// memory take only the buffer's lock, which is never held across a call to the disk.
 /// </summary>
 internal abstract class EntryFile
 {
     private const int BufferBytes = 4096;
-    private const int GatheredBytesMax = 512 * 1024;
     private const int EntrySizeBytesMax = 16;
 
-    private readonly Lock _lock = new();
+    private readonly Lock _fileLock = new();
+    private readonly Lock _bufferLock = new();
     private readonly IFile _file;
     private readonly IndexCache _cache;
     private readonly int _entrySize;
@@ -43,7 +44,7 @@ internal abstract class EntryFile
     {
         get
         {
-            lock (_lock)
+            lock (ReadLock)
                 return CountLocked();
         }
     }
@@ -53,32 +54,30 @@ internal abstract class EntryFile
     {
         get
         {
-            lock (_lock)
+            lock (_bufferLock)
                 return _buffer is not null;
         }
     }
 
-    /// <summary>Until the next <see cref="StoreGathered"/>, a full buffer grows and is not written.</summary>
-    public bool IsGathering { get; set; }
+    /// <summary>Whether the buffer is worth a write.</summary>
+    public bool HasManyBuffered => _buffered * _entrySize >= BufferBytes / 2;
+
+    // The number of stored entries changes under both locks, so either one keeps it.
+    private Lock ReadLock => DiskAccess.IsMemoryOnly ? _bufferLock : _fileLock;
+
+    /// <summary>The file was just made, so nobody need open it to count its entries.</summary>
+    public void NoteEmpty() => _stored = 0;
 
     public bool IsFull(int sizeBytesMax) => (Count + 1L) * _entrySize > sizeBytesMax;
 
     protected void Append(ReadOnlySpan<byte> entry)
     {
-        lock (_lock)
+        lock (_bufferLock)
         {
-            _ = CountLocked();
             _buffer ??= new byte[BufferBytes / _entrySize * _entrySize];
             if ((_buffered + 1) * _entrySize > _buffer.Length)
             {
-                if (IsGathering && _buffer.Length < GatheredBytesMax)
-                {
-                    Array.Resize(ref _buffer, 2 * _buffer.Length);
-                }
-                else
-                {
-                    StoreBuffer();
-                }
+                Array.Resize(ref _buffer, 2 * _buffer.Length);
             }
 
             entry.CopyTo(_buffer.AsSpan(_buffered * _entrySize, _entrySize));
@@ -89,14 +88,14 @@ internal abstract class EntryFile
     /// <summary>Reads one entry.</summary>
     protected void Read(int index, Span<byte> entry)
     {
-        lock (_lock)
+        lock (ReadLock)
             ReadLocked(index, entry);
     }
 
     /// <summary>The last entry at or below, by binary search; -1 when there is none.</summary>
     protected int Floor<TProbe>(in TProbe probe, Span<byte> entry) where TProbe : struct, IProbe, allows ref struct
     {
-        lock (_lock)
+        lock (ReadLock)
         {
             int low = 0;
             int high = CountLocked() - 1;
@@ -125,21 +124,19 @@ internal abstract class EntryFile
     public void Clear() => Truncate(0);
 
     /// <summary>Keeps the first entries only.</summary>
-    public void Truncate(int count)
+    public virtual void Truncate(int count)
     {
-        lock (_lock)
+        lock (_fileLock)
         {
             _ = CountLocked();
-            if (count >= _stored)
+            lock (_bufferLock)
             {
-                _buffered = Math.Min(_buffered, count - _stored);
-            }
-            else
-            {
-                ForgetPages();
-                _buffered = 0;
-                _stored = count;
-                _cacheKey = _cache.NewKey();
+                _buffered = Math.Clamp(count - _stored, 0, _buffered);
+                if (count < _stored)
+                {
+                    ForgetPages();
+                    (_stored, _cacheKey) = (count, _cache.NewKey());
+                }
             }
             if (_file.Length != (long)_stored * _entrySize)
                 _file.Truncate((long)_stored * _entrySize);
@@ -149,19 +146,20 @@ internal abstract class EntryFile
     /// <summary>Hands the buffered entries to the file; with <paramref name="releaseBuffer"/> none will follow soon.</summary>
     public void Store(bool releaseBuffer)
     {
-        lock (_lock)
+        lock (_fileLock)
         {
-            StoreBuffer();
-            if (releaseBuffer)
-                _buffer = null;
+            // The buffer is emptied only after the write: a full disk leaves both as they were.
+            if (_buffered > 0)
+                _file.Write((long)(CountLocked() - _buffered) * _entrySize, _buffer.AsSpan(0, _buffered * _entrySize));
+            lock (_bufferLock)
+                (_stored, _buffered, _buffer) = (_stored + _buffered, 0, releaseBuffer ? null : _buffer);
         }
     }
 
     /// <summary>Hands the buffered entries to the file if they are many. For the writer.</summary>
-    public void StoreGathered()
+    public void StoreIfMany()
     {
-        IsGathering = false;
-        if (_buffered * _entrySize >= BufferBytes / 2)
+        if (HasManyBuffered)
         {
             Store(releaseBuffer: false);
         }
@@ -178,7 +176,8 @@ internal abstract class EntryFile
         Invariant.Check(index >= 0 && index < CountLocked(), "an index entry is read that exists");
         if (index >= _stored)
         {
-            _buffer.AsSpan((index - _stored) * _entrySize, _entrySize).CopyTo(entry);
+            lock (_bufferLock)
+                _buffer.AsSpan((index - _stored) * _entrySize, _entrySize).CopyTo(entry);
             return;
         }
         _cache.Read(_file, _cacheKey, (long)_stored * _entrySize, (long)index * _entrySize, entry[.._entrySize]);
@@ -190,16 +189,6 @@ internal abstract class EntryFile
         if (_stored < 0)
             _stored = checked((int)(_file.Length / _entrySize));
         return _stored + _buffered;
-    }
-
-    // The buffer is emptied only after the write: a full disk leaves both as they were.
-    private void StoreBuffer()
-    {
-        if (_buffered == 0)
-            return;
-        _file.Write((long)_stored * _entrySize, _buffer.AsSpan(0, _buffered * _entrySize));
-        _stored += _buffered;
-        _buffered = 0;
     }
 
     private readonly struct ByNotZero : IProbe

@@ -249,6 +249,7 @@ internal sealed class LazyFile(SegmentFile owner, string suffix) : IFile
 
     private IFile? Open()
     {
+        owner.BeforeLock();
         lock (owner.OpenLock)
         {
             if (_file is not null || owner.IsRetired)

@@ -65,7 +65,7 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
             }
             catch (DiskException undo)
             {
-                throw new DiskException("ftruncate", undo.Path, DiskException.InputOutputError, undo);
+                throw undo.AsFinal();
             }
 
             throw;
@@ -74,19 +74,16 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
     /// <summary>Like <see cref="Write"/>, but to memory; false when there is no room for that.</summary>
     public bool TryGather(
-        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers, long segmentBytes)
-    {
-        segment.Index.IsGathering = segment.TimeIndex.IsGathering = true;
-        return file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, segmentBytes);
-    }
+        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers, long segmentBytes) =>
+        file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, segmentBytes);
 
-    /// <summary>Writes the index entries that gathered appends have left in memory, if they are many.</summary>
-    public void StoreGatheredEntries()
+    /// <summary>Writes the index entries that appends have left in memory, if they are many.</summary>
+    public void StoreManyEntries()
     {
         try
         {
-            segment.Index.StoreGathered();
-            segment.TimeIndex.StoreGathered();
+            segment.Index.StoreIfMany();
+            segment.TimeIndex.StoreIfMany();
         }
         catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
         {
@@ -110,6 +107,28 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
     /// <summary>Counts one batch in: timestamps, and the indexes when enough bytes went by.</summary>
     public void Account(in RecordBatchHeader header, int position, int indexIntervalBytes, bool indexesFit = true)
     {
+        AccountInMemory(header, position, indexIntervalBytes, indexesFit && TryPrepareIndexes());
+        StoreManyEntries();
+    }
+
+    /// <summary>Reads what the next index entries depend on. Entries are a help and not the truth, so an index whose
+    /// file cannot be opened only gets sparser.</summary>
+    public bool TryPrepareIndexes()
+    {
+        try
+        {
+            _ = segment.TimeIndex.LastTimestampMs;
+            return true;
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The part of <see cref="Account"/> that needs no disk, after <see cref="TryPrepareIndexes"/>.</summary>
+    public void AccountInMemory(in RecordBatchHeader header, int position, int indexIntervalBytes, bool indexesFit)
+    {
         if (position == 0)
         {
             segment.FirstTimestampMs = header.MaxTimestamp;
@@ -122,7 +141,8 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
         if (BytesSinceIndexEntry > indexIntervalBytes && indexesFit)
         {
-            AppendIndexEntries(header.LastOffset, position);
+            segment.Index.Append(header.LastOffset, position);
+            AppendTimeEntry();
             BytesSinceIndexEntry = 0;
         }
 
@@ -230,19 +250,6 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
             _uncachedBytes = endPosition;
             segment.Verified.NoteUncached(endPosition);
             segment.Log.Dispose();
-        }
-    }
-
-    // Entries are a help, not the truth: when the disk is full or the file is refused, the index only gets sparser.
-    private void AppendIndexEntries(long lastOffset, int position)
-    {
-        try
-        {
-            segment.Index.Append(lastOffset, position);
-            AppendTimeEntry();
-        }
-        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
-        {
         }
     }
 

@@ -1,12 +1,14 @@
+using System.Collections.Immutable;
+
 namespace FastLog.Storage;
 
 /// <summary>Finds the segment of an offset among those of a log.</summary>
 internal static class SegmentArrayExtensions
 {
     /// <summary>The last segment whose base is at or below the offset; the first one for offsets below all.</summary>
-    public static LogSegment Floor(this LogSegment[] segments, long offset) => segments[segments.FloorIndex(offset)];
+    public static LogSegment Floor(this ImmutableArray<LogSegment> segments, long offset) => segments[segments.FloorIndex(offset)];
 
-    public static int FloorIndex(this LogSegment[] segments, long offset)
+    public static int FloorIndex(this ImmutableArray<LogSegment> segments, long offset)
     {
         var (low, high) = (0, segments.Length - 1);
         while (low < high)

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Records;
 using FastLog.Storage.Gathering;
 
@@ -55,6 +56,9 @@ public sealed class SegmentFile : IDisposable
     /// <inheritdoc cref="GatheringFile.UncachedEnd"/>
     internal long UncachedEnd => _records.UncachedEnd;
 
+    /// <summary>The threads that may wait for these files.</summary>
+    internal DiskExecutor Disk => _store.Resources.Disk;
+
     internal OffsetIndex Index { get; }
 
     internal TimeIndex TimeIndex { get; }
@@ -90,7 +94,10 @@ public sealed class SegmentFile : IDisposable
             if (seen == 0)
                 return false;
             if (seen < 0)
+            {
+                BeforeLock();
                 wait.SpinOnce();
+            }
             else if (Interlocked.CompareExchange(ref _references, seen + 1, seen) == seen)
                 break;
         }
@@ -118,6 +125,18 @@ public sealed class SegmentFile : IDisposable
     /// <summary>Gives one reference back. Exactly once per reference.</summary>
     public void Dispose()
     {
+        if (!Release())
+            return;
+        // Closing a deleted file frees its blocks, which waits for the disk.
+        if (Disk.IsCurrent)
+            CloseFiles();
+        else
+            _ = Disk.RunAsync(DiskClass.Maintenance, CloseFiles);
+    }
+
+    /// <returns>Whether that was the last reference.</returns>
+    private bool Release()
+    {
         SpinWait wait = default;
         while (true)
         {
@@ -126,11 +145,7 @@ public sealed class SegmentFile : IDisposable
             if (seen < 0)
                 wait.SpinOnce();
             else if (Interlocked.CompareExchange(ref _references, seen - 1, seen) == seen)
-            {
-                if (seen == 1)
-                    CloseFiles();
-                return;
-            }
+                return seen == 1;
         }
     }
 
@@ -139,7 +154,8 @@ public sealed class SegmentFile : IDisposable
     {
         lock (OpenLock)
             Volatile.Write(ref _isRetired, true);
-        Dispose();
+        if (Release())
+            CloseFiles();
     }
 
     /// <summary>
@@ -189,6 +205,8 @@ public sealed class SegmentFile : IDisposable
             return _store.ReplaceIndex(file.Path, refusal);
         }
     }
+
+    internal void BeforeLock() => _store.BeforeLock();
 
     internal void NoteOpened() => _store.OpenFiles.NoteOpened(this);
 

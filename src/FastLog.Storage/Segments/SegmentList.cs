@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 
@@ -45,7 +46,7 @@ internal sealed class SegmentList(SegmentStore store)
     }
 
     /// <summary>Writes if the file says otherwise. A full disk keeps the one before, which is still true.</summary>
-    public void TryWrite(LogSegment[] segments, long cleanedOffset)
+    public void TryWrite(ImmutableArray<LogSegment> segments, long cleanedOffset)
     {
         List<string> lines = [];
         foreach (var segment in segments)

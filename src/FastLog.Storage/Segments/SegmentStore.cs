@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Storage;
@@ -61,6 +62,8 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
         }
         if (nameEnd.Length == 0)
             made[1..].ForEach(index => index.Dispose());
+        segment.Index.NoteEmpty();
+        segment.TimeIndex.NoteEmpty();
         segment.Appender.Publish(baseOffset, 0);
         segment.IsReady = true;
         return segment;
@@ -113,6 +116,9 @@ internal sealed class SegmentStore(DirectoryResources resources, string director
 
     /// <summary>The snapshot of the producers below an offset.</summary>
     public SideFile Snapshot(long offset) => new(Files, PathOf(offset, SegmentNames.Snapshot));
+
+    /// <summary>The caller is about to take a lock whose holder may wait for the disk.</summary>
+    public void BeforeLock() => DiskAccess.BeforeWait(resources.Disk, "a lock", _directory);
 
     public void SyncDirectory() => Files.SyncDirectory(_directory);
 

@@ -11,6 +11,11 @@ internal sealed class TimeIndex(IFile file, IndexCache cache, long baseOffset)
 {
     public const int EntrySizeBytes = 12;
 
+    private long? _lastTimestampMs;
+
+    /// <summary>The timestamp of <see cref="Last"/>, for the writer. Only the first call may read the file.</summary>
+    public long LastTimestampMs => _lastTimestampMs ??= Last.TimestampMs;
+
     /// <summary>The last entry; (-1, base offset) when there is none.</summary>
     public (long TimestampMs, long Offset) Last => Count is var count && count > 0 ? this[count - 1] : (-1, baseOffset);
 
@@ -28,12 +33,19 @@ internal sealed class TimeIndex(IFile file, IndexCache cache, long baseOffset)
     /// <summary>Appends unless the timestamp is not larger than the last one.</summary>
     public void AppendIfLarger(long timestampMs, long offset)
     {
-        if (timestampMs <= Last.TimestampMs)
+        if (timestampMs <= LastTimestampMs)
             return;
         Span<byte> entry = stackalloc byte[EntrySizeBytes];
         BinaryPrimitives.WriteInt64BigEndian(entry, timestampMs);
         BinaryPrimitives.WriteUInt32BigEndian(entry[8..], checked((uint)(offset - baseOffset)));
         Append(entry);
+        _lastTimestampMs = timestampMs;
+    }
+
+    public override void Truncate(int count)
+    {
+        _lastTimestampMs = null;
+        base.Truncate(count);
     }
 
     /// <summary>An entry before whose batch no record has a timestamp at or beyond the given one.</summary>

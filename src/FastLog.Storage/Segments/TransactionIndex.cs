@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
+using FastLog.Records;
 
 namespace FastLog.Storage;
 
@@ -18,6 +19,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     private int _stored;
     private bool _isLookedUp;
     private bool _isDirty;
+    private volatile bool _isKnownEmpty;
     private long _checksum;
 
     private string Path => owner.PathOf(SegmentNames.TransactionIndex);
@@ -39,16 +41,33 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     {
         lock (_lock)
         {
-            _waiting.Add(entry);
-            _checksum += ChecksumOf(entry);
-            try
-            {
-                StoreWaiting();
-            }
-            catch (DiskException failure) when (failure.IsOutOfSpace)
-            {
-                // Tried again with the next entry, and before the segment is sealed or closed.
-            }
+            Add(entry);
+            TryStore();
+        }
+    }
+
+    /// <summary>Keeps others out of the index until the scope ends, so that <see cref="Add"/> need not wait.</summary>
+    public Lock.Scope Hold() => _lock.EnterScope();
+
+    /// <summary>Like <see cref="Append"/>, but the entry stays in memory. The caller holds the index.</summary>
+    public void Add(in AbortedTransactionEntry entry)
+    {
+        Invariant.Check(_lock.IsHeldByCurrentThread, "an abort is added by the holder of its index");
+        _isKnownEmpty = false;
+        _waiting.Add(entry);
+        _checksum += ChecksumOf(entry);
+    }
+
+    /// <summary>Hands waiting entries to the file, unless the disk is full or the file is refused.</summary>
+    public void TryStore()
+    {
+        try
+        {
+            Store();
+        }
+        catch (DiskException failure) when (failure.IsOutOfSpace || failure.IsRefused)
+        {
+            // Tried again with the next entry, and before the segment is sealed or closed.
         }
     }
 
@@ -56,9 +75,17 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     /// <returns>True when no later segment can hold another one.</returns>
     public bool Collect(long fromOffset, long upperBoundOffset, List<AbortedTransactionEntry> found)
     {
-        lock (_lock)
+        if (_isKnownEmpty)
+            return false;
+        if (!_lock.TryEnter())
+        {
+            store.BeforeLock();
+            _lock.Enter();
+        }
+        try
         {
             int count = CountStored();
+            _isKnownEmpty = count + _waiting.Count == 0;
             Span<byte> bytes = stackalloc byte[EntriesPerRead * AbortedTransactionEntry.SizeBytes];
             for (int i = FirstEndingAtOrBeyond(fromOffset, count); i < count;)
             {
@@ -77,6 +104,10 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
                     return true;
             }
             return false;
+        }
+        finally
+        {
+            _lock.Exit();
         }
     }
 
@@ -267,6 +298,7 @@ internal sealed class TransactionIndex(SegmentFile owner, SegmentStore store) : 
     {
         if (_isLookedUp)
             return _file is not null;
+        store.BeforeLock();
         lock (owner.OpenLock)
         {
             // Once the log let go of the segment the name may be another's.

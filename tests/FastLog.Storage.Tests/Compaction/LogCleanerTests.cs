@@ -11,10 +11,10 @@ public sealed class LogCleanerTests
     private LogCleaner Cleaner() =>
         new([_stand.Directory], log => log.LogEndOffset, _stand.Clock, new Lines(_lines));
 
-    private static bool CleanNext(LogCleaner cleaner)
+    private bool CleanNext(LogCleaner cleaner)
     {
         using LogCleaning cleaning = new(new CleanerOptions(), throttle: null);
-        return cleaner.CleanNext(cleaning);
+        return cleaner.CleanNext(_stand.Directory, cleaning);
     }
 
     private PartitionLog Fill(PartitionLog log, int records, bool seals = true)
@@ -93,7 +93,7 @@ public sealed class LogCleanerTests
         using LogCleaner cleaner = Cleaner();
         using LogCleaning cleaning = new(new CleanerOptions(), throttle: null);
         _stand.Simulation!.Fault = (_, path) => path.Contains("orders", StringComparison.Ordinal) && path.EndsWith(".cleaned", StringComparison.Ordinal) ? DiskException.OutOfSpace : 0;
-        for (int tries = 0; cleaner.CleanNext(cleaning); tries++)
+        for (int tries = 0; cleaner.CleanNext(_stand.Directory, cleaning); tries++)
             Assert.InRange(tries, 0, 1);
         Assert.Equal(1, cleaner.CleaningsCount);
         Assert.False(_stand.Log.Compaction.IsUncleanable || _stand.Directory.IsOffline);

@@ -11,7 +11,8 @@ public sealed class DelayedRemovalTests
     public void Only_a_slow_disk_with_room_spreads_its_deletions(int deleteMs, bool isFull, int leftCount)
     {
         var (disk, clock) = (new LogStand(logs: 0).Simulation!, new ManualClock());
-        using var removal = new DelayedRemoval(disk, clock, NullLogger.Instance, () => isFull);
+        using var removal = new DelayedRemoval(
+            new("test") { StartsThreads = false }, disk, clock, NullLogger.Instance, () => isFull);
         var paths = Enumerable.Range(0, 60).Select(number => $"/data/{number}.deleted").ToList();
         foreach (var path in paths)
         {

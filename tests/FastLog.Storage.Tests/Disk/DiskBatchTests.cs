@@ -9,7 +9,7 @@ public sealed class DiskBatchTests : IDisposable
 
     private readonly string _root = Directory.CreateTempSubdirectory("fastlog-batch").FullName;
     private readonly List<IFile> _files = [];
-    private readonly DiskBatch _batch = new("test", threadsMax: 4);
+    private readonly DiskBatch _batch = new(new("test"), threadsMax: 4);
 
     [Theory]
     [InlineData(1, 0)]

@@ -92,7 +92,7 @@ public sealed class WritebackTests
             return DiskException.InputOutputError;
         };
         TaskCompletionSource<Exception> stepFailure = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Writeback writeback = new(stand.RootPath, StepBytes, stepFailure.SetResult);
+        Writeback writeback = new(new(stand.RootPath), StepBytes, stepFailure.SetResult);
 
         writeback.NoteWritten(segment, position: 0, StepBytes);
 
