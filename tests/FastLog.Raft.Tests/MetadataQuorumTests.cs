@@ -39,6 +39,20 @@ public sealed class MetadataQuorumTests
     }
 
     [Fact]
+    public async Task An_appender_goes_on_while_its_write_hangs()
+    {
+        await using var test = await TestNode.OpenAsync(_files);
+        var disk = new TaskCompletionSource();
+        _files.Fault = (_, _) => disk.Task.Wait(TimeSpan.FromSeconds(30)) ? 0 : DiskException.InputOutputError;
+
+        var appended = test.AppendAsync("a").AsTask();
+
+        Assert.False(appended.IsCompleted);
+        disk.SetResult();
+        Assert.Equal(1, await appended);
+    }
+
+    [Fact]
     public async Task What_was_appended_was_applied_and_is_replayed()
     {
         var first = new LogRecorder();

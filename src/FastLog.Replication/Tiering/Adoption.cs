@@ -124,7 +124,8 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
         && await MayHaveNewRecordsAsync(found).ConfigureAwait(false);
 
     // A restart forgets that writes went on without the store, so their times count too.
-    private Task<bool> MayHaveNewRecordsAsync(RemoteLog found) => led.Log.Disk.RunAsync(DiskClass.Replica, () => led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
+    private Task<bool> MayHaveNewRecordsAsync(RemoteLog found) => led.Log.Disk.RunAsync(DiskClass.Replica, () =>
+        led.Partition.Replica.Probe?.WasPassedBy(_localEnd) == true
         || led.Log.MaxTimestampMs > found.Segments.Max(segment => (long?)segment.MaxTimestampMs));
 
     // Epochs repeat when the metadata goes back, so the last batch that both have is compared.

@@ -71,7 +71,7 @@ internal sealed class TieredLeader
         var waiting = _partition.Log.Ranges.From(remote.EndOffset);
         _backlog.Note(_tiering.Ownership.IsReadOnly ? [] : waiting, _partition.Settings);
         _tiering.Copiers.Offer(_upload, Comparison.IsPassed && Uploadable(waiting).Any());
-        var start = Math.Max(StartAfterRetention(remote, waiting), StartAfterDeletion(remote));
+        var start = Math.Max(StartAfterRetention(remote, waiting, ExpiredBeforeMs), StartAfterDeletion(remote));
         _tiering.Trimmers.Offer(_trim, !_partition.Replica.AwaitsStore && start > remote.StartOffset);
         _tiering.Trimmers.Offer(
             _roll, _backlog.IsRollDue(waiting, _partition.Settings, _tiering.Config.TaskIntervalMs));
@@ -87,12 +87,13 @@ internal sealed class TieredLeader
     private long StartAfterDeletion(RemoteLog remote) =>
         _partition.Replica.MayAdopt(remote.EndOffset) ? -1 : _partition.Replica.UnfinishedDeletionEnd;
 
-    private long StartAfterRetention(RemoteLog remote, List<SegmentRange> waiting) => RemoteRules.StartAfterRetention(
-        remote,
-        waiting,
-        _partition.HighWatermark,
-        ExpiredBeforeMs,
-        _partition.Settings.IsDeleted ? _partition.Settings.RetentionBytes : -1);
+    private long StartAfterRetention(RemoteLog remote, List<SegmentRange> waiting, long expiredBeforeMs) =>
+        RemoteRules.StartAfterRetention(
+            remote,
+            waiting,
+            _partition.HighWatermark,
+            expiredBeforeMs,
+            _partition.Settings.IsDeleted ? _partition.Settings.RetentionBytes : -1);
 
     private async Task<bool> RollAsync()
     {
@@ -107,8 +108,10 @@ internal sealed class TieredLeader
             return false;
         }
 
-        var waiting = await _led.ReadRangesAsync(remote.EndOffset, ExpiredBeforeMs).ConfigureAwait(false);
-        var retained = StartAfterRetention(remote, waiting);
+        // One time for both: only timestamps before it are checked against their batches.
+        var expiredBeforeMs = ExpiredBeforeMs;
+        var waiting = await _led.ReadRangesAsync(remote.EndOffset, expiredBeforeMs).ConfigureAwait(false);
+        var retained = StartAfterRetention(remote, waiting, expiredBeforeMs);
         if (Math.Max(retained, StartAfterDeletion(remote)) is var start && start > remote.StartOffset)
         {
             await _partition.RaiseRemoteStartAsync(_led.LeaderEpoch, remote.Folder, start, _led.End)

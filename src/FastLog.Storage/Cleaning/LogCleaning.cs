@@ -11,6 +11,8 @@ namespace FastLog.Storage;
 /// </summary>
 internal sealed class LogCleaning : IDisposable
 {
+    private static readonly TimeSpan NapTime = TimeSpan.FromMilliseconds(250);
+
     private readonly CleanerOptions _options;
     private readonly Func<long, TimeSpan>? _throttle;
     private readonly int _bufferBytes;
@@ -30,7 +32,7 @@ internal sealed class LogCleaning : IDisposable
     }
 
     /// <summary>Logs that could not be cleaned, to be left alone for a while.</summary>
-    public HashSet<PartitionLog> PutOff { get; } = [];
+    public HashSet<PartitionLog> PutOff { get; init; } = [];
 
     /// <summary>Cleans a log below its last stable offset.</summary>
     /// <exception cref="LogCorruptException">A batch is damaged, or its records are.</exception>
@@ -72,7 +74,7 @@ internal sealed class LogCleaning : IDisposable
         CleanerRun run = new() { FirstDirtyOffset = range.FirstDirtyOffset, EndOffset = range.FirstDirtyOffset };
         if (range.IsEmpty)
             return run with { Outcome = CleanerOutcome.NothingToClean };
-        using SegmentBatchReader reader = new(_bufferBytes, OnIo);
+        using SegmentBatchReader reader = new(_bufferBytes, bytes => OnIo(log, bytes));
         try
         {
             return Run(log, segments, range, reader, run, (started, cutsCount));
@@ -200,7 +202,8 @@ internal sealed class LogCleaning : IDisposable
         bool isOurs = true;
         try
         {
-            using CleanedSegmentWriter writer = new(cleaned, log.Config.IndexIntervalBytes, _bufferBytes, OnIo);
+            using CleanedSegmentWriter writer = new(
+                cleaned, log.Config.IndexIntervalBytes, _bufferBytes, bytes => OnIo(log, bytes));
             if (!TryCopy(log, group, context, transactions, reader, writer, out bool isChanged))
                 return false;
             if (isChanged || group.Length > 1)
@@ -267,10 +270,16 @@ internal sealed class LogCleaning : IDisposable
         return true;
     }
 
-    private void OnIo(long bytes)
+    private void OnIo(PartitionLog log, long bytes)
     {
         _cancellation.ThrowIfCancellationRequested();
-        if (_throttle?.Invoke(bytes) is { Ticks: > 0 } wait && NodeEnvironment.Current.Sleep(wait, _cancellation))
+
+        // A pause is taken in naps that each count as progress, or health would take it for a disk that hangs.
+        for (var left = _throttle?.Invoke(bytes) ?? TimeSpan.Zero; left > TimeSpan.Zero; left -= NapTime)
+        {
+            NodeEnvironment.Current.Sleep(left < NapTime ? left : NapTime, _cancellation);
             _cancellation.ThrowIfCancellationRequested();
+            DiskAccess.BeforeWait(log.Disk, "compaction", log.DirectoryPath);
+        }
     }
 }

@@ -31,9 +31,10 @@ public sealed class RetentionTests
         var small = test.Node.Replicas.Find("small", 0)!;
         var reading = small.Log.Read(0, 100, long.MaxValue, atLeastOneBatch: true);
 
-        using (var upkeep = new NodeMaintenance(test.Node.LogDirectories, test.Node.Replicas, NullLogger<NodeMaintenance>.Instance))
+        await using (var upkeep = new NodeMaintenance(
+            test.Node.LogDirectories, test.Node.Replicas, NullLogger<NodeMaintenance>.Instance))
         {
-            upkeep.DeleteOldSegments();
+            await upkeep.DeleteOldSegmentsAsync();
         }
 
         Assert.Equal(2, small.LogStartOffset);
@@ -59,10 +60,13 @@ public sealed class RetentionTests
         Assert.True(directory.OpenFilesCount > countBefore);
 
         var clock = new ManualClock();
-        using (var upkeep = new NodeMaintenance([directory], test.Node.Replicas, NullLogger<NodeMaintenance>.Instance))
+        for (var minute = 0; minute < 3; minute++)
         {
+            // Its end waits for the disk's threads, which the clock does not.
+            await using var upkeep = new NodeMaintenance(
+                [directory], test.Node.Replicas, NullLogger<NodeMaintenance>.Instance);
             upkeep.Start(() => TestNode.ConfigOf(), clock);
-            clock.Advance(TimeSpan.FromMinutes(3));
+            clock.Advance(TimeSpan.FromMinutes(1));
         }
 
         Assert.InRange(directory.OpenFilesCount, 0, countBefore);
