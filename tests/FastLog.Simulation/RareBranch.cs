@@ -1,4 +1,5 @@
 using FastLog.Simulation.Brokers;
+using FastLog.Simulation.Machines;
 using FastLog.Simulation.Mirrors;
 
 namespace FastLog.Simulation;
@@ -25,6 +26,7 @@ internal sealed record RareBranch(string Name, string Mark, string Profile)
         new("a second log directory fails", "(directory-failed)", "brokers"),
         new("a journal volume dies", "(journal-failed)", "brokers"),
         new("a journal volume hangs", $"has a slow disk under {NodeDevices.JournalRoot}", "healing"),
+        new("a disk hangs inside a write", $"{Hang.Note} pwrite", "brokers"),
         new("a node steps back", "This faulty node gives up leadership", "healing"),
         new("segments are adopted from the store", "adopts what the store has", "disasters"),
         new("a mirror's switch aborts a transaction", MirrorHistory.AbortNote, "mirror"),

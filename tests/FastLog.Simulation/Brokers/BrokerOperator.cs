@@ -20,6 +20,7 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
     [
         TroubleLeader, TroubleLeader, TroubleLeader, StopBroker, StopBroker, Reassign, Reassign, ElectPreferred,
         ElectController, LoseDisk, LoseDisk,
+        .. Enumerable.Repeat(() => DeviceHang.StrikeAny(world, cluster), cluster.Mistake == BrokerMistake.None ? 4 : 0),
         .. Enumerable.Repeat(MoveReplica, cluster.Plan.HasTwoDirectories ? 6 : 0),
         .. Enumerable.Repeat(
             () => KillDevice(NodeMachine.SecondRoot),
@@ -92,7 +93,7 @@ internal sealed class BrokerOperator(SimulatedWorld world, BrokerCluster cluster
         if (FindPartition() is ({ } index, { } partition)
             && cluster.Brokers[world.Pick(partition.Replicas) - 1] is { IsServing: true, Node: { } node } broker)
         {
-            broker.After(0, () => node.MoveReplica(new(BrokerCluster.Topic, index), world.Pick(node.LogDirectories)));
+            broker.Begin(() => node.MoveReplicaAsync(new(BrokerCluster.Topic, index), world.Pick(node.LogDirectories)));
         }
     }
 

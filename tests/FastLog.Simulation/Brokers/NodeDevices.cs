@@ -13,6 +13,12 @@ internal sealed class NodeDevices(SimulatedWorld world, SimulatedMachine machine
     /// <summary>The device that answers everything with an error until the process ends; null for none.</summary>
     public string? Dead { get; private set; }
 
+    public static bool IsFlusher(string worker) => worker.StartsWith("flusher", StringComparison.Ordinal);
+
+    public static bool IsProbe(string worker) => worker.StartsWith("disk probe", StringComparison.Ordinal);
+
+    public static bool IsExecutor(string worker) => worker.StartsWith("disk /", StringComparison.Ordinal);
+
     public void SlowDown(string path, int syncMs) => _slow = (path, syncMs);
 
     public void SpeedUp() => _slow = ("", 0);
@@ -58,6 +64,5 @@ internal sealed class NodeDevices(SimulatedWorld world, SimulatedMachine machine
     }
 
     private static bool UsesJournal(string work) =>
-        work.StartsWith("flusher", StringComparison.Ordinal)
-        && !work.EndsWith(NodeMachine.MetadataRoot, StringComparison.Ordinal);
+        IsFlusher(work) && !work.EndsWith(NodeMachine.MetadataRoot, StringComparison.Ordinal);
 }

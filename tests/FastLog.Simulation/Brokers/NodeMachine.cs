@@ -6,6 +6,7 @@ using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Network.Transport;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
 using FastLog.Simulation.Machines;
@@ -31,6 +32,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     public const string GatheredNote = "dies with committed records that are gathered and not in their segment";
 
     private const int RestartMsMax = 3_000;
+    private const double CacheMissChance = 0.03;
 
     private SimulatedEnvironment? _environment;
     private TaskCompletionSource<bool> _stopAsked = new();
@@ -66,6 +68,13 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
 
     public NodeDevices Devices => field ??= new NodeDevices(World, this);
 
+    /// <summary>Null unless workers hang, or are about to.</summary>
+    public Hang? Hang
+    {
+        get => field is { IsOver: false } ? field : null;
+        private set;
+    }
+
     /// <summary>Starts what the executable runs beside a node once it serves.</summary>
     public Func<BrokerServer, ILoggerFactory, IAsyncDisposable>? StartBeside { get; set; }
 
@@ -89,11 +98,24 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     }
 
     /// <summary>What production judges its health by. The descriptors of this process are not the node's.</summary>
-    public NodeFacts ReadFacts() => NodeFacts.Read(Node!, new FileDescriptors(0, int.MaxValue));
+    public NodeFacts ReadFacts()
+    {
+        using var entered = _environment!.Enter();
+        return NodeFacts.Read(Node!, new FileDescriptors(0, int.MaxValue));
+    }
+
+    /// <summary>Lets workers hang until <see cref="EndHang"/>, a stop or the death of the process.</summary>
+    /// <param name="crewOf">Names the crew of a worker; null for a worker that does not hang.</param>
+    public Hang BeginHang(Func<string, string?> crewOf) => Hang = Hang is null
+        ? new Hang(World, this, _environment!, crewOf)
+        : throw new InvalidOperationException($"node {this} hangs already");
+
+    public override void EndHang() => Hang?.End();
 
     /// <summary>What <c>cluster skip-damage</c> asks of a leader.</summary>
     public void SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>
-        Do(BootsCount, () => Node!.SkipDamage(partition, firstOffset, endOffset));
+        Do(BootsCount, () => Replicas!.FindReplica(partition)?.Log.Disk
+            .RunAsync(DiskClass.Maintenance, () => Node!.SkipDamage(partition, firstOffset, endOffset)));
 
     /// <summary>Starts the node; one that is stopping, when it has stopped.</summary>
     public override void Start()
@@ -126,6 +148,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
     protected override void OnStart()
     {
         Devices.BeforeStart(cluster.Plan.HasJournalVolume);
+        Disk.MissesCache = _ => World.Happens(CacheMissChance);
         if (Config.IsBroker)
         {
             cluster.Disks?.OnStarting(this);
@@ -176,6 +199,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
 
     protected override void OnEnd()
     {
+        Hang?.Abandon();
         if (Replicas?.Replicas.Any(replica => replica.HighWatermark == replica.Log.LogEndOffset
             && replica.Log.Set.Segments is [.., { Log.WrittenEnd: < long.MaxValue }]) == true)
         {
@@ -203,6 +227,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
             Clock, World.Random, (delayMs, action) => World.After(delayMs, () => Do(boot, action)))
         {
             DelayMsOf = work => DrawDelayMs(work) + CappedMsOf(work),
+            OnWrongThread = problem => World.Fail($"node {this}: {problem}\n{Environment.StackTrace}"),
         };
         environment.Replace<INetwork>(_ => new NodeNetwork(cluster, this));
         environment.Replace<LogDirectoryOptions>(options => (cluster.Plan.Cap?.Tune(options) ?? options) with
@@ -221,16 +246,23 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         return environment;
     }
 
-    // A sync takes its time, and now and then other work is overtaken.
-    private long DrawDelayMs(string work) =>
-        work.StartsWith("flusher", StringComparison.Ordinal) || work.StartsWith("disk probe", StringComparison.Ordinal)
-            ? World.Random.Next(cluster.Plan.SyncMsMax + 1) + SlowSyncMs + Devices.DelayMsOf(work)
-            : World.Happens(0.05) ? World.Random.Next(1, 4) : 0;
+    // A sync takes its time, and a disk's other work sometimes waits for one. Now and then any work is overtaken.
+    private long DrawDelayMs(string work)
+    {
+        if (NodeDevices.IsFlusher(work) || NodeDevices.IsProbe(work))
+        {
+            return World.Random.Next(cluster.Plan.SyncMsMax + 1) + SlowSyncMs + Devices.DelayMsOf(work);
+        }
+
+        return NodeDevices.IsExecutor(work) && World.Happens(0.05) ? World.Random.Next(cluster.Plan.SyncMsMax + 1)
+            : World.Happens(0.05) ? World.Random.Next(1, 4)
+            : 0;
+    }
 
     // The next commit waits until the volume has taken what was written since the last one.
     private long CappedMsOf(string work)
     {
-        if (cluster.Plan.Cap is not { } cap || !work.StartsWith("flusher", StringComparison.Ordinal))
+        if (cluster.Plan.Cap is not { } cap || !NodeDevices.IsFlusher(work))
         {
             return 0;
         }
@@ -246,6 +278,9 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
         {
             World.History.Note($"node {this} is to stop{(handsOver ? " after a handover" : "")}");
             (_whenDown, _isStopping, IsServing) = (whenDown, true, false);
+
+            // The thread that stops a node does wait for its disks.
+            EndHang();
             Do(BootsCount, () => _stopAsked.SetResult(handsOver));
         }
     }

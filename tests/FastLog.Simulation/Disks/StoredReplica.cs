@@ -119,6 +119,7 @@ internal sealed class StoredReplica(NodeMachine broker, PartitionFolder folder)
 
     private static IEnumerable<StoredBatch> ReadFrom(LogSegment segment, int position)
     {
+        using var access = segment.Log.Disk.Borrow();
         using var files = segment.Log.Acquire();
         var bytes = new byte[segment.SizeInBytes - position];
         return StoredBatch.Split(bytes.AsMemory(0, files.File.Read(position, bytes)));

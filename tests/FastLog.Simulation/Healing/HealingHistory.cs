@@ -103,7 +103,16 @@ internal sealed class HealingHistory
         SlowDisk("is slower than the others", 7_000, () => _world.Random.Next(250, 900)),
         .. _cluster.Plan.HasJournalVolume ? HangingDevice(NodeDevices.JournalRoot) : [],
         .. _cluster.Plan.HasTwoDirectories ? HangingDevice(NodeMachine.SecondRoot) : [],
+        .. _story == Story.OneFault ? DeviceHang.DevicesOf(_cluster.Plan).Select(HangingCall) : [],
     ];
+
+    // In a storm the operator makes calls hang.
+    private Fault HangingCall(string path) =>
+        new($"has a device under {path} whose next call hangs", 2_500, broker => new DeviceHang(path).Strike(broker))
+        {
+            MayBeHarmless = !_cluster.Plan.IsSynced && path == NodeDevices.JournalRoot,
+            Directory = path == NodeDevices.JournalRoot ? null : path,
+        };
 
     // As often as the faults of the whole disk, and got round as quickly as one that hangs.
     private IEnumerable<Fault> HangingDevice(string path) => Enumerable.Repeat(
@@ -213,6 +222,7 @@ internal sealed class HealingHistory
         {
             (broker.SlowSyncMs, broker.Disk.CapacityBytes) = (0, long.MaxValue);
             broker.Devices.SpeedUp();
+            broker.EndHang();
         }
     }
 

@@ -5,6 +5,12 @@ namespace FastLog.Simulation.Machines;
 /// <summary>Runs many histories, several at a time, each on one thread.</summary>
 internal static class HistoryRuns
 {
+    [ThreadStatic]
+    private static Action? _atEnd;
+
+    /// <summary>Has something done when this thread's history ends, in whatever way.</summary>
+    public static void AtEnd(Action action) => _atEnd += action;
+
     /// <summary>Runs the histories of consecutive seeds.</summary>
     /// <param name="firstSeed">The first of them.</param>
     /// <param name="count">How many.</param>
@@ -59,6 +65,7 @@ internal static class HistoryRuns
         }
         finally
         {
+            Interlocked.Exchange(ref _atEnd, null)?.Invoke();
             SynchronizationContext.SetSynchronizationContext(context);
         }
     }

@@ -38,6 +38,7 @@ internal sealed class Misfortune(
         foreach (var machine in machines)
         {
             machine.Disk.StepsToCrash = -1;
+            machine.EndHang();
             machine.Start();
         }
     }

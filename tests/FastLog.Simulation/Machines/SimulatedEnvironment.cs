@@ -20,6 +20,12 @@ internal sealed class SimulatedEnvironment(TimeProvider time, Random random, Act
     /// <summary>How long work waits once it is due, by the name of its worker.</summary>
     public Func<string, long> DelayMsOf { get; init; } = _ => 0;
 
+    /// <summary>Is told when work could wait for a disk that its thread does not own.</summary>
+    public Action<string>? OnWrongThread { get; init; }
+
+    /// <summary>Runs a turn of the named worker. A <see cref="Hang"/> does that elsewhere, or later.</summary>
+    public Action<string, Action> TakeTurn { get; set; } = (_, turn) => turn();
+
     public override TimeProvider Time => time;
 
     public override Random Random => random;
@@ -29,7 +35,11 @@ internal sealed class SimulatedEnvironment(TimeProvider time, Random random, Act
     public override bool IsOnPool => _isOnPool;
 
     [ModuleInitializer]
-    internal static void Allow() => AppContext.SetSwitch(SimulatedSwitch, true);
+    internal static void Allow()
+    {
+        AppContext.SetSwitch(SimulatedSwitch, true);
+        DiskThreadCheck.OnWrongThread = problem => (Current as SimulatedEnvironment)?.OnWrongThread?.Invoke(problem);
+    }
 
     /// <summary>Makes this the thread's environment until the scope ends. Scopes nest.</summary>
     public Scope Enter() => new(this);
@@ -54,7 +64,7 @@ internal sealed class SimulatedEnvironment(TimeProvider time, Random random, Act
     public override void Queue<TState>(Action<TState> work, TState state) => PlanOnPool(() => work(state));
 
     public override IWorker CreateWorker(string name, Func<int> turn, ThreadPriority priority = default) =>
-        new Worker(time, plan, () => DelayMsOf(name), turn);
+        new Worker(time, plan, run => plan(DelayMsOf(name), () => TakeTurn(name, run)), turn);
 
     public override Thread StartThread(string name, ThreadStart work) =>
         throw new SimulationFailure($"a simulated node starts the thread '{name}'");
@@ -98,7 +108,7 @@ internal sealed class SimulatedEnvironment(TimeProvider time, Random random, Act
         }
     }
 
-    private sealed class Worker(TimeProvider time, Action<long, Action> plan, Func<long> delayMs, Func<int> turn)
+    private sealed class Worker(TimeProvider time, Action<long, Action> plan, Action<Action> planTurn, Func<int> turn)
         : IWorker
     {
         private long? _wokenAt;
@@ -112,7 +122,7 @@ internal sealed class SimulatedEnvironment(TimeProvider time, Random random, Act
             if (_wokenAt is null && !_isClosed)
             {
                 _wokenAt = time.GetTimestamp();
-                plan(delayMs(), Run);
+                planTurn(Run);
             }
         }
 

@@ -175,6 +175,11 @@ internal abstract class SimulatedMachine
         }
     }
 
+    /// <summary>Workers that hang go on.</summary>
+    public virtual void EndHang()
+    {
+    }
+
     /// <summary>The machine gets another disk, an empty one.</summary>
     public void ReplaceDisk()
     {

@@ -22,6 +22,7 @@ internal sealed class SimulatedWorld : ILogger
     {
         Random = new Random(seed);
         History = new History(Clock, tell);
+        Locks = new LockWatch(this);
     }
 
     /// <summary>True time; each machine has a clock of its own that may be wrong.</summary>
@@ -30,6 +31,8 @@ internal sealed class SimulatedWorld : ILogger
     public Random Random { get; }
 
     public History History { get; }
+
+    public LockWatch Locks { get; }
 
     /// <summary>Time that never goes back.</summary>
     public long NowMs => Clock.GetTimestamp() / TimeSpan.TicksPerMillisecond;

@@ -34,6 +34,7 @@ internal sealed class CutAtHighWatermark : SkippedCut
         {
             if (replica.Following is { } following && _following.Is(broker, replica, following.LeaderEpoch))
             {
+                using var access = replica.Log.Disk.Borrow();
                 replica.Log.TruncateTo(replica.HighWatermark);
             }
         }

@@ -41,6 +41,25 @@ internal sealed partial class Scenario
     /// <summary>A process stands still for a while, as after SIGSTOP. The script goes on meanwhile.</summary>
     public void Hang(int id, int durationMs) => Node(id).Pause(durationMs);
 
+    /// <summary>Waits until a device gets a kind of call. It hangs from then on, with the caller's locks held, until
+    /// <see cref="NodeMachine.EndHang"/> or the end of the process.</summary>
+    public void HangDevice(int id, string device, string? call = null)
+    {
+        var hang = new DeviceHang(device, call).Strike(Node(id));
+        Await(() => hang.HasBegun, what: $"{call ?? "a call"} under {device} on broker {id}");
+    }
+
+    /// <summary>A node hangs in the same way while it applies metadata, for which a topic is created.</summary>
+    public void HangMetadata(int id)
+    {
+        // One worker stands for both threads of the quorum, so its later turns are those of the other thread.
+        var node = Node(id);
+        var hang = node.BeginHang(worker => worker == "metadata quorum" && !node.Hang!.HasBegun ? worker : null);
+        node.Node!.Metadata.Published += _ => hang.Catch("applying metadata");
+        CreateTopic("unapplied", [.. Partition.Replicas]);
+        Await(() => hang.HasBegun);
+    }
+
     /// <summary>Partitions the network between a node and some others, in both directions.</summary>
     public void Separate(int id, int[] from)
     {

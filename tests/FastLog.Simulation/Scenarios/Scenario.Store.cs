@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Simulation.Brokers;
@@ -33,7 +34,7 @@ internal sealed partial class Scenario
     {
         Write(count);
         var (leader, log) = (Node(Partition.Leader), LogOf(Partition.Leader)!);
-        leader.Do(leader.BootsCount, log.Roll);
+        leader.Begin(() => log.Writes.RunAsync(DiskClass.Commit, log.Roll));
         Await(() => Uploads.EndOffset == log.LogEndOffset);
         return Uploads.Segments[^1];
     }

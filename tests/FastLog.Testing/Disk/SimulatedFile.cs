@@ -18,6 +18,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
     {
         get
         {
+            files.OnCall?.Invoke("stat", path);
             lock (files.Gate)
             {
                 CheckOpen();
@@ -28,20 +29,22 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
 
     public int Read(long position, Span<byte> buffer)
     {
-        lock (files.Gate)
-        {
-            CheckOpen();
-            files.Step("pread", path);
-            return inode.UnreadablePosition >= position && inode.UnreadablePosition < position + buffer.Length
-                ? throw new DiskException("pread", path, DiskException.InputOutputError)
-                : inode.Read(position, buffer);
-        }
+        files.OnCall?.Invoke("pread", path);
+        return Copy(position, buffer);
+    }
+
+    bool IFile.TryReadCached(long position, Span<byte> buffer, out int read)
+    {
+        var isCached = files.MissesCache?.Invoke(path) != true;
+        read = isCached ? Copy(position, buffer) : 0;
+        return isCached;
     }
 
     public void Write(long position, ReadOnlySpan<byte> bytes) => Write(position, bytes, ReadOnlySequence<byte>.Empty);
 
     public void Write(long position, ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload)
     {
+        files.OnCall?.Invoke("pwrite", path);
         var bytes = new byte[head.Length + payload.Length];
         head.CopyTo(bytes);
         payload.CopyTo(bytes.AsSpan(head.Length));
@@ -67,6 +70,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
 
     public void Uncache(long position, long length)
     {
+        files.OnCall?.Invoke("fadvise", path);
         files.OnUncache?.Invoke(position, length);
         lock (files.Gate)
         {
@@ -77,6 +81,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
     // A hint is no step of the machine. One that fails is not repeated by the next sync, as in the kernel.
     public void StartFlush()
     {
+        files.OnCall?.Invoke("sync_file_range", path);
         if (files.StartFault?.Invoke(path) is { } error and not 0)
         {
             throw new DiskException("sync_file_range", path, error);
@@ -92,6 +97,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
 
     public void FlushData()
     {
+        files.OnCall?.Invoke("fdatasync", path);
         files.OnSyncing?.Invoke(path);
         lock (files.Gate)
         {
@@ -117,6 +123,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
 
     public void Truncate(long length)
     {
+        files.OnCall?.Invoke("ftruncate", path);
         lock (files.Gate)
         {
             CheckOpen();
@@ -132,6 +139,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
 
     public void Allocate(long length)
     {
+        files.OnCall?.Invoke("fallocate", path);
         lock (files.Gate)
         {
             CheckOpen();
@@ -160,6 +168,7 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
 
     public void Dispose()
     {
+        files.OnCall?.Invoke("close", path);
         lock (files.Gate)
         {
             if (!_isClosed && _boot == files.Boot)
@@ -168,6 +177,18 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
             }
 
             _isClosed = true;
+        }
+    }
+
+    private int Copy(long position, Span<byte> buffer)
+    {
+        lock (files.Gate)
+        {
+            CheckOpen();
+            files.Step("pread", path);
+            return inode.UnreadablePosition >= position && inode.UnreadablePosition < position + buffer.Length
+                ? throw new DiskException("pread", path, DiskException.InputOutputError)
+                : inode.Read(position, buffer);
         }
     }
 

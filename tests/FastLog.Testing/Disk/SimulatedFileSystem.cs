@@ -40,6 +40,13 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>Asked at every step with the call's and the file's name; an errno makes the step fail.</summary>
     public Func<string, string, int>? Fault { get; set; }
 
+    /// <summary>Hears the name and the path of each call that could wait, before it has any effect. It may block, as
+    /// a disk that hangs does, and other threads can use the disk meanwhile.</summary>
+    public Action<string, string>? OnCall { get; set; }
+
+    /// <summary>Asked with a file's path at each read that must not wait; true refuses that read.</summary>
+    public Predicate<string>? MissesCache { get; set; }
+
     /// <summary>Asked with a file's path when its writes are started; an errno makes that fail.</summary>
     public Func<string, int>? StartFault { get; set; }
 
@@ -86,6 +93,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         }
     }
 
+    /// <summary>Stops the machine now: all steps fail until <see cref="Crash"/> or <see cref="Kill"/>.</summary>
+    public void Stop() => _isDown = true;
+
     /// <summary>Kills the process only: the kernel keeps what was written.</summary>
     public void Kill()
     {
@@ -97,6 +107,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
 
     public IFile Open(string path, FileOpenMode mode)
     {
+        OnCall?.Invoke("open", path);
         lock (Gate)
         {
             Step("open", path);
@@ -128,18 +139,19 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         }
     }
 
-    public bool FileExists(string path) => Find(path) is SimulatedInode;
+    public bool FileExists(string path) => Stat(path) is SimulatedInode;
 
     public long FileLength(string path) =>
-        Find(path) is SimulatedInode inode ? inode.Length : throw new DiskException("stat", path, 2);
+        Stat(path) is SimulatedInode inode ? inode.Length : throw new DiskException("stat", path, 2);
 
     public long FileModifiedMs(string path) =>
-        Find(path) is SimulatedInode ? ModifiedMs : throw new DiskException("stat", path, 2);
+        Stat(path) is SimulatedInode ? ModifiedMs : throw new DiskException("stat", path, 2);
 
-    public bool DirectoryExists(string path) => Find(path) is SimulatedFolder;
+    public bool DirectoryExists(string path) => Stat(path) is SimulatedFolder;
 
     public void CreateDirectory(string path)
     {
+        OnCall?.Invoke("mkdir", path);
         lock (Gate)
         {
             var folder = _root;
@@ -160,6 +172,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
 
     public void Rename(string source, string destination)
     {
+        OnCall?.Invoke("rename", source);
         lock (Gate)
         {
             var folder = Folder(Path.GetDirectoryName(source)!, "rename");
@@ -198,6 +211,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
 
     public void SyncDirectory(string path)
     {
+        OnCall?.Invoke("fsync", path);
         lock (Gate)
         {
             var folder = Folder(path, "fsync");
@@ -209,6 +223,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
 
     public void SyncAll(string path)
     {
+        OnCall?.Invoke("syncfs", path);
         lock (Gate)
         {
             Step("syncfs", path);
@@ -216,12 +231,17 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         }
     }
 
-    public DiskSpace SpaceOf(string path) => CapacityBytes == long.MaxValue
-        ? new DiskSpace(1L << 40, 1L << 39)
-        : new DiskSpace(CapacityBytes, Math.Max(0, CapacityBytes - UsedBytes()));
+    public DiskSpace SpaceOf(string path)
+    {
+        OnCall?.Invoke("statfs", path);
+        return CapacityBytes == long.MaxValue
+            ? new DiskSpace(1L << 40, 1L << 39)
+            : new DiskSpace(CapacityBytes, Math.Max(0, CapacityBytes - UsedBytes()));
+    }
 
     public IDisposable? TryLock(string path)
     {
+        OnCall?.Invoke("flock", path);
         lock (Gate)
         {
             if (!_locks.Add(path))
@@ -326,7 +346,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         var lackingBytes = growthBytes <= 0 || CapacityBytes == long.MaxValue
             ? 0
             : UsedBytes(_root) + growthBytes - CapacityBytes;
-        var fittingBytes = (int)Math.Clamp(sizeBytes - lackingBytes, 0, sizeBytes);
+        var fittingBytes = _isDown ? 0 : (int)Math.Clamp(sizeBytes - lackingBytes, 0, sizeBytes);
         try
         {
             Step("pwrite", path);
@@ -373,8 +393,15 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
         StepsToCrash = -1;
     }
 
+    private object? Stat(string path)
+    {
+        OnCall?.Invoke("stat", path);
+        return Find(path);
+    }
+
     private void Delete(string path, string call)
     {
+        OnCall?.Invoke(call, path);
         lock (Gate)
         {
             if (Find(path) is null)
@@ -390,6 +417,7 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
 
     private string[] List(string path, Func<object, bool> isWanted)
     {
+        OnCall?.Invoke("readdir", path);
         lock (Gate)
         {
             var entries = Folder(path, "readdir").Entries;
