@@ -48,8 +48,9 @@ public sealed class CachedRegionTests
 
     private static async Task<bool> SendAsync(TransportLayer transport, TransportSendBuffer output, FileRegion region)
     {
+        var threadId = Environment.CurrentManagedThreadId;
         await transport.SendRegionAsync(output, region);
-        var hasHopped = Thread.CurrentThread.IsThreadPoolThread;
+        var hasHopped = Environment.CurrentManagedThreadId != threadId;
         await output.FlushAsync();
         output.Release();
         return hasHopped;

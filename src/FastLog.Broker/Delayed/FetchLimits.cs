@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Platform;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Delayed;
@@ -15,7 +16,6 @@ namespace FastLog.Broker.Delayed;
 /// <param name="RackId">The consumer's rack; null for a version that cannot be sent to another replica.</param>
 /// <param name="MayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
 /// <param name="Access">Knows what the fetcher may read; null when everybody may read everything.</param>
-/// <param name="SendsFromFiles">Whether records can leave without being read to memory.</param>
 internal readonly record struct FetchLimits(
     int MinBytes,
     int MaxBytes,
@@ -26,11 +26,13 @@ internal readonly record struct FetchLimits(
     long FollowerEpoch = -1,
     string? RackId = null,
     Func<bool>? MayBeReplaced = null,
-    AccessControl? Access = null,
-    bool SendsFromFiles = true)
+    AccessControl? Access = null)
 {
     /// <summary>A replica copies the log and needs every batch, also those without records.</summary>
     public bool IsFollower => FollowerId >= 0;
+
+    /// <summary>Producers wait for a follower, so its reads do not queue behind those of consumers.</summary>
+    public DiskClass DiskClass => IsFollower ? DiskClass.Replica : DiskClass.Consumer;
 
     /// <summary>How far the fetch reads.</summary>
     public ReadIsolation Isolation => ReadCommitted ? ReadIsolation.ReadCommitted

@@ -1,7 +1,5 @@
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
-using FastLog.Network;
-using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
@@ -11,14 +9,13 @@ namespace FastLog.Broker.Delayed;
 /// <summary>
 /// A fetch request from decoding to answer. It reads, and when there is less than <c>min.bytes</c> it waits for the
 /// high watermark of its partitions (a follower for their end) or for <c>max.wait</c>, then reads again. Reading holds
-/// segment leases, waiting holds none.
+/// segment leases, waiting for new records holds none.
 /// </summary>
 /// <remarks>
 /// One thread at a time runs the operation. Wake-ups (a partition's flusher thread, the wheel) only mark it and, when
 /// it sleeps, queue it to the thread pool: a disk's flusher never serves a fetch. A thread that watches sockets
-/// serves the fetches that it has woken itself (<see cref="AfterPass"/>). Records that may come from the
-/// disk are read by <see cref="DiskReaders"/>, a follower's by the pool: producers wait for it, so it does not
-/// queue behind consumers of old records.
+/// serves the fetches that it has woken itself (<see cref="FollowUp"/>). Records that are not in memory are read by
+/// their disks' threads (<see cref="ColdReads"/>), one partition after the other, so the limits of bytes hold exactly.
 /// </remarks>
 internal sealed class FetchOperation(
     OperationPool<FetchOperation> pool, TimerWheel wheel, ReplicaRegistry replicas, FetchResponses responses)
@@ -44,10 +41,15 @@ internal sealed class FetchOperation(
     private bool _expired;
     private bool _timed;
     private long _waitLeftMs;
-    private Action? _readFromDisk;
+    private ColdReads? _cold;
+    private Action? _wake;
 
     /// <summary>What is read; without a session the handler fills it in before <see cref="Start"/>.</summary>
     public FetchReads Reads => _reads;
+
+    // max.wait is the time for new records to come, not for reading those that are there. But a follower has to be
+    // back in time to stay in sync.
+    private bool WaitsForSlowDisk => _reads.ExpectsFirstRecords && !_limits.IsFollower && !wheel.IsStopping;
 
     /// <summary>Begins a new life for one request.</summary>
     public void Begin(in RequestContext context, in FetchContext session, in FetchLimits limits)
@@ -62,6 +64,9 @@ internal sealed class FetchOperation(
         _timed = false;
         _waitLeftMs = limits.MaxWaitMs;
         _reads.Clear();
+        _cold = context.Connection.State is ConnectionState state
+            ? state.ColdReads ??= ColdReads.For(context.Connection, wheel)
+            : ColdReads.For(context.Connection, wheel);
     }
 
     /// <summary>Reads and answers, now or later. The caller must not touch the operation afterwards.</summary>
@@ -86,14 +91,14 @@ internal sealed class FetchOperation(
             TellLeaders();
         }
 
-        Run(mayWaitForDisk: _limits.IsFollower && NodeEnvironment.Current.IsOnPool);
+        Run();
     }
 
     void IThreadPoolWorkItem.Execute()
     {
         using var answer = FollowUp.Offer();
         StopWaiting();
-        Run(mayWaitForDisk: _limits.IsFollower && NodeEnvironment.Current.IsOnPool);
+        Run();
     }
 
     void IOffsetWaiter.OnOffsetReached(Partition partition) => Wake(expired: false);
@@ -122,6 +127,7 @@ internal sealed class FetchOperation(
     {
         _context = default;
         _session = default;
+        _cold = null;
         pool.Return(this);
     }
 
@@ -139,27 +145,12 @@ internal sealed class FetchOperation(
         }
     }
 
-    private void ReadFromDisk()
-    {
-        // A client that gave up on a slow disk has sent its fetch again, which waits behind this one.
-        if (_context.Connection.IsClosed)
-        {
-            End();
-            _context.Response.CompleteWithoutResponse();
-            Release();
-            return;
-        }
-
-        using var answer = FollowUp.Offer();
-        Run(mayWaitForDisk: true);
-    }
-
-    private void Run(bool mayWaitForDisk)
+    private void Run()
     {
 #pragma warning disable CA1031 // Whatever a fetch meets ends its own connection, not the thread that many share.
         try
         {
-            if (!ReadOrWait(mayWaitForDisk))
+            if (!ReadOrWait())
             {
                 return;
             }
@@ -178,7 +169,7 @@ internal sealed class FetchOperation(
 
     /// <summary>True: there is something to answer. False: the operation waits, and belongs to whoever wakes
     /// it.</summary>
-    private bool ReadOrWait(bool mayWaitForDisk)
+    private bool ReadOrWait()
     {
         while (true)
         {
@@ -199,31 +190,22 @@ internal sealed class FetchOperation(
                 _reads.Check(_context, _limits);
             }
 
-            var satisfied = _reads.ReadAll(replicas, _limits, mayWaitForDisk);
-            if (_reads.NeedsDisk)
+            var satisfied = _reads.ReadAll(replicas, _limits, _cold!);
+            if (_reads.IsWithinPass)
             {
-                _reads.ReleaseLeases();
                 _context.Response.MarkWaiting();
-                if (_limits.IsFollower)
-                {
-                    NodeEnvironment.Current.Queue(this);
-                }
-                else
-                {
-                    DiskReaders.Queue(_readFromDisk ??= ReadFromDisk, _reads.NeededDisk);
-                }
-
-                return false;
             }
-
-            if (satisfied || final)
+            else if (satisfied || (final && !WaitsForSlowDisk))
             {
                 return true;
             }
+            else
+            {
+                _reads.ReleaseLeases();
+                StartTimer();
+            }
 
-            _reads.ReleaseLeases();
-            StartTimer();
-            if (Wait())
+            if (TryWaitForDisks() && (_reads.IsWithinPass || TryWaitForRecords()) && TrySleep())
             {
                 return false;
             }
@@ -232,13 +214,30 @@ internal sealed class FetchOperation(
         }
     }
 
-    /// <summary>Registers for news of every partition. True: somebody will wake the operation; false: read
-    /// again.</summary>
-    private bool Wait()
+    /// <summary>Registers for news of the reads that are under way. False: read again.</summary>
+    private bool TryWaitForDisks()
+    {
+        if (!_reads.IsWithinPass && !_reads.HasPassedOver)
+        {
+            return true;
+        }
+
+        Hold();
+        if (_cold!.TryWait(_wake ??= () => Wake(expired: false), _reads.IsWithinPass))
+        {
+            return true;
+        }
+
+        Release();
+        return false;
+    }
+
+    /// <summary>Registers for news of every partition. False: read again.</summary>
+    private bool TryWaitForRecords()
     {
         foreach (ref readonly var read in _reads.All)
         {
-            if (read.Partition is null || read.UpperBound < 0)
+            if (read.Partition is null || (read.UpperBound < 0 && !read.IsPassedOver))
             {
                 // Not there, or held back: no news of it would change the answer.
                 continue;
@@ -264,9 +263,15 @@ internal sealed class FetchOperation(
             }
         }
 
+        return true;
+    }
+
+    /// <summary>True: somebody will wake the operation; false: read again.</summary>
+    private bool TrySleep()
+    {
         lock (_lock)
         {
-            if (_woken || _expired)
+            if (_woken)
             {
                 return false;
             }
@@ -296,6 +301,16 @@ internal sealed class FetchOperation(
 
     private void StopWaiting()
     {
+        if (_cold!.StopWaiting())
+        {
+            Release();
+        }
+
+        if (_reads.IsWithinPass)
+        {
+            return;
+        }
+
         if (_session.Session?.StopWaiting(this) == true)
         {
             Release();
@@ -328,7 +343,7 @@ internal sealed class FetchOperation(
 
         if (queue)
         {
-            AfterPass.Queue(this);
+            FollowUp.QueueWoken(this);
         }
 
         Release();

@@ -2,11 +2,11 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Authorization;
-using FastLog.Storage;
 
 namespace FastLog.Broker.Delayed;
 
@@ -20,18 +20,25 @@ internal sealed class FetchReads
     private PartitionRead[] _reads = new PartitionRead[ReadsInitially];
     private int _count;
     private int _checkedCount;
+    private Pass _pass;
 
     /// <summary>All partitions in serving order.</summary>
     public ReadOnlySpan<PartitionRead> All => _reads.AsSpan(0, _count);
 
-    /// <summary>The last <see cref="ReadAll"/> ended early, since it was not to wait for the disk.</summary>
-    public bool NeedsDisk { get; private set; }
+    /// <summary><see cref="ReadAll"/> has stopped at a partition whose disk reads, and will go on there.</summary>
+    public bool IsWithinPass => _pass.IsStopped;
 
-    /// <summary>With <see cref="NeedsDisk"/>, the log directory that it would have waited for.</summary>
-    public LogDirectory? NeededDisk { get; private set; }
+    /// <summary>Whether partitions were left out because their disk is slow or hangs.</summary>
+    public bool HasPassedOver => _pass.HasPassedOver;
+
+    /// <summary>Whether there are no records yet, but a slow disk is expected to bring some.</summary>
+    public bool ExpectsFirstRecords => _pass is { Bytes: 0, HasLateRead: true };
 
     /// <summary>Whether a follower has more to fetch than was read for it.</summary>
-    public bool HasMoreForFollower { get; private set; }
+    public bool HasMoreForFollower => _pass.HasMoreForFollower;
+
+    /// <summary>The class of the disks' work for these reads.</summary>
+    public DiskClass DiskClass => _pass.DiskClass;
 
     /// <summary>How many bytes of records were read.</summary>
     public long RecordsBytes
@@ -102,6 +109,7 @@ internal sealed class FetchReads
     {
         Array.Clear(_reads, 0, _count);
         _count = _checkedCount = 0;
+        _pass = default;
         if (_reads.Length > ReadsKeptMax)
         {
             _reads = new PartitionRead[ReadsInitially];
@@ -155,49 +163,38 @@ internal sealed class FetchReads
     /// </summary>
     /// <param name="replicas">Where the partitions are.</param>
     /// <param name="limits">Those of the fetch.</param>
-    /// <param name="mayWaitForDisk">Without it, reading ends where it would: see <see cref="NeedsDisk"/>.</param>
-    public bool ReadAll(ReplicaRegistry replicas, in FetchLimits limits, bool mayWaitForDisk = true)
+    /// <param name="cold">Reads what is not in memory: see <see cref="IsWithinPass"/>.</param>
+    public bool ReadAll(ReplicaRegistry replicas, in FetchLimits limits, ColdReads cold)
     {
-        (NeedsDisk, NeededDisk) = (false, null);
-        var bytes = 0L;
-        var urgent = false;
-        var hasMore = false;
-        for (var i = 0; i < _count; i++)
+        if (!_pass.IsStopped)
         {
-            ref var read = ref _reads[i];
+            _pass = new Pass { DiskClass = limits.DiskClass };
+            cold.BeginPass();
+        }
+
+        for (_pass.IsStopped = false; _pass.Index < _count; _pass.Index++)
+        {
+            // Also after a wait for the disk, during which the partition may have got another leader.
+            ref var read = ref _reads[_pass.Index];
             Locate(ref read, replicas, limits);
             if (read.Error == ErrorCode.None)
             {
-                var bytesLeft = (int)Math.Max(limits.MaxBytes - bytes, 0);
-                var bytesMax = Math.Min(bytesLeft, read.Target.PartitionMaxBytes);
-                if (!mayWaitForDisk && (bytesMax > 0 || bytes == 0)
-                    && read.Partition!.MayReadFromDisk(read.Target.FetchOffset, bytesMax, limits.Isolation))
+                ReadRecords(ref read, limits, cold);
+                if (read.State == ReadState.Awaited)
                 {
-                    (NeedsDisk, NeededDisk) = (true, read.Partition.Directory);
+                    _pass.IsStopped = true;
                     return false;
                 }
-
-                ReadRecords(ref read, bytesMax, atLeastOneBatch: bytes == 0, limits);
 
                 // After the read, so that no record of the answer lies beyond what it tells.
                 read.LastStableOffset = read.Partition!.LastStableOffset;
                 read.HighWatermark = read.Partition.HighWatermark;
             }
 
-            urgent |= read.Error != ErrorCode.None || read.DivergingEpoch is not null || read.PreferredReplica >= 0;
-            // Offsets without records are no news: a client that does not move on for them would ask without a pause.
-            if (!read.Records.IsWithoutRecords)
-            {
-                bytes += read.Records.SizeInBytes;
-                urgent |= read.Records.SizeInBytes > 0 && read.Records.NextOffset < read.UpperBound;
-            }
-
-            var nextOffset = read.Records.SizeInBytes > 0 ? read.Records.NextOffset : read.Target.FetchOffset;
-            hasMore |= read.Error == ErrorCode.None && nextOffset < read.UpperBound;
+            _pass.Count(read, limits.IsFollower);
         }
 
-        HasMoreForFollower = hasMore && limits.IsFollower;
-        return urgent || bytes >= limits.MinBytes;
+        return _pass.IsUrgent || _pass.Bytes >= limits.MinBytes;
     }
 
     /// <summary>Lets go of the segments that the last <see cref="ReadAll"/> holds.</summary>
@@ -235,6 +232,7 @@ internal sealed class FetchReads
         read.PreferredReplica = -1;
         read.UpperBound = -1;
         read.IsThrottled = false;
+        read.State = ReadState.Done;
         read.Records = default;
     }
 
@@ -252,7 +250,7 @@ internal sealed class FetchReads
         ? replicas.WhyMissing(topic, target.PartitionIndex)
         : replicas.WhyMissing(target.TopicId, target.PartitionIndex);
 
-    private static void ReadRecords(ref PartitionRead read, int bytesMax, bool atLeastOneBatch, in FetchLimits limits)
+    private void ReadRecords(ref PartitionRead read, in FetchLimits limits, ColdReads cold)
     {
         var partition = read.Partition!;
         read.LogStartOffset = partition.LogStartOffset;
@@ -283,10 +281,21 @@ internal sealed class FetchReads
             return;
         }
 
+        var bytesMax = Math.Min((int)Math.Max(limits.MaxBytes - _pass.Bytes, 0), read.Target.PartitionMaxBytes);
         bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
-        read.Records = limits.SendsFromFiles
-            ? partition.Read(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch)
-            : partition.ReadToMemory(read.Target.FetchOffset, bytesMax, limits.Isolation, atLeastOneBatch);
+        var query = new ReadQuery(
+            partition, partition.LeaderEpoch, read.Target.FetchOffset, bytesMax, limits.Isolation, _pass.Bytes == 0);
+        read.State = cold.Read(query, limits.DiskClass, out read.Records);
+        if (read.State == ReadState.Hanging && !partition.IsLeading)
+        {
+            SendToLeader(ref read, limits);
+        }
+
+        if (read.State is not (ReadState.Done or ReadState.DoneLate))
+        {
+            return;
+        }
+
         read.UpperBound = read.Records.EndOffset;
         read.AwaitedDownload = read.Records.AwaitedDownload;
         read.Error = read.Records.Error;
@@ -347,6 +356,41 @@ internal sealed class FetchReads
 
         return false;
     }
+
+    /// <summary>How far one look at all partitions has come, and what it has found.</summary>
+    private struct Pass
+    {
+        public DiskClass DiskClass;
+        public int Index;
+        public long Bytes;
+        public bool IsStopped;
+        public bool IsUrgent;
+        public bool HasPassedOver;
+        public bool HasLateRead;
+        public bool HasMoreForFollower;
+
+        public void Count(in PartitionRead read, bool isFollower)
+        {
+            if (read.IsPassedOver)
+            {
+                HasPassedOver = true;
+                HasLateRead |= read.State == ReadState.Late;
+                return;
+            }
+
+            IsUrgent |= read.Error != ErrorCode.None || read.DivergingEpoch is not null || read.PreferredReplica >= 0
+                || read.State == ReadState.DoneLate;
+            // Offsets without records are no news: a client that does not move on for them would ask without a pause.
+            if (!read.Records.IsWithoutRecords)
+            {
+                Bytes += read.Records.SizeInBytes;
+                IsUrgent |= read.Records.SizeInBytes > 0 && read.Records.NextOffset < read.UpperBound;
+            }
+
+            var nextOffset = read.Records.SizeInBytes > 0 ? read.Records.NextOffset : read.Target.FetchOffset;
+            HasMoreForFollower |= isFollower && read.Error == ErrorCode.None && nextOffset < read.UpperBound;
+        }
+    }
 }
 
 /// <summary>One partition of a fetch and what was read of it.</summary>
@@ -374,12 +418,17 @@ internal struct PartitionRead
     /// <summary>The replica that the consumer is to read from instead; -1 for none.</summary>
     public int PreferredReplica;
     public LogRead Records;
+    public ReadState State;
 
     /// <summary>See <see cref="LogRead.AwaitedDownload"/>.</summary>
     public long AwaitedDownload;
 
+    /// <summary>Nothing was read, because its disk is slow or hangs.</summary>
+    public readonly bool IsPassedOver => State is ReadState.Late or ReadState.Hanging;
+
     /// <summary>Waits for what the last read lacked; false when that has come already.</summary>
-    public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) => AwaitedDownload > 0
-        ? Partition!.TryWaitForDownload(waiter, AwaitedDownload)
+    public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) =>
+        IsPassedOver ? Partition!.TryWaitForFailure(waiter)
+        : AwaitedDownload > 0 ? Partition!.TryWaitForDownload(waiter, AwaitedDownload)
         : Partition!.TryWaitForRecords(waiter, isolation, UpperBound);
 }

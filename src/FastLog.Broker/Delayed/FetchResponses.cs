@@ -37,21 +37,7 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
             var path = limits.IsFollower ? RackPaths.Replicate : RackPaths.Consume;
             state?.Traffic?.CountFetch(reads, limits.IsFollower);
             state?.Racks?.Count(context, path, reads.RecordsBytes, limits.RackId, limits.FollowerId);
-            bool isLedElsewhere;
-            try
-            {
-                isLedElsewhere = Fill(response, session, reads, context.Version);
-            }
-            catch (IOException failure)
-            {
-                // Records without a descriptor are copied here. A file that fails while it is sent ends the same way.
-                reads.ReleaseLeases();
-                ReleaseUnsent(response);
-                context.Response.CloseConnection($"Fetch failed: {failure.Message}");
-                return;
-            }
-
-            if (isLedElsewhere)
+            if (Fill(response, session, reads, context.Version))
             {
                 hints?.AddTo(response, context);
                 foreach (ref readonly var read in reads.All)
@@ -219,6 +205,12 @@ internal sealed class FetchResponses(LeaderHints? hints = null, FetchSessionCach
             }
         }
 
-        return records.ToRecords();
+        var sent = records.ToRecords();
+        if (sent.External is FileRegion region)
+        {
+            (region.Disk, region.DiskClass) = (records.Disk, reads.DiskClass);
+        }
+
+        return sent;
     }
 }

@@ -94,8 +94,7 @@ internal sealed class FetchHandler : RequestHandler
             FollowerEpoch: hasState ? request.ReplicaState.ReplicaEpoch : -1,
             RackId: context.Version >= RackVersionMin && !isFollower ? request.RackId : null,
             MayBeReplaced: MayBeReplaced,
-            Access: context.Access,
-            SendsFromFiles: context.Connection.SendsFromFiles);
+            Access: context.Access);
 
         var operation = _operations.Rent();
         operation.Begin(asker, session, limits);

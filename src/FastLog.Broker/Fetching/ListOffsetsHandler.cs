@@ -41,7 +41,7 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<bool> ma
                     : ErrorCode.None;
                 if (entry.ErrorCode == ErrorCode.None)
                 {
-                    // Those that need the object store wait for it side by side.
+                    // Those that need a disk or the object store wait side by side.
                     searches.Add(AnswerAsync(topic.Name, asked, request, context.Version, entry));
                 }
             }

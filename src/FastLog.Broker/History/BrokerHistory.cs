@@ -111,17 +111,10 @@ public sealed class BrokerHistory
     private static DiskUse Measure(LogDirectory directory)
     {
         var disk = new DiskUse { Path = directory.DirectoryPath, TotalBytes = -1, FreeBytes = -1 };
-        try
+        if (!directory.IsOffline && directory.Space.LastMeasured is { } space)
         {
-            if (!directory.IsOffline)
-            {
-                (disk.TotalBytes, disk.FreeBytes) = directory.Space.Measure();
-                disk.LogBytes = directory.Logs.Sum(log => log.SizeInBytes);
-            }
-        }
-        catch (DiskException)
-        {
-            // It has just gone offline, which the sizes of -1 say.
+            (disk.TotalBytes, disk.FreeBytes) = space;
+            disk.LogBytes = directory.Logs.Sum(log => log.SizeInBytes);
         }
 
         return disk;

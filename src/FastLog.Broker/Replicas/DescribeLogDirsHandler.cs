@@ -16,28 +16,30 @@ namespace FastLog.Broker.Replicas;
 internal sealed class DescribeLogDirsHandler(ClusterNode node)
     : RequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
+    private readonly DirectorySurvey _survey = new(node.Replicas);
+
     internal override async ValueTask<DescribeLogDirsResponse> HandleAsync(
         RequestContext context, DescribeLogDirsRequest request)
     {
-        // Asking a file system how full it is may wait for the disk: not on the connection's read loop.
+        // A broker may have many thousands of logs to list: not on the connection's read loop.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var asked = request.Topics?
             .SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition)))
             .ToHashSet();
         var response = new DescribeLogDirsResponse();
-        foreach (var path in node.LogDirectoryPaths)
-        {
-            Describe(response.Results.Add(), path, asked);
-        }
+        var tiering = request.IncludeTiers ? node.Tiering : null;
+        await Task.WhenAll(
+            node.LogDirectoryPaths.Select(path => DescribeAsync(response.Results.Add(), path, asked, tiering)))
+            .ConfigureAwait(false);
 
         if (request.IncludeTroubles)
         {
             response.LoadProblems.AddRange([.. node.Coordinators.FindProblems()]);
         }
 
-        if (request.IncludeTiers && node.Tiering is { } tiering)
+        if (tiering is not null)
         {
-            DescribeTiers(response, tiering);
+            response.RemoteProblem = tiering.Problem ?? "";
         }
 
         foreach (var replica in request.IncludeTroubles ? TroubledReplica.FindAll(node) : [])
@@ -81,17 +83,20 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         }
     }
 
-    private static void DescribeTiers(
-        DescribeLogDirsResponse.DescribeLogDirsPartition told, Replica replica, TieredStorage tiering)
+    private void DescribeTiers(
+        DescribeLogDirsResponse.DescribeLogDirsPartition told,
+        TopicPartition partition,
+        TieredStorage tiering,
+        DirectorySurvey.Sizes sizes)
     {
-        if (replica.Remote is not { } remote)
+        if (node.Replicas.FindReplica(partition) is not { Remote: { } remote } replica)
         {
             return;
         }
 
         (told.RemoteSize, told.RemoteSegments) = (remote.SizeInBytes, remote.Segments.Count);
         (told.RemoteEndOffset, told.LocalStartOffset) = (remote.EndOffset, replica.LocalStartOffset);
-        told.LocalOnlySize = replica.MeasureLocalOnlyBytes();
+        told.LocalOnlySize = sizes.LocalOnlyBytes.GetValueOrDefault(partition, told.PartitionSize);
         if (replica.Leading is not null)
         {
             var lag = tiering.LagOf(replica);
@@ -100,44 +105,25 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         }
     }
 
-    private void DescribeTiers(DescribeLogDirsResponse response, TieredStorage tiering)
-    {
-        response.RemoteProblem = tiering.Problem ?? "";
-        foreach (var topic in response.Results.SelectMany(directory => directory.Topics))
-        {
-            foreach (var told in topic.Partitions.Where(partition => !partition.IsFutureKey))
-            {
-                if (node.Replicas.FindReplica(new(topic.Name, told.PartitionIndex)) is { } replica)
-                {
-                    DescribeTiers(told, replica, tiering);
-                }
-            }
-        }
-    }
-
-    private void Describe(DescribeLogDirsResponse.DescribeLogDirsResult entry, string path, HashSet<TopicPartition>? asked)
+    private async Task DescribeAsync(
+        DescribeLogDirsResponse.DescribeLogDirsResult entry,
+        string path,
+        HashSet<TopicPartition>? asked,
+        TieredStorage? tiering)
     {
         entry.LogDir = path;
         entry.IsCordoned = node.LiveConfig.IsCordoned(node.Image, path);
         (entry.TotalBytes, entry.UsableBytes) = (-1, -1);
         var directory = node.LogDirectories.FirstOrDefault(open => open.DirectoryPath == path);
-        if (directory is null or { IsOffline: true })
+        if (directory is null or { IsOffline: true }
+            || await _survey.MeasureAsync(directory, tiering is not null).ConfigureAwait(false) is not { } sizes)
         {
             entry.ErrorCode = ErrorCode.KafkaStorageError;
             return;
         }
 
-        try
-        {
-            (entry.TotalBytes, entry.UsableBytes) = directory.Space.Measure();
-            entry.StrayBytes = directory.Strays.MeasureBytes();
-        }
-        catch (DiskException)
-        {
-            entry.ErrorCode = ErrorCode.KafkaStorageError;
-            return;
-        }
-
+        (entry.TotalBytes, entry.UsableBytes) = sizes.Space;
+        entry.StrayBytes = sizes.StrayBytes;
         entry.JournalGain = JournalAdvice.GainPercentOf(directory);
         if (JournalHealth.Read([directory]) is { } journal)
         {
@@ -166,6 +152,10 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
                 partition.PartitionSize = replica.SizeInBytes;
                 partition.OffsetLag = replica.OffsetLag;
                 partition.IsFutureKey = replica.IsFuture;
+                if (tiering is not null && !replica.IsFuture)
+                {
+                    DescribeTiers(partition, replica.Partition, tiering, sizes);
+                }
             }
         }
     }

@@ -1,4 +1,5 @@
 using FastLog.Broker.Authorization;
+using FastLog.Broker.Delayed;
 using FastLog.Broker.KafkaNames;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Quotas;
@@ -85,6 +86,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
 
     /// <summary>The fetch request being handled; valid until its handler returns.</summary>
     public FetchRequest Fetch { get; } = new();
+
+    /// <summary>What disks read for its fetches; null while it has sent none.</summary>
+    public ColdReads? ColdReads { get; set; }
 
     /// <summary>The offset commit being handled; valid until its handler returns.</summary>
     public OffsetCommitRequest OffsetCommit { get; } = new();

@@ -20,7 +20,6 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
 
     // How often it asks whether its state is still the group's, and gives back the memory of its reader.
     private const int UpkeepIntervalMs = 5_000;
-    private const int SkippedBatchesMax = 100;
 
     private readonly Lock _gate = new();
     private readonly Partition _partition;
@@ -77,8 +76,9 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
     };
 
     /// <summary>Locks records for the member of a session, and writes their batches.</summary>
-    /// <returns>What it holds anew; if that is nothing, perhaps why the log cannot be read.</returns>
-    public (IReadOnlyList<StateBatch> Acquired, ErrorCode Error) Acquire(
+    /// <returns>What it holds anew; if that is nothing, perhaps why the log cannot be read, or the read from
+    /// the disk that is worth waiting for.</returns>
+    public (IReadOnlyList<StateBatch> Acquired, ErrorCode Error, Task? DiskRead) Acquire(
         ShareSession session, FetchBudget budget, PooledBufferWriter output)
     {
         lock (_gate)
@@ -87,7 +87,7 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
             if (Current() is not { } state || session.IsClosed || !state.CanAcquire(LogEndOffset))
             {
                 Settle();
-                return ([], ErrorCode.None);
+                return ([], ErrorCode.None, _diskRead);
             }
 
             var before = output.WrittenCount;
@@ -96,8 +96,9 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
             var acquired = state.Acquire(session.MemberId, budget, _reader, NowMs, _context.Clock.WallMs - NowMs);
             var error = acquired.Count > 0 ? ErrorCode.None : _reader.Error;
             _partition.CountFetched(output.WrittenCount - before);
+            ReadWhatWasMissed(_reader);
             Settle();
-            return (acquired, error);
+            return (acquired, error, _diskRead);
         }
     }
 
@@ -196,28 +197,11 @@ internal sealed partial class LedSharePartition : IOffsetWaiter, IDisposable
         }
     }
 
-    /// <summary>How old the first record to deliver from an offset on is; 0 when there is none.</summary>
-    public long AgeMsFrom(long offset)
-    {
-        using var reader = new ShareLogReader(_partition, Isolation);
-        for (var i = 0; i < SkippedBatchesMax && reader.Find(offset) is { } batch; i++)
-        {
-            if (batch.IsDeliverable)
-            {
-                return batch.TimestampMs < 0 ? 0 : Math.Max(0, _context.Clock.WallMs - batch.TimestampMs);
-            }
-
-            offset = batch.LastOffset + 1;
-        }
-
-        return 0;
-    }
-
     public void Dispose() => Close(ErrorCode.NotLeaderOrFollower);
 
     public override string ToString() => $"Share group {Key.GroupId} on {_partition}";
 
-    // The flusher calls, and must not wait for the lock while another thread reads the disk under it.
+    // The flusher calls, and must not wait for the lock while another thread copies records under it.
     void IOffsetWaiter.OnOffsetReached(Partition p) =>
         NodeEnvironment.Current.Queue(static led => led.OnLogChanged(), this);
 

@@ -10,7 +10,8 @@ namespace FastLog.Broker.Shares;
 internal sealed class ShareFetchOperation(ShareService shares, RequestContext request, ShareSession session)
     : IDisposable
 {
-    // Even a fetch that does not want to wait for records waits so long for a share partition that is being loaded.
+    // Even a fetch that does not want to wait for records waits so long for a share partition that is being loaded,
+    // or whose records are being read from the disk.
     private const int LoadWaitMs = 1_000;
 
     private readonly PooledBufferWriter _records = new();
@@ -193,10 +194,15 @@ internal sealed class ShareFetchOperation(ShareService shares, RequestContext re
         }
 
         var start = RecordsBytes;
-        var (acquired, error) = led.Acquire(session, budget, _records);
+        var (acquired, error, diskRead) = led.Acquire(session, budget, _records);
         if (acquired.Count == 0)
         {
             _idle.Add((led, 0));
+            if (diskRead is not null)
+            {
+                _loading.Add(diskRead);
+            }
+
             return error;
         }
 

@@ -1,4 +1,5 @@
 using FastLog.Coordination.Share;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
@@ -8,11 +9,13 @@ namespace FastLog.Broker.Shares;
 
 /// <summary>
 /// Reads a partition for a share group. It keeps the batches of its last read, since the next members take the next
-/// records. Share consumers do not filter transactions, so that is done here. One thread at a time.
+/// records. Share consumers do not filter transactions, so that is done here. One thread at a time. Only on a
+/// thread of the partition's disk does it read what is not in memory.
 /// </summary>
 internal sealed class ShareLogReader(Partition partition, ReadIsolation isolation) : IShareLog, IDisposable
 {
     private const int ReadBytesMax = 64 * 1024;
+    private const int DiskReadBytesMax = 256 * 1024;
 
     private readonly PooledBufferWriter _bytes = new();
     private readonly BatchSlicer _slicer = new();
@@ -20,6 +23,9 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
     private readonly List<(int Position, bool IsDeliverable)> _batches = [];
     private long _firstOffset;
     private int _found;
+
+    // Why the disk gave no batches. The next read from memory tells it, because that would only miss again.
+    private ErrorCode? _diskError;
 
     public long EndOffset => partition.EndOffsetFor(isolation);
 
@@ -31,6 +37,9 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
 
     /// <summary>Above 0 when the last read gave nothing for lack of a download from the object store.</summary>
     public long AwaitedDownload { get; set; }
+
+    /// <summary>The offset for which a <see cref="Find"/> gave nothing because it needs the disk.</summary>
+    public long? MissedOffset { get; set; }
 
     private RecordBatchView Found => new(_bytes.WrittenSpan[_batches[_found].Position..]);
 
@@ -74,16 +83,18 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
         return Output.WrittenCount - before;
     }
 
-    /// <summary>The bytes from an offset to the end; the bound at a segment's end or an error, as in Kafka.</summary>
+    /// <summary>The bytes from an offset to the end; the bound at a segment's end or an error, as in Kafka, and
+    /// for records so old that they are not in memory.</summary>
     public int CountBytes(long offset, int bytesMax)
     {
         try
         {
+            using var access = DiskAccess.MemoryOnly();
             var read = partition.Read(offset, bytesMax, isolation, atLeastOneBatch: true);
             read.Release();
             return read.Error == ErrorCode.None && read.NextOffset >= read.EndOffset ? read.SizeInBytes : bytesMax;
         }
-        catch (Exception e) when (e is IOException or LogUnavailableException)
+        catch (Exception e) when (e is IOException or LogUnavailableException or NeedsDiskException)
         {
             return bytesMax;
         }
@@ -104,13 +115,36 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
 
     private bool TryRead(long offset)
     {
+        if (partition.Disk.IsCurrent)
+        {
+            _diskError = TryRead(offset, DiskReadBytesMax) ? null : Error;
+            return _diskError is null;
+        }
+
+        var diskError = offset == _firstOffset ? _diskError : null;
+        _diskError = null;
+        try
+        {
+            using var access = DiskAccess.MemoryOnly();
+            return TryRead(offset, ReadBytesMax);
+        }
+        catch (NeedsDiskException)
+        {
+            Error = diskError ?? ErrorCode.None;
+            MissedOffset = diskError is null ? offset : null;
+            return false;
+        }
+    }
+
+    private bool TryRead(long offset, int bytesMax)
+    {
         _bytes.Clear();
         _batches.Clear();
         _lastOffsets.Clear();
         _firstOffset = offset;
         try
         {
-            var read = partition.Read(offset, ReadBytesMax, isolation, atLeastOneBatch: true);
+            var read = partition.Read(offset, bytesMax, isolation, atLeastOneBatch: true);
             // Retention has passed the offset just now, and the next look tells so.
             Error = read.Error == ErrorCode.OffsetOutOfRange ? ErrorCode.None : read.Error;
             AwaitedDownload = read.AwaitedDownload;

@@ -21,8 +21,6 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
     internal override async ValueTask<DeleteRecordsResponse> HandleAsync(
         RequestContext context, DeleteRecordsRequest request)
     {
-        // Dropping segments and writing the checkpoint is disk work: not on the connection's read loop.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var response = new DeleteRecordsResponse();
         List<Task> waits = [];
         foreach (var topic in request.Topics)
@@ -66,7 +64,7 @@ internal sealed class DeleteRecordsHandler(ReplicaRegistry replicas, TimerWheel 
         }
 
         var start = asked.Offset == HighWatermark ? partition.HighWatermark : asked.Offset;
-        entry.ErrorCode = await partition.DeleteRecordsAsync(start).ConfigureAwait(false);
+        entry.ErrorCode = await partition.DeleteRecordsAsync(start, timeoutMs).ConfigureAwait(false);
         if (entry.ErrorCode != ErrorCode.None)
         {
             return;

@@ -19,6 +19,9 @@ public sealed partial class SharePartition
     /// <summary>Whether <c>Acquire</c> has something to do in a log that may be read up to an offset.</summary>
     public bool CanAcquire(long logEndOffset) => NextOffset < logEndOffset;
 
+    /// <summary>Ends the pause that follows a batch which the log could not give.</summary>
+    internal void OnLogReadable() => _stalledUntilMs = null;
+
     /// <summary>Locks records for a member, and has the log send them. Their timestamps are those of the wall clock,
     /// which is <paramref name="wallAheadMs"/> ahead of <paramref name="nowMs"/>.</summary>
     /// <returns>What the member holds anew, in order.</returns>

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using Microsoft.Extensions.ObjectPool;
@@ -51,6 +52,12 @@ public sealed class FileRegion : IExternalRecords, IDisposable
     /// <summary>All of its bytes, or none.</summary>
     internal ReadOnlyMemory<byte> Memory { get; private set; }
 
+    /// <summary>The threads that read what is not in memory; null for a file outside of the log directories.</summary>
+    internal DiskExecutor? Disk { get; set; }
+
+    /// <summary>Who waits for such a read.</summary>
+    internal DiskClass DiskClass { get; set; }
+
     /// <summary>Whether an output owns the region: it was written, and is released with the response.</summary>
     public bool IsWritten { get; internal set; }
 
@@ -89,6 +96,7 @@ public sealed class FileRegion : IExternalRecords, IDisposable
         region._lease = lease;
         region.IsWritten = false;
         region.InFileEnd = long.MaxValue;
+        region.DiskClass = DiskClass.Consumer;
         Interlocked.Increment(ref _outstanding);
         return region;
     }
@@ -100,7 +108,33 @@ public sealed class FileRegion : IExternalRecords, IDisposable
         return this;
     }
 
-    internal int ReadUnwritten(long offset, Span<byte> buffer) => _readUnwritten!(_lease!, offset, buffer);
+    /// <summary>Reads some bytes, and may wait for the disk; 0 at the end of the file.</summary>
+    internal int Read(long offset, Span<byte> buffer) => offset < InFileEnd
+        ? RandomAccess.Read(Handle, InFilePart(offset, buffer), offset)
+        : _readUnwritten!(_lease!, offset, buffer);
+
+    /// <summary>Reads some bytes without waiting; 0 when it takes a <see cref="Read"/>.</summary>
+    internal int ReadFromMemory(long offset, Span<byte> buffer)
+    {
+        if (offset < InFileEnd)
+        {
+            return CachedBytes.Read(Handle, offset, InFilePart(offset, buffer));
+        }
+
+        try
+        {
+            using var access = DiskAccess.MemoryOnly();
+            return _readUnwritten!(_lease!, offset, buffer);
+        }
+        catch (NeedsDiskException)
+        {
+            // The bytes have left their writer's memory since the region was made.
+            return 0;
+        }
+    }
+
+    private Span<byte> InFilePart(long offset, Span<byte> buffer) =>
+        buffer[..(int)Math.Min(buffer.Length, InFileEnd - offset)];
 
     /// <summary>Releases the lease and gives the region back.</summary>
     public void Dispose()
@@ -110,6 +144,7 @@ public sealed class FileRegion : IExternalRecords, IDisposable
         _lease = null;
         _handle = null;
         Memory = default;
+        Disk = null;
         Interlocked.Decrement(ref _outstanding);
         Free.Return(this);
         lease?.Dispose();

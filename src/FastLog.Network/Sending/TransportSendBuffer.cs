@@ -25,6 +25,8 @@ public sealed class TransportSendBuffer
 
     private readonly TransportLayer _transport;
     private readonly PinnedBlockPool _pool;
+    private DiskCall? _diskCall;
+    private DiskCall.RegionCall? _read;
     private PinnedBlock? _block;
     private int _filled;
     private long _bytesSent;
@@ -42,9 +44,8 @@ public sealed class TransportSendBuffer
     /// <summary>How many sends the gathered pieces took; for tests and figures.</summary>
     public long Sends { get; private set; }
 
-    /// <summary>Awaited before a read of a file that may have to wait for the disk: after a wait for the socket
-    /// the loop may be on a thread that watches many sockets, and these must not wait along.</summary>
-    internal PoolHop Hop { get; } = new();
+    /// <summary>Awaited after a long turn: the loop may be on a thread that watches many sockets.</summary>
+    internal FairnessYield Yield { get; } = new();
 
     /// <summary>How much is gathered for one send.</summary>
     internal int BlockBytes { get; init; } = PinnedBlockPool.MediumBytes;
@@ -91,33 +92,10 @@ public sealed class TransportSendBuffer
     /// <summary>Reads a region of a file into the gathering block, and sends that whenever it is full. A short region
     /// leaves together with the bytes before and after it, in one send.</summary>
     /// <exception cref="EndOfStreamException">The file is shorter than the region.</exception>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    public async ValueTask GatherAsync(FileRegion region)
+    public ValueTask GatherAsync(FileRegion region)
     {
         ArgumentNullException.ThrowIfNull(region);
-        var offset = region.Offset;
-        var left = region.SizeInBytes;
-        while (left > 0)
-        {
-            if (Space.IsEmpty)
-            {
-                await FlushAsync().ConfigureAwait(false);
-            }
-
-            var inFileBytes = (int)Math.Min(left, region.InFileEnd - offset);
-            var read = !MayStayFor(left) ? 0
-                : inFileBytes > 0 ? CachedBytes.Read(region.Handle, offset, SpaceFor(inFileBytes))
-                : region.ReadUnwritten(offset, SpaceFor(left));
-            Advance(read);
-            if (read == 0)
-            {
-                await Hop;
-                read = Read(region, offset, left);
-            }
-
-            offset += read;
-            left -= read;
-        }
+        return GatherAsync(region, region.Offset, region.SizeInBytes);
     }
 
     /// <summary>Counts bytes that the transport sent by itself, past this buffer.</summary>
@@ -131,27 +109,44 @@ public sealed class TransportSendBuffer
     internal static EndOfStreamException FileTooShort(long offset, int missingBytes) =>
         new($"cannot send the last {missingBytes} bytes of the fetched records: the file ends at {offset}");
 
-    /// <summary>Whether there is a <see cref="Hop"/> to save if so many more bytes are in memory.</summary>
-    internal bool MayStayFor(int bytes) => !Hop.IsCompleted && _bytesSent - _turnStartBytes + bytes <= FairShareBytes;
+    /// <summary>Whether the loop should <see cref="Yield"/> before it sends so many more bytes.</summary>
+    internal bool ExceedsTurn(int bytes) => _bytesSent - _turnStartBytes + bytes > FairShareBytes;
+
+    /// <summary>Has a thread of the region's disk make a call. The loop begins a new turn there.</summary>
+    internal ValueTask<int> OnDiskAsync(DiskCall.RegionCall call, FileRegion region, long offset, int bytesMax)
+    {
+        _turnStartBytes = _bytesSent;
+        return (_diskCall ??= new()).RunAsync(call, region, offset, bytesMax);
+    }
 
     /// <summary>Forgets gathered bytes that were sent by other means than <see cref="FlushAsync"/>.</summary>
     internal void DropGathered() => _filled = 0;
 
-    /// <summary>Gathers what one read of the file gives, up to <paramref name="bytesMax"/> bytes.</summary>
-    /// <returns>How many bytes were gathered, at least one.</returns>
-    internal int Read(FileRegion region, long offset, int bytesMax)
+    /// <summary>Gathers a part of a region.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    internal async ValueTask GatherAsync(FileRegion region, long offset, int left)
     {
-        var inFileBytes = (int)Math.Min(bytesMax, region.InFileEnd - offset);
-        var read = inFileBytes > 0
-            ? RandomAccess.Read(region.Handle, SpaceFor(inFileBytes), offset)
-            : region.ReadUnwritten(offset, SpaceFor(bytesMax));
-        if (read == 0)
+        while (left > 0)
         {
-            throw FileTooShort(offset, bytesMax);
-        }
+            if (Space.IsEmpty)
+            {
+                await FlushAsync().ConfigureAwait(false);
+            }
 
-        Advance(read);
-        return read;
+            var read = region.ReadFromMemory(offset, SpaceFor(left));
+            if (read == 0)
+            {
+                read = await OnDiskAsync(_read ??= Read, region, offset, left).ConfigureAwait(false);
+            }
+            else if (ExceedsTurn(left))
+            {
+                await Yield;
+            }
+
+            Advance(read);
+            offset += read;
+            left -= read;
+        }
     }
 
     /// <summary>Adds a sealed frame; sends when the block is full or a part is long.</summary>
@@ -169,9 +164,9 @@ public sealed class TransportSendBuffer
             else if (bytes.Length >= DirectBytesMin)
             {
                 await FlushAsync().ConfigureAwait(false);
-                if (part.Region is not null && !MayStayFor(bytes.Length))
+                if (part.Region is not null && ExceedsTurn(bytes.Length))
                 {
-                    await Hop;
+                    await Yield;
                 }
 
                 await SendAsync(bytes).ConfigureAwait(false);
@@ -197,6 +192,9 @@ public sealed class TransportSendBuffer
         _filled = 0;
         _turnStartBytes = _bytesSent;
     }
+
+    private int Read(FileRegion region, long offset, int bytesMax) =>
+        region.Read(offset, SpaceFor(bytesMax)) is > 0 and var read ? read : throw FileTooShort(offset, bytesMax);
 
     private Span<byte> SpaceFor(int bytesMax) => Space.Span[..Math.Min(bytesMax, Space.Length)];
 }

@@ -24,7 +24,7 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
                 if (!isFirst)
                 {
                     // The thread may be a flusher or watch sockets, and was lent for one send.
-                    await output.Hop;
+                    await output.Yield;
                 }
 
                 await SendTimedAsync(ready).ConfigureAwait(false);
@@ -36,7 +36,7 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
         }
 
         // Whoever waits for the connection's end goes on here, and may stop the very flusher that sent last.
-        await output.Hop;
+        await output.Yield;
     }
 
     /// <summary>Sends, and notes how long that kept this thread: until the first wait for the peer, if there is

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using FastLog.Records;
+using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Network.Transport;
 
@@ -30,6 +31,9 @@ public sealed partial class PlaintextTransportLayer
     private const int DontWait = 0x40;
     private const int NoSignal = 0x4000;
     private const int More = 0x8000;
+    private const int DuplicateCloseOnExec = 1030;
+
+    private DiskCall.RegionCall? _sendFromDisk;
 
     // The call has other parameters elsewhere.
     private static bool IsSendfileSupported => LinuxCalls.AreUsed && Environment.Is64BitProcess;
@@ -53,17 +57,25 @@ public sealed partial class PlaintextTransportLayer
         var left = region.SizeInBytes;
         while (left > 0)
         {
-            if (!output.MayStayFor(left) || !CachedBytes.Cover(region.Handle, offset, left))
+            var isInMemory = CachedBytes.Cover(region.Handle, offset, left);
+            if (isInMemory && output.ExceedsTurn(left))
             {
-                await output.Hop;
+                await output.Yield;
             }
 
-            var sent = SendPages(output, region, offset, left);
-            if (sent == 0)
+            var sent = isInMemory
+                ? SendPages(Socket.SafeHandle, region, offset, left)
+                : await output.OnDiskAsync(_sendFromDisk ??= SendFromDisk, region, offset, left).ConfigureAwait(false);
+            if (sent > 0)
+            {
+                output.CountSent(sent);
+            }
+            else
             {
                 // The socket is full, and .NET cannot await that it has room. The send of a chunk that was read waits
                 // until the socket took all of it, so that the kernel can go on from there.
-                sent = output.Read(region, offset, Math.Min(left, PinnedBlockPool.MediumBytes));
+                sent = Math.Min(left, PinnedBlockPool.MediumBytes);
+                await output.GatherAsync(region, offset, sent).ConfigureAwait(false);
                 await output.FlushAsync().ConfigureAwait(false);
             }
 
@@ -72,15 +84,28 @@ public sealed partial class PlaintextTransportLayer
         }
     }
 
+    // Whoever closes a socket waits for all calls that use its handle, so one that may hang gets its own descriptor.
+    // When there is none to be had, the bytes are read as for a full socket.
+    private int SendFromDisk(FileRegion region, long offset, int left)
+    {
+        var descriptor = Control(Socket.SafeHandle, DuplicateCloseOnExec, 0);
+        if (descriptor < 0)
+        {
+            return 0;
+        }
+
+        using var socket = new SafeFileHandle(descriptor, ownsHandle: true);
+        return SendPages(socket, region, offset, left);
+    }
+
     /// <summary>Sends what the socket takes now; 0 when it is full.</summary>
-    private int SendPages(TransportSendBuffer output, FileRegion region, long offset, int left)
+    private static int SendPages(SafeHandle socket, FileRegion region, long offset, int left)
     {
         while (true)
         {
-            var sent = SendFile(Socket.SafeHandle, region.Handle, ref offset, left);
+            var sent = SendFile(socket, region.Handle, ref offset, left);
             if (sent > 0)
             {
-                output.CountSent(sent);
                 return (int)sent;
             }
 
@@ -134,6 +159,9 @@ public sealed partial class PlaintextTransportLayer
 
     [LibraryImport("libc", EntryPoint = "sendfile", SetLastError = true)]
     private static partial nint SendFile(SafeHandle socket, SafeHandle file, ref long offset, nint count);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafeHandle socket, int command, nint argument);
 
     [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
     private static partial nint Send(SafeHandle socket, ReadOnlySpan<byte> bytes, nint count, int flags);

@@ -1,4 +1,5 @@
 using FastLog.Network;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Storage;
 using FastLog.Tiering.Reading;
@@ -39,6 +40,9 @@ public readonly struct LogRead
         (_memory, _memoryLease, _isSentFromMemory) = (memory, lease, true);
 
     internal bool IsDamaged => _found.Status == ReadStatus.Corrupt;
+
+    /// <summary>The disk of the leased file; null when the batches are in memory.</summary>
+    internal DiskExecutor? Disk => _found.Lease?.Disk;
 
     /// <summary>None, or why the log cannot be read there.</summary>
     public ErrorCode Error => _found.Status switch
@@ -85,17 +89,27 @@ public readonly struct LogRead
             return new RecordsField(FileRegion.OfMemory(_memory, _memoryLease!));
         }
 
-        if (_found.Lease?.File.Handle is { } handle)
+        if (_found.Lease is not { } lease)
         {
-            return new RecordsField(FileRegion.Rent(handle, _found.Position, SizeInBytes, _found.Lease).WithUnwritten(
-                _found.Lease.CachedFrom,
-                static (lease, offset, buffer) => ((SegmentFile)lease).File.Read(offset, buffer)));
+            var bytes = new byte[SizeInBytes];
+            CopyTo(bytes);
+            return new RecordsField(bytes);
+        }
+
+        if (lease.File.Handle is { } handle)
+        {
+            return new RecordsField(
+                FileRegion.Rent(handle, _found.Position, SizeInBytes, lease).WithUnwritten(lease.CachedFrom, ReadFile));
         }
 
         // A disk in memory or a portable one has no descriptors to send from.
-        var bytes = new byte[SizeInBytes];
-        CopyTo(bytes);
-        return new RecordsField(bytes);
+        if (CopyFromMemory(lease) is { } copy)
+        {
+            lease.Dispose();
+            return new RecordsField(copy);
+        }
+
+        return new RecordsField(FileRegion.OfMemory(_found.Position, SizeInBytes, lease, ReadFile));
     }
 
     /// <summary>Copies the batches to memory that has room for them, and ends the lease.</summary>
@@ -122,5 +136,23 @@ public readonly struct LogRead
 
         Release();
         return new LogRead(this, memory, kept);
+    }
+
+    private static int ReadFile(IDisposable lease, long offset, Span<byte> buffer) =>
+        ((SegmentFile)lease).File.Read(offset, buffer);
+
+    // Null leaves it to the sending loop, which can wait for the disk and deal with its failure.
+    private byte[]? CopyFromMemory(SegmentFile lease)
+    {
+        try
+        {
+            using var access = DiskAccess.MemoryOnly();
+            var bytes = new byte[SizeInBytes];
+            return lease.File.Read(_found.Position, bytes) == SizeInBytes ? bytes : null;
+        }
+        catch (Exception e) when (e is NeedsDiskException or IOException)
+        {
+            return null;
+        }
     }
 }

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
@@ -25,7 +26,8 @@ public sealed partial class Partition
     };
 
     /// <summary>Finds whole batches from the one that holds an offset on; with <c>atLeastOneBatch</c> the first one
-    /// comes even if it is larger than wanted. Allocates only to name aborted transactions.</summary>
+    /// comes even if it is larger than wanted. Allocates only to name aborted transactions. May wait for the
+    /// disk.</summary>
     public LogRead Read(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {
         var read = Replica.Remote is null
@@ -160,6 +162,28 @@ public sealed partial class Partition
 
     /// <summary>The idempotent producers that the log knows.</summary>
     public IReadOnlyList<ActiveProducer> ActiveProducers() => Log.ActiveProducers();
+
+    /// <summary>A <see cref="Read"/> for any thread; false when it has to be made on the partition's disk.</summary>
+    internal bool TryReadFromMemory(
+        long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch, out LogRead read)
+    {
+        read = default;
+        using var access = DiskAccess.MemoryOnly();
+        try
+        {
+            if ((bytesMax > 0 || atLeastOneBatch) && MayReadFromDisk(offset, bytesMax, isolation))
+            {
+                return false;
+            }
+
+            read = Read(offset, bytesMax, isolation, atLeastOneBatch);
+            return true;
+        }
+        catch (NeedsDiskException)
+        {
+            return false;
+        }
+    }
 
     private LogRead ReadLog(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Storage;
@@ -34,7 +35,7 @@ public sealed partial class Partition
         return waiters.TryAdd(w, download);
     }
 
-    /// <summary><see cref="FindOffset"/>, and waits for the downloads that it needs.</summary>
+    /// <summary><see cref="FindOffset"/> for any thread, which awaits the disk and downloads.</summary>
     /// <param name="timestampMs">The time, or one of <see cref="OffsetQueries"/>.</param>
     /// <param name="isolation">How far the reader sees.</param>
     /// <param name="timeoutMs">How long to wait; 0 for <c>remote.list.offsets.request.timeout.ms</c>.</param>
@@ -45,7 +46,8 @@ public sealed partial class Partition
         while (true)
         {
             var download = Volatile.Read(ref _downloads)?.Next ?? 1;
-            if (FindOffset(timestampMs, isolation, out var found) is not AwaitsDownload and var error)
+            var (error, found) = await FindOffsetOnceAsync(timestampMs, isolation).ConfigureAwait(false);
+            if (error != AwaitsDownload)
             {
                 return (error, found);
             }
@@ -71,13 +73,18 @@ public sealed partial class Partition
     /// <summary><see cref="DeleteRecordsBefore"/> on both tiers. Of a tiered topic the controller keeps the start.
     /// </summary>
     /// <returns>None, or why the records are not deleted for certain.</returns>
-    public Task<ErrorCode> DeleteRecordsAsync(long offset) =>
-        WhyNotDeleted(offset) is not ErrorCode.None and var why ? Task.FromResult(why) : RaiseStartAsync(offset);
+    public Task<ErrorCode> DeleteRecordsAsync(long offset) => DeleteRecordsAsync(offset, timeoutMs: 0);
+
+    /// <summary>The same for a caller that gives a slow disk more time.</summary>
+    internal Task<ErrorCode> DeleteRecordsAsync(long offset, int timeoutMs) =>
+        WhyNotDeleted(offset) is not ErrorCode.None and var why
+            ? Task.FromResult(why)
+            : RaiseStartAsync(offset, timeoutMs);
 
     /// <summary>The same whatever the topic's policy is, for an offset up to the high watermark.</summary>
-    internal async Task<ErrorCode> RaiseStartAsync(long offset)
+    internal async Task<ErrorCode> RaiseStartAsync(long offset, int timeoutMs = 0)
     {
-        if (Replica is { Remote: { } remote, Tiering: { } tiering } && offset > remote.StartOffset)
+        if (Replica is { Remote: { } remote, Tiering: not null } && offset > remote.StartOffset)
         {
             try
             {
@@ -88,14 +95,10 @@ public sealed partial class Partition
             {
                 return failure is IOException ? ErrorCode.NotLeaderOrFollower : ErrorCode.RequestTimedOut;
             }
-
-            var error = Failure;
-            await tiering.OffSocketAsync(() => error = error == ErrorCode.None ? RaiseLocalStart(offset) : error)
-                .ConfigureAwait(false);
-            return error;
         }
 
-        return RaiseLocalStart(offset);
+        return await AskDiskAsync(DiskClass.Maintenance, timeoutMs, () => RaiseLocalStart(offset))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Has the controller delete the records of a tiered partition below an offset, on both tiers.</summary>
@@ -109,6 +112,19 @@ public sealed partial class Partition
                 || Failure != ErrorCode.None,
             epochFloor: -1,
             cancellation);
+
+    // Only a search by time reads files.
+    private async ValueTask<(ErrorCode Error, TimestampedOffset Found)> FindOffsetOnceAsync(
+        long timestampMs, ReadIsolation isolation)
+    {
+        var found = TimestampedOffset.None;
+        var error = timestampMs is >= 0 or OffsetQueries.MaxTimestamp
+            ? await AskDiskAsync(DiskClass.Consumer, timeoutMs: 0, Find).ConfigureAwait(false)
+            : Find();
+        return (error, error == ErrorCode.None ? found : TimestampedOffset.None);
+
+        ErrorCode Find() => FindOffset(timestampMs, isolation, out found);
+    }
 
     private LogRead ReadTiered(long offset, int bytesMax, ReadIsolation isolation, bool atLeastOneBatch)
     {

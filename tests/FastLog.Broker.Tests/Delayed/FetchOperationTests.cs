@@ -121,7 +121,7 @@ public sealed class FetchOperationTests : IAsyncLifetime
         var reads = new FetchReads();
         reads.Add(new FetchTarget("t", Guid.Empty, 0, 0, 1 << 20, -1, -1), null);
         var limits = new FetchLimits(1, 1 << 20, 0, ReadCommitted: false, MayHaveZstd: true);
-        Assert.True(reads.ReadAll(broker.Server.Replicas, limits, mayWaitForDisk: true));
+        Assert.True(reads.ReadAll(broker, limits));
         disk.Fault = (call, path) => (call, path) is ("pread", Segment) ? DiskException.InputOutputError : 0;
         var thrown = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var host = new DelayedHost(context => thrown.SetResult(Record.Exception(() =>

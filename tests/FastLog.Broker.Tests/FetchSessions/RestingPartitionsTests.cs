@@ -127,7 +127,7 @@ public sealed class RestingPartitionsTests(BrokerFixture fixture) : HandlerTests
     {
         var reads = new FetchReads();
         Session.Begin(reads, _limits, nowMs);
-        reads.ReadAll(Broker.Server.Replicas, _limits);
+        reads.ReadAll(Broker, _limits);
         reads.ReleaseLeases();
         beforeAnswer?.Invoke();
         FetchResponses.Fill(new FetchResponse(), _context, reads, Version);

@@ -1,6 +1,8 @@
+using FastLog.Records;
+
 namespace FastLog.Network.Tests;
 
-public sealed class AfterPassTests
+public sealed class WokenFollowUpTests
 {
     [Fact]
     public async Task A_thread_outside_the_pool_does_the_first_few_pieces_itself_after_its_pass()
@@ -9,8 +11,8 @@ public sealed class AfterPassTests
         var doneEarlyCount = await Task.Factory.StartNew(
             () =>
             {
-                using var pass = AfterPass.Begin();
-                works.ForEach(AfterPass.Queue);
+                using var pass = FollowUp.OfferForWoken();
+                works.ForEach(FollowUp.QueueWoken);
                 return works.Take(4).Count(work => work.RanOnPool.Task.IsCompleted);
             },
             CancellationToken.None,
@@ -23,7 +25,7 @@ public sealed class AfterPassTests
     }
 
     [Fact]
-    public async Task A_pass_on_the_pool_holds_nothing_back_because_it_may_wait_for_a_disk()
+    public async Task A_pass_on_the_pool_holds_nothing_back_so_that_other_cores_take_it()
     {
         var work = new Work();
         using var done = new ManualResetEventSlim();
@@ -31,8 +33,8 @@ public sealed class AfterPassTests
 
         Assert.True(await Task.Run(() =>
         {
-            using var pass = AfterPass.Begin();
-            AfterPass.Queue(work);
+            using var pass = FollowUp.OfferForWoken();
+            FollowUp.QueueWoken(work);
             return done.Wait(TimeSpan.FromMinutes(1));
         }));
     }

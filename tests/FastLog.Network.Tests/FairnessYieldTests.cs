@@ -1,12 +1,12 @@
 namespace FastLog.Network.Tests;
 
-public sealed class PoolHopTests
+public sealed class FairnessYieldTests
 {
     [Fact]
     public async Task A_thread_of_its_own_is_left_for_the_pool()
     {
         TaskCompletionSource<bool> endedOnPool = new();
-        Thread thread = new(() => _ = HopAsync(new PoolHop(), endedOnPool));
+        Thread thread = new(() => _ = HopAsync(new FairnessYield(), endedOnPool));
         thread.Start();
         Assert.True(await endedOnPool.Task);
     }
@@ -14,13 +14,13 @@ public sealed class PoolHopTests
     [Fact]
     public async Task A_thread_of_the_pool_goes_on_as_it_is()
     {
-        await Task.Run(() => Assert.True(new PoolHop().IsCompleted));
+        await Task.Run(() => Assert.True(new FairnessYield().IsCompleted));
     }
 
     [Fact]
     public async Task A_hop_that_yields_is_queued_from_the_pool_too()
     {
-        await Task.Run(() => Assert.False(new PoolHop { YieldsInPool = true }.IsCompleted));
+        await Task.Run(() => Assert.False(new FairnessYield { YieldsInPool = true }.IsCompleted));
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class PoolHopTests
     public void A_hop_that_is_awaited_again_and_again_allocates_nothing()
     {
         const int Hops = 1000;
-        PoolHop hop = new();
+        FairnessYield hop = new();
         using SemaphoreSlim hopped = new(0);
         Action continuation = () => hopped.Release();
         long least = Allocations.OfSteadyState(
@@ -43,7 +43,7 @@ public sealed class PoolHopTests
         Assert.InRange(least, 0, Hops);
     }
 
-    private static async Task HopAsync(PoolHop hop, TaskCompletionSource<bool> endedOnPool)
+    private static async Task HopAsync(FairnessYield hop, TaskCompletionSource<bool> endedOnPool)
     {
         await hop;
         endedOnPool.SetResult(Thread.CurrentThread.IsThreadPoolThread);

@@ -1,0 +1,22 @@
+using FastLog.Replication.Partitions;
+
+namespace FastLog.Broker.Delayed;
+
+/// <summary>What a fetch asks of one log, and in which leader epoch: see <see cref="Partition.Read"/>.</summary>
+internal readonly record struct ReadQuery(
+    Partition Partition, int LeaderEpoch, long Offset, int BytesMax, ReadIsolation Isolation, bool AtLeastOneBatch)
+{
+    public bool TryReadFromMemory(out LogRead records) =>
+        Partition.TryReadFromMemory(Offset, BytesMax, Isolation, AtLeastOneBatch, out records);
+
+    public LogRead ReadFromDisk(bool sendsFromFiles) => sendsFromFiles
+        ? Partition.Read(Offset, BytesMax, Isolation, AtLeastOneBatch)
+        : Partition.ReadToMemory(Offset, BytesMax, Isolation, AtLeastOneBatch);
+
+    /// <summary>Whether the outcome of an earlier query answers this one too.</summary>
+    public bool IsAnsweredBy(in ReadQuery earlier, int sizeInBytes) => sizeInBytes == 0
+        ? this == earlier
+        : this == earlier with { BytesMax = BytesMax, AtLeastOneBatch = AtLeastOneBatch }
+            && (sizeInBytes <= BytesMax || this == earlier)
+            && Offset >= Partition.LogStartOffset;
+}
