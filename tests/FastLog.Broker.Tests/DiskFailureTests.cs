@@ -1,4 +1,3 @@
-using FastLog.Broker.Producers;
 using FastLog.Broker.Tests.Harness;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -121,7 +120,7 @@ public sealed class DiskFailureTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_hanging_directory_keeps_only_a_few_threads_and_the_other_is_served()
+    public void A_hanging_directory_keeps_one_write_of_a_log_and_the_other_is_served()
     {
         var (inA, inB) = Places();
         using var thawed = new ManualResetEventSlim();
@@ -135,7 +134,7 @@ public sealed class DiskFailureTests : IAsyncLifetime
             return 0;
         };
         var request = RecordRequests.Produce("t", 1, (inB, TestBatch.Of("late")));
-        var writers = Enumerable.Range(0, AppendTurns.ThreadsMax + 2).Select(_ => Broker.Connect()).ToList();
+        var writers = Enumerable.Range(0, 3).Select(_ => Broker.Connect()).ToList();
         try
         {
             writers.ForEach(writer => writer.SendOnly(writer.Frame(request, 9)));
@@ -151,7 +150,7 @@ public sealed class DiskFailureTests : IAsyncLifetime
             writer.Receive<ProduceResponse>(ApiKey.Produce, 9).Responses[0].PartitionResponses[0].ErrorCode);
         writers.ForEach(writer => writer.Dispose());
         Assert.Equal([ErrorCode.KafkaStorageError, ErrorCode.KafkaStorageError], errors.Where(error => error != 0));
-        Assert.Equal(1 + AppendTurns.ThreadsMax, Client.Produce("t", TestBatch.Of("after"), inB));
+        Assert.Equal(2, Client.Produce("t", TestBatch.Of("after"), inB));
     }
 
     private (int InA, int InB) Places() =>

@@ -8,6 +8,7 @@ using FastLog.Coordination;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Transactions;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Records;
 using Microsoft.Extensions.Logging;
 
@@ -64,6 +65,10 @@ internal sealed class CoordinatorHost : IAsyncDisposable
 
     /// <summary>Completes when all changes so far have been followed: a new topic has its coordinators then.</summary>
     public Task Followed => _followed;
+
+    /// <summary>For how long each coordinator has waited for a disk.</summary>
+    public IEnumerable<QueueProgress> Progress =>
+        [Groups.Shards.Progress, Transactions.Coordinator.Shards.Progress, Shares.Shards.Progress];
 
     /// <summary>A sentence for each partition that a coordinator cannot load.</summary>
     public IEnumerable<string> FindProblems() =>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Topics;
 using FastLog.Protocol;
@@ -35,7 +34,7 @@ internal sealed class ProduceOperation(
     private bool _isLedElsewhere;
     private RequestContext _context;
 
-    /// <summary>The response under construction; only the handler that rented the operation fills it.</summary>
+    /// <summary>The response under construction; only the handler that rented the operation adds to it.</summary>
     public ProduceResponse Response => _response;
 
     /// <summary>Begins a new life for one request.</summary>
@@ -51,11 +50,10 @@ internal sealed class ProduceOperation(
         _isLedElsewhere = false;
     }
 
-    /// <summary>Has a partition replicate a batch, and fills its entry in the response.</summary>
-    public void Replicate(Partition partition, in ReadOnlySequence<byte> batch, TransactionGuard? guard, Entry entry)
+    /// <summary>Fills a partition's entry in the response. Several threads may do so, each for its own entry.</summary>
+    public void Fill(Entry entry, Partition partition, in AppendOutcome outcome)
     {
-        var wait = _acks == 0 ? null : AddWait(partition, entry);
-        var error = partition.Replicate(batch, AppendOrigin.Client, guard, _acks == AcksAll, wait, out var appended);
+        var (error, appended) = outcome;
         if (error == ErrorCode.None)
         {
             entry.BaseOffset = appended.BaseOffset;
@@ -207,7 +205,10 @@ internal sealed class ProduceOperation(
             : error;
         entry.BaseOffset = -1;
         entry.LogAppendTimeMs = -1;
-        _isLedElsewhere |= LeaderHints.Helps(entry.ErrorCode);
+        if (LeaderHints.Helps(entry.ErrorCode))
+        {
+            _isLedElsewhere = true;
+        }
     }
 
     /// <summary>

@@ -42,10 +42,14 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
             complete(response);
             reply.Give(response);
         };
-        groups.Shards.Run(
+        var hasRun = groups.Shards.RunOrQueue(
             GroupOf(request),
             (shard, turn) => Decide(shard, turn, origin, request, give),
             error => give(Fail(request, error, origin.ApiVersion)));
+        if (!hasRun)
+        {
+            KeepRented(context);
+        }
     }
 
     /// <summary>Whether the sender may ask this of the group.</summary>
@@ -63,6 +67,11 @@ internal abstract class GroupRequestHandler<TRequest, TResponse>(GroupCoordinato
 
     /// <summary>What the request is decoded into: a new one, unless it is done with when <see cref="Handle"/> returns.</summary>
     protected virtual TRequest Rent(in RequestContext context) => new();
+
+    /// <summary>The request waits for its turn, so <see cref="Rent"/> must not give its object out again.</summary>
+    protected virtual void KeepRented(in RequestContext context)
+    {
+    }
 
     /// <summary>The group that the request is about.</summary>
     protected abstract string GroupOf(TRequest request);

@@ -13,8 +13,10 @@ namespace FastLog.Broker.Groups;
 internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : GroupRequestHandler<OffsetCommitRequest, OffsetCommitResponse>(groups)
 {
-    // A commit never waits in its group: only its answer waits, which holds nothing of the request but strings.
+    // After its turn only the answer of a commit waits, which holds nothing of the request but strings.
     protected override OffsetCommitRequest Rent(in RequestContext context) => context.State.OffsetCommit;
+
+    protected override void KeepRented(in RequestContext context) => context.State.OffsetCommit = new();
 
     protected override string GroupOf(OffsetCommitRequest request) => request.GroupId;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using FastLog.Coordination.Runtime;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
@@ -21,6 +22,15 @@ internal sealed class PartitionCoordinatorLog(Partition partition, int readBytes
     public int LeaderEpoch => Partition.LeaderEpoch;
 
     public bool IsFailed => Partition.Failure != ErrorCode.None;
+
+    IDiskQueue? ICoordinatorLog.Disk => Partition.Disk;
+
+    async ValueTask<(ErrorCode Error, long EndOffset)> ICoordinatorLog.AppendAsync(
+        ReadOnlyMemory<byte> batch, TransactionGuard? guard)
+    {
+        var (error, appended) = await Partition.AppendAsync(batch, guard).ConfigureAwait(false);
+        return (error, appended.LastOffset + 1);
+    }
 
     public ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset)
     {

@@ -1,5 +1,4 @@
 using FastLog.Broker.Delayed;
-using FastLog.Broker.Requests;
 using FastLog.Protocol;
 using FastLog.Records;
 using FastLog.Replication.Partitions;
@@ -18,33 +17,29 @@ internal sealed class BatchOrder(TimerWheel clock, Func<bool> mayBeReplaced)
     public const string Message = "An earlier batch of the producer is not stored yet: send both again, in order.";
 
     /// <summary>The retriable error for a batch that is kept back; None when the log is to judge it.</summary>
-    public ErrorCode Check(ConnectionState connection, Partition partition, in RecordBatchHeader batch)
+    public ErrorCode Check(in SentBatch batch, Partition partition)
     {
-        if (!batch.HasProducerId)
+        if (!batch.Header.HasProducerId)
         {
             return ErrorCode.None;
         }
 
-        connection.Refused?.Name(partition.Replica.TopicId, partition.Topic, partition.Index, batch);
-        if (partition.ReplicasCount > 1 && mayBeReplaced() && partition.LacksBatchBefore(batch))
+        if (partition.ReplicasCount > 1 && mayBeReplaced() && partition.LacksBatchBefore(batch.Header))
         {
             // A new leader may have the batch before, and OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal to librdkafka.
-            Note(connection, partition.Topic, partition.Index, batch, ErrorCode.NotLeaderOrFollower);
+            Note(batch, ErrorCode.NotLeaderOrFollower);
             return ErrorCode.NotLeaderOrFollower;
         }
 
-        if (connection.Refused is { } refused
-            && refused.Has(partition.Topic, partition.Index, batch, clock.ElapsedMs()))
+        if (!batch.Refused.IsEmpty && CheckBehindRefused(batch, partition) is { } error)
         {
-            return partition.LacksBatchBefore(batch)
-                ? refused.RefuseBehind(partition.Topic, partition.Index, batch)
-                : ErrorCode.None;
+            return error;
         }
 
-        if (partition.HasTakenOver(RefusedBatches.InFlightMsMax) && partition.LacksBatchBefore(batch))
+        if (partition.HasTakenOver(RefusedBatches.InFlightMsMax) && partition.LacksBatchBefore(batch.Header))
         {
             // Producers come again for this error, without looking for another leader.
-            Note(connection, partition.Topic, partition.Index, batch, ErrorCode.NotEnoughReplicas);
+            Note(batch, ErrorCode.NotEnoughReplicas);
             return ErrorCode.NotEnoughReplicas;
         }
 
@@ -52,30 +47,58 @@ internal sealed class BatchOrder(TimerWheel clock, Func<bool> mayBeReplaced)
     }
 
     /// <summary>Notes what became of a batch that was not kept back.</summary>
-    public void Note(
-        ConnectionState connection, string topic, int partition, in RecordBatchHeader batch, ErrorCode error)
+    public void Note(in SentBatch batch, ErrorCode error)
     {
-        if (!batch.HasProducerId)
+        if (!batch.Header.HasProducerId || (error == ErrorCode.None && batch.Refused.IsEmpty))
         {
             return;
         }
 
-        if (error == ErrorCode.None)
+        lock (batch.Refused.Lock)
         {
-            connection.Refused?.Remove(topic, partition, batch);
-        }
-        else if (RefusedBatches.IsPassing(error))
-        {
-            (connection.Refused ??= new RefusedBatches()).Add(topic, partition, batch, error, clock.ElapsedMs());
+            if (error == ErrorCode.None)
+            {
+                batch.Refused.Remove(batch.Topic, batch.Index, batch.Header, batch.Number);
+            }
+            else if (RefusedBatches.IsPassing(error))
+            {
+                batch.Refused.Add(batch.Topic, batch.Index, batch.Header, error, clock.ElapsedMs(), batch.Number);
+            }
         }
     }
 
     /// <summary>Notes a batch for an id that is unknown here: its topic may be known by the next batch.</summary>
-    public void NoteUnknown(ConnectionState connection, Guid topicId, int partition, in RecordBatchHeader batch)
+    public void NoteUnknown(in SentBatch batch, Guid topicId)
     {
-        if (batch.HasProducerId)
+        if (batch.Header.HasProducerId)
         {
-            (connection.Refused ??= new RefusedBatches()).AddUnknown(topicId, partition, batch, clock.ElapsedMs());
+            lock (batch.Refused.Lock)
+            {
+                batch.Refused.AddUnknown(topicId, batch.Index, batch.Header, clock.ElapsedMs());
+            }
+        }
+    }
+
+    /// <returns>Null if no batch of the producer was refused lately.</returns>
+    private ErrorCode? CheckBehindRefused(in SentBatch batch, Partition partition)
+    {
+        var (refused, number, topic, index, header) = batch;
+        var leavesGap = partition.LacksBatchBefore(header);
+        lock (refused.Lock)
+        {
+            refused.Name(partition.Replica.TopicId, topic, index, header);
+            return !refused.Has(topic, index, header, clock.ElapsedMs()) ? null
+                : leavesGap ? refused.RefuseBehind(topic, index, header, number)
+                : ErrorCode.None;
         }
     }
 }
+
+/// <summary>A batch as <see cref="BatchOrder"/> knows it.</summary>
+/// <param name="Refused">What its connection was refused.</param>
+/// <param name="Number">Its place among the batches of that connection.</param>
+/// <param name="Topic">Its topic.</param>
+/// <param name="Index">Its partition.</param>
+/// <param name="Header">Its header.</param>
+internal readonly record struct SentBatch(
+    RefusedBatches Refused, long Number, string Topic, int Index, RecordBatchHeader Header);

@@ -1,13 +1,8 @@
 using System.Buffers;
-using FastLog.Broker.Delayed;
-using FastLog.Broker.Requests;
 using FastLog.Broker.Schemas;
-using FastLog.Broker.Transactions;
 using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
-using FastLog.Protocol.Messages;
-using FastLog.Records;
 using FastLog.Replication.Partitions;
 using FastLog.Storage;
 using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse;
@@ -28,37 +23,15 @@ internal sealed partial class ProduceHandler
     private bool IsKnownToPass(string topic, SchemaValidation asked, in ReadOnlySequence<byte> batch) =>
         Validator is { } validator && validator.Check(topic, asked, batch) is null;
 
-    // The connection decodes nothing else into the request meanwhile.
-    private async Task ValidateLaterAsync(
-        ProduceRequest request,
-        RequestContext context,
-        ProduceOperation operation,
-        List<DoubtedBatch> doubted,
-        bool failed)
+    private async Task ValidateAsync(ProduceAppends produce, List<DoubtedBatch> doubted)
     {
-#pragma warning disable CA1031 // Whatever goes wrong ends this one connection, with its reason in the log.
-        try
-        {
-            // Parsing a schema can take seconds, which the other connections of this thread must not wait.
-            var problem = Validator is not { } validator ? "this broker has no schema registry running"
-                : await NodeEnvironment.Current.Run(() => doubted.TrueForAll(batch => FaultsOf(batch) is null))
-                    .ConfigureAwait(false)
-                    ? null
-                    : await validator.CatchUpAsync().ConfigureAwait(false);
-            foreach (var batch in doubted)
-            {
-                Decide(batch, problem, context, operation);
-                context.State.Traffic?.CountProduce(batch.Partition.Topic, new(batch.Bytes), batch.Entry.ErrorCode);
-                failed |= batch.Entry.ErrorCode != ErrorCode.None;
-            }
-
-            Answer(request, context, operation, failed);
-        }
-        catch (Exception e)
-        {
-            context.Response.CloseConnection($"a produce failed: {e}");
-        }
-#pragma warning restore CA1031
+        // Parsing a schema can take seconds, which the other connections of this thread must not wait.
+        var problem = Validator is not { } validator ? "this broker has no schema registry running"
+            : await NodeEnvironment.Current.Run(() => doubted.TrueForAll(batch => FaultsOf(batch) is null))
+                .ConfigureAwait(false)
+                ? null
+                : await validator.CatchUpAsync().ConfigureAwait(false);
+        doubted.ForEach(batch => Decide(produce, batch, problem));
     }
 
     private IReadOnlyList<AppendRecordError>? FaultsOf(DoubtedBatch batch) =>
@@ -66,26 +39,25 @@ internal sealed partial class ProduceHandler
             ? Validator!.Check(batch.Partition.Topic, asked, new(batch.Bytes), mayParse: true)
             : null;
 
-    private void Decide(DoubtedBatch batch, string? problem, in RequestContext context, ProduceOperation operation)
+    private void Decide(ProduceAppends produce, DoubtedBatch batch, string? problem)
     {
-        var (partition, header, _, admission, entry) = batch;
-        var bytes = new ReadOnlySequence<byte>(batch.Bytes);
+        var (partition, sent, bytes, entry) = batch;
         if (problem is not null)
         {
             // Producers come again for this error, without looking for another leader.
-            operation.Refuse(entry, ErrorCode.NotEnoughReplicas, $"Schema ids cannot be validated now: {problem}");
-            _order.Note(context.State, partition.Topic, partition.Index, header, entry.ErrorCode);
+            produce.Refuse(
+                sent.Topic, entry, ErrorCode.NotEnoughReplicas, $"Schema ids cannot be validated now: {problem}");
+            _order.Note(sent, entry.ErrorCode);
         }
         else if (FaultsOf(batch) is { } faults)
         {
-            operation.Refuse(entry, ErrorCode.InvalidRecord, faults[0].Message, faults);
+            produce.Refuse(sent.Topic, entry, ErrorCode.InvalidRecord, faults[0].Message, faults);
         }
         else
         {
-            Replicate(partition, header, bytes, context, operation, admission, entry);
+            produce.Append(partition, sent, new(bytes), entry);
         }
     }
 
-    private sealed record DoubtedBatch(
-        Partition Partition, RecordBatchHeader Header, byte[] Bytes, ProduceAdmission Admission, Entry Entry);
+    internal sealed record DoubtedBatch(Partition Partition, SentBatch Sent, byte[] Bytes, Entry Entry);
 }

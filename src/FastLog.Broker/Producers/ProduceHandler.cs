@@ -6,7 +6,6 @@ using FastLog.Broker.Topics;
 using FastLog.Broker.Transactions;
 using FastLog.Metadata.Images;
 using FastLog.Network;
-using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -16,10 +15,9 @@ using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse
 namespace FastLog.Broker.Producers;
 
 /// <summary>
-/// Produce: appends each partition's batch as it arrived and answers when it is durable. Appends happen here, on the
-/// connection's read loop, so that the requests of one connection keep their order; only the answer waits. The first
-/// batch of a transaction waits for its coordinator, and what is behind it on the connection for the batch. So does a
-/// request that rolls a segment: it goes to the pool, since the other connections of this thread must not wait along.
+/// Produce: appends each partition's batch as it arrived and answers when it is durable. Partitions get their batches
+/// here, on the connection's read loop, so that the requests of one connection keep their order. The first batch of a
+/// transaction waits for its coordinator, and what is behind it on the connection for the batch.
 /// </summary>
 internal sealed partial class ProduceHandler(
     ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<bool> mayBeReplaced)
@@ -36,6 +34,9 @@ internal sealed partial class ProduceHandler(
     private readonly OperationPool<ProduceOperation> _operations =
         new(pool => new ProduceOperation(pool, wheel, hints));
 
+    private readonly OperationPool<ProduceAppends> _produces =
+        new(pool => new ProduceAppends(pool, wheel, new BatchOrder(wheel, mayBeReplaced)));
+
     private readonly BatchOrder _order = new(wheel, mayBeReplaced);
 
     public override ApiKey ApiKey => ApiKey.Produce;
@@ -45,8 +46,8 @@ internal sealed partial class ProduceHandler(
     /// <summary>Produces that are worked on or wait for their records to be durable.</summary>
     public int InFlightCount => _operations.RentedCount;
 
-    /// <summary>Null on a node with one disk.</summary>
-    public AppendTurns? Turns { get; init; }
+    /// <inheritdoc cref="ProduceAppends.HasSeveralDisks"/>
+    public bool HasSeveralDisks { get; init; }
 
     internal override void Handle(in RequestContext context, ref MessageReader body)
     {
@@ -58,38 +59,35 @@ internal sealed partial class ProduceHandler(
         var admission = request.TransactionalId is not null && gate is not null
             ? gate.Look(request, context.Version, refusals)
             : ProduceAdmission.Known;
-        if (!admission.MustAsk && !MayRoll(request))
+        var produce = _produces.Rent();
+        produce.Begin(context, request, _operations.Rent());
+        (produce.Admission, produce.Refusals, produce.HasSeveralDisks) = (admission, refusals, HasSeveralDisks);
+        if (admission.MustAsk)
         {
-            Append(request, context, admission, refusals);
+            var copy = new byte[body.Consumed - start];
+            body.CopyTo(start, copy);
+            _ = HandleLaterAsync(produce, Decode(copy, request, context.Version));
             return;
         }
 
-        context.Response.HoldFollowing();
-        context.Response.MarkWaiting();
-        var copy = new byte[body.Consumed - start];
-        body.CopyTo(start, copy);
-        _ = HandleLaterAsync(context, copy, [.. request.TopicData.Select(topic => topic.Name)], admission, refusals);
-    }
-
-    private bool MayRoll(ProduceRequest request)
-    {
-        if (NodeEnvironment.Current.IsOnPool)
+        try
         {
-            return false;
+            AppendAll(produce, request);
+        }
+        catch
+        {
+            produce.Abandon();
+            throw;
         }
 
-        foreach (var topic in request.TopicData)
+        if (produce.Doubted is null)
         {
-            foreach (var data in topic.PartitionData)
-            {
-                if (replicas.Find(topic.Name, data.Index)?.MayRollFor(data.Records.Bytes) == true)
-                {
-                    return true;
-                }
-            }
+            produce.End();
         }
-
-        return false;
+        else
+        {
+            _ = HandleLaterAsync(produce, unadmitted: null);
+        }
     }
 
     /// <returns>Whether every id is that of a topic.</returns>
@@ -105,228 +103,126 @@ internal sealed partial class ProduceHandler(
         return areAllKnown;
     }
 
-    /// <summary>Goes on with a request that has to wait. Its frame is gone by then.</summary>
-    private async Task HandleLaterAsync(
-        RequestContext context,
-        byte[] body,
-        string[] topics,
-        ProduceAdmission admission,
-        ProduceRefusals? refusals)
+    /// <summary>Goes on with a request that waits for a coordinator or the registry. Its frame is gone then.</summary>
+    private async Task HandleLaterAsync(ProduceAppends produce, ProduceRequest? unadmitted)
     {
+        var context = produce.Context;
+        produce.PutOff();
 #pragma warning disable CA1031 // Whatever goes wrong ends this one connection, with its reason in the log.
         try
         {
-            if (admission.MustAsk)
+            if (unadmitted is not null)
             {
-                await gate!.AskAsync(admission, context.Version).ConfigureAwait(false);
+                await gate!.AskAsync(produce.Admission, context.Version).ConfigureAwait(false);
+                AppendAll(produce, unadmitted);
             }
 
-            var request = new ProduceRequest();
-            Decode(request, body, topics, context.Version);
-            if (MayRoll(request))
+            if (produce.Doubted is { } doubted)
             {
-                await NodeEnvironment.Current.Run(() => Append(request, context, admission, refusals))
-                    .ConfigureAwait(false);
-            }
-            else
-            {
-                Append(request, context, admission, refusals);
+                await ValidateAsync(produce, doubted).ConfigureAwait(false);
             }
         }
         catch (Exception e)
         {
+            produce.Abandon();
             context.Response.CloseConnection($"a produce failed: {e}");
+            return;
         }
 #pragma warning restore CA1031
+
+        produce.End();
     }
 
-    private static void Decode(ProduceRequest request, byte[] body, string[] topics, short version)
+    private static ProduceRequest Decode(byte[] body, ProduceRequest named, short version)
     {
+        var request = new ProduceRequest();
         var reader = new MessageReader(body);
         request.Decode(ref reader, version);
         // Rights were checked for these names: a topic that has become known since then stays unknown.
-        for (var i = 0; i < topics.Length; i++)
+        for (var i = 0; i < named.TopicData.Count; i++)
         {
-            request.TopicData[i].Name = topics[i];
+            request.TopicData[i].Name = named.TopicData[i].Name;
         }
+
+        return request;
+    }
+
+    private void AppendAll(ProduceAppends produce, ProduceRequest request)
+    {
+        var state = produce.Context.State;
+        var bytesBefore = state.BatchesBytes;
+        foreach (var topic in request.TopicData)
+        {
+            var topicEntry = produce.Response.Responses.Add();
+            (topicEntry.Name, topicEntry.TopicId) = (topic.Name, topic.TopicId);
+            foreach (var data in topic.PartitionData)
+            {
+                var entry = topicEntry.PartitionResponses.Add();
+                entry.Index = data.Index;
+                state.BatchesCount++;
+                state.BatchesBytes += data.Records.SizeInBytes;
+                Append(produce, topic, data, entry);
+            }
+        }
+
+        state.Racks?.Count(produce.Context, RackPaths.Produce, state.BatchesBytes - bytesBefore, request.ClientRack);
     }
 
     private void Append(
-        ProduceRequest request, in RequestContext context, ProduceAdmission admission, ProduceRefusals? refusals)
+        ProduceAppends produce,
+        ProduceRequest.TopicProduceData topic,
+        ProduceRequest.PartitionProduceData data,
+        Entry entry)
     {
-        var operation = _operations.Rent();
-        operation.Begin(context, request.Acks);
-        List<DoubtedBatch>? doubted = null;
-        var bytesBefore = context.State.BatchesBytes;
-        var failed = AppendAll(request, context, operation, admission, refusals, ref doubted);
-        var bytes = context.State.BatchesBytes - bytesBefore;
-        context.State.Racks?.Count(context, RackPaths.Produce, bytes, request.ClientRack);
-        if (doubted is null)
+        var (state, records) = (produce.Context.State, data.Records.Bytes);
+        var isBatch = RecordBatchHeader.TryRead(records, out var header);
+        var sent = new SentBatch(state.Refused, state.BatchesCount, topic.Name, data.Index, header);
+        if (produce.Refusals?.Of(topic.Name) is { } ofTopic and not ErrorCode.None)
         {
-            Answer(request, context, operation, failed);
+            produce.Refuse(topic.Name, entry, ofTopic);
+            if (isBatch && ofTopic == ErrorCode.UnknownTopicId)
+            {
+                _order.NoteUnknown(sent, topic.TopicId);
+            }
+
             return;
         }
 
-        context.Response.HoldFollowing();
-        context.Response.MarkWaiting();
-        _ = ValidateLaterAsync(request, context, operation, doubted, failed);
-    }
-
-    private static void Answer(
-        ProduceRequest request, in RequestContext context, ProduceOperation operation, bool failed)
-    {
-        if (request.Acks == 0)
+        // By its id, records never reach a new topic of the same name.
+        var isById = produce.Context.Version >= TopicIdVersionMin;
+        var partition = isById ? replicas.Find(topic.TopicId, data.Index) : replicas.Find(topic.Name, data.Index);
+        var refusal = produce.Acks is not (0 or 1 or AcksAll) ? ErrorCode.InvalidRequiredAcks
+            : partition is not null ? Refuse(produce, partition, isBatch ? header : null)
+            : isById ? replicas.WhyMissing(topic.TopicId, data.Index)
+            : replicas.WhyMissing(topic.Name, data.Index);
+        refusal = refusal == ErrorCode.None ? produce.Admission.ErrorOf(partition!) : refusal;
+        if (refusal != ErrorCode.None)
         {
-            operation.Abandon();
-            AnswerNothing(context, failed);
+            produce.Refuse(topic.Name, entry, refusal);
+            if (isBatch)
+            {
+                _order.Note(sent, refusal);
+            }
+        }
+        else if (partition!.Settings.SchemaValidation is { } asked && !IsKnownToPass(topic.Name, asked, records))
+        {
+            (produce.Doubted ??= []).Add(new DoubtedBatch(partition, sent, records.ToArray(), entry));
         }
         else
         {
-            operation.Start(request.TimeoutMs);
+            produce.Append(partition, sent, records, entry);
         }
     }
 
-    private bool AppendAll(
-        ProduceRequest request,
-        in RequestContext context,
-        ProduceOperation operation,
-        ProduceAdmission admission,
-        ProduceRefusals? refusals,
-        ref List<DoubtedBatch>? doubted)
+    private static ErrorCode Refuse(ProduceAppends produce, Partition partition, RecordBatchHeader? batch)
     {
-        var failed = false;
-        foreach (var topic in request.TopicData)
-        {
-            var topicEntry = operation.Response.Responses.Add();
-            (topicEntry.Name, topicEntry.TopicId) = (topic.Name, topic.TopicId);
-            var refusal = refusals?.Of(topic.Name) ?? ErrorCode.None;
-            foreach (var partition in topic.PartitionData)
-            {
-                var entry = topicEntry.PartitionResponses.Add();
-                entry.Index = partition.Index;
-                context.State.BatchesCount++;
-                context.State.BatchesBytes += partition.Records.SizeInBytes;
-                if (refusal != ErrorCode.None)
-                {
-                    operation.Refuse(entry, refusal);
-                    if (refusal == ErrorCode.UnknownTopicId
-                        && RecordBatchHeader.TryRead(partition.Records.Bytes, out var header))
-                    {
-                        _order.NoteUnknown(context.State, topic.TopicId, partition.Index, header);
-                    }
-                }
-                else if (Append(request, topic, partition, context, operation, admission, entry) is { } batch)
-                {
-                    (doubted ??= []).Add(batch);
-                    continue;
-                }
-
-                context.State.Traffic?.CountProduce(topic.Name, partition.Records.Bytes, entry.ErrorCode);
-                failed |= entry.ErrorCode != ErrorCode.None;
-            }
-        }
-
-        return failed;
-    }
-
-    /// <returns>The batch, if it must wait for the schema registry; else null.</returns>
-    private DoubtedBatch? Append(
-        ProduceRequest request,
-        ProduceRequest.TopicProduceData topic,
-        ProduceRequest.PartitionProduceData data,
-        in RequestContext context,
-        ProduceOperation operation,
-        ProduceAdmission admission,
-        Entry entry)
-    {
-        // By its id, records never reach a new topic of the same name.
-        var isById = context.Version >= TopicIdVersionMin;
-        var partition = isById ? replicas.Find(topic.TopicId, data.Index) : replicas.Find(topic.Name, data.Index);
-        var isBatch = RecordBatchHeader.TryRead(data.Records.Bytes, out var header);
-        var refusal = request.Acks is not (0 or 1 or AcksAll) ? ErrorCode.InvalidRequiredAcks
-            : partition is not null ? Refuse(request, partition, isBatch ? header : null, context)
-            : isById ? replicas.WhyMissing(topic.TopicId, data.Index)
-            : replicas.WhyMissing(topic.Name, data.Index);
-        refusal = refusal == ErrorCode.None ? admission.ErrorOf(partition!) : refusal;
-        if (refusal != ErrorCode.None)
-        {
-            operation.Refuse(entry, refusal);
-            if (isBatch)
-            {
-                _order.Note(context.State, topic.Name, data.Index, header, refusal);
-            }
-
-            return null;
-        }
-
-        if (partition!.Settings.SchemaValidation is { } asked && !IsKnownToPass(topic.Name, asked, data.Records.Bytes))
-        {
-            return new DoubtedBatch(partition, header, data.Records.Bytes.ToArray(), admission, entry);
-        }
-
-        Replicate(partition, header, data.Records.Bytes, context, operation, admission, entry);
-        return null;
-    }
-
-    private void Replicate(
-        Partition partition,
-        in RecordBatchHeader header,
-        in ReadOnlySequence<byte> batch,
-        in RequestContext context,
-        ProduceOperation operation,
-        ProduceAdmission admission,
-        Entry entry)
-    {
-        // The checks of the order take the log's lock too, which a hanging append holds.
-        var directory = Turns is null ? null : partition.Directory;
-        if (directory is not null && !Turns!.TryEnter(directory))
-        {
-            operation.Refuse(entry, ErrorCode.KafkaStorageError, AppendTurns.Message);
-            _order.Note(context.State, partition.Topic, partition.Index, header, entry.ErrorCode);
-            return;
-        }
-
-        try
-        {
-            ReplicateInOrder(partition, header, batch, context, operation, admission, entry);
-        }
-        finally
-        {
-            if (directory is not null)
-            {
-                Turns!.Leave(directory);
-            }
-        }
-    }
-
-    private void ReplicateInOrder(
-        Partition partition,
-        in RecordBatchHeader header,
-        in ReadOnlySequence<byte> batch,
-        in RequestContext context,
-        ProduceOperation operation,
-        ProduceAdmission admission,
-        Entry entry)
-    {
-        if (_order.Check(context.State, partition, header) is not ErrorCode.None and var behind)
-        {
-            operation.Refuse(entry, behind, BatchOrder.Message);
-            return;
-        }
-
-        operation.Replicate(partition, batch, admission.GuardOf(partition), entry);
-        _order.Note(context.State, partition.Topic, partition.Index, header, entry.ErrorCode);
-    }
-
-    private static ErrorCode Refuse(
-        ProduceRequest request, Partition partition, RecordBatchHeader? batch, in RequestContext context)
-    {
+        ref readonly var context = ref produce.Context;
         if (InternalTopics.IsInternal(partition.Topic) && context.Header.ClientId != AdminClientId)
         {
             return ErrorCode.InvalidTopicException;
         }
 
-        if (request.Acks != 0 && SilentLeaderNotice.Refuses(context))
+        if (produce.Acks != 0 && SilentLeaderNotice.Refuses(context))
         {
             return ErrorCode.NotLeaderOrFollower;
         }
@@ -343,21 +239,8 @@ internal sealed partial class ProduceHandler(
         }
 
         // Nobody has the right to a transaction without a name, with or without an authorizer.
-        return header.IsTransactional && request.TransactionalId is null
+        return header.IsTransactional && !produce.IsTransactional
             ? ErrorCode.TransactionalIdAuthorizationFailed
             : ErrorCode.None;
-    }
-
-    private static void AnswerNothing(in RequestContext context, bool failed)
-    {
-        // acks=0 has no answer to carry an error: the closed connection tells the client to look again.
-        if (failed)
-        {
-            context.Response.CloseConnection("a produce with acks=0 failed");
-        }
-        else
-        {
-            context.Response.CompleteWithoutResponse();
-        }
     }
 }

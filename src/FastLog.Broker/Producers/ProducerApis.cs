@@ -22,7 +22,7 @@ internal static class ProducerApis
                 () => broker.Node.MayBeReplaced)
             {
                 Registry = broker.Registry,
-                Turns = AppendTurns.AreNeeded(broker.Node.Config) ? new AppendTurns() : null,
+                HasSeveralDisks = broker.Node.Config.LogDirs.Count > 1,
             }),
         Api.OfBrokers(
             ApiKey.InitProducerId,

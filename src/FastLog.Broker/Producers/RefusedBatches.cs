@@ -9,6 +9,8 @@ namespace FastLog.Broker.Producers;
 /// is stored already, and a log that does not know the producer yet would take them out of order.
 /// <para>Producers send again in order. So a batch that comes a second time, and still leaves a gap, follows one that
 /// was given up or lost: the log judges it.</para>
+/// <para>A batch may be refused while earlier ones still wait for their disk. So each has its number on the connection,
+/// and none undoes what is noted of a later one. Callers hold <see cref="Lock"/>.</para>
 /// </summary>
 internal sealed class RefusedBatches
 {
@@ -18,13 +20,20 @@ internal sealed class RefusedBatches
     private const int CountMax = 16_384;
 
     private readonly Dictionary<Key, Refusal> _refusals = [];
+    private volatile bool _isEmpty = true;
+
+    public Lock Lock { get; } = new();
+
+    /// <summary>Whether nothing is noted, as is usual. It needs no lock.</summary>
+    public bool IsEmpty => _isEmpty;
 
     /// <summary>Whether a producer sends a batch again as it is after an error.</summary>
     public static bool IsPassing(ErrorCode error) => error.IsRetriable() && error != ErrorCode.CorruptMessage;
 
     /// <summary>Notes a batch that was refused for a passing reason.</summary>
-    public void Add(string topic, int partition, in RecordBatchHeader batch, ErrorCode error, long nowMs) =>
-        Add(KeyOf(topic, partition, batch), new Refusal(batch.LastSequence, error, nowMs));
+    public void Add(
+        string topic, int partition, in RecordBatchHeader batch, ErrorCode error, long nowMs, long number = 0) =>
+        Add(KeyOf(topic, partition, batch), new Refusal(batch.LastSequence, error, nowMs, number));
 
     /// <summary>Notes a batch that was refused because this broker knows no topic of its id.</summary>
     public void AddUnknown(Guid topicId, int partition, in RecordBatchHeader batch, long nowMs) =>
@@ -40,11 +49,13 @@ internal sealed class RefusedBatches
     }
 
     /// <summary>Forgets a producer's refusals in a partition, which has taken a batch of it.</summary>
-    public void Remove(string topic, int partition, in RecordBatchHeader batch)
+    public void Remove(string topic, int partition, in RecordBatchHeader batch, long number = 0)
     {
-        if (_refusals.Count > 0)
+        var key = KeyOf(topic, partition, batch);
+        if (!HasLater(key, number))
         {
-            _refusals.Remove(KeyOf(topic, partition, batch));
+            _refusals.Remove(key);
+            _isEmpty = _refusals.Count == 0;
         }
     }
 
@@ -56,16 +67,21 @@ internal sealed class RefusedBatches
 
     /// <summary>Judges a batch that leaves a gap, when <see cref="Has"/> is true for it.</summary>
     /// <returns>The error of the batch before it; None when it was refused once already.</returns>
-    public ErrorCode RefuseBehind(string topic, int partition, in RecordBatchHeader batch)
+    public ErrorCode RefuseBehind(string topic, int partition, in RecordBatchHeader batch, long number = 0)
     {
         var key = KeyOf(topic, partition, batch);
         var refusal = _refusals[key];
+        if (refusal.Number > number)
+        {
+            return refusal.Error;
+        }
+
         if (!RecordBatchHeader.IsSequenceAfter(batch.BaseSequence, refusal.LastSequence))
         {
             return ErrorCode.None;
         }
 
-        _refusals[key] = refusal with { LastSequence = batch.LastSequence };
+        _refusals[key] = refusal with { LastSequence = batch.LastSequence, Number = number };
         return refusal.Error;
     }
 
@@ -76,17 +92,25 @@ internal sealed class RefusedBatches
     private static Key KeyOf(Guid topicId, int partition, in RecordBatchHeader batch) =>
         new(topicId.GetHashCode(), partition, batch.ProducerId, batch.ProducerEpoch);
 
+    private bool HasLater(Key key, long number) => _refusals.TryGetValue(key, out var known) && known.Number > number;
+
     private void Add(Key key, Refusal refusal)
     {
+        if (HasLater(key, refusal.Number))
+        {
+            return;
+        }
+
         if (_refusals.Count == CountMax)
         {
             _refusals.Clear();
         }
 
         _refusals[key] = refusal;
+        _isEmpty = false;
     }
 
     private readonly record struct Key(int TopicHash, int Partition, long ProducerId, short ProducerEpoch);
 
-    private readonly record struct Refusal(int LastSequence, ErrorCode Error, long AtMs);
+    private readonly record struct Refusal(int LastSequence, ErrorCode Error, long AtMs, long Number = 0);
 }

@@ -81,8 +81,11 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// loop.</summary>
     public bool MustAskWhoLeads { get; set; }
 
-    /// <summary>The batches that the client is to send again; null while there has been none.</summary>
-    public RefusedBatches? Refused { get; set; }
+    /// <summary>The batches that the client is to send again. Threads of disks note them too.</summary>
+    public RefusedBatches Refused { get; } = new();
+
+    /// <summary>The partitions for which this pass of the read loop has queued batches.</summary>
+    public AppendRounds Rounds { get; } = new();
 
     /// <summary>The fetch request being handled; valid until its handler returns.</summary>
     public FetchRequest Fetch { get; } = new();
@@ -91,7 +94,7 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     public ColdReads? ColdReads { get; set; }
 
     /// <summary>The offset commit being handled; valid until its handler returns.</summary>
-    public OffsetCommitRequest OffsetCommit { get; } = new();
+    public OffsetCommitRequest OffsetCommit { get; set; } = new();
 
     /// <summary>Ends the share sessions of the connection; null while it has had none.</summary>
     public Action<Connection>? OnDisconnected { get; set; }

@@ -83,6 +83,9 @@ public sealed class RequestDispatcher : IRequestProcessor
     }
 
     /// <inheritdoc/>
+    public void OnPassCompleted(Connection connection) => ((ConnectionState)connection.State!).Rounds.Start();
+
+    /// <inheritdoc/>
     public void OnDisconnected(Connection connection) =>
         (connection.State as ConnectionState)?.OnDisconnected?.Invoke(connection);
 

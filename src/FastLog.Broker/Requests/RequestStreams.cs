@@ -9,14 +9,13 @@ namespace FastLog.Broker.Requests;
 /// </remarks>
 internal static class RequestStreams
 {
-    /// <summary>Records are appended in order before the handler returns; only the waits for the disk
+    /// <summary>Batches take their places in their partitions before the handler returns; only the waits for the disk
     /// overlap.</summary>
     public static RequestStream Produces { get; } = new();
 
     /// <summary>
-    /// What members ask of their groups. Each request has had its turn in its shard before the handler returns, and
-    /// only its answer waits. So a LeaveGroup need not wait for the JoinGroup before it, which may wait for just that
-    /// member to leave.
+    /// What members ask of their groups. Each request has its place in its shard before the handler returns.
+    /// So a LeaveGroup need not wait for the JoinGroup before it, which may wait for just that member to leave.
     /// </summary>
     public static RequestStream Groups { get; } = new();
 

@@ -49,7 +49,7 @@ internal sealed class SchemaTopic(CoordinatorContext context, TopicCreation topi
         return NodeEnvironment.Current.Run(async () =>
             context.Node.Replicas.Find(call.SchemaTopicId, 0) is not { Topic: InternalTopics.Schemas } partition
                 ? Refuse(ErrorCode.NotLeaderOrFollower)
-            : batch.Length == 0 ? Read(partition, call.SchemaOffset)
+            : batch.Length == 0 ? await ReadHereAsync(partition, call.SchemaOffset).ConfigureAwait(false)
             : await AppendHereAsync(partition, call.SchemaOffset, batch).ConfigureAwait(false));
     }
 
@@ -83,6 +83,28 @@ internal sealed class SchemaTopic(CoordinatorContext context, TopicCreation topi
         }
     }
 
+    private async Task<DescribeClusterResponse> ReadHereAsync(Partition partition, long offset)
+    {
+        try
+        {
+            // Most calls only ask whether there is anything new, which even a leader with a hanging disk can tell.
+            using var access = DiskAccess.MemoryOnly();
+            return Read(partition, offset);
+        }
+        catch (NeedsDiskException)
+        {
+            if (partition.Disk.IsHanging(DiskClass.Replica))
+            {
+                return Refuse(ErrorCode.KafkaStorageError, "the disk of its leader does not respond");
+            }
+        }
+
+        var read = partition.Disk.RunAsync(DiskClass.Replica, () => Read(partition, offset));
+        return await context.WaitAsync(read, TimeoutMs).ConfigureAwait(false)
+            ? await read.ConfigureAwait(false)
+            : Refuse(ErrorCode.RequestTimedOut);
+    }
+
     private async Task<DescribeClusterResponse> AppendHereAsync(Partition partition, long endOffset, byte[] batch)
     {
         if (partition.Settings is not { IsCompacted: true, IsDeleted: false })
@@ -94,19 +116,26 @@ internal sealed class SchemaTopic(CoordinatorContext context, TopicCreation topi
         Task<ErrorCode> replicated;
         lock (_appending)
         {
-            if (partition.EndOffsetFor(ReadIsolation.LogEnd) != endOffset)
-            {
-                Interlocked.Increment(ref _overtakenCount);
-                return Refuse(SchemaTopicAnswer.Overtaken);
-            }
-
-            // The batch is in the log when this returns; only the replicas are waited for.
+            // When this returns, the batch is in the log, or queued before all that come later.
             replicated = partition.ReplicateAsync(
-                batch, AppendOrigin.Client, null, Timeout, context.Time, context.Background, context.Stopping);
+                batch,
+                AppendOrigin.Client,
+                guard: null,
+                () => partition.EndOffsetFor(ReadIsolation.LogEnd) == endOffset
+                    ? ErrorCode.None
+                    : SchemaTopicAnswer.Overtaken,
+                Timeout,
+                context.Time,
+                context.Background,
+                context.Stopping);
         }
 
         var error = await replicated.ConfigureAwait(false);
-        if (Interlocked.Exchange(ref _overtakenCount, 0) > 0)
+        if (error == SchemaTopicAnswer.Overtaken)
+        {
+            Interlocked.Increment(ref _overtakenCount);
+        }
+        else if (Interlocked.Exchange(ref _overtakenCount, 0) > 0)
         {
             await context.PauseAsync(YieldMs).ConfigureAwait(false);
         }

@@ -3,6 +3,7 @@ using System.Text;
 using FastLog.Broker.Coordinators;
 using FastLog.Configs;
 using FastLog.Coordination.Share;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -51,7 +52,9 @@ internal sealed class DeadLetterWriter(string groupId, Partition source, Coordin
         _batch.Begin(
             compression: _isOneByOne ? CompressionType.Gzip : CompressionType.None,
             sizeMaxBytes: _isOneByOne ? 0 : BatchBytesMax);
-        var doneCount = letters.TakeWhile(letter => TryAppend(letter, queue)).Count();
+        var doneCount = await source.Disk
+            .RunAsync(DiskClass.Consumer, () => letters.TakeWhile(letter => TryAppend(letter, queue)).Count())
+            .ConfigureAwait(false);
         var writtenCount = _batch.RecordsCount;
         var error = writtenCount > 0 ? await ProduceAsync(topic, _batch.Build().ToArray()).ConfigureAwait(false)
             : doneCount == 0 ? _reader.Error

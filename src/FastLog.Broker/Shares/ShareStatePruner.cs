@@ -3,6 +3,7 @@ using FastLog.Broker.Groups;
 using FastLog.Coordination.Runtime;
 using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -19,7 +20,7 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
 {
     private const int RetryPauseMs = 1_000;
 
-    private readonly HashSet<ShardRunner<ShareStateShard>> _toPrune = [];
+    private List<Pruning> _prunings = [];
     private volatile TaskCompletionSource? _woken;
     private bool _hasWarned;
 
@@ -61,21 +62,29 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
             var woken = _woken = context.Background.NewSignal();
             var isDue = context.Clock.NowMs >= dueMs;
             dueMs = isDue ? context.Clock.NowMs + intervalMs : dueMs;
-            _toPrune.IntersectWith(shards.Runners);
-            var isDone = true;
-            foreach (var runner in IsCompacted ? [] : shards.Runners)
+            _prunings =
+            [
+                .. shards.Runners.Select(runner => _prunings.Find(one => one.Runner == runner) ?? new Pruning(runner)),
+            ];
+            var prunings = IsCompacted ? [] : _prunings;
+            foreach (var pruning in prunings.Where(one => one.Attempt.IsCompleted))
             {
-                isDone &= await PruneAsync(runner, isDue).ConfigureAwait(false);
+                pruning.Attempt = PruneAsync(pruning, isDue);
             }
 
+            // A shard whose disk hangs keeps its attempt, and the others go on without it.
+            var attempts = Task.WhenAll(prunings.Select(one => one.Attempt));
+            var isDone = await context.WaitAsync(attempts, RetryPauseMs).ConfigureAwait(false)
+                && !(await attempts.ConfigureAwait(false)).Contains(false);
             var waitMs = Math.Min(dueMs - context.Clock.NowMs, isDone ? intervalMs : RetryPauseMs);
             await context.WaitAsync(woken.Task, waitMs).ConfigureAwait(false);
         }
     }
 
     /// <returns>False if the shard is to be looked at again soon.</returns>
-    private async Task<bool> PruneAsync(ShardRunner<ShareStateShard> runner, bool isDue)
+    private async Task<bool> PruneAsync(Pruning pruning, bool isDue)
     {
+        var runner = pruning.Runner;
         if (!runner.IsActive)
         {
             return false;
@@ -94,26 +103,29 @@ internal sealed class ShareStatePruner(CoordinatorContext context, ShardTable<Sh
         }
 
         var log = (PartitionCoordinatorLog)runner.Log;
-        runner.Look(shard =>
-        {
-            if (shard.IsToMigrate || (isDue && log.EndOffset - log.StartOffset > shard.Keys.Count))
-            {
-                _toPrune.Add(runner);
-            }
-        });
-        if (!_toPrune.Contains(runner))
+        pruning.IsWanted |= await context.Background.ExpectAsync<bool>(reply => runner.Run(
+            (shard, _) => reply(shard.IsToMigrate || (isDue && log.EndOffset - log.StartOffset > shard.Keys.Count)),
+            _ => reply(false))).ConfigureAwait(false);
+        if (!pruning.IsWanted)
         {
             return true;
         }
 
         var first = await context.Background.ExpectAsync<long?>(reply => ShareStatePruning.Run(runner, reply))
             .ConfigureAwait(false);
-        if (first is not { } offset || log.Partition.DeleteRecordsBefore(offset) != ErrorCode.None)
-        {
-            return false;
-        }
+        pruning.IsWanted = first is not { } offset
+            || await log.Partition.Disk.RunAsync(DiskClass.Maintenance, () => log.Partition.DeleteRecordsBefore(offset))
+                .ConfigureAwait(false) != ErrorCode.None;
+        return !pruning.IsWanted;
+    }
 
-        _toPrune.Remove(runner);
-        return true;
+    private sealed class Pruning(ShardRunner<ShareStateShard> runner)
+    {
+        public ShardRunner<ShareStateShard> Runner => runner;
+
+        /// <summary>Whether the shard has redundant records that no attempt has deleted yet.</summary>
+        public bool IsWanted { get; set; }
+
+        public Task<bool> Attempt { get; set; } = Task.FromResult(true);
     }
 }

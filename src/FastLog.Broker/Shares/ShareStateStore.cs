@@ -53,7 +53,7 @@ internal sealed class ShareStateStore(CoordinatorContext context, ShardTable<Sha
             ? state.ForKafka()
             : state;
 
-    /// <summary>One turn of a shard of this broker. It has run when this returns, and only its answer waits.</summary>
+    /// <summary>One turn of a shard of this broker. Turns run in the order of the calls.</summary>
     public async Task<ShareStateAnswer> AskHereAsync(
         SharePartitionKey key, Func<ShareStateShard, Turn, ShareStateAnswer> decide)
     {

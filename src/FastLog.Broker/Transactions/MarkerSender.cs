@@ -150,8 +150,8 @@ internal sealed class MarkerSender(
         var durable = shards().AskAsync<ShardAnswer>(
             order.TransactionalId,
             (shard, turn, reply) => shard.CompleteMarkers(turn, order, reply),
-            // Whoever loads the shard sends the markers anew.
-            _ => new ShardAnswer());
+            // A shard that is too busy is asked again. Otherwise, whoever loads it sends the markers anew.
+            error => new ShardAnswer { Error = error == ErrorCode.CoordinatorNotAvailable ? error : ErrorCode.None });
         End(order, ending);
         return durable;
     }

@@ -41,7 +41,7 @@ internal sealed class MarkerWriter(CoordinatorContext context, GroupCoordinator 
         }
 
         var (time, background) = (context.Time, context.Background);
-        // The batch is appended before the task is returned, so its buffer need not outlast this call.
+        // The batch is appended or copied before the task is returned, so its buffer need not outlast this call.
         using var batch = new RecordBatchBuilder();
         batch.Begin(
             producerId: marker.ProducerId,

@@ -8,10 +8,14 @@ internal static class ShardLoad
 {
     private static readonly TimeSpan RepairPollPeriod = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Replays everything. It waits only for damaged records to be repaired.</summary>
+    /// <summary>Replays everything. It waits only for the disk, and for damaged records to be repaired.</summary>
     /// <returns>How many records there were.</returns>
     public static async Task<long> RunAsync<TShard>(
-        ICoordinatorLog log, TShard shard, Action<string> onHeldUp, CancellationToken cancellation)
+        ICoordinatorLog log,
+        TShard shard,
+        Func<Func<int>, Task<int>> readOnDisk,
+        Action<string> onHeldUp,
+        CancellationToken cancellation)
         where TShard : class, IShard
     {
         using var reader = new CoordinatorBatchReader(TShard.NewMessages);
@@ -22,7 +26,9 @@ internal static class ShardLoad
         for (var offset = log.StartOffset; offset < end;)
         {
             cancellation.ThrowIfCancellationRequested();
-            var sizeInBytes = log.Read(offset, ref buffer, out var nextOffset);
+            var nextOffset = offset;
+            var sizeInBytes = await readOnDisk(() => log.Read(offset, ref buffer, out nextOffset))
+                .ConfigureAwait(false);
             if (sizeInBytes == ICoordinatorLog.UnderRepair)
             {
                 onHeldUp($"offset {offset} is damaged and has yet to be repaired from another replica");

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 
 namespace FastLog.Coordination.Runtime;
@@ -27,6 +28,9 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         let problem = runner.Problem
         where problem is not null && !runner.Log.IsFailed
         select $"the {options.Contents} in {runner.Log} cannot be loaded: {problem}";
+
+    /// <summary>For how long a shard has waited for its disk, and which one.</summary>
+    internal QueueProgress Progress { get; } = new(QueueKind.Coordinator, options.Contents);
 
     /// <summary>Follows which partitions of the coordinator's topic are led here, and by which logs.</summary>
     /// <param name="logs">
@@ -76,6 +80,10 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
     public void Run(string id, Action<TShard, Turn> decide, Action<ErrorCode> refuse) =>
         Run(FindRunner(id), decide, refuse);
 
+    /// <inheritdoc cref="ShardRunner{TShard}.RunOrQueue"/>
+    internal bool RunOrQueue(string id, Action<TShard, Turn> decide, Action<ErrorCode> refuse) =>
+        Run(FindRunner(id), decide, refuse);
+
     /// <summary>The runner of the shard that an id belongs to; null if that is not led here.</summary>
     internal ShardRunner<TShard>? FindRunner(string id)
     {
@@ -83,7 +91,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         return runners.Length == 0 ? null : runners[CoordinatorPartition.For(id, runners.Length)];
     }
 
-    /// <summary>Asks the shard that keeps an id. The turn has run when this returns; only its answer waits.</summary>
+    /// <summary>Asks the shard that keeps an id. Turns run in the order of the calls.</summary>
     /// <param name="id">A group's id, a transactional id, or the key of a share partition.</param>
     /// <param name="ask">Has the shard answer.</param>
     /// <param name="fail">Makes the answer that no shard gave.</param>
@@ -134,17 +142,16 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
         }
     }
 
-    private static void Run(ShardRunner<TShard>? runner, Action<TShard, Turn> decide, Action<ErrorCode> refuse)
+    private static bool Run(ShardRunner<TShard>? runner, Action<TShard, Turn> decide, Action<ErrorCode> refuse)
     {
         ArgumentNullException.ThrowIfNull(refuse);
         if (runner is null || runner.Log.IsFailed)
         {
             refuse(ErrorCode.NotCoordinator);
+            return true;
         }
-        else
-        {
-            runner.Run(decide, refuse);
-        }
+
+        return runner.RunOrQueue(decide, refuse);
     }
 
     private void InBackground(Func<CancellationToken, Task> loadAsync) =>
@@ -154,6 +161,7 @@ public sealed class ShardTable<TShard>(Func<TShard> newShard, ShardRunnerOptions
     {
         var runner = new ShardRunner<TShard>(newShard(), log, options)
         {
+            Progress = Progress,
             OnRetryDue = failed => InBackground(ending => failed.LoadAgainAsync(newShard(), ending)),
         };
         if (log.EndOffset == log.StartOffset)

@@ -11,28 +11,36 @@ public static class ShareStatePruning
     /// <param name="reply">Gets the first offset to keep once the snapshots are durable, or null.</param>
     public static void Run(ShardRunner<ShareStateShard> runner, Action<long?> reply)
     {
-        long? offset = null;
-        SharePartitionKey[] keys = [];
-        runner.Run(
-            (shard, _) =>
-            {
-                (offset, keys) = (runner.Log.EndOffset, [.. shard.Keys]);
-                shard.BeginPruning();
-            },
-            _ => offset = null);
-        foreach (var key in keys)
+        var unanswered = reply;
+        runner.RunSeries(Turns(), _ => Answer(null));
+
+        // A turn that breaks does not end the series, so only the first answer counts.
+        void Answer(long? offset) => Interlocked.Exchange(ref unanswered, static _ => { })(offset);
+
+        IEnumerable<Action<ShareStateShard, Turn>> Turns()
         {
-            runner.Run(
-                (shard, turn) =>
+            var offset = runner.Log.EndOffset;
+            var missingCount = 0;
+            SharePartitionKey[] keys = [];
+            yield return (shard, _) =>
+            {
+                keys = [.. shard.Keys];
+                missingCount = keys.Length;
+                shard.BeginPruning();
+            };
+            foreach (var key in keys)
+            {
+                yield return (shard, turn) =>
                 {
                     shard.Rewrite(turn, key);
-                    turn.OnRefused((_, _) => offset = null);
-                },
-                _ => offset = null);
-        }
+                    missingCount--;
+                    turn.OnRefused((_, _) => missingCount++);
+                };
+            }
 
-        runner.Run(
-            (_, turn) => turn.Answer(a => reply(a.Error == ErrorCode.None ? offset : null), new ShardAnswer()),
-            _ => reply(null));
+            yield return (_, turn) => turn.Answer(
+                durable => Answer(durable.Error == ErrorCode.None && missingCount == 0 ? offset : null),
+                new ShardAnswer());
+        }
     }
 }

@@ -12,9 +12,8 @@ public sealed class ResponseFrame : IDisposable
 {
     private static readonly ObjectPool<ResponseFrame> Free = ObjectPools.Of(() => new ResponseFrame(), keptMax: 4096);
 
-    private readonly List<BlockSegment> _segments = [];
+    private readonly SharedBlocks _blocks = new();
     private ReadOnlySequence<byte> _payload;
-    private int _used;
     private int _isRented;
 
     private ResponseFrame()
@@ -36,12 +35,7 @@ public sealed class ResponseFrame : IDisposable
     {
         Invariant.Check(Interlocked.Exchange(ref _isRented, 0) == 1, "a response frame was released twice");
         _payload = default;
-        for (int i = 0; i < _used; i++)
-        {
-            _segments[i].Release();
-        }
-
-        _used = 0;
+        _blocks.Release();
         Free.Return(this);
     }
 
@@ -51,48 +45,7 @@ public sealed class ResponseFrame : IDisposable
     {
         ResponseFrame response = Free.Get();
         Invariant.Check(Interlocked.Exchange(ref response._isRented, 1) == 0, "a free response frame was in use");
-        response.Share(frame);
+        response._payload = response._blocks.Share(frame);
         return response;
-    }
-
-    private void Share(in ReadOnlySequence<byte> frame)
-    {
-        var segment = (BlockSegment?)frame.Start.GetObject();
-        int start = frame.Start.GetInteger();
-        long left = frame.Length;
-        BlockSegment? last = null;
-        long index = 0;
-        while (left > 0)
-        {
-            Invariant.Check(segment?.Block is not null, "a frame is longer than its blocks");
-            int length = (int)Math.Min(left, segment.Memory.Length - start);
-            if (length > 0)
-            {
-                last = Append(segment.Block, segment.Memory.Slice(start, length), index, last);
-                index += length;
-                left -= length;
-            }
-
-            start = 0;
-            segment = segment.NextSegment;
-        }
-
-        _payload = last is null
-            ? ReadOnlySequence<byte>.Empty
-            : new ReadOnlySequence<byte>(_segments[0], 0, last, last.Memory.Length);
-    }
-
-    private BlockSegment Append(PinnedBlock block, ReadOnlyMemory<byte> memory, long index, BlockSegment? last)
-    {
-        if (_used == _segments.Count)
-        {
-            _segments.Add(new BlockSegment());
-        }
-
-        BlockSegment segment = _segments[_used++];
-        block.Retain();
-        segment.Take(block, memory, index);
-        last?.LinkTo(segment);
-        return segment;
     }
 }

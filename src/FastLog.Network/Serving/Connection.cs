@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -96,6 +97,9 @@ public sealed class Connection
     internal bool IsInProcess => _transport is InProcessTransport;
 
     internal ResponseQueue Queue { get; }
+
+    /// <summary>The request being processed, for a handler that keeps it in <see cref="SharedBlocks"/>.</summary>
+    internal ReadOnlySequence<byte> Frame { get; set; }
 
     /// <summary>The largest request of a client that has to log in and has not yet; null for others.</summary>
     internal int? LoginRequestBytesMax { get; private set; }

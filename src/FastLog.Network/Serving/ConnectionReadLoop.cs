@@ -217,6 +217,7 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
 
         try
         {
+            connection.Frame = frame;
             context.Processor.Process(connection, frame, response);
             return true;
         }

@@ -3,17 +3,22 @@ namespace FastLog.Network;
 /// <content>Whether there is memory for a request.</content>
 internal sealed partial class ResponseQueue
 {
+    // Enough to keep a disk's thread busy, and so little that a disk that hangs leaves memory for the others.
+    private const long KeptBytesMax = 2 * 1024 * 1024;
+
+    private long _keptBytes;
+
     /// <summary>The bytes of this connection's requests and responses that count against the bounds.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>Whether the read loop waits for its turn, or for memory that other connections hold.</summary>
+    /// <summary>Whether the read loop waits for its turn, for a disk, or for memory that others hold.</summary>
     public bool IsWaitingForOthers
     {
         get
         {
             lock (_gate)
             {
-                return _readerWait == ReaderWait.Turn || (_readerWait == ReaderWait.Room && !IsFull);
+                return _readerWait is ReaderWait.Turn or ReaderWait.Disk || (_readerWait == ReaderWait.Room && !IsFull);
             }
         }
     }
@@ -46,12 +51,47 @@ internal sealed partial class ResponseQueue
         }
     }
 
+    /// <summary>A request's memory is kept for a disk. It counts even when the connection has closed.</summary>
+    public void ChargeKept(long bytes)
+    {
+        lock (_gate)
+        {
+            _keptBytes += bytes;
+            _budget.Charge(bytes);
+        }
+    }
+
+    /// <summary>Takes back what <see cref="ChargeKept"/> charged.</summary>
+    public void ReleaseKept(long bytes)
+    {
+        bool wake;
+        lock (_gate)
+        {
+            _keptBytes -= bytes;
+            wake = _keptBytes <= KeptBytesMax / 2 && TakeReaderWait(ReaderWait.Disk);
+        }
+
+        _budget.Release(bytes);
+        if (wake)
+        {
+            _readerWake.Set();
+        }
+    }
+
     // Produces that fill the bound may wait for a follower's fetch, and members must not miss their heartbeats.
     private bool IsShort(RequestStream? stream, long bytes) =>
         _count == 0 && bytes <= (stream is null ? PinnedBlockPool.MediumBytes : PinnedBlockPool.SmallBytes);
 
-    private Admission ChargeIfRoom(long bytes, bool isShort) =>
-        WaitUnless(!IsFull && _budget.TryCharge(bytes, this, isShort));
+    private Admission ChargeIfRoom(long bytes, bool isShort)
+    {
+        if (_keptBytes >= KeptBytesMax)
+        {
+            _readerWait = ReaderWait.Disk;
+            return Admission.Wait;
+        }
+
+        return WaitUnless(!IsFull && _budget.TryCharge(bytes, this, isShort));
+    }
 
     private Admission WaitUnless(bool hasRoom)
     {

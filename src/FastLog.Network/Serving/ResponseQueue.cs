@@ -50,6 +50,9 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
 
         /// <summary>Until the connection is no longer muted.</summary>
         Sound,
+
+        /// <summary>Until a disk has taken some of the requests that are kept for it.</summary>
+        Disk,
     }
 
     public Connection Connection => connection;

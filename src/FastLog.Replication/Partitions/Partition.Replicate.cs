@@ -8,9 +8,15 @@ namespace FastLog.Replication.Partitions;
 /// <content>Writing: the one way of produces, markers, dead letters, coordinators and mirrors into the log.</content>
 public sealed partial class Partition
 {
+    private AppendQueue? _appends;
+
+    /// <summary>The way into the log for all who must not wait for its disk.</summary>
+    internal AppendQueue Appends =>
+        _appends ?? Interlocked.CompareExchange(ref _appends, new AppendQueue(this), null) ?? _appends;
+
     /// <summary>
     /// Checks the in-sync replicas, appends, waits for the high watermark, and checks them again. Only the append
-    /// happens on the caller's thread, and nothing is allocated.
+    /// happens on the caller's thread, which may wait for the disk. Nothing is allocated.
     /// </summary>
     /// <param name="records">One record batch.</param>
     /// <param name="origin">Who wrote it.</param>
@@ -27,62 +33,69 @@ public sealed partial class Partition
         PendingWrite? write,
         out AppendResult appended)
     {
-        Invariant.Check(origin != AppendOrigin.Replication, "what a leader appends is fenced by its epoch");
-        appended = default;
-        var isOfClient = origin == AppendOrigin.Client;
-        write?.IsOfClient = isOfClient;
-        var error = isOfClient && TurnsAway(isAcksAll) ? ErrorCode.NotLeaderOrFollower : Failure;
-        error = error == ErrorCode.None ? CheckWriter(origin, ref appended) : error;
-        if (error == ErrorCode.None && Replica.TryHoldWrite())
-        {
-            error = ErrorCode.NotLeaderOrFollower;
-        }
-
-        if (error == ErrorCode.None && isAcksAll && !HasEnoughInSyncReplicas)
-        {
-            error = ErrorCode.NotEnoughReplicas;
-        }
-
-        if (error == ErrorCode.None)
-        {
-            appended = Log.Append(records, origin, LeaderEpoch, guard: guard);
-            // A log that was closed with its topic says only that it is closed; the partition knows why.
-            error = appended.Error == AppendError.StorageError && Failure != ErrorCode.None
-                ? Failure
-                : AppendErrors.ToErrorCode(appended.Error);
-        }
-
-        if (error != ErrorCode.None)
-        {
-            write?.OnSettled(error);
-        }
-        else if (write is not null && !TryWaitForReplication(write, appended.LastOffset + 1, isAcksAll))
-        {
-            write.OnOffsetReached(this);
-        }
-
-        return error;
+        var outcome = FindRefusal(origin, isAcksAll)
+            ?? OutcomeOf(Log.Append(records, origin, LeaderEpoch, guard: guard));
+        appended = outcome.Appended;
+        Settle(write, outcome, origin, isAcksAll);
+        return outcome.Error;
     }
 
-    /// <summary><see cref="Replicate"/> with acks=all, as a task.</summary>
+    /// <summary><see cref="Replicate"/> with acks=all, as a task. The caller never waits for the disk, and may reuse
+    /// the batch's memory when the call returns.</summary>
     /// <returns>None, or why the batch is not on every in-sync replica, or not for certain: REQUEST_TIMED_OUT when the
     /// time is up or the wait is cancelled.</returns>
-    public async Task<ErrorCode> ReplicateAsync(
+    public Task<ErrorCode> ReplicateAsync(
         ReadOnlyMemory<byte> batch,
         AppendOrigin origin,
         TransactionGuard? guard,
         TimeSpan timeout,
         TimeProvider time,
         BackgroundWork background,
+        CancellationToken cancellation) =>
+        ReplicateAsync(batch, origin, guard, check: null, timeout, time, background, cancellation);
+
+    /// <summary>The same, unless a check refuses the batch when all before it are in the log.</summary>
+    internal async Task<ErrorCode> ReplicateAsync(
+        ReadOnlyMemory<byte> batch,
+        AppendOrigin origin,
+        TransactionGuard? guard,
+        Func<ErrorCode>? check,
+        TimeSpan timeout,
+        TimeProvider time,
+        BackgroundWork background,
         CancellationToken cancellation)
     {
         var write = new AwaitedWrite(background);
-        Replicate(new ReadOnlySequence<byte>(batch), origin, guard, isAcksAll: true, write, out _);
+        var append = BeginAppend(batch, origin, guard, done => Settle(write, done, origin, isAcksAll: true), check);
         Task limited = write.Done.Task.WaitAsync(timeout, time, cancellation);
         await limited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return !write.Done.Task.IsCompleted && RemoveWaiter(write) > 0
-            ? ErrorCode.RequestTimedOut
-            : await write.Done.Task.ConfigureAwait(false);
+        if (!write.Done.Task.IsCompleted)
+        {
+            Appends.Dismiss(append, new AppendOutcome(ErrorCode.RequestTimedOut));
+            RemoveWaiter(write);
+            write.OnSettled(ErrorCode.RequestTimedOut);
+        }
+
+        return await write.Done.Task.ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// The first half of <see cref="Replicate"/>, for a coordinator. The task ends when the batch is in the log, is
+    /// refused, or the partition fails. Whoever awaits it goes on upon the thread that ends it, and must be quick.
+    /// </summary>
+    internal ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> batch, TransactionGuard? guard)
+    {
+        // A busy coordinator allocates nothing here.
+        if (Appends.IsEmpty
+            && FindRefusal(AppendOrigin.Coordinator, isAcksAll: true) is null
+            && Log.TryAppendToMemory(new(batch), AppendOrigin.Coordinator, LeaderEpoch, guard, out _, out var appended))
+        {
+            return new(OutcomeOf(appended));
+        }
+
+        var done = new TaskCompletionSource<AppendOutcome>();
+        BeginAppend(batch, AppendOrigin.Coordinator, guard, done.SetResult, check: null);
+        return new(done.Task);
     }
 
     /// <summary>The second half of <see cref="Replicate"/>, for a coordinator: it replays its records before it has
@@ -117,6 +130,68 @@ public sealed partial class Partition
     /// <returns>None, or why nothing is deleted.</returns>
     public ErrorCode DeleteRecordsBefore(long offset) =>
         WhyNotDeleted(offset) is not ErrorCode.None and var refusal ? refusal : RaiseLocalStart(offset);
+
+    /// <summary>Why a write is neither taken nor kept waiting; None if it is.</summary>
+    internal ErrorCode WhyUnwanted(AppendOrigin origin, bool isAcksAll) =>
+        origin == AppendOrigin.Client && TurnsAway(isAcksAll) ? ErrorCode.NotLeaderOrFollower : Failure;
+
+    /// <summary>The leader's checks right before an append; null when it may go ahead.</summary>
+    internal AppendOutcome? FindRefusal(AppendOrigin origin, bool isAcksAll)
+    {
+        Invariant.Check(origin != AppendOrigin.Replication, "what a leader appends is fenced by its epoch");
+        AppendResult reason = default;
+        var error = WhyUnwanted(origin, isAcksAll);
+        error = error == ErrorCode.None ? CheckWriter(origin, ref reason) : error;
+        return error != ErrorCode.None ? new AppendOutcome(error, reason)
+            : Replica.TryHoldWrite() ? new AppendOutcome(ErrorCode.NotLeaderOrFollower)
+            : isAcksAll && !HasEnoughInSyncReplicas ? new AppendOutcome(ErrorCode.NotEnoughReplicas)
+            : null;
+    }
+
+    /// <summary>A log that was closed with its topic says only that it is closed; the partition knows why.</summary>
+    internal AppendOutcome OutcomeOf(in AppendResult appended) => new(
+        appended.Error == AppendError.StorageError && Failure != ErrorCode.None
+            ? Failure
+            : AppendErrors.ToErrorCode(appended.Error),
+        appended);
+
+    /// <summary>Tells a write of its refusal, or has it wait until its records may be acknowledged.</summary>
+    internal void Settle(PendingWrite? write, in AppendOutcome outcome, AppendOrigin origin, bool isAcksAll)
+    {
+        write?.IsOfClient = origin == AppendOrigin.Client;
+        if (outcome.Error != ErrorCode.None)
+        {
+            write?.OnSettled(outcome.Error);
+        }
+        else if (write is not null && !TryWaitForReplication(write, outcome.Appended.LastOffset + 1, isAcksAll))
+        {
+            write.OnOffsetReached(this);
+        }
+    }
+
+    private CopiedAppend BeginAppend(
+        ReadOnlyMemory<byte> batch,
+        AppendOrigin origin,
+        TransactionGuard? guard,
+        Action<AppendOutcome> onDone,
+        Func<ErrorCode>? check)
+    {
+        var append = new CopiedAppend(onDone, check)
+        {
+            Records = new(batch),
+            Origin = origin,
+            Guard = guard,
+            IsAcksAll = true,
+        };
+        if (Appends.Add(append))
+        {
+            Appends.Start();
+        }
+
+        return append;
+    }
+
+    private void DismissAppends() => Volatile.Read(ref _appends)?.DismissUnwanted();
 
     private ErrorCode RaiseLocalStart(long offset)
     {

@@ -51,6 +51,7 @@ public sealed partial class Partition
         _turnedAway = who;
         if (who != TurnedAway.Nobody)
         {
+            DismissAppends();
             _highWatermarkWaiters.Dismiss(IsWriteOfClient, ErrorCode.NotLeaderOrFollower);
         }
 

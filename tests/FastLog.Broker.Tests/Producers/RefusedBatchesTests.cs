@@ -11,6 +11,19 @@ public sealed class RefusedBatchesTests
     private readonly RefusedBatches _refused = new();
 
     [Fact]
+    public void A_batch_that_waited_for_its_disk_does_not_undo_the_refusal_of_a_later_one()
+    {
+        _refused.Add("t", 0, Batch(3), ErrorCode.KafkaStorageError, nowMs: 0, number: 3);
+
+        _refused.Remove("t", 0, Batch(0), number: 0);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, _refused.RefuseBehind("t", 0, Batch(2), number: 2));
+        Assert.Equal(ErrorCode.KafkaStorageError, _refused.RefuseBehind("t", 0, Batch(4), number: 4));
+        _refused.Remove("t", 0, Batch(1), number: 5);
+        Assert.True(_refused.IsEmpty);
+    }
+
+    [Fact]
     public void A_producer_that_never_sends_again_is_held_back_for_a_bounded_time()
     {
         _refused.Add("t", 0, Batch(1), ErrorCode.KafkaStorageError, nowMs: 0);

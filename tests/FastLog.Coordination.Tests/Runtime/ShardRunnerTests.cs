@@ -217,6 +217,43 @@ public sealed class ShardRunnerTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Turns_that_waited_for_the_disk_run_in_their_order_and_before_the_deadlines()
+    {
+        Add("old");
+        var thawed = new TaskCompletionSource();
+        _log.Thawed = thawed.Task;
+        var first = Add("a");
+        _time.Advance(2 * CounterShard.IdleMsMax);
+        var (second, late) = (Add("a"), Add("old"));
+        var hasRun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _runner.Run((_, _) => hasRun.SetResult(), _ => { });
+        Assert.Equal(["old"], IdsOf(_runner));
+
+        thawed.SetResult();
+        await hasRun.Task;
+        _log.Flush();
+
+        Assert.Equal(
+            [(1, ErrorCode.None), (2, ErrorCode.None), (2, ErrorCode.None)], first.Concat(second).Concat(late));
+    }
+
+    [Fact]
+    public void A_shard_whose_disk_hangs_is_reported_until_it_is_unloaded()
+    {
+        using var shards = new ShardTable<CounterShard>(() => new CounterShard(() => _countMax), Options);
+        shards.Follow([_log]);
+        _log.Thawed = new TaskCompletionSource().Task;
+        var (begun, queued) = (Add("a", shards.Runners.Single()), Add("b", shards.Runners.Single()));
+        Assert.NotNull(shards.Progress.Oldest.Subject);
+
+        shards.Follow([null]);
+
+        Assert.Equal(ErrorCode.NotCoordinator, Assert.Single(begun).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, Assert.Single(queued).Error);
+        Assert.Null(shards.Progress.Oldest.Subject);
+    }
+
     private static string[] IdsOf(ShardRunner<CounterShard> runner)
     {
         string[] ids = [];

@@ -46,6 +46,9 @@ internal sealed class SimulatedLog : ICoordinatorLog
 
     public int BatchesCount => _batches.Count;
 
+    /// <summary>The appends of a runner wait for this, as for a disk.</summary>
+    public Task Thawed { get; set; } = Task.CompletedTask;
+
     public ErrorCode Append(ReadOnlyMemory<byte> batch, TransactionGuard? guard, out long endOffset)
     {
         endOffset = EndOffset;
@@ -57,6 +60,14 @@ internal sealed class SimulatedLog : ICoordinatorLog
         }
 
         return error;
+    }
+
+    async ValueTask<(ErrorCode Error, long EndOffset)> ICoordinatorLog.AppendAsync(
+        ReadOnlyMemory<byte> batch, TransactionGuard? guard)
+    {
+        var kept = batch.ToArray();
+        await Thawed.ConfigureAwait(false);
+        return (Append(kept, guard, out var endOffset), endOffset);
     }
 
     public bool TryWaitUntilDurable(IDurabilityWaiter waiter, long endOffset)

@@ -4,6 +4,7 @@ using FastLog.Configs;
 using FastLog.Configs.Variables;
 using FastLog.Hosting;
 using FastLog.Metadata.Images;
+using FastLog.Network;
 using FastLog.Server.Commands.Health;
 using FastLog.Server.Commands.Output;
 using Microsoft.Extensions.Logging;
@@ -69,7 +70,7 @@ internal static class ServerCommand
                     (await ClusterHealthCommand.CheckAsync(client, token).ConfigureAwait(false)).Checks,
             };
             var (config, tellSizes) = ProcessSizing.Fit(given.Prepare(), log);
-            RequestThreads.Choose(config);
+            SocketCompletions.RunInline();
             var node = await NodeHost.StartAsync(config, options, stop.Token).ConfigureAwait(false);
             await using (node.ConfigureAwait(false))
             {
