@@ -26,7 +26,7 @@ public sealed class ColdRegionTests
             await waiting.SendAsync(TestPeer.NumberedFrame(1));
             await hung.Asked.Task;
 
-            using var other = await host.ConnectAsync();
+            using var other = host.Connect();
             await other.SendAsync(TestPeer.NumberedFrame(2));
             Assert.Equal(ColdFile.Bytes, await other.ReadFrameAsync());
             if (isClosedMeanwhile)

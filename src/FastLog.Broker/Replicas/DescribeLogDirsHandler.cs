@@ -16,7 +16,7 @@ namespace FastLog.Broker.Replicas;
 internal sealed class DescribeLogDirsHandler(ClusterNode node)
     : RequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
-    private readonly DirectorySurvey _survey = new(node.Replicas);
+    private readonly DirectoryMeasuring _measuring = new(node);
 
     internal override async ValueTask<DescribeLogDirsResponse> HandleAsync(
         RequestContext context, DescribeLogDirsRequest request)
@@ -87,7 +87,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         DescribeLogDirsResponse.DescribeLogDirsPartition told,
         TopicPartition partition,
         TieredStorage tiering,
-        DirectorySurvey.Sizes sizes)
+        DirectoryMeasuring.Sizes sizes)
     {
         if (node.Replicas.FindReplica(partition) is not { Remote: { } remote } replica)
         {
@@ -116,7 +116,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         (entry.TotalBytes, entry.UsableBytes) = (-1, -1);
         var directory = node.LogDirectories.FirstOrDefault(open => open.DirectoryPath == path);
         if (directory is null or { IsOffline: true }
-            || await _survey.MeasureAsync(directory, tiering is not null).ConfigureAwait(false) is not { } sizes)
+            || await _measuring.MeasureAsync(directory, tiering is not null).ConfigureAwait(false) is not { } sizes)
         {
             entry.ErrorCode = ErrorCode.KafkaStorageError;
             return;
@@ -125,7 +125,7 @@ internal sealed class DescribeLogDirsHandler(ClusterNode node)
         (entry.TotalBytes, entry.UsableBytes) = sizes.Space;
         entry.StrayBytes = sizes.StrayBytes;
         entry.JournalGain = JournalAdvice.GainPercentOf(directory);
-        if (JournalHealth.Read([directory]) is { } journal)
+        if (node.SurveyOf(directory).Journal is { } journal)
         {
             (entry.Journal.Path, entry.Journal.Problem) = (journal.Path, journal.Problem ?? "");
             (entry.Journal.TotalBytes, entry.Journal.UsableBytes) = (journal.TotalBytes, journal.FreeBytes);

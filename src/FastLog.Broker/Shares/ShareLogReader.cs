@@ -89,12 +89,15 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
     {
         try
         {
-            using var access = DiskAccess.MemoryOnly();
-            var read = partition.Read(offset, bytesMax, isolation, atLeastOneBatch: true);
+            if (!partition.TryReadFromMemory(offset, bytesMax, isolation, atLeastOneBatch: true, out var read))
+            {
+                return bytesMax;
+            }
+
             read.Release();
             return read.Error == ErrorCode.None && read.NextOffset >= read.EndOffset ? read.SizeInBytes : bytesMax;
         }
-        catch (Exception e) when (e is IOException or LogUnavailableException or NeedsDiskException)
+        catch (Exception e) when (e is IOException or LogUnavailableException)
         {
             return bytesMax;
         }
@@ -126,9 +129,14 @@ internal sealed class ShareLogReader(Partition partition, ReadIsolation isolatio
         try
         {
             using var access = DiskAccess.MemoryOnly();
-            return TryRead(offset, ReadBytesMax);
+            return partition.MayReadFromDisk(offset, ReadBytesMax, isolation) ? Miss() : TryRead(offset, ReadBytesMax);
         }
         catch (NeedsDiskException)
+        {
+            return Miss();
+        }
+
+        bool Miss()
         {
             Error = diskError ?? ErrorCode.None;
             MissedOffset = diskError is null ? offset : null;

@@ -179,6 +179,7 @@ public sealed class HungDiskReadTests : IAsyncLifetime
     {
         if (path.StartsWith(_hung.Disk.Path, StringComparison.Ordinal))
         {
+            DiskAccess.BeforeWait(_hung.Disk, "pread", path);
             _wasOnOwnThread.Enqueue(_hung.Disk.IsCurrent);
             _recovered.Task.Wait();
         }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using FastLog.Cluster;
 using FastLog.Platform;
-using FastLog.Replication.Partitions;
 using FastLog.Storage;
 
 namespace FastLog.Broker.Replicas;
@@ -9,7 +9,7 @@ namespace FastLog.Broker.Replicas;
 /// Measures what only the disk of a log directory can tell. A disk that does not answer in time is described by what is
 /// known of it, and is not asked again until it has answered.
 /// </summary>
-internal sealed class DirectorySurvey(ReplicaRegistry replicas)
+internal sealed class DirectoryMeasuring(ClusterNode node)
 {
     private readonly ConcurrentDictionary<LogDirectory, Task> _overdue = [];
 
@@ -30,7 +30,7 @@ internal sealed class DirectorySurvey(ReplicaRegistry replicas)
             }
         }
 
-        return new Sizes(directory.Space.LastMeasured ?? new(-1, -1), StrayBytes: 0, LocalOnlyBytes: []);
+        return new Sizes(directory.Space.LastMeasured ?? new(-1, -1), node.SurveyOf(directory).StrayBytes, []);
     }
 
     private Sizes? Measure(LogDirectory directory, bool includesTiers)
@@ -38,7 +38,7 @@ internal sealed class DirectorySurvey(ReplicaRegistry replicas)
         Dictionary<TopicPartition, long> localOnlyBytes = [];
         foreach (var log in directory.Logs)
         {
-            if (includesTiers && replicas.FindReplica(log.Partition) is { Remote: not null } replica
+            if (includesTiers && node.Replicas.FindReplica(log.Partition) is { Remote: not null } replica
                 && replica.Log == log)
             {
                 localOnlyBytes[log.Partition] = replica.MeasureLocalOnlyBytes();
