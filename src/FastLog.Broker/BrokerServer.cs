@@ -274,6 +274,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
             var controller = new ActiveController(_controller, _node.Channel, _stopping.Token)
             {
                 Metadata = _node.Metadata,
+                Replicas = _node.Replicas,
             };
             _clients = new ClientService(
                 _node, this, _config, controller, _authorizer, _levels, _channels, _logins, _blocks, _loggers, _time);

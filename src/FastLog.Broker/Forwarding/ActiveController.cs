@@ -5,6 +5,7 @@ using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Forwarding;
 
@@ -30,6 +31,9 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
 
     /// <summary>What this broker tells clients of; null where nobody asks for it.</summary>
     public MetadataPublisher? Metadata { get; init; }
+
+    /// <summary>What this broker hosts; null where nobody asks for it.</summary>
+    public ReplicaRegistry? Replicas { get; init; }
 
     /// <summary>Whether this node is the active controller.</summary>
     public bool IsHere => local.IsActive;
@@ -81,7 +85,11 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(waitMsMax), Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        await metadata.WhenAsync(isShownBy, end.Token).ConfigureAwait(false);
+        if (await metadata.WhenAsync(isShownBy, end.Token).ConfigureAwait(false) && Replicas is { } replicas)
+        {
+            await replicas.WhenSettledAsync().WaitAsync(end.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     private async ValueTask<IResponse> ForwardAsync(RequestContext context, IRequest request)

@@ -16,11 +16,12 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
     internal override async ValueTask<AlterReplicaLogDirsResponse> HandleAsync(
         RequestContext context, AlterReplicaLogDirsRequest request)
     {
-        // A move begins with a new folder on the disk: not on the connection's read loop.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var response = new AlterReplicaLogDirsResponse();
         var entries = new Dictionary<string, AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult>(
             StringComparer.Ordinal);
+
+        // Side by side, so that a disk that hangs holds no move between others.
+        List<Task> begun = [];
         foreach (var directory in request.Dirs)
         {
             foreach (var topic in directory.Topics)
@@ -35,11 +36,15 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
                 {
                     var partition = entry.Partitions.Add();
                     partition.PartitionIndex = index;
-                    partition.ErrorCode = Alter(directory.Path, new TopicPartition(topic.Name, index));
+                    begun.Add(BeginAsync());
+
+                    async Task BeginAsync() => partition.ErrorCode =
+                        await AlterAsync(directory.Path, new(topic.Name, index)).ConfigureAwait(false);
                 }
             }
         }
 
+        await Task.WhenAll(begun).ConfigureAwait(false);
         if (request.VerifiedTopics.Count > 0)
         {
             response.VerificationId = node.Scrubber!.Verify(
@@ -58,7 +63,7 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
         return response;
     }
 
-    private ErrorCode Alter(string path, TopicPartition partition)
+    private async Task<ErrorCode> AlterAsync(string path, TopicPartition partition)
     {
         // As configured, made absolute, and to the letter: a relative path is none of them.
         if (!node.LogDirectoryPaths.Contains(path))
@@ -72,7 +77,7 @@ internal sealed class AlterReplicaLogDirsHandler(ClusterNode node)
         }
 
         return node.LogDirectories.FirstOrDefault(open => open.DirectoryPath == path) is { IsOffline: false } directory
-            ? node.MoveReplica(partition, directory)
+            ? await node.MoveReplicaAsync(partition, directory).ConfigureAwait(false)
             : ErrorCode.KafkaStorageError;
     }
 }

@@ -29,6 +29,11 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         }
 
         var created = await CreateMissingAsync(context, request).ConfigureAwait(false);
+        if (request.Topics is { } wanted)
+        {
+            await topics.WhenMadeAsync(wanted.Select(NameIn).OfType<string>()).ConfigureAwait(false);
+        }
+
         var image = broker.Image;
         var listener = context.Connection.ListenerName;
         var response = new MetadataResponse

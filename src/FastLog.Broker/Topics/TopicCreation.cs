@@ -70,7 +70,14 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
 
     /// <summary>The same, unless this broker knows the topic.</summary>
     public ValueTask EnsureInternalAsync(RequestContext context, string name) =>
-        broker.Image.FindTopic(name) is null ? CreateInternalAsync(context, name) : ValueTask.CompletedTask;
+        broker.Image.FindTopic(name) is null ? CreateInternalAsync(context, name) : WhenMadeAsync([name]);
+
+    /// <summary>Waits briefly for the logs of topics that are just being created. A client that is told of them earlier
+    /// has its first write refused, and with acks=0 it would not even know.</summary>
+    public ValueTask WhenMadeAsync(IEnumerable<string> names) =>
+        controller.Replicas is { } replicas && names.Any(replicas.IsMaking)
+            ? new ValueTask(controller.WhenKnownAsync(_ => true))
+            : ValueTask.CompletedTask;
 
     private async Task<List<Failure>> CreateElsewhereAsync(RequestContext context, List<NewTopic> topics)
     {

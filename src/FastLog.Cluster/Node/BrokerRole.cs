@@ -90,8 +90,8 @@ internal sealed class BrokerRole : IAsyncDisposable
             directory.BrokerEpoch = Epoch;
         }
 
-        _parts.Replicas.Open(() => Image);
-        _parts.Moves.Resume();
+        await _parts.Replicas.OpenAsync(() => Image).ConfigureAwait(false);
+        await _parts.Moves.ResumeAsync().ConfigureAwait(false);
         StoredReplicas.TellOffline(Image, _parts.NodeId, _parts.Replicas, _logger);
         _reporter = new DirectoryReporter(
             _parts.Channel,
@@ -119,6 +119,7 @@ internal sealed class BrokerRole : IAsyncDisposable
             .WhenAsync(image => image.FindBroker(_parts.NodeId) is { IsFenced: false }, cancellation)
             .ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
+        await _parts.Replicas.WhenSettledAsync().ConfigureAwait(false);
         if (_parts.Replicas.Replicas.Any(replica => replica.LostEndOffset >= 0))
         {
             // The controller has been told. After another crash the old checkpoint would vouch for new records.

@@ -136,7 +136,11 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <param name="directory">The directory.</param>
     /// <returns>NONE when it lies there or is on its way; else why it cannot.</returns>
     public ErrorCode MoveReplica(TopicPartition partition, LogDirectory directory) =>
-        _parts.Moves.Alter(partition, directory);
+        MoveReplicaAsync(partition, directory).GetAwaiter().GetResult();
+
+    /// <summary>The same without blocking the caller.</summary>
+    internal Task<ErrorCode> MoveReplicaAsync(TopicPartition partition, LogDirectory directory) =>
+        _parts.Moves.AlterAsync(partition, directory);
 
     /// <summary>What replicates them; null on a node that is no broker.</summary>
     internal BrokerReplication? Replication => _parts.Replication;
@@ -366,10 +370,10 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     private static async Task<string> WatchAsync(NodeParts parts, Task<string> directories)
     {
-        await Task.WhenAny(directories, parts.Quorum.Failed, parts.Metadata.Failed).ConfigureAwait(false);
-        if (parts.Metadata.Failed.IsCompleted)
+        await Task.WhenAny(directories, parts.Quorum.Failed, parts.Replicas.Failed).ConfigureAwait(false);
+        if (parts.Replicas.Failed.IsCompleted)
         {
-            return $"the metadata cannot be applied: {await parts.Metadata.Failed.ConfigureAwait(false)}";
+            return $"the metadata cannot be applied: {await parts.Replicas.Failed.ConfigureAwait(false)}";
         }
 
         // The quorum fails with its disk, and the disk is the cause to name.
@@ -440,5 +444,6 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         }
 
         await Controller.CloseAsync().ConfigureAwait(false);
+        await Replicas.StopAsync().ConfigureAwait(false);
     }
 }

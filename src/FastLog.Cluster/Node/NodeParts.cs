@@ -105,8 +105,9 @@ internal sealed class NodeParts
                 follower.Apply(delta);
             })
         {
-            TakesLong = replicas.TakesLong,
+            WhenSettledAsync = replicas.WhenSettledAsync,
         };
+        replicas.OnStep = metadata.NoteStep;
         store.IsCordoned = directory => live.IsCordoned(metadata.Current, directory.DirectoryPath);
         var objects = config.IsBroker
             ? ObjectStores.Open(config.Tiering, files, () => metadata.Current.Topics.Any(HasRemoteSegments))
@@ -118,8 +119,10 @@ internal sealed class NodeParts
         var quorum = await MetadataQuorums
             .OpenAsync(config, directories, files, metadata, network, loggers, time)
             .ConfigureAwait(false);
-        var state = new ControllerState(ControllerOptions.From(live) with { Bootstrap = bootstrap }, RandomIds.New);
+        var options = ControllerOptions.From(live) with { Bootstrap = bootstrap, IsSlow = store.IsSlow };
+        var state = new ControllerState(options, RandomIds.New);
         var controller = new Controller(state, metadata, quorum, loggers.CreateLogger(Controller.LoggerName), time);
+        store.IsAiling = controller.IsAiling;
         var apis = new ControllerApis(controller);
         var channel = new ControllerChannel(config.NodeId, quorum, apis, network, time);
         metadata.LeaderChanged += _ => channel.OnLeaderChanged();
@@ -164,7 +167,6 @@ internal sealed class NodeParts
     public async Task CloseAsync()
     {
         await Quorum.DisposeAsync().ConfigureAwait(false);
-        await Metadata.Shown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Network.DisposeAsync().ConfigureAwait(false);
         await Directories.CloseAsync().ConfigureAwait(false);
     }

@@ -127,7 +127,6 @@ public sealed partial class Controller : IDisposable
     {
         Dispose();
         await _queue.CloseAsync().ConfigureAwait(false);
-        await _metadata.Shown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _snapshots.Written.ConfigureAwait(false);
     }
 
@@ -146,7 +145,7 @@ public sealed partial class Controller : IDisposable
         Func<MetadataImage, Decision<TResult>> decide, CancellationToken cancellation, bool isAtomic = true)
     {
         var outcome = await DecideAsync((image, _) => decide(image), isAtomic, cancellation).ConfigureAwait(false);
-        await _metadata.Shown.ConfigureAwait(false);
+        await _metadata.WhenSettledAsync().ConfigureAwait(false);
         return outcome;
     }
 

@@ -32,7 +32,7 @@ public sealed partial class ControllerState
         var duplicates = FindDuplicates(topics.Select(topic => topic.Name));
         var partitionsLeft = PartitionsPerRequestMax;
         mayChange = validateOnly ? null : mayChange;
-        var directories = new DirectoryPlacement(image);
+        var directories = new DirectoryPlacement(image, options.IsSlow);
         foreach (var topic in topics.DistinctBy(topic => topic.Name))
         {
             var refusal = duplicates.Contains(topic.Name)

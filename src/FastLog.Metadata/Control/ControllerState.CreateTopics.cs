@@ -27,7 +27,7 @@ public sealed partial class ControllerState
         var results = new List<CreateTopicResult>(topics.Count);
         var duplicates = FindDuplicates(topics.Select(topic => topic.Name));
         var names = new TakenNames(image);
-        var directories = new DirectoryPlacement(image);
+        var directories = new DirectoryPlacement(image, _options.IsSlow);
         var partitionsLeft = PartitionsPerRequestMax;
         mayChange = validateOnly ? null : mayChange;
         foreach (var topic in topics.DistinctBy(topic => topic.Name))

@@ -18,7 +18,7 @@ public sealed partial class ControllerState
         var records = new List<MetadataRecord>();
         var outcomes = new List<PartitionOutcome>(reassignments.Count);
         var seen = new HashSet<(string, int)>();
-        var directories = new DirectoryPlacement(image);
+        var directories = new DirectoryPlacement(image, _options.IsSlow);
         foreach (var wanted in reassignments)
         {
             var refusal = seen.Add((wanted.Topic, wanted.Partition))

@@ -4,9 +4,10 @@ namespace FastLog.Metadata.Control;
 
 /// <summary>
 /// In which log directory of its broker each new replica goes: the one with the fewest, those chosen before in the same
-/// request counted in. Cordoned ones come last. A broker's registration names its online directories only.
+/// request counted in. Slow ones come after the others, and cordoned ones last. A broker's registration names its
+/// online directories only.
 /// </summary>
-internal sealed class DirectoryPlacement(MetadataImage image)
+internal sealed class DirectoryPlacement(MetadataImage image, Func<Guid, bool> isSlow)
 {
     private Dictionary<Guid, int>? _replicasCounts;
 
@@ -23,7 +24,7 @@ internal sealed class DirectoryPlacement(MetadataImage image)
         }
         _replicasCounts ??= Count();
         var chosen = directories.MinBy(
-            id => (broker.CordonedDirectoryIds.Contains(id), _replicasCounts.GetValueOrDefault(id)));
+            id => (broker.CordonedDirectoryIds.Contains(id), isSlow(id), _replicasCounts.GetValueOrDefault(id)));
         _replicasCounts[chosen] = _replicasCounts.GetValueOrDefault(chosen) + 1;
         return chosen;
     }

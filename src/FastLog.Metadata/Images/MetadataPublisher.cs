@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Raft;
 using FastLog.Raft.Log;
 using FastLog.Records;
@@ -6,14 +7,14 @@ namespace FastLog.Metadata.Images;
 
 /// <summary>
 /// Follows the metadata log and has the newest image, on every node, whether it is the controller or not. What a change
-/// asks of this node is done before the image shows it: who finds a topic in the image can write to its logs.
+/// asks of this node is done in memory before the image shows it. The data disks follow later.
 /// </summary>
 public sealed class MetadataPublisher : ILogFollower
 {
     private readonly Action<MetadataDelta> _onChanged;
     private readonly MetadataTransaction _transaction = new();
     private readonly Lock _publishing = new();
-    private readonly ChangeLine _changes;
+    private QueueProgress.Ticket? _applying;
     private MetadataDraft? _replay;
     private MetadataImage _committed;
     private MetadataImage _current;
@@ -37,7 +38,6 @@ public sealed class MetadataPublisher : ILogFollower
     {
         ArgumentNullException.ThrowIfNull(onChanged);
         _onChanged = onChanged;
-        _changes = new ChangeLine(Publish);
         _committed = _current = MetadataImage.Empty(clusterId);
         _replay = new MetadataDraft(_current);
     }
@@ -51,20 +51,17 @@ public sealed class MetadataPublisher : ILogFollower
     /// <summary>Size of all records that came since the last snapshot was read.</summary>
     public long BytesSinceSnapshot => Volatile.Read(ref _bytesSinceSnapshot);
 
-    /// <summary>Which changes ask so much of this node that the log is to be followed on meanwhile.</summary>
-    internal Func<MetadataDelta, bool> TakesLong { get; init; } = _ => false;
+    /// <summary>Completes when this node's healthy data disks have done what <see cref="Current"/> asks.</summary>
+    internal Func<Task> WhenSettledAsync { get; init; } = () => Task.CompletedTask;
+
+    /// <summary>The age of the change that is being applied, since its last <see cref="NoteStep"/>.</summary>
+    internal QueueProgress Progress { get; } = new(QueueKind.Metadata, "changes");
 
     /// <summary>Where those go on who wait for an image.</summary>
     internal BackgroundWork Background { get; init; } = BackgroundWork.OnPool;
 
-    /// <summary>What the log says: ahead of <see cref="Current"/> while a change takes long.</summary>
+    /// <summary>What the log says: ahead of <see cref="Current"/> while a change is applied.</summary>
     internal MetadataImage Committed => Volatile.Read(ref _committed);
-
-    /// <summary>Completes when <see cref="Current"/> shows all that is committed now.</summary>
-    internal Task Shown => _changes.Done;
-
-    /// <summary>Completes when a change has failed that nobody waited for. The process is to end then.</summary>
-    internal Task<Exception> Failed => _changes.Failed;
 
     /// <summary>Whether the log ends inside of a transaction, which a new controller aborts before anything
     /// else.</summary>
@@ -165,6 +162,9 @@ public sealed class MetadataPublisher : ILogFollower
         return false;
     }
 
+    /// <summary>The change that is being applied gets on.</summary>
+    internal void NoteStep() => _applying?.Renew();
+
     // A running broker deletes the replicas that a snapshot lacks, while a start only sets them aside.
     private static void CheckNothingIsForgotten(MetadataImage before, MetadataImage after)
     {
@@ -188,13 +188,14 @@ public sealed class MetadataPublisher : ILogFollower
     private void Commit(MetadataDelta delta)
     {
         Volatile.Write(ref _committed, delta.After);
-        _changes.Add(delta, TakesLong(delta));
+        Publish(delta);
     }
 
     private void Publish(MetadataDelta delta)
     {
         lock (_publishing)
         {
+            using var ticket = _applying = Progress.Begin();
             try
             {
                 _onChanged(delta);

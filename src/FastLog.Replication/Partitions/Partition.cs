@@ -279,6 +279,7 @@ public sealed partial class Partition : ILogListener
         _lastStableWaiters.Fail(reason);
         Volatile.Read(ref _downloads)?.Waiters.Fail(reason);
         Followers?.Fail(reason);
+        DismissAppends();
     }
 
     internal bool TryReportWaiterFault(Exception exception)

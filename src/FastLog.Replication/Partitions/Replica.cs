@@ -21,6 +21,9 @@ public sealed partial class Replica : IOtherReplicas
     private Partition? _leading;
     private FollowerReplica? _following;
 
+    // Counts while the replica has no role: from the checkpoint at first, later from the role that has ended.
+    private long _lastHighWatermark;
+
     internal Replica(
         string topic,
         Guid topicId,
@@ -38,7 +41,7 @@ public sealed partial class Replica : IOtherReplicas
         Log = log;
         _image = image;
         _settings = settings;
-        _storedHighWatermark = highWatermark;
+        _lastHighWatermark = _storedHighWatermark = highWatermark;
         _promisedEnd = Math.Max(highWatermark, promisedEnd);
         log.Damage.Others = this;
     }
@@ -66,7 +69,7 @@ public sealed partial class Replica : IOtherReplicas
     {
         get
         {
-            var known = Serving?.HighWatermark ?? _storedHighWatermark;
+            var known = Serving?.HighWatermark ?? Volatile.Read(ref _lastHighWatermark);
             return Math.Max(Math.Min(known, Log.DurableEndOffset), Log.LogStartOffset);
         }
     }
@@ -177,9 +180,17 @@ public sealed partial class Replica : IOtherReplicas
         _promisedEnd = _storedHighWatermark = Math.Min(_storedHighWatermark, Log.LogEndOffset);
     }
 
-    /// <summary>This node leads, or null: it leads no more.</summary>
-    internal void Lead(Partition? partition) => Volatile.Write(ref _leading, partition);
+    /// <summary>This node leads.</summary>
+    internal void Lead(Partition partition) => Volatile.Write(ref _leading, partition);
 
-    /// <summary>Another node leads, or null: this one does, or the replica is given up.</summary>
-    internal void Follow(FollowerReplica? follower) => Volatile.Write(ref _following, follower);
+    /// <summary>Another node leads, or none.</summary>
+    internal void Follow(FollowerReplica follower) => Volatile.Write(ref _following, follower);
+
+    /// <summary>This node neither leads nor follows for now.</summary>
+    internal void EndRole()
+    {
+        Volatile.Write(ref _lastHighWatermark, Serving?.HighWatermark ?? _lastHighWatermark);
+        Volatile.Write(ref _leading, null);
+        Volatile.Write(ref _following, null);
+    }
 }

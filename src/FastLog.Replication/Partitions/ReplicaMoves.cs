@@ -9,79 +9,50 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication.Partitions;
 
 /// <summary>
-/// Moves replicas of this broker from one log directory to another while they are served (KIP-113): copies, has the
-/// controller told when a copy has nearly all, and lets it take its place once the metadata says so. In this order no
-/// crash leaves the only whole log where nobody looks for it. The first move has the disks until it waits for
-/// something.
+/// Moves replicas of this broker from one log directory to another while they are served (KIP-113). The moves between
+/// two directories share one thread of the destination, so a disk that hangs holds no move between others. The first of
+/// them has the disks until it waits for something. Nothing is copied before <see cref="Start"/>.
 /// </summary>
-internal sealed class ReplicaMoves : IAsyncDisposable
+/// <param name="replicas">The replicas of this broker.</param>
+/// <param name="store">Where they lie.</param>
+/// <param name="options">The quota as it is now.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Where the moves are told.</param>
+internal sealed class ReplicaMoves(
+    ReplicaRegistry replicas, ReplicaStore store, Func<ReplicationConfig> options, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
 {
-    private const int RunBytesMax = 1024 * 1024;
-
     // For what tells nobody when it is over: a compaction, a quota, a full disk.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly ReplicaRegistry _replicas;
-    private readonly ReplicaStore _store;
-    private readonly Func<ReplicationConfig> _options;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly long _startTimestamp;
+    // The request has no timeout of its own. Kafka's admin client waits for 30 seconds.
+    private static readonly TimeSpan BeginTimeout = TimeSpan.FromSeconds(25);
+
+    private readonly long _startTimestamp = time.GetTimestamp();
     private readonly Lock _lock = new();
-    private readonly List<Move> _moves = [];
-    private readonly SampledRate _quota;
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly Dictionary<TopicPartition, (ReplicaMove Move, Task Ended)> _newest = [];
+    private readonly Dictionary<(LogDirectory From, LogDirectory To), Route> _routes = [];
+    private readonly SampledRate _quota = new(options().MoveQuotaWindowsCount, options().MoveQuotaWindowMs);
+    private readonly TaskCompletionSource _started = BackgroundWork.OnPool.NewSignal();
     private TaskCompletionSource _news = BackgroundWork.OnPool.NewSignal();
-    private Task _loop = Task.CompletedTask;
-    private Action? _onPlaced;
+    private volatile Action? _onPlaced;
+    private volatile bool _isStopped;
 
-    /// <summary>Moves nothing before <see cref="Start"/>.</summary>
-    /// <param name="replicas">The replicas of this broker.</param>
-    /// <param name="store">Where they lie.</param>
-    /// <param name="options">The quota as it is now.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="logger">Where the moves are told.</param>
-    public ReplicaMoves(
-        ReplicaRegistry replicas,
-        ReplicaStore store,
-        Func<ReplicationConfig> options,
-        TimeProvider time,
-        ILogger logger)
-    {
-        _replicas = replicas;
-        _store = store;
-        _options = options;
-        _quota = new SampledRate(options().MoveQuotaWindowsCount, options().MoveQuotaWindowMs);
-        _time = time;
-        _logger = logger;
-        _startTimestamp = time.GetTimestamp();
-    }
+    private long NowMs => (long)time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
 
-    private long NowMs => (long)_time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
-
-    private bool HasMoves
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _moves.Count > 0;
-            }
-        }
-    }
+    private Task News => Volatile.Read(ref _news).Task;
 
     /// <summary>The replicas are open: finds the moves that a stop interrupted. To be called before the controller is
     /// told where replicas lie, for what it was told of them holds.</summary>
-    public void Resume()
+    public async Task ResumeAsync()
     {
-        lock (_lock)
+        foreach (var directory in store.Directories.Where(directory => !directory.IsOffline))
         {
-            foreach (var directory in _store.Directories)
+            var disk = directory.Disk;
+            var arriving = await disk.RunAsync(DiskClass.Replica, directory.ArrivingPartitions).ConfigureAwait(false);
+            foreach (var (partition, topicId) in arriving)
             {
-                foreach (var (partition, topicId) in directory.IsOffline ? [] : directory.ArrivingPartitions())
-                {
-                    Resume(partition, topicId, directory);
-                }
+                await ResumeAsync(partition, topicId, directory).ConfigureAwait(false);
             }
         }
     }
@@ -91,239 +62,258 @@ internal sealed class ReplicaMoves : IAsyncDisposable
     public void Start(Action onPlaced)
     {
         _onPlaced = onPlaced;
-        _loop = NodeEnvironment.Current.Run(RunAsync);
+        _started.TrySetResult();
     }
 
     /// <summary>The metadata changed: a move may have waited for it.</summary>
     public void Look() => Interlocked.Exchange(ref _news, BackgroundWork.OnPool.NewSignal()).SetResult();
 
     /// <summary>
-    /// Has a replica lie in a directory. Returns at once; the move goes on behind it. Where the replica lies already, a
-    /// move that is under way is turned back.
+    /// Has a replica lie in a directory, and completes when the move has begun. Where the replica lies already, a move
+    /// that is under way is turned back.
     /// </summary>
-    /// <returns>NONE, or why it cannot move: REPLICA_NOT_AVAILABLE where this broker has none.</returns>
-    public ErrorCode Alter(TopicPartition partition, LogDirectory destination)
+    /// <returns>NONE, or why it cannot move: REPLICA_NOT_AVAILABLE where this broker has none. After REQUEST_TIMED_OUT
+    /// it may still move.</returns>
+    public async Task<ErrorCode> AlterAsync(TopicPartition partition, LogDirectory destination)
     {
         if (!LogDirectory.CanMove(partition))
         {
             return ErrorCode.InvalidTopicException;
         }
 
-        lock (_lock)
+        await replicas.WhenSettledAsync().ConfigureAwait(false);
+        try
         {
-            if (_replicas.FindReplica(partition) is not { } replica)
+            while (true)
             {
-                var reason = _replicas.WhyMissing(partition.Topic, partition.Partition);
-                return reason == ErrorCode.NotLeaderOrFollower ? ErrorCode.ReplicaNotAvailable : reason;
+                var (begun, isOwn) = Alter(partition, destination);
+                var error = await begun.WaitAsync(BeginTimeout, time).ConfigureAwait(false);
+                if (isOwn)
+                {
+                    return error;
+                }
             }
-
-            if (_store.HomeOf(partition) is not { IsOffline: false } home || destination.IsOffline)
-            {
-                return ErrorCode.KafkaStorageError;
-            }
-
-            var present = _moves.Find(move => move.Replica == replica);
-            if (present?.Log.Destination == destination)
-            {
-                return ErrorCode.None;
-            }
-
-            if (present is not null)
-            {
-                _logger.LogInformation("{Partition} stays in {Directory}", replica, home.DirectoryPath);
-                End(present, present.Log.Cancel);
-            }
-
-            return home == destination || TryBegin(replica, destination)
-                ? ErrorCode.None
-                : ErrorCode.KafkaStorageError;
+        }
+        catch (TimeoutException)
+        {
+            return ErrorCode.RequestTimedOut;
         }
     }
 
-    /// <summary>Stops after the run that is being copied. The next start goes on.</summary>
+    /// <summary>Stops after the runs that are being copied. The next start goes on.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _loop.ConfigureAwait(false);
+        Task ended;
         lock (_lock)
         {
-            _moves.ForEach(move => move.Log.Leave());
-            _moves.Clear();
+            _isStopped = true;
+            ended = Task.WhenAll(_newest.Values.Select(newest => newest.Ended));
         }
+
+        _started.TrySetResult();
+        Look();
+        await ended.ConfigureAwait(false);
     }
 
-    private void Resume(TopicPartition partition, Guid? topicId, LogDirectory directory)
+    private Task ResumeAsync(TopicPartition partition, Guid? topicId, LogDirectory directory)
     {
-        if (_replicas.FindReplica(partition) is not { } replica)
+        var replica = replicas.FindReplica(partition);
+        if (replica is null && replicas.IsAssigned(partition))
         {
-            if (!_replicas.IsAssigned(partition))
-            {
-                directory.ForgetArriving(partition);
-            }
-
-            // Else the log it was copied from is in a directory that is offline.
-            return;
+            // The log it was copied from is in a directory that is offline.
+            return Task.CompletedTask;
         }
 
-        if (replica.TopicId != topicId
-            || _store.HomeOf(partition) == directory
-            || _moves.Exists(move => move.Replica == replica))
+        lock (_lock)
         {
-            directory.ForgetArriving(partition);
-        }
-        else if (TryBegin(replica, directory) && _replicas.IsRecordedIn(replica, directory.DirectoryId))
-        {
-            Announce(_moves[^1]);
+            return replica is not null && replica.TopicId == topicId
+                && store.HomeOf(partition) != directory && !_newest.ContainsKey(partition)
+                ? Add(replica, directory, isResumed: true).Begun.Task
+                : directory.Disk.RunAsync(DiskClass.Replica, () => directory.ForgetArriving(partition));
         }
     }
 
-    private bool TryBegin(Replica replica, LogDirectory destination)
-    {
-        try
-        {
-            _moves.Add(new Move(replica, destination.BeginMove(replica.Log)));
-            _logger.LogInformation(
-                "Moving {Partition} to log directory {Directory}: {Bytes} bytes to copy",
-                replica,
-                destination.DirectoryPath,
-                replica.Log.SizeInBytes);
-            Look();
-            return true;
-        }
-        catch (Exception failure) when (failure is IOException or LogUnavailableException)
-        {
-            _logger.LogWarning(
-                "{Partition} cannot move to {Directory}: {Problem}",
-                replica,
-                destination.DirectoryPath,
-                failure.Message);
-            return false;
-        }
-    }
-
-    private async Task RunAsync()
-    {
-        while (!_stopping.IsCancellationRequested)
-        {
-            var news = Volatile.Read(ref _news).Task;
-            if (AdvanceOne())
-            {
-                continue;
-            }
-
-            // Whoever waits is woken by news, or by the clock if there is anything to look after.
-            var pause = HasMoves ? Pause : Timeout.InfiniteTimeSpan;
-            await news.WaitAsync(pause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    // False when all of them wait for something. The lock is free between two runs, so that a move can be turned back.
-    private bool AdvanceOne()
+    private (Task<ErrorCode> Begun, bool IsOwn) Alter(TopicPartition partition, LogDirectory destination)
     {
         lock (_lock)
         {
-            return _moves.Exists(TryAdvance);
-        }
-    }
-
-    private bool TryAdvance(Move move)
-    {
-        try
-        {
-            if (_replicas.FindReplica(move.Log.Current.Partition) != move.Replica)
+            if (replicas.FindReplica(partition) is not { } replica)
             {
-                // Deleted, or reassigned to another broker.
-                End(move, move.Log.Cancel);
-                return true;
+                var reason = replicas.WhyMissing(partition.Topic, partition.Partition);
+                return Answer(reason == ErrorCode.NotLeaderOrFollower ? ErrorCode.ReplicaNotAvailable : reason);
             }
 
-            if (_quota.IsExceeded(_options().MovedBytesPerSecond, NowMs))
+            if (store.HomeOf(partition) is not { IsOffline: false } || destination.IsOffline)
             {
-                return false;
+                return Answer(ErrorCode.KafkaStorageError);
             }
 
-            var copied = move.Log.Copy(RunBytesMax);
-            _quota.Add(copied ?? 0, NowMs);
-            return (move.Log.IsNear && TryFinish(move)) || copied > 0;
-        }
-        catch (LogCorruptException damage)
-        {
-            _logger.LogError(
-                "{Partition} is not moved, because its log is damaged: {Problem}", move.Replica, damage.Message);
-            End(move, move.Log.Cancel);
-            return true;
-        }
-        catch (LogUnavailableException)
-        {
-            _logger.LogWarning("{Partition} is not moved: a log directory is offline", move.Replica);
-            End(move, move.Log.Leave);
-            return true;
-        }
-        catch (DiskException failure)
-        {
-            // A full disk may have room again later; one that failed is offline by now.
-            _logger.LogDebug(
-                failure,
-                "A disk error interrupted the move of {Partition} to another log directory; the broker will retry",
-                move.Replica);
-            return false;
-        }
-    }
-
-    private bool TryFinish(Move move)
-    {
-        var partition = move.Log.Current.Partition;
-        var destination = move.Log.Destination;
-        if (!_replicas.IsRecordedIn(move.Replica, destination.DirectoryId))
-        {
-            if (!move.IsAnnounced)
+            if (_newest.GetValueOrDefault(partition).Move is { } present)
             {
-                Announce(move);
-                _onPlaced?.Invoke();
+                // Waiting for it here keeps moves from piling up before a disk that hangs.
+                if (!present.Begun.Task.IsCompleted)
+                {
+                    return (present.Begun.Task, IsOwn: false);
+                }
+
+                if (present.IsCopying && present.Replica == replica && present.Destination == destination)
+                {
+                    return Answer(ErrorCode.None);
+                }
+
+                present.TurnedBack.SetResult();
+                Look();
             }
 
-            return false;
+            return (Add(replica, destination, isResumed: false).Begun.Task, IsOwn: true);
         }
 
-        move.Log.Sync();
-        if (!_replicas.TryChange(move.Replica, () =>
+        static (Task<ErrorCode>, bool) Answer(ErrorCode error) => (Task.FromResult(error), true);
+    }
+
+    private ReplicaMove Add(Replica replica, LogDirectory destination, bool isResumed)
+    {
+        var move = new ReplicaMove(replica, destination, replicas, store, () => _onPlaced?.Invoke(), logger)
         {
-            move.Log.TakePlace();
-            _store.MoveTo(partition, destination);
-        }))
+            IsResumed = isResumed,
+        };
+        var before = _newest.TryGetValue(move.Partition, out var present) ? present.Ended : Task.CompletedTask;
+        _newest[move.Partition] = (move, NodeEnvironment.Current.Run(() => RunAsync(move, before)));
+        return move;
+    }
+
+    private async Task RunAsync(ReplicaMove move, Task before)
+    {
+        // Only then is it known where the replica lies.
+        await before.ConfigureAwait(false);
+        var source = store.HomeOf(move.Partition);
+        if (source is not null && source != move.Destination)
         {
-            return false;
+            var route = RouteOf(source, move.Destination);
+            await BeginAsync(move, route).ConfigureAwait(false);
+            await route.TakeTurnAsync(move.TurnedBack.Task, endTurn => CopyAsync(move, route, endTurn))
+                .ConfigureAwait(false);
+            if (move.IsCopying)
+            {
+                await route.RunAsync(move.Interrupt).ConfigureAwait(false);
+                if (move.TurnedBack.Task.IsCompleted)
+                {
+                    logger.LogInformation("{Partition} stays in {Directory}", move.Replica, source.DirectoryPath);
+                }
+            }
         }
 
-        _moves.Remove(move);
-
-        // A move that was turned back before may have left an older word under way.
-        _onPlaced?.Invoke();
-        _logger.LogInformation("{Partition} has moved to {Directory}", move.Replica, destination.DirectoryPath);
-        return true;
-    }
-
-    private void Announce(Move move)
-    {
-        move.IsAnnounced = true;
-        _store.Announce(move.Log.Current.Partition, move.Log.Destination);
-    }
-
-    private void End(Move move, Action end)
-    {
-        _moves.Remove(move);
-        end();
-        if (move.IsAnnounced)
+        lock (_lock)
         {
-            // It lies where it lay, and the controller was told otherwise.
-            _store.Announce(move.Log.Current.Partition, null);
-            _onPlaced?.Invoke();
+            move.Begun.TrySetResult(source == move.Destination ? ErrorCode.None : ErrorCode.ReplicaNotAvailable);
+            if (_newest[move.Partition].Move == move)
+            {
+                _newest.Remove(move.Partition);
+            }
         }
     }
 
-    private sealed record Move(Replica Replica, FutureLog Log)
+    private async Task BeginAsync(ReplicaMove move, Route route)
     {
-        /// <summary>The controller is told, or about to be, that the replica lies in the new directory.</summary>
-        public bool IsAnnounced { get; set; }
+        for (var news = News; GoesOn(move); news = News)
+        {
+            await route.RunAsync(move.Begin).ConfigureAwait(false);
+            if (move.Begun.Task.IsCompleted)
+            {
+                return;
+            }
+
+            await PauseAsync(news).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CopyAsync(ReplicaMove move, Route route, Action endTurn)
+    {
+        for (var news = News; move.IsCopying && GoesOn(move); news = News)
+        {
+            if (!IsQuotaExceeded())
+            {
+                var copiedBytes = 0;
+                await route.RunAsync(() => copiedBytes = move.Advance(route.Source)).ConfigureAwait(false);
+                Count(copiedBytes);
+                if (copiedBytes > 0 || !move.IsCopying)
+                {
+                    continue;
+                }
+
+                endTurn();
+            }
+
+            await PauseAsync(news).ConfigureAwait(false);
+        }
+    }
+
+    private bool GoesOn(ReplicaMove move) => !_isStopped && move.IsWanted;
+
+    private async Task PauseAsync(Task news) =>
+        await news.WaitAsync(Pause, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private bool IsQuotaExceeded()
+    {
+        lock (_lock)
+        {
+            return _quota.IsExceeded(options().MovedBytesPerSecond, NowMs);
+        }
+    }
+
+    private void Count(int copiedBytes)
+    {
+        lock (_lock)
+        {
+            _quota.Add(copiedBytes, NowMs);
+        }
+    }
+
+    private Route RouteOf(LogDirectory source, LogDirectory destination)
+    {
+        lock (_lock)
+        {
+            return _routes.GetValueOrDefault((source, destination))
+                ?? (_routes[(source, destination)] = new Route(source, destination, _started.Task));
+        }
+    }
+
+    /// <summary>The way from one directory to another.</summary>
+    private sealed class Route(LogDirectory source, LogDirectory destination, Task started)
+    {
+        private readonly Lock _lock = new();
+        private readonly DiskLine _steps = new(() => destination.Disk);
+        private Task _turns = started;
+
+        public LogDirectory Source => source;
+
+        /// <summary>Does some work when all earlier turns have ended.</summary>
+        /// <param name="impatience">Ends the wait.</param>
+        /// <param name="workAsync">Gets a way to let the next one begin early.</param>
+        public async Task TakeTurnAsync(Task impatience, Func<Action, Task> workAsync)
+        {
+            var turn = BackgroundWork.OnPool.NewSignal();
+            Task before;
+            lock (_lock)
+            {
+                (before, _turns) = (_turns, Task.WhenAll(_turns, turn.Task));
+            }
+
+            try
+            {
+                await Task.WhenAny(before, impatience).ConfigureAwait(false);
+                await workAsync(() => turn.TrySetResult()).ConfigureAwait(false);
+            }
+            finally
+            {
+                turn.TrySetResult();
+            }
+        }
+
+        public Task RunAsync(Action step) => _steps.RunAsync(DiskClass.Maintenance, () =>
+        {
+            using var access = source.Disk.Borrow();
+            step();
+        });
     }
 }

@@ -15,9 +15,6 @@ namespace FastLog.Replication.Partitions;
 /// </content>
 public sealed partial class ReplicaRegistry
 {
-    // Each takes a few small reads: ten thousand segments are seen within a minute, and no client notices.
-    private const int SegmentEndsPerLookMax = 200;
-
     private readonly ConcurrentDictionary<TopicPartition, LogCondition> _lost = new();
     private long _damagedCount;
 
@@ -41,6 +38,7 @@ public sealed partial class ReplicaRegistry
         foreach (var (partition, left) in _lost)
         {
             if (left.Fault != LogFault.Missing
+                && FindOpening(partition) is null
                 && Volatile.Read(ref _image)?.FindTopic(partition.Topic) is { } topic
                 && topic.FindPartition(partition.Partition) is { Leader: PartitionImage.NoLeader } image
                 && image.DirectoryOf(_nodeId) == DirectoryIds.Lost)
@@ -54,18 +52,11 @@ public sealed partial class ReplicaRegistry
         }
     }
 
-    /// <summary>Looks at some more of what the start found, and gives up the replicas whose logs are in doubt. To
-    /// be called every second.</summary>
+    /// <summary>Gives up the replicas whose logs are in doubt. To be called every second.</summary>
     internal void GiveUpDamaged()
     {
-        var checksLeft = SegmentEndsPerLookMax;
         foreach (var replica in Replicas)
         {
-            while (checksLeft > 0 && replica.Log.Scrub.CheckNextSegmentEnd())
-            {
-                checksLeft--;
-            }
-
             if (replica.Log.Damage.DoubtedOffset is { } offset)
             {
                 TryGiveUp(replica, offset);
@@ -74,18 +65,19 @@ public sealed partial class ReplicaRegistry
     }
 
     /// <summary>Has a damaged replica fetched again from an offset on.</summary>
-    /// <returns>False when no other replica is known to have the records.</returns>
+    /// <returns>False when no other replica is known to have the records, or a move is just ending.</returns>
     internal bool TryGiveUp(Replica replica, long offset)
     {
         var isGivenUp = false;
         TryChange(replica, () =>
         {
-            if (StandInFor(replica.Image) == StandIn.Holder && _byId.TryGetValue(replica.TopicId, out var replicas))
+            if (StandInFor(replica.Image) == StandIn.Holder && !_store.IsSwitching(replica.Log.Partition))
             {
-                replicas.Set(replica.Index, null);
+                _byId[replica.TopicId].Set(replica.Index, null);
                 Release(replica, ErrorCode.NotLeaderOrFollower);
                 replica.Log.Damage.Doubt(offset);
                 Lose(replica.Log.Partition, replica.Log.Condition);
+                _store.Announce(replica.Log.Partition, null);
                 isGivenUp = true;
             }
         });
@@ -106,9 +98,9 @@ public sealed partial class ReplicaRegistry
             : StandIn.AnyReplica;
 
     /// <summary>Null when the replica is lost, as was known or has turned out.</summary>
-    private PartitionLog? OpenUnlessLost(PendingReplica replica)
+    private LogDirectory? PlaceUnlessLost(NewLog log, PartitionImage image)
     {
-        var (partition, image) = (replica.Partition, replica.Image);
+        var partition = log.Partition;
         if (_lost.ContainsKey(partition))
         {
             return null;
@@ -125,38 +117,22 @@ public sealed partial class ReplicaRegistry
         {
             if (image.AddingReplicas.Contains(_nodeId))
             {
-                _store.ForgetEarlierReplica(partition);
+                _store.ForgetMissing(partition);
             }
 
-            var log = _store.Open(partition, replica.Topic.Id, replica.Config, image.DirectoryOf(_nodeId));
-            log.Scrub.CheckEpochs(image.LeaderEpoch);
-            if (!log.Config.IsTiered && log.Scrub.IsAheadOf(image.LeaderEpoch))
-            {
-                log.Damage.Doubt(log.EndOffsetForEpoch(image.LeaderEpoch).EndOffset);
-            }
-
-            if (log.Condition is var condition && !ReplicaRules.IsServed(condition.Fault, StandInFor(image)))
-            {
-                Lose(partition, condition);
-                return null;
-            }
-
-            // Readers need to know where the holes end, and which transactions they leave undecided.
-            log.Repair.FindDamage();
-            return log;
+            return _store.Place(partition, log.TopicId, image.DirectoryOf(_nodeId));
         }
-        catch (Exception damage) when (damage is LogCorruptException or DiskException { IsRefused: true })
+        catch (LogCorruptException damage)
         {
-            // Not the directory's failure: the others are served.
             Lose(partition, LogCondition.Of(LogFindings.Of(damage)), damage.Message);
             return null;
         }
     }
 
-    /// <summary>Gives a lost replica a log again, where the metadata allows it; else null.</summary>
-    private PartitionLog? TryRepair(PendingReplica replica)
+    /// <summary>What gives a lost replica a log again, where the metadata allows it; else null.</summary>
+    private LogOpening? PlanRepair(NewLog log, PartitionImage image)
     {
-        var (partition, image) = (replica.Partition, replica.Image);
+        var partition = log.Partition;
         var directory = image.DirectoryOf(_nodeId);
         var isSalvaged = image.Leader == _nodeId
             && image.UncleanEpoch == image.LeaderEpoch
@@ -175,9 +151,18 @@ public sealed partial class ReplicaRegistry
             return null;
         }
 
-        var log = _store.PlaceAnew(partition)
-            .OpenWhatIsLeft(partition, replica.Topic.Id, replica.Config, keepsDoubted: isSalvaged);
-        log.Repair.FindDamage();
+        // A repair lowers the checkpoint, and the leader that it counts on may have lost its unsynced end too.
+        var promisedEnd = !isSalvaged && log.Config.FlushMessages > 1 ? _store.HighWatermarkOf(partition) : 0;
+        return new LogOpening(log, image, isSalvaged ? OpeningCause.Salvage : OpeningCause.Refetch, OnOpened)
+        {
+            Home = _store.PlaceAnew(partition),
+            PromisedEnd = promisedEnd,
+        };
+    }
+
+    private void NoteRepaired(LogOpening repair, PartitionLog log)
+    {
+        var (partition, image, isSalvaged) = (repair.Partition, repair.Image, repair.Cause == OpeningCause.Salvage);
         _logger.Log(
             isSalvaged ? LogLevel.Error : LogLevel.Information,
             "{Partition} continues from offset {End}, and {Rest}",
@@ -185,19 +170,14 @@ public sealed partial class ReplicaRegistry
             log.LogEndOffset,
             isSalvaged ? "an unclean election has discarded the rest" : $"fetches the rest from broker {image.Leader}");
         _lost.TryRemove(partition, out _);
-        LostOrRepaired?.Invoke();
-        return log;
     }
 
-    private void Lose(TopicPartition partition, LogCondition condition) => Lose(
-        partition,
-        condition,
-        condition.Fault is LogFault.OlderCopy or LogFault.OlderCopyWithHoles
-            ? "its log lacks a leader epoch that it had committed, so it may have been restored from an old backup"
-            : $"its log is damaged from offset {condition.TrustedEnd} on");
-
-    private void Lose(TopicPartition partition, LogCondition condition, string problem, LogLevel level = LogLevel.Error)
+    private void Lose(
+        TopicPartition partition, LogCondition condition, string? problem = null, LogLevel level = LogLevel.Error)
     {
+        problem ??= condition.Fault is LogFault.OlderCopy or LogFault.OlderCopyWithHoles
+            ? "its log lacks a leader epoch that it had committed, so it may have been restored from an old backup"
+            : $"its log is damaged from offset {condition.TrustedEnd} on";
         _logger.Log(
             level,
             ClusterEvents.Of("replica-damaged"),

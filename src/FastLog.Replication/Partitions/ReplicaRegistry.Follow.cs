@@ -1,7 +1,7 @@
 using FastLog.Configs;
 using FastLog.Metadata.Images;
+using FastLog.Platform;
 using FastLog.Protocol;
-using FastLog.Records;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -10,63 +10,7 @@ namespace FastLog.Replication.Partitions;
 /// <content>Following the metadata: what its records say is done here to the replicas.</content>
 public sealed partial class ReplicaRegistry
 {
-    // From so many on storage syncs the whole file system, which takes as long as others have written to it.
-    private const int ManyPartitionsMin = 16;
-
-    /// <summary>
-    /// Brings the disk in line with the metadata at start: opens what is there, makes what is missing, and puts away
-    /// what belongs to no topic. A crash between a record and what it asks of the disk is made good here.
-    /// </summary>
-    /// <param name="current">The newest image, which may change meanwhile.</param>
-    internal void Open(Func<MetadataImage> current)
-    {
-        MetadataImage image;
-        lock (_opening)
-        {
-            // What comes from here on is kept for later: whoever follows the metadata must not wait for the disks.
-            image = _missed.Count > 0 ? _missed[^1].After : current();
-            Volatile.Write(ref _image, image);
-            _missed.Clear();
-        }
-
-        lock (_changes)
-        {
-            foreach (var directory in _store.Directories.Where(directory => directory.WasEmptied))
-            {
-                directory.ExpectStored(PartitionsIn(directory, image));
-            }
-
-            _store.Load(
-                (partition, topicId) => FateOf(image, partition, topicId),
-                partition => image.FindTopic(partition.Topic)?.FindPartition(partition.Partition)?.DirectoryOf(_nodeId)
-                    ?? DirectoryIds.Unassigned,
-                topicId => image.FindTopic(topicId) is not null);
-            List<PendingReplica> pending = [];
-            foreach (var topic in image.Topics)
-            {
-                Follow(image, null, topic, pending);
-            }
-
-            Prepare(pending.Where(replica => _store.HomeOf(replica.Partition) is null));
-            _store.OpenAll([.. pending.Select(replica => replica.Partition)], index => TryHost(pending[index]));
-            CatchUp();
-            GiveUpDamaged();
-        }
-    }
-
-    /// <summary>Whether <see cref="Apply"/> would make or delete many logs.</summary>
-    internal bool TakesLong(MetadataDelta delta)
-    {
-        return Volatile.Read(ref _isOpen)
-            && delta.TouchedTopicIds.Sum(id => Math.Abs(CountIn(delta.After, id) - CountIn(delta.Before, id)))
-                >= ManyPartitionsMin;
-
-        int CountIn(MetadataImage image, Guid id) => image.FindTopic(id) is { } topic
-            ? Enumerable.Range(0, topic.PartitionsCount).Count(index => topic.Partitions[index].HasReplica(_nodeId))
-            : 0;
-    }
-
-    /// <summary>Does what a change of the metadata asks for. Disk failures are logged, and retried later.</summary>
+    /// <summary>Does what a change of the metadata asks for, in memory. The disks follow.</summary>
     internal void Apply(MetadataDelta delta)
     {
         lock (_opening)
@@ -102,23 +46,21 @@ public sealed partial class ReplicaRegistry
             {
                 if (_incomplete.TryRemove(id, out _) && _image?.FindTopic(id) is { } topic)
                 {
-                    List<PendingReplica> pending = [];
-                    Follow(_image, null, topic, pending);
-                    HostAll(pending);
+                    Follow(_image, null, topic);
+                    _store.StartChanges();
                 }
             }
-
-            Retried?.Invoke();
         }
     }
 
-    /// <summary>Does something to a replica's log that no change of the metadata may cross.</summary>
+    /// <summary>Changes something in memory that no change of the metadata may cross.</summary>
     /// <returns>False when the replica is given up; then nothing was done.</returns>
     internal bool TryChange(Replica replica, Action change)
     {
+        using var access = DiskAccess.None();
         lock (_changes)
         {
-            if (FindReplica(replica.Log.Partition) != replica)
+            if (!IsHosted(replica))
             {
                 return false;
             }
@@ -143,27 +85,6 @@ public sealed partial class ReplicaRegistry
         }
     }
 
-    private void CatchUp()
-    {
-        while (true)
-        {
-            List<MetadataDelta> missed;
-            lock (_opening)
-            {
-                missed = [.. _missed];
-                _missed.Clear();
-                _isOpen = missed.Count == 0;
-            }
-
-            if (missed.Count == 0)
-            {
-                return;
-            }
-
-            missed.ForEach(Do);
-        }
-    }
-
     private void Do(MetadataDelta delta)
     {
         _underWay = delta;
@@ -173,18 +94,15 @@ public sealed partial class ReplicaRegistry
             Remove(topic);
         }
 
-        _store.Delete([.. delta.RemovedTopics.SelectMany(topic =>
-            Enumerable.Range(0, topic.PartitionsCount).Select(index => new TopicPartition(topic.Name, index)))]);
-        List<PendingReplica> pending = [];
         foreach (var id in delta.TouchedTopicIds)
         {
             if (delta.After.FindTopic(id) is { } topic)
             {
-                Follow(delta.After, delta.Before.FindTopic(id), topic, pending);
+                Follow(delta.After, delta.Before.FindTopic(id), topic);
             }
         }
 
-        HostAll(pending);
+        _store.StartChanges();
         _underWay = null;
         if (delta.BrokerConfigsChanged)
         {
@@ -194,43 +112,6 @@ public sealed partial class ReplicaRegistry
                 Reconfigure(delta.After, topic);
             }
         }
-    }
-
-    private IEnumerable<ExistingPartition> PartitionsIn(LogDirectory directory, MetadataImage image)
-    {
-        foreach (var (topic, index, partition) in image.AllPartitions())
-        {
-            if (partition.HasReplica(_nodeId) && partition.DirectoryOf(_nodeId) == directory.DirectoryId)
-            {
-                yield return new(new(topic.Name, index), topic.Id);
-            }
-        }
-    }
-
-    private StoredReplicaFate FateOf(MetadataImage image, TopicPartition partition, Guid? topicId)
-    {
-        // A directory without an id was made and not finished: it holds no record yet, and takes the topic's id.
-        // So does one whose id is damaged.
-        var topic = image.FindTopic(partition.Topic);
-        if (topicId is { } id && (topic is null || !UuidText.IsMisspelling(id, topic.Id)))
-        {
-            topic = image.FindTopic(id);
-        }
-
-        if (topic is not null)
-        {
-            // Only a record that moved it away lets it go: metadata put back from a backup may never have heard of it.
-            var isMovedAway = topicId is not null
-                && _movedAwayBeforeOpen.Contains(new RemovedReplica(topic.Id, partition.Partition, _nodeId));
-            return topic.Name == partition.Topic
-                && topic.FindPartition(partition.Partition)?.HasReplica(_nodeId) == true
-                ? StoredReplicaFate.Keep
-                : isMovedAway ? StoredReplicaFate.Delete : StoredReplicaFate.Stray;
-        }
-
-        return topicId is { } known && _removedBeforeOpen.Contains(known)
-            ? StoredReplicaFate.Delete
-            : StoredReplicaFate.Stray;
     }
 
     private void Remove(TopicImage topic)
@@ -243,15 +124,31 @@ public sealed partial class ReplicaRegistry
         _incomplete.TryRemove(topic.Id, out _);
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
-            _lost.TryRemove(new TopicPartition(topic.Name, index), out _);
+            NoteStep();
             if (replicas?.Find(index) is { } replica)
             {
                 Release(replica, ErrorCode.UnknownTopicOrPartition);
             }
+
+            Delete(new TopicPartition(topic.Name, index), isReassigned: false);
         }
     }
 
-    private void Follow(MetadataImage cluster, TopicImage? before, TopicImage topic, List<PendingReplica> pending)
+    private void Delete(TopicPartition partition, bool isReassigned)
+    {
+        _lost.TryRemove(partition, out _);
+        _store.Delete(partition, isReassigned);
+    }
+
+    private void NoteStep()
+    {
+        if (_underWay is not null)
+        {
+            OnStep?.Invoke();
+        }
+    }
+
+    private void Follow(MetadataImage cluster, TopicImage? before, TopicImage topic)
     {
         if (!_byId.TryGetValue(topic.Id, out var replicas))
         {
@@ -268,9 +165,11 @@ public sealed partial class ReplicaRegistry
 
         var config = LogConfigs.From(settings, isTiered: topic.Remote is not null, hasStore: Tiering is not null);
         var isReconfigured = before?.Overrides != topic.Overrides || before.Remote?.Folder != topic.Remote?.Folder;
-        List<TopicPartition> reassigned = [];
+        TopicImage? followed = replicas.Newest.Topic;
+        replicas.Newest = (topic, settings, config);
         for (var index = 0; index < topic.PartitionsCount; index++)
         {
+            NoteStep();
             var image = topic.FindPartition(index)!;
             var existing = replicas.Find(index);
             existing?.Update(topic.Remote?.LogOf(index));
@@ -278,21 +177,24 @@ public sealed partial class ReplicaRegistry
             if (!image.HasReplica(_nodeId))
             {
                 replicas.Set(index, null);
+                replicas.SetOpening(index, null);
                 if (existing is not null)
                 {
                     Release(existing, ErrorCode.NotLeaderOrFollower);
                 }
 
-                if (before?.FindPartition(index)?.HasReplica(_nodeId) == true)
+                if (followed?.FindPartition(index)?.HasReplica(_nodeId) == true)
                 {
-                    // Reassigned: the others have all of it.
-                    reassigned.Add(new TopicPartition(topic.Name, index));
-                    _lost.TryRemove(reassigned[^1], out _);
+                    // The others have all of it.
+                    Delete(new TopicPartition(topic.Name, index), isReassigned: true);
                 }
             }
             else if (existing is null)
             {
-                pending.Add(new PendingReplica(topic, index, image, replicas, settings, config));
+                if (replicas.FindOpening(index) is null)
+                {
+                    PlanOpening(replicas, index);
+                }
             }
             else if (isReconfigured || !ReferenceEquals(existing.Image, image))
             {
@@ -306,80 +208,6 @@ public sealed partial class ReplicaRegistry
                 LeadOrFollow(existing);
             }
         }
-
-        _store.DeleteReassigned(reassigned);
-    }
-
-    private void LeadOrFollow(Replica replica)
-    {
-        if (!TryCutForMirror(replica))
-        {
-            return;
-        }
-
-        if (replica.Image.Leader != _nodeId)
-        {
-            var leading = replica.Leading;
-            if (_replication is not null)
-            {
-                _replication.Follow(replica);
-            }
-
-            replica.Lead(null);
-            leading?.Fail(ErrorCode.NotLeaderOrFollower);
-        }
-        else if (replica.Leading is { } leading && replica.Image.LeaderEpoch <= leading.LeaderEpoch + 1)
-        {
-            leading.GoOnLeading(_replication?.Context);
-        }
-        else
-        {
-            // Nothing of the leader before may reach the log once this broker appends. Where a snapshot skipped an
-            // epoch, another broker may have led meanwhile, so what this one knew as the leader does not hold either.
-            replica.Log.Fence(replica.Image.LeaderEpoch);
-            Release(replica, ErrorCode.NotLeaderOrFollower);
-            replica.Lead(TryFollowStore(replica) ? new Partition(replica, _logger, _replication?.Context) : null);
-            replica.Follow(null);
-        }
-    }
-
-    // What is in the store is final, so a leader that lacks it goes on behind it.
-    private bool TryFollowStore(Replica replica)
-    {
-        if (replica.Image.UncleanEpoch == replica.Image.LeaderEpoch)
-        {
-            replica.BeginProbe();
-        }
-
-        if (!replica.IsBehindStore())
-        {
-            return true;
-        }
-
-        var (log, end) = (replica.Log, replica.Remote!.EndOffset);
-        _logger.Log(
-            log.LogEndOffset > log.LogStartOffset ? LogLevel.Warning : LogLevel.Information,
-            "{Partition} continues from offset {End}, after the last record in the object store, because its local log "
-            + "ended earlier, at {Own}",
-            replica,
-            end,
-            log.LogEndOffset);
-        try
-        {
-            log.TruncateFullyAndStartAt(end);
-            return true;
-        }
-        catch (Exception failure) when (failure is IOException or LogUnavailableException)
-        {
-            _logger.LogError("{Partition} stays offline: {Problem}", replica, failure.Message);
-            return false;
-        }
-    }
-
-    private static void Release(Replica replica, ErrorCode reason)
-    {
-        replica.Leading?.Fail(reason);
-        replica.Following?.Stop(reason);
     }
 
     private void Reconfigure(MetadataImage cluster, TopicImage topic)
@@ -387,6 +215,7 @@ public sealed partial class ReplicaRegistry
         if (SettingsOf(cluster, topic) is { } settings && _byId.TryGetValue(topic.Id, out var replicas))
         {
             var config = LogConfigs.From(settings, isTiered: topic.Remote is not null, hasStore: Tiering is not null);
+            replicas.Newest = (replicas.Newest.Topic, settings, config);
             foreach (var replica in replicas.All)
             {
                 replica.Update(settings, config);

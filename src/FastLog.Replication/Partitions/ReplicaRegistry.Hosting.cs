@@ -1,104 +1,125 @@
-using FastLog.Configs;
-using FastLog.Metadata.Images;
-using FastLog.Platform;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Replication.Partitions;
 
-/// <content>Opening and making the logs of replicas, and what is said when that fails.</content>
+/// <content>A replica gets its log: the opening is planned, the disk does it, and the newest image applies.</content>
 public sealed partial class ReplicaRegistry
 {
-    // Making a log waits for the disk; several do not wait for each other.
-    private void HostAll(List<PendingReplica> pending)
+    private void PlanOpening(TopicReplicas replicas, int index)
     {
-        if (pending.Count == 1)
+        var (topic, _, config) = replicas.Newest;
+        var (log, image) = (new NewLog(new(topic.Name, index), topic.Id, config), topic.Partitions[index]);
+        try
         {
-            TryHost(pending[0]);
+            var opening = PlaceUnlessLost(log, image) is { } home
+                ? new LogOpening(log, image, CauseOf(log), OnOpened) { Home = home, StandIn = StandInFor(image) }
+                : PlanRepair(log, image);
+            if (opening is not null)
+            {
+                replicas.SetOpening(index, opening);
+                _store.Open(opening);
+            }
+        }
+        catch (LogUnavailableException failure)
+        {
+            NoteFailure(log, failure);
+        }
+    }
+
+    private OpeningCause CauseOf(NewLog log) =>
+        _underWay is not { } change ? OpeningCause.Assigned
+        : change.Before.FindTopic(log.TopicId) is not { } before ? OpeningCause.NewTopic
+        : before.FindPartition(log.Partition.Partition)?.HasReplica(_nodeId) == true ? OpeningCause.Assigned
+        : OpeningCause.NewReplica;
+
+    private void OnOpened(LogOpening opening)
+    {
+        var index = opening.Partition.Partition;
+        lock (_changes)
+        {
+            // Otherwise the replica has gone meanwhile, and the directory's next round deletes its log.
+            if (!_byId.TryGetValue(opening.Wanted.TopicId, out var replicas) || replicas.FindOpening(index) != opening)
+            {
+                return;
+            }
+
+            if (opening.Log is { } log)
+            {
+                Host(replicas, opening, log);
+            }
+
+            replicas.SetOpening(index, null);
+            if (opening.Remains is { } remains)
+            {
+                Lose(opening.Partition, remains, opening.Failure?.Message);
+                PlanOpening(replicas, index);
+                _store.StartChanges();
+            }
+            else if (opening.Failure is { } failure)
+            {
+                NoteFailure(opening.Wanted, failure);
+            }
+
+            if (opening.IsRepair)
+            {
+                LostOrRepaired?.Invoke();
+            }
+        }
+    }
+
+    private void Host(TopicReplicas replicas, LogOpening opening, PartitionLog log)
+    {
+        var (topic, settings, config) = replicas.Newest;
+        var index = log.Partition.Partition;
+        var highWatermark = _store.HighWatermarkOf(log.Partition);
+        var replica = new Replica(
+            topic.Name, topic.Id, index, log, topic.Partitions[index], settings, highWatermark, opening.PromisedEnd)
+        {
+            Tiering = Tiering,
+            Mirror = topic.Mirror,
+        };
+        replica.Update(settings, config);
+        replica.Update(topic.Remote?.LogOf(index));
+
+        // Only of a topic that is made just now is it certain that the store has nothing unknown.
+        if (opening.Cause != OpeningCause.NewTopic)
+        {
+            replica.BeginProbe();
+        }
+
+        replicas.Set(index, replica);
+        if (opening.IsRepair)
+        {
+            NoteRepaired(opening, log);
+        }
+
+        LeadOrFollow(replica);
+    }
+
+    private void NoteFailure(NewLog log, Exception failure)
+    {
+        if (failure is DiskException { IsOutOfSpace: true })
+        {
+            // Tried again every second; the directory says every minute that it is full.
+            _incomplete[log.TopicId] = 0;
+            _logger.LogDebug(
+                failure,
+                "{Partition}: there is no space on the disk to create its log; the broker will retry",
+                log.Partition);
+        }
+        else if (failure is DiskException { IsRefused: true })
+        {
+            _logger.LogError("{Partition} stays offline: {Problem}", log.Partition, failure.Message);
+        }
+        else if (failure is LogUnavailableException)
+        {
+            // Thousands may lie in the directory that is offline, and that has been said.
+            _logger.LogDebug(failure, "{Partition}: its log directory is offline", log.Partition);
         }
         else
         {
-            Prepare(pending);
-            NodeEnvironment.Current.ForEach(pending, replica => TryHost(replica), _store.ThreadsMax);
+            _logger.LogError(failure, "{Partition}: its log cannot be opened", log.Partition);
         }
-    }
-
-    private void Prepare(IEnumerable<PendingReplica> pending) => _store.Prepare(pending.Select(replica => (
-        new NewLog(replica.Partition, replica.Topic.Id, replica.Config), replica.Image.DirectoryOf(_nodeId))));
-
-    private PartitionLog? TryHost(PendingReplica replica)
-    {
-        try
-        {
-            var (topic, index) = (replica.Topic, replica.Index);
-            var image = replica.Image;
-            var opened = OpenUnlessLost(replica);
-
-            // A repair lowers the checkpoint, and the leader that it counts on may have lost its unsynced end too.
-            var isRefetchedUnsynced = opened is null && image.Leader != _nodeId && replica.Config.FlushMessages > 1;
-            var beforeRepair = isRefetchedUnsynced ? _store.HighWatermarkOf(replica.Partition) : 0;
-            if ((opened ?? TryRepair(replica)) is not { } log)
-            {
-                return null;
-            }
-
-            var highWatermark = _store.HighWatermarkOf(replica.Partition);
-            var hosted = new Replica(
-                topic.Name, topic.Id, index, log, image, replica.Settings, highWatermark, promisedEnd: beforeRepair)
-            {
-                Tiering = Tiering,
-                Mirror = topic.Mirror,
-            };
-            hosted.Update(topic.Remote?.LogOf(index));
-
-            // Only of a topic that is made just now is it certain that the store has nothing unknown.
-            if (!_isOpen || _underWay is not { } change || change.Before.FindTopic(topic.Id) is not null)
-            {
-                hosted.BeginProbe();
-            }
-
-            LeadOrFollow(hosted);
-            replica.Replicas.Set(index, hosted);
-            return log;
-        }
-        catch (Exception exception) when (exception is IOException or LogUnavailableException)
-        {
-            if (exception is DiskException { IsOutOfSpace: true })
-            {
-                // Tried again every second; the directory says every minute that it is full.
-                _incomplete[replica.Topic.Id] = 0;
-                _logger.LogDebug(
-                    exception,
-                    "{Partition}: there is no space on the disk to create its log; the broker will retry",
-                    replica.Partition);
-            }
-            else if (exception is DiskException { IsRefused: true })
-            {
-                _logger.LogError("{Partition} stays offline: {Problem}", replica.Partition, exception.Message);
-            }
-            else if (exception is LogUnavailableException)
-            {
-                // Thousands may lie in the directory that is offline, and that has been said.
-                _logger.LogDebug(exception, "{Partition}: its log directory is offline", replica.Partition);
-            }
-            else
-            {
-                _logger.LogError(exception, "{Partition}: its log cannot be opened", replica.Partition);
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>A partition that this broker is to host and does not yet.</summary>
-    private sealed record PendingReplica(
-        TopicImage Topic,
-        int Index,
-        PartitionImage Image,
-        TopicReplicas Replicas,
-        TopicSettings Settings,
-        LogConfig Config)
-    {
-        public TopicPartition Partition { get; } = new(Topic.Name, Index);
     }
 }

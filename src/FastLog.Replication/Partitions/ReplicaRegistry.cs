@@ -10,9 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace FastLog.Replication.Partitions;
 
 /// <summary>
-/// The replicas that this broker has, those it leads and those led elsewhere. Follows the metadata: what its records say
-/// is done here to the logs on disk.
-/// <para>Look-ups take no lock and allocate nothing. Changes come one at a time, from the controller.</para>
+/// The replicas that this broker has, those it leads and those led elsewhere. It follows the metadata in memory, and
+/// hands the disks what they have to do. When a disk has done its part, the newest image says how a replica goes on.
+/// <para>Look-ups take no lock and allocate nothing. Changes take one lock, under which no disk is called.</para>
 /// </summary>
 public sealed partial class ReplicaRegistry
 {
@@ -24,6 +24,7 @@ public sealed partial class ReplicaRegistry
     private readonly Lock _changes = new();
     private readonly Lock _opening = new();
     private readonly List<MetadataDelta> _missed = [];
+    private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly int _nodeId;
     private readonly ReplicaStore _store;
     private readonly Func<MetadataImage, IReadOnlyDictionary<string, string>, TopicSettings> _settingsOf;
@@ -32,6 +33,7 @@ public sealed partial class ReplicaRegistry
     private MetadataImage? _image;
     private volatile MetadataDelta? _underWay;
     private bool _isOpen;
+    private bool _isStopped;
 
     internal ReplicaRegistry(
         int nodeId,
@@ -43,13 +45,16 @@ public sealed partial class ReplicaRegistry
         _store = store;
         _settingsOf = settingsOf;
         _logger = logger;
+        _cuts = new RoleCuts(nodeId, logger);
+        store.Opened += () => Retried?.Invoke();
+        store.Broken += failure => _failed.TrySetResult(failure);
     }
 
     /// <summary>Every partition led here, in no particular order.</summary>
     public IEnumerable<Partition> Partitions => Replicas.Select(replica => replica.Leading).OfType<Partition>();
 
-    /// <summary>Logs that a full disk had no space for were tried again. No change of the metadata tells of
-    /// them.</summary>
+    /// <summary>Replicas that waited for their disk may have begun to lead or to follow. No change of the metadata
+    /// tells of that.</summary>
     public event Action? Retried;
 
     /// <summary>Every replica here, led here or elsewhere, in no particular order.</summary>
@@ -110,6 +115,9 @@ public sealed partial class ReplicaRegistry
     public Replica? FindReplica(TopicPartition partition) =>
         _byName.TryGetValue(partition.Topic, out var found) ? found.Find(partition.Partition) : null;
 
+    /// <summary>False once a replica is deleted, reassigned or given up.</summary>
+    internal bool IsHosted(Replica replica) => FindReplica(replica.Log.Partition) == replica;
+
     /// <summary>Whether the newest metadata gives this broker a replica of a partition.</summary>
     internal bool IsAssigned(TopicPartition partition) =>
         Volatile.Read(ref _image)
@@ -137,7 +145,7 @@ public sealed partial class ReplicaRegistry
 
     /// <summary>
     /// Has replicas that other brokers lead be fetched, and followers of what is led here count. To be called before
-    /// <see cref="Open"/>; without it this broker is the only one.
+    /// <see cref="OpenAsync"/>; without it this broker is the only one.
     /// </summary>
     internal void Replicate(Replicator replication)
     {
@@ -145,18 +153,25 @@ public sealed partial class ReplicaRegistry
         _replication = replication;
     }
 
-    /// <summary>The broker's tiered storage, set before <see cref="Open"/>; null when it has none.</summary>
+    /// <summary>The broker's tiered storage, set before <see cref="OpenAsync"/>; null when it has none.</summary>
     internal TieringContext? Tiering { get; set; }
+
+    /// <summary>Hears that <see cref="Apply"/> gets on, which takes a while with many partitions.</summary>
+    internal Action? OnStep { get; set; }
+
+    /// <summary>Completes when a change has failed after its image was applied. The process is to end then.</summary>
+    internal Task<Exception> Failed => _failed.Task;
 
     /// <summary>Where the replicas lie.</summary>
     internal IReadOnlyList<LogDirectory> Directories => _store.Directories;
 
     /// <summary>Id of the directory that a replica lies in; <see cref="DirectoryIds.Lost"/> for one that is damaged or
-    /// gone, null when there is none.</summary>
+    /// gone. Null when there is none, and while a repair runs that a second report of the loss would undo.</summary>
     internal Guid? DirectoryOf(TopicPartition partition) =>
-        _lost.ContainsKey(partition) || IsEligibleThoughRepaired(partition)
-            ? DirectoryIds.Lost
-            : _store.DirectoryOf(partition);
+        FindOpening(partition) is { IsRepair: true } repair && repair.Image.DirectoryOf(_nodeId) != DirectoryIds.Lost
+            ? null
+        : _lost.ContainsKey(partition) || IsEligibleThoughRepaired(partition) ? DirectoryIds.Lost
+        : _store.DirectoryOf(partition);
 
     /// <summary>What the newest metadata says of a broker that follows.</summary>
     internal BrokerStanding StandingOf(int brokerId) =>
@@ -173,11 +188,15 @@ public sealed partial class ReplicaRegistry
     internal BrokerEndPoint? EndPointOf(int brokerId, string listener) =>
         Volatile.Read(ref _image)?.FindBroker(brokerId)?.EndPoints.FirstOrDefault(found => found.ListenerName == listener);
 
+    private LogOpening? FindOpening(TopicPartition partition) =>
+        _byName.GetValueOrDefault(partition.Topic)?.FindOpening(partition.Partition);
+
     // Other brokers send clients here as soon as they know of a partition, and nothing is wrong with the disk then.
     private bool IsComingOrGoing(TopicImage? topic, int index) =>
         topic is null
         || (_underWay is { } delta
-            && delta.Before.FindTopic(topic.Id)?.FindPartition(index)?.HasReplica(_nodeId) != true);
+            && delta.Before.FindTopic(topic.Id)?.FindPartition(index)?.HasReplica(_nodeId) != true)
+        || FindOpening(new(topic.Name, index)) is { IsNew: true };
 
     private ErrorCode WhyMissing(TopicImage? topic, TopicReplicas replicas, int index)
     {

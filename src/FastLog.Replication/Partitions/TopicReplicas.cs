@@ -1,4 +1,7 @@
+using FastLog.Configs;
+using FastLog.Metadata.Images;
 using FastLog.Records;
+using FastLog.Storage;
 
 namespace FastLog.Replication.Partitions;
 
@@ -6,27 +9,31 @@ namespace FastLog.Replication.Partitions;
 internal sealed class TopicReplicas
 {
     private Replica?[] _replicas = [];
+    private LogOpening?[] _openings = [];
+
+    /// <summary>What a replica starts with when its log is open. Only for who holds the registry's lock.</summary>
+    public (TopicImage Topic, TopicSettings Settings, LogConfig Config) Newest { get; set; }
 
     /// <summary>Those that are here, by ascending index.</summary>
     public IEnumerable<Replica> All => Volatile.Read(ref _replicas).OfType<Replica>();
 
-    public Replica? Find(int index)
-    {
-        var replicas = Volatile.Read(ref _replicas);
-        return (uint)index < (uint)replicas.Length ? Volatile.Read(ref replicas[index]) : null;
-    }
+    /// <summary>Whether a new replica waits for its log.</summary>
+    public bool IsBeingMade => Array.Exists(Volatile.Read(ref _openings), static opening => opening is { IsNew: true });
+
+    public Replica? Find(int index) => At(Volatile.Read(ref _replicas), index);
+
+    /// <summary>What a replica waits for that has no log yet.</summary>
+    public LogOpening? FindOpening(int index) => At(Volatile.Read(ref _openings), index);
 
     /// <summary>Whether the topic has such a partition, with a replica here or not.</summary>
     public bool Contains(int index) => (uint)index < (uint)Volatile.Read(ref _replicas).Length;
 
-    /// <summary>Makes room; to be called before <see cref="Set"/>, which several threads may call for several indexes.</summary>
     public void EnsureRoom(int partitionsCount)
     {
-        if (partitionsCount > _replicas.Length)
+        if (partitionsCount - _replicas.Length is > 0 and var addedCount)
         {
-            var larger = new Replica?[partitionsCount];
-            _replicas.CopyTo(larger, 0);
-            Volatile.Write(ref _replicas, larger);
+            Volatile.Write(ref _openings, [.. _openings, .. new LogOpening?[addedCount]]);
+            Volatile.Write(ref _replicas, [.. _replicas, .. new Replica?[addedCount]]);
         }
     }
 
@@ -35,4 +42,9 @@ internal sealed class TopicReplicas
         Invariant.Check(replica is null || _replicas[index] is null, "a replica is hosted once");
         Volatile.Write(ref _replicas[index], replica);
     }
+
+    public void SetOpening(int index, LogOpening? opening) => Volatile.Write(ref _openings[index], opening);
+
+    private static T? At<T>(T?[] items, int index)
+        where T : class => (uint)index < (uint)items.Length ? Volatile.Read(ref items[index]) : null;
 }

@@ -59,7 +59,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         _listener = new SocketListener(new NetworkOptions(), new RequestDispatcher(Handlers(time)), _blocks);
         _listener.Start("PLAINTEXT", "127.0.0.1", 0);
         _wheel.Run();
-        controller.Start(id, _listener.LocalEndPoint.Port, Replicas.Apply, rack, image => Replicas.Open(() => image));
+        controller.Start(id, _listener.LocalEndPoint.Port, Apply, rack, image => Replicas.OpenAsync(() => image).Wait());
         Tiering?.Start();
     }
 
@@ -87,11 +87,19 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         await _replication.DisposeAsync();
         _wheel.Stop();
         await _listener.DisposeAsync();
+        await Replicas.StopAsync();
         Replicas.Close();
         _wheel.Dispose();
         await Directory.DisposeAsync();
         Assert.Equal(0, _blocks.Outstanding);
         _blocks.Dispose();
+    }
+
+    // Tests use at once what they have changed, as a client does after its answer.
+    private void Apply(MetadataDelta delta)
+    {
+        Replicas.Apply(delta);
+        Replicas.WhenSettledAsync().Wait();
     }
 
     private List<RequestHandler> Handlers(TimeProvider time)

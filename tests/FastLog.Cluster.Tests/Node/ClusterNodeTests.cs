@@ -255,6 +255,7 @@ public sealed class ClusterNodeTests
 
         _files.Fault = null;
         test.Node.Replicas.RetryIncomplete();
+        await test.Node.Replicas.WhenSettledAsync();
 
         Assert.True(await test.Produce("t"));
         await test.Stop();

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Storage;
 
@@ -13,29 +14,27 @@ public sealed class ManyPartitionsTests
     [Fact]
     public async Task The_controller_decides_on_while_logs_are_made_and_clients_wait_for_them()
     {
-        var test = await new TestNode(new SimulatedFileSystem(seed: 1)).Start();
-        await test.Create("first");
-        var (controller, replicas) = (test.Node.Controller, test.Node.Replicas);
-        Task<ErrorCode>[] answers = [];
-
-        // No log is made or deleted while a replica is being changed.
-        await Task.Run(() => replicas.TryChange(replicas.Replicas.Single(), () =>
+        var files = new SimulatedFileSystem(seed: 1);
+        var test = await new TestNode(files).Start();
+        var controller = test.Node.Controller;
+        Task<ErrorCode>[] answers;
+        using (new HungPath(files, "/data/many-0"))
         {
             answers = [test.Create("many", Count)];
-            DecideOn();
+            await DecideOn();
             answers = [.. answers, test.Delete("many"), test.Create("many", Count + 1)];
-            DecideOn();
+            await DecideOn();
             Assert.Equal(Count + 1, controller.Current.FindTopic("many")?.PartitionsCount);
-            Assert.Null(test.Image.FindTopic("many"));
-            Assert.DoesNotContain(answers, answer => answer.IsCompleted);
-        }));
+            Assert.Null(test.Node.Replicas.Find("many", 0));
+            Assert.True(!answers.Any(answer => answer.IsCompleted) || test.Node.LogDirectories[0].Disk.StandsStill());
+        }
 
+        await Wait.UntilAsync(() => !test.Node.Replicas.IsMaking("many"));
         Assert.Equal([ErrorCode.None, ErrorCode.None, ErrorCode.None], await Task.WhenAll(answers));
         Assert.True(await test.Produce("many", Count));
         await test.Stop();
 
-        void DecideOn() =>
-            Assert.True(controller.AllocateProducerIdsAsync(1, test.Node.BrokerEpoch).AsTask().Wait(Patience));
+        Task DecideOn() => controller.AllocateProducerIdsAsync(1, test.Node.BrokerEpoch).AsTask().WaitAsync(Patience);
     }
 
     [Fact]
@@ -60,13 +59,24 @@ public sealed class ManyPartitionsTests
         await test.Stop();
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Speed", "Slow")]
-    public async Task A_change_that_breaks_ends_the_node()
+    public async Task A_change_that_breaks_ends_the_node(bool isAfterDisk)
     {
         var test = await new TestNode(new SimulatedFileSystem(seed: 1)).Start();
-        test.Node.Metadata.Published += _ => throw new InvalidOperationException("broken");
-        await Assert.ThrowsAsync<InvalidOperationException>(() => test.Create("many", Count));
+        if (isAfterDisk)
+        {
+            test.Node.Replicas.Retried += () => throw new InvalidOperationException("broken");
+            await test.Create("many", Count);
+        }
+        else
+        {
+            test.Node.Metadata.Published += _ => throw new InvalidOperationException("broken");
+            Assert.NotEqual(ErrorCode.None, await test.Create("many", Count));
+        }
+
         Assert.Contains("broken", await test.Node.Failed.WaitAsync(Patience), StringComparison.Ordinal);
         await test.Stop();
     }

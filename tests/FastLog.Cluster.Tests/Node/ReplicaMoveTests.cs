@@ -25,7 +25,7 @@ public sealed class ReplicaMoveTests
         {
             await test.Produce(Topic);
             var destination = Other(test);
-            Assert.Equal(ErrorCode.None, test.Node.MoveReplica(Moved, destination));
+            Assert.Equal(ErrorCode.None, await test.Node.MoveReplicaAsync(Moved, destination));
             while (partition.Log.DirectoryPath != $"{destination.DirectoryPath}/{Topic}-0")
             {
                 Assert.True(await test.Produce(Topic));
@@ -54,9 +54,9 @@ public sealed class ReplicaMoveTests
 
         // Nothing can be copied, so the move is under way until it is turned back.
         files.Fault = RefuseCopies;
-        Assert.Equal(ErrorCode.None, test.Node.MoveReplica(Moved, other));
+        Assert.Equal(ErrorCode.None, await test.Node.MoveReplicaAsync(Moved, other));
         Assert.Equal(1, Assert.Single(other.Futures).OffsetLag);
-        Assert.Equal(ErrorCode.None, test.Node.MoveReplica(Moved, home));
+        Assert.Equal(ErrorCode.None, await test.Node.MoveReplicaAsync(Moved, home));
 
         Assert.Empty(other.Futures);
         Assert.Empty(other.ArrivingPartitions());
@@ -74,7 +74,7 @@ public sealed class ReplicaMoveTests
         await test.Create(Topic);
         await test.Produce(Topic);
         files.Fault = RefuseCopies;
-        test.Node.MoveReplica(Moved, Other(test));
+        await test.Node.MoveReplicaAsync(Moved, Other(test));
         var destination = test.Node.LogDirectories.Single(directory => directory.Futures.Count > 0);
 
         Assert.Equal(ErrorCode.None, await test.Delete(Topic));
@@ -136,7 +136,7 @@ public sealed class ReplicaMoveTests
                 break;
             }
 
-            if (test.Node.MoveReplica(Moved, destination) != ErrorCode.None)
+            if (await test.Node.MoveReplicaAsync(Moved, destination) != ErrorCode.None)
             {
                 // It may have begun all the same, and then the next start goes on with it.
                 outcome.Destination = null;
