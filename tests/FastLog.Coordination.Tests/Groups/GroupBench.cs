@@ -122,7 +122,8 @@ internal sealed class GroupBench : IDisposable
     public long? OffsetAfterReload(string group = "g", string topic = "t", int partition = 0)
     {
         var shard = new GroupShard(Options, () => Topics, Guid.NewGuid);
-        ShardLoad.RunAsync(Log, shard, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
+        ShardLoad.RunAsync(Log, shard, read => Task.FromResult(read()), Assert.Fail, default)
+            .GetAwaiter().GetResult();
         return shard.Offsets.Find(group, topic, partition)?.Offset;
     }
 

@@ -274,7 +274,8 @@ public sealed class GroupShardTests
         Assert.Equal("connect", Assert.IsType<ClassicGroup>(bench.Shard.Groups.Find("g")).ProtocolType);
 
         var reloaded = new GroupShard(bench.Options, () => bench.Topics, Guid.NewGuid);
-        ShardLoad.RunAsync(bench.Log, reloaded, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
+        ShardLoad.RunAsync(bench.Log, reloaded, read => Task.FromResult(read()), Assert.Fail, default)
+            .GetAwaiter().GetResult();
         Assert.IsType<ClassicGroup>(reloaded.Groups.Find("g"));
         Assert.Equal(1, reloaded.Offsets.Find("g", "t", 0)?.Offset);
     }

@@ -138,7 +138,8 @@ public sealed class ShareStateShardTests
         ShareStateShard Load()
         {
             var shard = new ShareStateShard(() => true);
-            ShardLoad.RunAsync(_coordinator.Log, shard, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
+            ShardLoad.RunAsync(_coordinator.Log, shard, read => Task.FromResult(read()), Assert.Fail, default)
+                .GetAwaiter().GetResult();
             return shard;
         }
     }
@@ -166,7 +167,8 @@ public sealed class ShareStateShardTests
         bool IsToMigrate()
         {
             var shard = new ShareStateShard(() => true, () => _coordinator.KnowsDeadLetters);
-            ShardLoad.RunAsync(_coordinator.Log, shard, Assert.Fail, CancellationToken.None).GetAwaiter().GetResult();
+            ShardLoad.RunAsync(_coordinator.Log, shard, read => Task.FromResult(read()), Assert.Fail, default)
+                .GetAwaiter().GetResult();
             return shard.IsToMigrate;
         }
     }

@@ -1,6 +1,7 @@
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Simulation.Machines;
+using FastLog.Simulation.Mistakes;
 
 namespace FastLog.Simulation.Brokers;
 

@@ -60,6 +60,8 @@ internal sealed class LogFuzz
         // These logs change between direct writes and the page cache all the time. A write that is cut within a batch's
         // last bytes would then often end in the zeros of a direct write, where no start can tell it from damage.
         Disk.CutWriteUnitBytes = isPlanned ? 512 : 1;
+        // The others meet that limit of RECOVERY.md now and then, in the last 16 bytes of a write.
+        Disk.CutOverZerosBytesMin = isPlanned ? 0 : 16;
         for (int i = 0; i < _logs.Length; i++)
             _logs[i] = new FuzzedLog(_random, _stand, i);
         _journalDamage = new JournalDamage(new Random(seed), _stand, _logs);

@@ -34,7 +34,7 @@ public sealed class NewEpochTests
     }
 
     [Fact]
-    public void An_epoch_begins_behind_the_batch_that_is_being_written()
+    public void An_epoch_does_not_wait_for_the_batch_that_is_being_written_and_gets_it()
     {
         var stand = new LogStand();
         stand.MustAppend(TestBatches.Make(10), leaderEpoch: 1);
@@ -44,7 +44,7 @@ public sealed class NewEpochTests
             if (call == "pwrite" && beginning.ThreadState == ThreadState.Unstarted)
             {
                 beginning.Start();
-                Wait.Until(() => beginning.ThreadState is ThreadState.WaitSleepJoin or ThreadState.Stopped);
+                Wait.Until(() => beginning.ThreadState is ThreadState.Stopped);
             }
 
             return 0;
@@ -53,7 +53,8 @@ public sealed class NewEpochTests
         stand.MustAppend(TestBatches.Make(10), leaderEpoch: 1);
         beginning.Join();
 
-        Assert.Equal([new EpochEntry(1, 0), new EpochEntry(2, 20)], stand.Log.EpochEntries());
+        Assert.Equal([new EpochEntry(1, 0), new EpochEntry(2, 10)], stand.Log.EpochEntries());
+        Assert.Equal([TestBatches.Stored(TestBatches.Make(10), 10, leaderEpoch: 2)], stand.ReadAll(from: 10));
     }
 
     [Fact]

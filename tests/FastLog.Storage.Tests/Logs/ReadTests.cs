@@ -93,7 +93,8 @@ public sealed class ReadTests
         stand.Directory.Space.Removal.RemoveDue();
         Assert.False(stand.Simulation.FileExists(stand.LogPath(0, SegmentNames.Log) + SegmentNames.Deleted));
         Assert.Equal(expected, LogStand.Take(read));
-        Assert.Equal(3 * stand.Log.SegmentCount, stand.Simulation.OpenFilesCount);
+        // The indexes of the only segment left are still in memory.
+        Assert.Equal((1, 1), (stand.Log.SegmentCount, stand.Simulation.OpenFilesCount));
         Assert.True(stand.Simulation.OpenFilesCount < openBefore);
     }
 

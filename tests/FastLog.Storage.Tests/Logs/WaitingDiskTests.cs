@@ -76,17 +76,6 @@ public sealed class WaitingDiskTests
     }
 
     [Fact]
-    public void A_write_that_meets_a_new_epoch_of_its_leader_is_stored_once_in_that_epoch()
-    {
-        var stand = new LogStand();
-        stand.OnFirst("pwrite", SegmentNames.Log, () => stand.Log.BeginEpoch(1));
-
-        stand.MustAppend(TestBatches.Make());
-
-        Assert.Equal(TestBatches.Stored(TestBatches.Make(), 0, leaderEpoch: 1), Assert.Single(stand.ReadAll()));
-    }
-
-    [Fact]
     public async Task A_read_from_memory_opens_no_file_and_keeps_no_lease()
     {
         var stand = new LogStand();

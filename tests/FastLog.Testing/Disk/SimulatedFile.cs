@@ -53,6 +53,13 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedInode in
             CheckOpen();
             var growthBytes = position + bytes.Length - inode.UsedBytes;
             var written = files.StepWrite(path, position, bytes.Length, growthBytes, out var failure);
+            if (written < bytes.Length
+                && position + bytes.Length <= inode.Length
+                && path.EndsWith(".log", StringComparison.Ordinal))
+            {
+                written = Math.Min(written, bytes.Length - files.CutOverZerosBytesMin);
+            }
+
             if (written > 0)
             {
                 inode.Write(position, bytes.AsSpan(0, written));

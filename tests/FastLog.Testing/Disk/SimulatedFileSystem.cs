@@ -34,6 +34,9 @@ public sealed class SimulatedFileSystem(int seed) : IFileSystem
     /// <summary>A write that a failure or a crash cuts short ends at a multiple of this in its file.</summary>
     public int CutWriteUnitBytes { get; set; } = 1;
 
+    /// <summary>A write over a segment's zeros that is cut short lacks at least so many bytes.</summary>
+    public int CutOverZerosBytesMin { get; set; }
+
     /// <summary>Descriptors that the process has: opening one more, even a directory to sync it, is EMFILE.</summary>
     public int DescriptorsMax { get; set; } = int.MaxValue;
 
