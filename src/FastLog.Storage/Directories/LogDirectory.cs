@@ -54,6 +54,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
     {
         DirectoryPath = path;
         Disk = new DiskExecutor(path) { StartsThreads = startsThreads };
+        using var access = Disk.Borrow();
         _options = options;
         var openFiles = new OpenSegmentFiles(
             options.OpenFilesMax > 0 ? options.OpenFilesMax : OpenFilesLimit.ForSegments(), CatchUpSoon, FailAnywhere);
