@@ -26,7 +26,7 @@ internal sealed partial class ReplicaStore
 
     /// <summary>Takes stock of all directories, and puts away what is not to be kept.</summary>
     /// <param name="fateOf">What becomes of a partition of a topic id.</param>
-    /// <param name="directoryOf">The directory that the metadata has a partition in, which decides between copies.</param>
+    /// <param name="directoryOf">Where the metadata has a partition, which decides between two copies.</param>
     /// <param name="hasTopic">Whether a topic id is in use.</param>
     public void Load(
         Func<TopicPartition, Guid?, StoredReplicaFate> fateOf,

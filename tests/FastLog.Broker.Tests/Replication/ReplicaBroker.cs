@@ -59,7 +59,8 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         _listener = new SocketListener(new NetworkOptions(), new RequestDispatcher(Handlers(time)), _blocks);
         _listener.Start("PLAINTEXT", "127.0.0.1", 0);
         _wheel.Run();
-        controller.Start(id, _listener.LocalEndPoint.Port, Apply, rack, image => Replicas.OpenAsync(() => image).Wait());
+        controller.Start(
+            id, _listener.LocalEndPoint.Port, Apply, rack, image => Replicas.OpenAsync(() => image).Wait());
         Tiering?.Start();
     }
 

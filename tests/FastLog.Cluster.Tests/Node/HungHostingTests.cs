@@ -121,7 +121,10 @@ public sealed class HungHostingTests
             await hung.Reached;
             Assert.Equal(ErrorCode.None, await _test.Node.MoveReplicaAsync(other.Log.Partition, destination));
             await Wait.UntilAsync(() => other.Disk == destination.Disk);
-            await Wait.UntilAsync(() => _test.Node.LogDirectories.Any(directory => directory.Disk.StandsStill()));
+
+            // The thread that hangs in the move is the destination's, and that disk must not look slow for it.
+            _ = stuck.Disk.RunAsync(DiskClass.Maintenance, () => _files.SpaceOf("/b"));
+            await Wait.UntilAsync(stuck.Disk.StandsStill);
             Assert.False(destination.Disk.StandsStill());
         }
 
