@@ -275,6 +275,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
             {
                 Metadata = _node.Metadata,
                 Replicas = _node.Replicas,
+                IsOutOfDate = () => _node.IsOutOfDate,
             };
             _clients = new ClientService(
                 _node, this, _config, controller, _authorizer, _levels, _channels, _logins, _blocks, _loggers, _time);

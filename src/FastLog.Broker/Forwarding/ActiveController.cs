@@ -26,6 +26,8 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
     private const int NewsMsMin = 1_000;
     private const int NewsMsMax = 15_000;
 
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Times the wait for metadata.</summary>
     public TimeProvider Time { get; init; } = NodeEnvironment.Current.Time;
 
@@ -34,6 +36,9 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
 
     /// <summary>What this broker hosts; null where nobody asks for it.</summary>
     public ReplicaRegistry? Replicas { get; init; }
+
+    /// <summary>Whether this broker is faulty and gets no metadata, so that nobody need wait for it.</summary>
+    public Func<bool>? IsOutOfDate { get; init; }
 
     /// <summary>Whether this node is the active controller.</summary>
     public bool IsHere => local.IsActive;
@@ -85,10 +90,26 @@ internal sealed class ActiveController(LocalController local, IControllerChannel
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(waitMsMax), Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        if (await metadata.WhenAsync(isShownBy, end.Token).ConfigureAwait(false) && Replicas is { } replicas)
+        var known = WhenServedAsync(end.Token);
+        while (!known.IsCompleted && IsOutOfDate is not null)
         {
-            await replicas.WhenSettledAsync().WaitAsync(end.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (IsOutOfDate())
+            {
+                await end.CancelAsync().ConfigureAwait(false);
+            }
+
+            await known.WaitAsync(LookPeriod, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await known.ConfigureAwait(false);
+
+        async Task WhenServedAsync(CancellationToken cancellation)
+        {
+            if (await metadata.WhenAsync(isShownBy, cancellation).ConfigureAwait(false) && Replicas is { } replicas)
+            {
+                await replicas.WhenSettledAsync().WaitAsync(cancellation)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
     }
 

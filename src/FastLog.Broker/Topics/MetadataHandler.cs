@@ -21,6 +21,9 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
     // Versions 10 and 11 have the fields for it, but their answers have no way to leave out a name.
     private const short TopicIdVersionMin = 12;
 
+    /// <summary>Whether this broker is faulty and lacks metadata that others have.</summary>
+    public Func<bool> IsOutOfDate { get; init; } = () => false;
+
     internal override async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request)
     {
         if (context.Version < TopicIdVersionMin && request.Topics?.Any(topic => NameIn(topic) is null) == true)
@@ -59,6 +62,13 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
             {
                 Add(response.Topics.Add(), asked, image, created, context);
             }
+        }
+
+        if (IsOutOfDate() && response.Topics.Any(topic => topic.ErrorCode.IsRetriable()))
+        {
+            // A client would ask for a new topic on this connection for as long as the fault lasts.
+            context.Connection.CloseWhenAnswered(
+                "this broker's metadata is out of date, so the client must ask another broker");
         }
 
         AddOperations(response, request, context);

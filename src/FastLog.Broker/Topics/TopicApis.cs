@@ -14,7 +14,7 @@ internal static class TopicApis
         Api.OfBrokers(
             ApiKey.Metadata,
             Parts(Topic(Describe)),
-            broker => new MetadataHandler(broker.View, broker.Topics)),
+            broker => new MetadataHandler(broker.View, broker.Topics) { IsOutOfDate = () => broker.Node.IsOutOfDate }),
         Api.OfBrokers(
             ApiKey.DescribeTopicPartitions,
             Parts(Topic(Describe)),

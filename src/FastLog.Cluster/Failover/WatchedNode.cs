@@ -102,7 +102,13 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
 
     public void OnVoterAbsent(int nodeId) => _parts.Quorum.OnPeerSilent(nodeId);
 
-    public void Resign() => _parts.Quorum.Resign(_parts.Quorum.Leader.Epoch);
+    public void Resign()
+    {
+        _parts.Quorum.Resign(_parts.Quorum.Leader.Epoch);
+
+        // The quorum's thread may hang with the disk, and would not tell those who wait for a decision.
+        _parts.Controller.Resign();
+    }
 
     public void SetStuck(bool isStuck)
     {

@@ -55,6 +55,7 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         _watched = parts.Network is SocketNetwork
             ? new WatchedNode(parts, incarnationId, Progress, loggers, time)
             : null;
+        parts.Channel.IsOutOfDate = () => IsOutOfDate;
     }
 
     /// <summary>This node's node.id.</summary>
@@ -97,6 +98,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
 
     /// <summary>Whether this node was out of touch lately, so that others may lead in its place.</summary>
     public bool MayBeReplaced => _watched?.Watch.MayBeReplaced ?? false;
+
+    /// <inheritdoc cref="Verdict.IsOutOfDate"/>
+    internal bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
 
     /// <summary>An operator gives up lost offsets of a partition that this broker leads.</summary>
     /// <returns>None, or why they are not given up.</returns>

@@ -45,6 +45,9 @@ public sealed class ControllerChannel : IControllerChannel
     /// </summary>
     public Func<IRequest, Task<IResponse>>? Local { get; set; }
 
+    /// <summary>Whether this node gets no news, so that the controller it knows may have been replaced.</summary>
+    internal Func<bool> IsOutOfDate { get; set; } = () => false;
+
     /// <inheritdoc/>
     public async Task<TResponse> SendAsync<TResponse>(
         IRequest<TResponse> request, TimeSpan timeout, CancellationToken cancellation = default)
@@ -62,7 +65,9 @@ public sealed class ControllerChannel : IControllerChannel
                 var leaderChanged = Volatile.Read(ref _leaderChanged).Task;
                 try
                 {
-                    if (await TryAskAsync(request, either.Token).ConfigureAwait(false) is { } response)
+                    var response = await TryAskAsync(request, either.Token).ConfigureAwait(false)
+                        ?? await TrySuccessorsAsync(request, either.Token).ConfigureAwait(false);
+                    if (response is not null)
                     {
                         return response;
                     }
@@ -121,7 +126,7 @@ public sealed class ControllerChannel : IControllerChannel
         }
         else if (_quorum.FindLeader(leaderId) is { } voter)
         {
-            response = await AskOtherAsync(voter, request, cancellation).ConfigureAwait(false);
+            response = await AskOtherAsync(voter, leaderId, request, cancellation).ConfigureAwait(false);
         }
         else
         {
@@ -131,15 +136,46 @@ public sealed class ControllerChannel : IControllerChannel
         return response is null || NotControllerError.IsIn(response) ? null : response;
     }
 
+    /// <summary>A node whose metadata disk hangs learns of no election, so it asks every voter for its clients. Its own
+    /// requests would rest on old metadata, and wait.</summary>
+    private async Task<TResponse?> TrySuccessorsAsync<TResponse>(
+        IRequest<TResponse> request, CancellationToken cancellation)
+        where TResponse : class, IResponse, new()
+    {
+        if (request is not (EnvelopeRequest or AllocateProducerIdsRequest) || !IsOutOfDate())
+        {
+            return null;
+        }
+
+        var knownId = _quorum.Leader.LeaderId;
+        foreach (var voter in _quorum.Voters.Voters.Where(voter => voter.Id != _nodeId && voter.Id != knownId))
+        {
+            try
+            {
+                var response = await AskOtherAsync(voter, knownId, request, cancellation).ConfigureAwait(false);
+                if (response is not null && !NotControllerError.IsIn(response))
+                {
+                    return response;
+                }
+            }
+            catch (IOException)
+            {
+                // That voter is down too.
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Asks a controller in another process, and gives it up when another node leads and no answer comes: it
     /// may be paused or cut off for long.</summary>
     private async Task<TResponse?> AskOtherAsync<TResponse>(
-        Voter controller, IRequest<TResponse> request, CancellationToken cancellation)
+        Voter controller, int knownId, IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IResponse, new()
     {
         using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var answer = _network.AskControllerAsync(controller.EndPoints, request, giveUp.Token);
-        await Task.WhenAny(answer, WhenFollowedAsync(controller.Id, giveUp.Token)).ConfigureAwait(false);
+        await Task.WhenAny(answer, WhenFollowedAsync(controller.Id, knownId, giveUp.Token)).ConfigureAwait(false);
         if (!answer.IsCompleted)
         {
             await Task.WhenAny(answer, Task.Delay(LateAnswerTimeMax, _time, giveUp.Token)).ConfigureAwait(false);
@@ -156,13 +192,13 @@ public sealed class ControllerChannel : IControllerChannel
         }
     }
 
-    private async Task WhenFollowedAsync(int controllerId, CancellationToken cancellation)
+    private async Task WhenFollowedAsync(int controllerId, int knownId, CancellationToken cancellation)
     {
         while (true)
         {
             var leaderChanged = Volatile.Read(ref _leaderChanged).Task;
             var leaderId = _quorum.Leader.LeaderId;
-            if (leaderId != QuorumState.NoNode && leaderId != controllerId)
+            if (leaderId != QuorumState.NoNode && leaderId != controllerId && leaderId != knownId)
             {
                 return;
             }

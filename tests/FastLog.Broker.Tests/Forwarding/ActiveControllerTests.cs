@@ -149,6 +149,25 @@ public sealed class ActiveControllerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_broker_that_turns_out_to_get_no_metadata_stops_waiting_for_it()
+    {
+        var (clock, isOutOfDate) = (new ManualClock(), false);
+        var controller = new ActiveController(new LocalController(() => false, []), _channel, _stopping.Token)
+        {
+            Metadata = new MetadataPublisher("cluster", _ => { }),
+            Time = clock,
+            IsOutOfDate = () => isOutOfDate,
+        };
+        var known = controller.WhenKnownAsync(_ => false);
+        Assert.False(known.IsCompleted);
+
+        isOutOfDate = true;
+        Assert.True(clock.RunNext(ManualClock.StartMs + 500));
+
+        await known.WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
     public void A_client_asks_for_versions_anew_when_the_controller_does_not_know_its_version()
     {
         _channel.Answer = _ => Task.FromResult<IResponse>(

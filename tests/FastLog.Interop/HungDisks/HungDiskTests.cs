@@ -2,26 +2,29 @@ using FastLog.Interop.Failover;
 
 namespace FastLog.Interop.HungDisks;
 
-/// <summary>One case of <c>tools/hung-disks.sh</c>, without its verdict on times.</summary>
+/// <summary>Two cases of <c>tools/hung-disks.sh</c>, without its verdict on times.</summary>
 public sealed class HungDiskTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task All_clients_go_on_while_a_data_disk_of_the_active_controller_is_frozen()
+    public async Task All_clients_go_on_while_either_data_disk_of_the_active_controller_is_frozen()
     {
         await using var devices = new LoopDevices();
         await using var stand = await DiskStand.StartAsync(devices);
         await using var traffic = await stand.StartTrafficAsync();
-        var victim = await stand.CastAsync(Role.Controller, traffic);
 
-        traffic.BeginWatch();
-        await stand.HangAsync(victim, Device.Second, Hang.Freeze, async () =>
+        foreach (var device in new[] { Device.First, Device.Second })
         {
-            await stand.Cluster.UntilAsync("a replica has left its ISR", () => stand.IsFeltAsync(victim));
-            await traffic.UntilGoneOnAsync();
-            output.WriteLine(string.Join('\n', traffic.Slowest()));
-        });
+            var victim = await stand.CastAsync(Role.Controller, traffic);
+            traffic.BeginWatch();
+            await stand.HangAsync(victim, device, Hang.Freeze, async () =>
+            {
+                await stand.Cluster.UntilAsync("a replica has left its ISR", () => stand.IsFeltAsync(victim));
+                await traffic.UntilGoneOnAsync();
+                output.WriteLine($"{device} disk:\n{string.Join('\n', traffic.Slowest())}");
+            });
+            await stand.UntilInSyncAsync();
+        }
 
-        await stand.UntilInSyncAsync();
         await traffic.CheckAsync();
     }
 }
