@@ -10,6 +10,7 @@ using FastLog.Coordination.Transactions;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Records;
+using FastLog.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Broker.Coordinators;
@@ -69,6 +70,15 @@ internal sealed class CoordinatorHost : IAsyncDisposable
     /// <summary>For how long each coordinator has waited for a disk.</summary>
     public IEnumerable<QueueProgress> Progress =>
         [Groups.Shards.Progress, Transactions.Coordinator.Shards.Progress, Shares.Shards.Progress];
+
+    /// <summary>Whether <see cref="IsReplaced"/> holds for any coordinator here.</summary>
+    public bool IsAnyReplaced => _hosted.Exists(hosted => Enumerable
+        .Range(0, _node.Image.FindTopic(hosted.Topic)?.PartitionsCount ?? 0)
+        .Any(index => IsReplaced(hosted.Topic, index)));
+
+    /// <summary>Whether this broker has given up a coordinator's partition, and cannot learn who leads it.</summary>
+    public bool IsReplaced(string topic, int index) =>
+        _node.Replicas.Find(topic, index) is { TurnedAway: TurnedAway.Everybody };
 
     /// <summary>A sentence for each partition that a coordinator cannot load.</summary>
     public IEnumerable<string> FindProblems() =>

@@ -75,7 +75,14 @@ internal sealed class FindCoordinatorHandler(IBrokerView broker, TopicCreation t
         // Who is told where the coordinator is finds it ready, also when another client has just had the topic made.
         await coordinators.Followed.ConfigureAwait(false);
         var image = broker.Image;
-        var leader = image.LeaderOf(image.PartitionOf(topic, key));
+        var partition = image.PartitionOf(topic, key);
+        if (partition is { } kept && coordinators.IsReplaced(topic, kept.Partition))
+        {
+            context.Connection.CloseWhenAnswered(ReplacedCoordinatorNotice.Reason);
+            return Coordinator.None(ErrorCode.CoordinatorNotAvailable);
+        }
+
+        var leader = image.LeaderOf(partition);
         return ShownBrokers.Find(image, leader, context.Connection.ListenerName) is var (_, endPoint)
             ? new Coordinator(ErrorCode.None, leader, endPoint.Host, endPoint.Port)
             : Coordinator.None(ErrorCode.CoordinatorNotAvailable);

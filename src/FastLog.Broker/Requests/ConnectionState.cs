@@ -43,6 +43,9 @@ internal sealed class ConnectionState(RequestErrors errors, KafkaPrincipal princ
     /// <summary>The client id of the last request.</summary>
     public string? ClientId { get; set; }
 
+    /// <summary>The API of the last request that was handled.</summary>
+    public ApiKey LastApi { get; set; }
+
     /// <summary>Requests so far.</summary>
     public long RequestsCount { get; set; }
 

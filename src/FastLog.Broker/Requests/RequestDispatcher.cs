@@ -131,6 +131,7 @@ public sealed class RequestDispatcher : IRequestProcessor
             return;
         }
 
+        state.LastApi = handler.ApiKey;
         var context = new RequestContext(connection, header, response);
         if (Quotas is { AreSet: true } quotas)
         {

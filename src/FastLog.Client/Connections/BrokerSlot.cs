@@ -6,13 +6,20 @@ namespace FastLog.Client;
 /// <summary>The one connection to a broker for one use: opened when asked for, opened anew when it was lost.</summary>
 internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, PinnedBlockPool pool) : IAsyncDisposable
 {
+    private static readonly TimeSpan LossKeptTime = TimeSpan.FromSeconds(3);
+
     private readonly SemaphoreSlim _opening = new(1, 1);
     private BrokerConnection? _connection;
     private volatile Attempt? _attempt;
+    private long _reopenedAt = long.MinValue;
     private bool _isDisposed;
 
     /// <summary>The connection, if it is open.</summary>
     public BrokerConnection? Open => Volatile.Read(ref _connection) is { IsOpen: true } open ? open : null;
+
+    /// <summary>Whether a lost connection had to be opened again a moment ago.</summary>
+    public bool WasJustLost => Volatile.Read(ref _reopenedAt) is not long.MinValue and var at
+        && options.TimeProvider.GetElapsedTime(at) < LossKeptTime;
 
     /// <summary>How long the broker has kept the opening of the connection, or its oldest request, waiting.</summary>
     public TimeSpan LongestWait => _attempt is { } attempt
@@ -62,6 +69,7 @@ internal sealed class BrokerSlot(ConnectionUse use, ClientOptions options, Pinne
                     return old;
                 }
 
+                Volatile.Write(ref _reopenedAt, options.TimeProvider.GetTimestamp());
                 await old.DisposeAsync().ConfigureAwait(false);
             }
 

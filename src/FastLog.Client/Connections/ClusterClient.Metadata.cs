@@ -151,10 +151,7 @@ internal sealed partial class ClusterClient
         {
             ClusterMetadata known = _metadata;
             ClusterMetadata corrected = (_epochs ??= new LeaderEpochGuard(_options.TimeProvider)).Correct(known, answer);
-
-            // A broker whose metadata stands still never learns of a new topic, so the next question goes to another.
-            var mayBeOutdated = corrected != answer || (_leavesSilentBrokers && forgotten.Count > 0);
-            _outdated = mayBeOutdated ? source : _outdated;
+            _outdated = corrected == answer ? _outdated : source;
             _metadata = known.Merge(corrected, forgotten);
             NoteReplaced(known, corrected);
         }

@@ -52,6 +52,9 @@ internal sealed class NodeWatch
         _disks = node.Disks.ToLookup(disk => disk.DirectoryId, disk => (disk, new DiskGauge()));
     }
 
+    /// <summary>Raised on the pool after each tick that finds <see cref="Verdict.IsOutOfDate"/>.</summary>
+    public event Action? FoundOutOfDate;
+
     /// <summary>What this node makes of the cluster now.</summary>
     public Verdict Verdict => _verdict;
 
@@ -259,7 +262,13 @@ internal sealed class NodeWatch
     {
         try
         {
-            return _remedies.ApplyAsync(NowMs);
+            var applied = _remedies.ApplyAsync(NowMs);
+            if (_verdict.IsOutOfDate)
+            {
+                FoundOutOfDate?.Invoke();
+            }
+
+            return applied;
         }
         finally
         {

@@ -102,6 +102,9 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <inheritdoc cref="Verdict.IsOutOfDate"/>
     internal bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
 
+    /// <summary>Has something done several times a second for as long as <see cref="IsOutOfDate"/> holds.</summary>
+    internal void WhileOutOfDate(Action remedy) => _watched?.Watch.FoundOutOfDate += remedy;
+
     /// <summary>An operator gives up lost offsets of a partition that this broker leads.</summary>
     /// <returns>None, or why they are not given up.</returns>
     public ErrorCode SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>
