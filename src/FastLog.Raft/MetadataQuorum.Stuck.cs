@@ -41,4 +41,7 @@ public sealed partial class MetadataQuorum
             return new LeaderAndEpoch(node.Role == RaftRole.Follower ? node.LeaderId : QuorumState.NoNode, node.Epoch);
         }
     }
+
+    /// <summary>The log's follower has finished a step of long work, so it is busy and not stuck.</summary>
+    internal void NoteApplied() => _threads.NoteApplied();
 }

@@ -5,7 +5,8 @@ namespace FastLog.Cluster.Failover;
 /// <content>This node as a controller whose work stands still.</content>
 internal sealed partial class FailureDetector
 {
-    private const double StuckPatienceFactor = 2.5;
+    // A step of work gets this much more time than a silent node does.
+    private const long StepMsMax = 1_800;
     private const long SuccessorStuckMsMax = 1_000;
     private const long ResignationKeptMs = 300_000;
     private const int DoublingsMax = 5;
@@ -15,7 +16,7 @@ internal sealed partial class FailureDetector
     private bool _isStuck;
 
     // A decision that is merely long is as long on the successor. Each resignation doubles the limit, so it gets done.
-    private long StuckMsMax => Math.Max(times.FetchTimeoutMs ?? 0, (long)(StuckPatienceFactor * PatienceMs))
+    private long StuckMsMax => Math.Max(times.FetchTimeoutMs ?? 0, PatienceMs + StepMsMax)
         << (int)Math.Min(_resignationsCount.At(_nowMs), DoublingsMax);
 
     private bool JudgeOwnWork(NodePulse own, long passedMs, int controllerId)

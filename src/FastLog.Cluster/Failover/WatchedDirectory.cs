@@ -23,6 +23,7 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     private static readonly byte[] Block = new byte[IFile.BlockBytes];
 
+    private readonly OwnedFileSystem _files = new(files, directory.Disk);
     private readonly ConcurrentQueue<(DiskProbe Probe, Action<bool> OnProbed)> _probes = [];
     private IWorker? _worker;
     private volatile bool _isSyncDue;
@@ -124,7 +125,7 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
     {
         if (_hasFile)
         {
-            files.DeleteFile(FilePath);
+            _files.DeleteFile(FilePath);
         }
 
         return _hasFile;
@@ -132,7 +133,7 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     private bool Write(DiskProbe probe)
     {
-        using var file = files.Open(FilePath, FileOpenMode.OpenOrCreate);
+        using var file = _files.Open(FilePath, FileOpenMode.OpenOrCreate);
         _hasFile = true;
         file.Write(0, Block);
         if (probe == DiskProbe.Sync)

@@ -9,8 +9,7 @@ internal sealed class NodeQueues(NodeParts parts)
     private readonly ConcurrentQueue<Func<IEnumerable<QueueProgress>>> _sources = [];
 
     /// <summary>Those that must move for this node to be the active controller, and that need no other node.</summary>
-    public IReadOnlyList<QueueProgress> OnMetadata { get; } =
-        [.. parts.Quorum.Progress, parts.Metadata.Progress, parts.Controller.Decisions];
+    public IReadOnlyList<QueueProgress> OnMetadata { get; } = [.. parts.Quorum.Progress, parts.Controller.Decisions];
 
     public IEnumerable<QueueProgress> All =>
     [

@@ -107,7 +107,6 @@ internal sealed class NodeParts
         {
             WhenSettledAsync = replicas.WhenSettledAsync,
         };
-        replicas.OnStep = metadata.NoteStep;
         store.IsCordoned = directory => live.IsCordoned(metadata.Current, directory.DirectoryPath);
         var objects = config.IsBroker
             ? ObjectStores.Open(config.Tiering, files, () => metadata.Current.Topics.Any(HasRemoteSegments))
@@ -119,6 +118,7 @@ internal sealed class NodeParts
         var quorum = await MetadataQuorums
             .OpenAsync(config, directories, files, metadata, network, loggers, time)
             .ConfigureAwait(false);
+        replicas.OnStep = quorum.NoteApplied;
         var options = ControllerOptions.From(live) with { Bootstrap = bootstrap, IsSlow = store.IsSlow };
         var state = new ControllerState(options, RandomIds.New);
         var controller = new Controller(state, metadata, quorum, loggers.CreateLogger(Controller.LoggerName), time);

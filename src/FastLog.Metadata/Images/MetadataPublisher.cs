@@ -1,4 +1,3 @@
-using FastLog.Platform;
 using FastLog.Raft;
 using FastLog.Raft.Log;
 using FastLog.Records;
@@ -14,7 +13,6 @@ public sealed class MetadataPublisher : ILogFollower
     private readonly Action<MetadataDelta> _onChanged;
     private readonly MetadataTransaction _transaction = new();
     private readonly Lock _publishing = new();
-    private QueueProgress.Ticket? _applying;
     private MetadataDraft? _replay;
     private MetadataImage _committed;
     private MetadataImage _current;
@@ -53,9 +51,6 @@ public sealed class MetadataPublisher : ILogFollower
 
     /// <summary>Completes when this node's healthy data disks have done what <see cref="Current"/> asks.</summary>
     internal Func<Task> WhenSettledAsync { get; init; } = () => Task.CompletedTask;
-
-    /// <summary>The age of the change that is being applied, since its last <see cref="NoteStep"/>.</summary>
-    internal QueueProgress Progress { get; } = new(QueueKind.Metadata, "changes");
 
     /// <summary>Where those go on who wait for an image.</summary>
     internal BackgroundWork Background { get; init; } = BackgroundWork.OnPool;
@@ -162,9 +157,6 @@ public sealed class MetadataPublisher : ILogFollower
         return false;
     }
 
-    /// <summary>The change that is being applied gets on.</summary>
-    internal void NoteStep() => _applying?.Renew();
-
     // A running broker deletes the replicas that a snapshot lacks, while a start only sets them aside.
     private static void CheckNothingIsForgotten(MetadataImage before, MetadataImage after)
     {
@@ -195,7 +187,6 @@ public sealed class MetadataPublisher : ILogFollower
     {
         lock (_publishing)
         {
-            using var ticket = _applying = Progress.Begin();
             try
             {
                 _onChanged(delta);

@@ -14,7 +14,7 @@ internal sealed class QuorumThreads : IDisposable
     private readonly object _gate = new();
     private readonly Action<Exception> _onFailure;
     private readonly Row _rules = new("quorum");
-    private readonly Row _applying = new("log");
+    private readonly Row _applying = new("changes");
     private Thread[] _threads = [];
 
     // Does the work of both threads in an environment that has none.
@@ -70,7 +70,7 @@ internal sealed class QuorumThreads : IDisposable
         }
     }
 
-    /// <summary>The follower has taken one of many batches. Called on the thread that gives them.</summary>
+    /// <summary>The follower has finished a step, so the age of its work begins again.</summary>
     public void NoteApplied() => _applying.Ticket?.Renew();
 
     /// <summary>Works on the caller's thread until something holds, or all has ended.</summary>

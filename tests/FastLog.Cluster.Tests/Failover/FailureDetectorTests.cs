@@ -334,6 +334,7 @@ public sealed class FailureDetectorTests
 
     private void Begin(DetectionTimes times, int nodesCount = 3)
     {
+        _ticksCount = 0;
         _nodes = [.. Enumerable.Range(1, nodesCount).Select(id => new Node(id, new FailureDetector(id, times)))];
         Follow(fencedId: null);
         Run(1_000);
