@@ -14,7 +14,7 @@ internal sealed record FoundPartition(
     TopicPartition Partition, Guid TopicId, Guid DirectoryId, int LeaderEpoch, long ProducerId)
 {
     public static IEnumerable<FoundPartition> In(LogDirectory directory, IFileSystem files) =>
-        from existing in directory.ExistingPartitions()
+        from existing in ExistingIn(directory)
         where existing.Partition != MetadataLog.Partition && existing.TopicId is not null
         let folder = Path.Combine(directory.DirectoryPath, existing.Partition.ToString())
         select new FoundPartition(
@@ -23,6 +23,12 @@ internal sealed record FoundPartition(
             directory.DirectoryId,
             ReadEpoch(files, folder),
             ReadProducerId(files, PartitionFiles.List(files, folder)));
+
+    private static List<ExistingPartition> ExistingIn(LogDirectory directory)
+    {
+        using var access = directory.Disk.Borrow();
+        return directory.ExistingPartitions();
+    }
 
     private static int ReadEpoch(IFileSystem files, string folder)
     {

@@ -33,6 +33,7 @@ public sealed record MetadataRecovery(
             .OpenAsync(config, files, time, NullLogger<LogDirectory>.Instance).ConfigureAwait(false);
         try
         {
+            using var access = directories.Metadata.Disk.Borrow();
             var remains = new DamagedLog(directories.Metadata, files);
             var voters = FindVoters(config, remains, directories.Metadata.DirectoryId);
             var (image, notes) = Rebuild(config.NodeId, remains, directories, files);

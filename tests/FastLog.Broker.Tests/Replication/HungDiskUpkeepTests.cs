@@ -1,6 +1,7 @@
 using FastLog.Broker.Tests.Harness;
 using FastLog.Cluster;
 using FastLog.Configs;
+using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication.Partitions;
@@ -86,8 +87,9 @@ public sealed class HungDiskUpkeepTests : IAsyncLifetime
     public async Task Uploads_go_on_with_one_copier_and_the_hung_one_is_named()
     {
         Create(("remote.storage.enable", "true"));
+        Write(Hung, count: 1);
         _files.OnRead = path => HangIn(path, ".log");
-        Write(Hung, count: 2);
+        await Hung.Disk.RunAsync(DiskClass.Commit, Hung.Log.Roll);
         await Wait.UntilAsync(() => _hungCount > 0);
 
         Write(Well);
@@ -112,12 +114,12 @@ public sealed class HungDiskUpkeepTests : IAsyncLifetime
 
         Well.Log.Damage.Note(0);
         await Wait.UntilAsync(() => Well.Log.Damage.Offset is null);
+        Assert.Equal(ErrorCode.KafkaStorageError, (await copy).Only().ErrorCode);
         Node.Scrubber!.Verify([Hung.Log.Partition, Well.Log.Partition], bytesPerSecond: 0, readsStore: false);
 
         await Wait.UntilAsync(() => Node.Scrubber.Progress is { IsRunning: false });
         var progress = Node.Scrubber.Progress!;
         Assert.Equal((1, Well.Log.SizeInBytes), (progress.UnreadCount, progress.ReadBytes));
-        Assert.Equal(ErrorCode.KafkaStorageError, (await copy).Only().ErrorCode);
     }
 
     [Fact]
