@@ -64,6 +64,8 @@ internal sealed partial class ProduceHandler(
         (produce.Admission, produce.Refusals, produce.HasSeveralDisks) = (admission, refusals, HasSeveralDisks);
         if (admission.MustAsk)
         {
+            // The produce stands for this request, and is sent away with a coordinator that hangs.
+            context.State.LastApi = ApiKey.AddPartitionsToTxn;
             var copy = new byte[body.Consumed - start];
             body.CopyTo(start, copy);
             _ = HandleLaterAsync(produce, Decode(copy, request, context.Version));
@@ -224,6 +226,13 @@ internal sealed partial class ProduceHandler(
 
         if (produce.Acks != 0 && SilentLeaderNotice.Refuses(context))
         {
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
+        if (produce.Admission.MustAsk && partition.TurnedAway == TurnedAway.Everybody)
+        {
+            // A coordinator's refusal would have the producer come here again.
+            LeaderHints.CloseIfTurnedAway(partition, context);
             return ErrorCode.NotLeaderOrFollower;
         }
 
