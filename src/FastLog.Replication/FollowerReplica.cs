@@ -32,7 +32,7 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
     private long _leaderLogStart = -1;
     private long _doubtedOffset = -1;
     private long _blockedOffset = -1;
-    private volatile bool _isStopped;
+    private bool _isStopped;
     private bool _isInSync;
 
     public FollowerReplica(Replica replica, ReplicationContext context, ILogger logger)
@@ -64,8 +64,6 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
 
     /// <summary>Who fetches for it now; null for nobody.</summary>
     public ReplicaFetcher? Fetcher => Volatile.Read(ref _fetcher);
-
-    public bool IsStopped => _isStopped;
 
     /// <summary>The epoch it follows in.</summary>
     public int LeaderEpoch => _state.LeaderEpoch;

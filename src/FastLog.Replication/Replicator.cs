@@ -50,7 +50,7 @@ internal sealed class Replicator : IAsyncDisposable
     {
         var image = replica.Image;
         var following = replica.Following;
-        if (following is { IsStopped: false } && following.LeaderEpoch == image.LeaderEpoch)
+        if (following?.LeaderEpoch == image.LeaderEpoch)
         {
             following.OnImage();
             return;
