@@ -7,6 +7,7 @@ namespace FastLog.Network;
 internal static partial class CachedBytes
 {
     private const int NoWait = 8;
+    private const int GetSeals = 1034;
 
     /// <summary>Reads bytes as far as they are in memory.</summary>
     /// <returns>How many; 0 also where the system cannot tell or the read fails; a plain read says why.</returns>
@@ -19,7 +20,14 @@ internal static partial class CachedBytes
 
         fixed (byte* start = buffer)
         {
-            return (int)Math.Max(0, ReadVectors(file, [(nint)start, buffer.Length], count: 1, offset, NoWait));
+            ReadOnlySpan<nint> vector = [(nint)start, buffer.Length];
+            var read = ReadVectors(file, vector, count: 1, offset, NoWait);
+            if (read < 0 && HasNoDisk(file))
+            {
+                read = ReadVectors(file, vector, count: 1, offset, flags: 0);
+            }
+
+            return (int)Math.Max(0, read);
         }
     }
 
@@ -30,6 +38,12 @@ internal static partial class CachedBytes
         Span<byte> one = stackalloc byte[1];
         return Read(file, offset, one) == 1 && Read(file, offset + sizeInBytes - 1, one) == 1;
     }
+
+    // tmpfs refuses RWF_NOWAIT. Only files in memory have seals, and unlike statfs, asking for them never waits.
+    private static bool HasNoDisk(SafeHandle file) => Control(file, GetSeals) >= 0;
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafeHandle file, int command);
 
     [LibraryImport("libc", EntryPoint = "preadv2")]
     private static partial nint ReadVectors(

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Network;
@@ -54,6 +55,7 @@ internal sealed class ConnectionSendLoop(Connection connection, ServingContext c
         return sending;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask SendAsync(PendingResponse first)
     {
         long sentBefore = output.BytesSent;

@@ -26,8 +26,7 @@ public sealed class HungDiskReadTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _broker = await TestBroker.StartAsync(
-            _files, root => [$"log.dirs={root}/a,{root}/b", $"metadata.log.dir={root}/metadata"]);
+        _broker = await TestBroker.StartAsync(_files, DirectoriesIn);
         using (var before = _broker.Connect())
         {
             before.CreateTopic("t", 2);
@@ -35,7 +34,7 @@ public sealed class HungDiskReadTests : IAsyncLifetime
             before.Produce("t", _batch, 1);
         }
 
-        await _broker.RestartAsync();
+        await _broker.RestartAsync(DirectoriesIn(_broker.DirectoryPath));
         _client = _broker.Connect();
         _hung = _broker.Server.Replicas.Find("t", 0)!;
         Assert.NotSame(_hung.Disk, _broker.Server.Replicas.Find("t", 1)!.Disk);
@@ -80,6 +79,28 @@ public sealed class HungDiskReadTests : IAsyncLifetime
         var later = Fetch(replicaId, LongWaitMs);
         later.MinBytes = 1_000_000;
         Assert.Equal([_batch.Length], SizesOf(_client.Send(later, Version)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Records_that_no_fetch_takes_do_not_keep_their_file_open(bool isDisconnected)
+    {
+        Assert.Equal([0], SizesOf(_client.Send(Fetch(Follower, maxWaitMs: 0), Version)));
+        Wait.Until(() => !_wasOnOwnThread.IsEmpty);
+        if (isDisconnected)
+        {
+            _client.Dispose();
+        }
+
+        _recovered.SetResult();
+        var read = _hung.Log.Read(0, 1, 1, atLeastOneBatch: true);
+        var handle = read.Lease!.File.Handle!;
+        read.Lease.Dispose();
+        using var admin = _broker.Connect();
+        admin.Send(new DeleteTopicsRequest { TopicNames = { "t" }, TimeoutMs = LongWaitMs }, 5);
+
+        Wait.Until(() => handle.IsClosed);
     }
 
     [Fact]
@@ -154,6 +175,9 @@ public sealed class HungDiskReadTests : IAsyncLifetime
 
         Assert.False(_hung.Disk.IsHanging(DiskClass.Consumer));
     }
+
+    private static string[] DirectoriesIn(string root) =>
+        [$"log.dirs={root}/a,{root}/b", $"metadata.log.dir={root}/metadata"];
 
     private static FetchRequest Fetch(int replicaId, int maxWaitMs)
     {
