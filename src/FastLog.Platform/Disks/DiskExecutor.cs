@@ -121,12 +121,18 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
 
         if (!_sleepers.TryPop(out _woken) && _workersCount < _schedule.RunningMax)
         {
-            IWorker? made = null;
-            _woken = made = _environment.CreateWorker("disk " + path, () => Turn(made!));
+            _woken = MakeWorker();
             _workersCount++;
         }
 
         return _woken;
+    }
+
+    // A method of its own, because the compiler allocates the closure when the method begins.
+    private IWorker MakeWorker()
+    {
+        IWorker? made = null;
+        return made = _environment.CreateWorker("disk " + path, () => Turn(made!));
     }
 
     private void Wake(IWorker? worker)

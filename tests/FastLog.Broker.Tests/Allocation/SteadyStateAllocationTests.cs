@@ -63,6 +63,19 @@ public sealed class SteadyStateAllocationTests
     }
 
     [Fact]
+    public async Task Producing_through_the_threads_of_the_disk_allocates_nothing_per_record_or_batch()
+    {
+        await using var broker = await StartAsync($"log.flush.interval.messages={long.MaxValue}");
+        using var client = broker.Connect();
+        CreateTopic(client);
+        var frame = client.Frame(ProduceRequestOf(RecordsPerBatch), version: 9);
+
+        Assert.InRange(CountAllocated(() => client.SendBytes(frame)), 0, AllocatedBytesMax);
+        Assert.False(broker.Server.Replicas.Find("steady", 0)!.Log.Gathering.IsGathering);
+        Assert.Equal((WarmUpRequests + (Windows * Requests)) * (long)RecordsPerBatch, EndOffset(client));
+    }
+
+    [Fact]
     public async Task Producing_to_the_id_of_a_topic_allocates_nothing_per_record_or_batch()
     {
         await using var broker = await StartAsync(hasAuthorizer: true);
