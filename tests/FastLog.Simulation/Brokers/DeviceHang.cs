@@ -27,15 +27,31 @@ internal sealed record DeviceHang(string Device, string? Call = null)
         .. Enumerable.Repeat(NodeDevices.JournalRoot, plan.HasJournalVolume && plan.HasMetadataApart ? 1 : 0),
     ];
 
-    /// <summary>Has some device of some broker hang for a while.</summary>
+    /// <summary>Has devices of some broker hang for a while: once, or briefly in many calls, where other work then
+    /// overtakes the caller.</summary>
     public static void StrikeAny(SimulatedWorld world, BrokerCluster cluster)
     {
-        if (DevicesOf(cluster.Plan) is [_, ..] devices
-            && world.Pick(cluster.Brokers) is { IsServing: true, Hang: null } broker)
+        var (devices, broker) = (DevicesOf(cluster.Plan), world.Pick(cluster.Brokers));
+        var count = world.Pick([1, 1, 10, 50]);
+        StrikeNext(count);
+
+        void StrikeNext(int leftCount)
         {
+            if (leftCount == 0 || devices.Count == 0 || broker is not { IsServing: true, Hang: null })
+            {
+                return;
+            }
+
             var call = world.Pick([null, "pwrite", world.Pick(Calls), world.Pick(Calls)]);
             var hang = new DeviceHang(world.Pick(devices), call) { MeetsMoves = true }.Strike(broker);
-            broker.After(world.Random.Next(DrawnMsMax), hang.End);
+            broker.After(world.Random.Next(DrawnMsMax / count), () =>
+            {
+                if (!hang.IsOver)
+                {
+                    hang.End();
+                    StrikeNext(leftCount - 1);
+                }
+            });
         }
     }
 

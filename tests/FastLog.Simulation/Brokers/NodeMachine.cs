@@ -6,7 +6,6 @@ using FastLog.Configs;
 using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Network.Transport;
-using FastLog.Platform;
 using FastLog.Replication.Partitions;
 using FastLog.Replication.Tiering;
 using FastLog.Simulation.Machines;
@@ -114,8 +113,7 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
 
     /// <summary>What <c>cluster skip-damage</c> asks of a leader.</summary>
     public void SkipDamage(TopicPartition partition, long firstOffset, long endOffset) =>
-        Do(BootsCount, () => Replicas!.FindReplica(partition)?.Log.Disk
-            .RunAsync(DiskClass.Maintenance, () => Node!.SkipDamage(partition, firstOffset, endOffset)));
+        Do(BootsCount, () => Node!.SkipDamage(partition, firstOffset, endOffset));
 
     /// <summary>Starts the node; one that is stopping, when it has stopped.</summary>
     public override void Start()
@@ -337,6 +335,9 @@ internal sealed class NodeMachine(SimulatedWorld world, BrokerCluster cluster, i
             cluster.OnCommitted(delta.After);
             cluster.Mistake.OnMetadata(this);
         };
+
+        // A replica may get its log or its role later than its image.
+        node.Replicas.Retried += () => cluster.Mistake.OnMetadata(this);
         if (node.Replication?.Replicator.Context is { } context)
         {
             context.IsrChanges = cluster.Mistake.Meddle(context.IsrChanges);

@@ -29,6 +29,7 @@ public sealed class HungDiskTests
         CheckpointMs = 1_000,
         Properties = """
             transaction.abort.timed.out.transaction.cleanup.interval.ms=500
+            log.cleaner.backoff.ms=500
             log.initial.task.delay.ms=100
             log.retention.check.interval.ms=500
             log.segment.delete.delay.ms=100
@@ -115,7 +116,7 @@ public sealed class HungDiskTests
         var others = s.Partition.Replicas.Except([victim.Id]);
         int[] replicas = roles.HasFlag(Roles.Coordinator) ? [victim.Id, .. others] : [.. others, victim.Id];
         s.CreateTopic(InternalTopics.ConsumerOffsets, replicas);
-        s.CreateTopic(InternalTopics.TransactionState, replicas);
+        s.CreateTopic(InternalTopics.TransactionState, replicas, [new("cleanup.policy", "compact")]);
         s.StartClients();
         return victim;
     }

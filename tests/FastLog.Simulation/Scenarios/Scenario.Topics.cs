@@ -10,9 +10,10 @@ internal sealed partial class Scenario
     /// <summary>Creates a topic with one partition, and waits until that is committed.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="replicas">Its brokers, of which the first leads.</param>
-    public void CreateTopic(string name, int[] replicas)
+    /// <param name="configs">Where it differs from the plan.</param>
+    public void CreateTopic(string name, int[] replicas, params KeyValuePair<string, string?>[] configs)
     {
-        var topic = Cluster.Plan.NewTopic(name, 1, []) with { Assignments = [new(0, replicas)] };
+        var topic = Cluster.Plan.NewTopic(name, 1, configs) with { Assignments = [new(0, replicas)] };
         Cluster.Decide(controller => controller.CreateTopicsAsync([topic], false).AsTask());
         Await(() => Cluster.LeaderOf(name, 0) is not null, what: $"topic {name}");
     }

@@ -86,7 +86,7 @@ internal sealed class TransactionWorld
 
         var misfortune = new Misfortune(_world, Cluster.Network, machines, Cluster.Plan.CalmMsMax)
         {
-            Others = [Trouble, Trouble, .. new BrokerOperator(_world, Cluster).PlannedDeeds],
+            Others = [Trouble, Trouble, HangDisk, HangDisk, .. new BrokerOperator(_world, Cluster).PlannedDeeds],
             DrawsFaults = true,
         };
         Cluster.Network.Weather = NetworkWeather.Draw(_world);
@@ -117,6 +117,8 @@ internal sealed class TransactionWorld
     private BrokerPlan DrawCluster(SimulatedWorld world) => Mistake == PlantedMistake.EarlyAcknowledgements
         ? TransactionPlan.DrawCluster(world) with { ReplicasCount = 1, InsyncReplicasMin = 1 }
         : TransactionPlan.DrawCluster(world);
+
+    private void HangDisk() => DeviceHang.StrikeAny(_world, Cluster);
 
     private void AddClient(Func<int, TransactionClient> create) =>
         _clients.Add(Cluster.AddClient((_, id) => create(id)));
