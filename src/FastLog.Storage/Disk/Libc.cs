@@ -23,6 +23,8 @@ internal static unsafe partial class Libc
     public const long Xfs = 0x58465342;
     public const long Tmpfs = 0x01021994;
     public const int NoWait = 8;
+    public const int SetStatusFlags = 4;
+    public const int NoAccessTime = 0x40000;
 
     /// <summary>O_WRONLY | O_CLOEXEC | O_DIRECT; null on processors whose number for the last is not known here.</summary>
     public static int? DirectWriteFlags => RuntimeInformation.ProcessArchitecture switch
@@ -65,6 +67,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     public static partial int Control(SafeFileHandle file, int command, RecordLock* recordLock);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    public static partial int Control(SafeFileHandle file, int command, int flags);
 
     [LibraryImport("libc", EntryPoint = "getrlimit", SetLastError = true)]
     public static partial int GetLimit(int resource, out ResourceLimit limit);

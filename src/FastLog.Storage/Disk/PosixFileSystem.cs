@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using FastLog.Records;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage;
@@ -23,6 +24,7 @@ public sealed class PosixFileSystem : IFileSystem
         return Run("open", path, () =>
         {
             SafeFileHandle handle = File.OpenHandle(path, fileMode, access, FileShare.ReadWrite | FileShare.Delete);
+            KeepAccessTime(handle);
             return new PosixFile(path, handle);
         });
     }
@@ -131,6 +133,14 @@ public sealed class PosixFileSystem : IFileSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> HideSecrets(string directory) =>
         Run("readdir", directory, () => SecretFiles.Hide(directory));
+
+    // Socket threads read cached pages. Noting the access, which RWF_NOWAIT and sendfile do too, waits for the file
+    // system's journal while its disk stalls. Only the file's owner may switch that off; a refusal changes nothing.
+    private static void KeepAccessTime(SafeFileHandle file)
+    {
+        if (LinuxCalls.AreUsed)
+            _ = Libc.Control(file, Libc.SetStatusFlags, Libc.NoAccessTime);
+    }
 
     // FileShare.None is flock, which another FastLog respects and Kafka does not see: Java locks records. A file system
     // that knows no such locks leaves us the first one.
