@@ -64,7 +64,7 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
             }
         }
 
-        if (IsOutOfDate() && response.Topics.Any(topic => topic.ErrorCode.IsRetriable()))
+        if (IsOutOfDate() && !WantsAll(request, context.Version) && response.Topics.Any(IsAwaited))
         {
             // A client would ask for a new topic on this connection for as long as the fault lasts.
             context.Connection.CloseWhenAnswered(
@@ -117,6 +117,9 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
     /// <summary>Null asks for all; version 0 has no null and asks for all with an empty list.</summary>
     private static bool WantsAll(MetadataRequest request, short version) =>
         request.Topics is null || (version == 0 && request.Topics.Count == 0);
+
+    private bool IsAwaited(MetadataResponse.MetadataResponseTopic topic) =>
+        topic.ErrorCode.IsRetriable() || (topic.Name is { } name && topics.IsMaking(name));
 
     private async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateMissingAsync(
         RequestContext context, MetadataRequest request)

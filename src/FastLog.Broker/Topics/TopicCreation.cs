@@ -75,9 +75,10 @@ internal sealed class TopicCreation(ActiveController controller, IBrokerView bro
     /// <summary>Waits briefly for the logs of topics that are just being created. A client that is told of them earlier
     /// has its first write refused, and with acks=0 it would not even know.</summary>
     public ValueTask WhenMadeAsync(IEnumerable<string> names) =>
-        controller.Replicas is { } replicas && names.Any(replicas.IsMaking)
-            ? new ValueTask(controller.WhenKnownAsync(_ => true))
-            : ValueTask.CompletedTask;
+        names.Any(IsMaking) ? new ValueTask(controller.WhenKnownAsync(_ => true)) : ValueTask.CompletedTask;
+
+    /// <summary>Whether new replicas of a topic still wait for their logs on this broker.</summary>
+    public bool IsMaking(string name) => controller.Replicas?.IsMaking(name) == true;
 
     private async Task<List<Failure>> CreateElsewhereAsync(RequestContext context, List<NewTopic> topics)
     {
