@@ -82,8 +82,9 @@ public sealed partial class MetadataQuorum
     {
         // The rules can do nothing without their disk, so their thread may wait for it.
         using var access = _log.Disk.Borrow();
-        input(_replica!);
-        AfterInput(_replica!);
+        _replica!.Node.GraceMs = GraceMs;
+        input(_replica);
+        AfterInput(_replica);
     });
 
     private Task<T> AskAsync<T>(Action<QuorumReplica, TaskCompletionSource<T>> ask)

@@ -3,13 +3,20 @@ using FastLog.Raft.Quorum;
 
 namespace FastLog.Raft;
 
-/// <content>A voter whose work stands still.</content>
+/// <content>A voter whose work stands still, or whose disk is overloaded.</content>
 public sealed partial class MetadataQuorum
 {
     private volatile bool _declinesLead;
 
     /// <summary>The ages of the work for the rules, and of the work for the log's follower.</summary>
     internal IEnumerable<QueueProgress> Progress => _threads.Progress;
+
+    /// <inheritdoc cref="RaftNode.GraceMs"/>
+    internal int GraceMs
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>While this is set, the node resigns and wins no election. It still votes and replicates. Setting it
     /// waits for nothing; one thread does so.</summary>

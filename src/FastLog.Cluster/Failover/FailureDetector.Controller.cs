@@ -2,7 +2,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Cluster.Failover;
 
-/// <content>This node as a controller whose work stands still.</content>
+/// <content>Tells a controller whose work stands still from one that is overloaded.</content>
 internal sealed partial class FailureDetector
 {
     // A step of work gets this much more time than a silent node does.
@@ -10,13 +10,28 @@ internal sealed partial class FailureDetector
     private const long SuccessorStuckMsMax = 1_000;
     private const long ResignationKeptMs = 300_000;
     private const int DoublingsMax = 5;
+    private const int GraceSyncsCount = 10;
+    private const long GraceMsMax = 20_000;
 
     private readonly Peak _resignationsCount = new(ResignationKeptMs);
     private long _stuckMs;
     private bool _isStuck;
 
+    // While most voters are heard and have slow disks, an election only adds syncs, and its winner is no quicker.
+    private int GraceMs
+    {
+        get
+        {
+            var syncMs = _peers.Values.Where(peer => peer.Member.IsVoter && IsFresh(peer))
+                .Select(peer => peer.MetadataPeakMs.At(_nowMs))
+                .OrderDescending()
+                .ElementAtOrDefault(_members.Count(member => member.IsVoter) / 2);
+            return syncMs < DiskGauge.SlowMs ? 0 : (int)Math.Min(GraceSyncsCount * syncMs, GraceMsMax);
+        }
+    }
+
     // A decision that is merely long is as long on the successor. Each resignation doubles the limit, so it gets done.
-    private long StuckMsMax => Math.Max(times.FetchTimeoutMs ?? 0, PatienceMs + StepMsMax)
+    private long StuckMsMax => Math.Max(times.FetchTimeoutMs ?? 0, PatienceMs + StepMsMax + GraceMs)
         << (int)Math.Min(_resignationsCount.At(_nowMs), DoublingsMax);
 
     private bool JudgeOwnWork(NodePulse own, long passedMs, int controllerId)

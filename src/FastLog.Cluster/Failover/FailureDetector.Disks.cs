@@ -27,6 +27,7 @@ internal sealed partial class FailureDetector
         foreach (var peer in _peers.Values.Where(IsFresh))
         {
             peer.SyncPeakMs.Note(peer.Pulse.Disks.Select(disk => disk.SyncMs).DefaultIfEmpty().Max(), _nowMs);
+            peer.MetadataPeakMs.Note(peer.Pulse.Disks.FirstOrDefault(disk => disk.HoldsMetadata)?.SyncMs ?? 0, _nowMs);
         }
 
         foreach (var peer in _peers.Values)

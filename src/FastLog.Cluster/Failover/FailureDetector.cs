@@ -148,6 +148,7 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
             MustResign = !times.HasFetchTimeout && controllerId == nodeId
                 && _peers.TryGetValue(nodeId, out var self) && IsSlowAndSpare(self),
             IsStuck = JudgeOwnWork(own, passedMs, controllerId),
+            QuorumGraceMs = times.HasFetchTimeout ? 0 : GraceMs,
             IsOutOfDate = isBehind && _ailments.Lasting.Any(ailment => ailment.NodeId == nodeId),
             IsInMinority = IsInMinority(),
             CutOffFrom = FindCutOff(),

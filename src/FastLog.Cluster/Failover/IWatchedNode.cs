@@ -49,6 +49,9 @@ internal interface IWatchedNode
 
     /// <summary>While the node is stuck, it gives up the lead of the quorum and wins no election.</summary>
     void SetStuck(bool isStuck);
+
+    /// <summary>Adds to the quorum's fetch timeout.</summary>
+    void SetQuorumGrace(int graceMs);
 }
 
 /// <summary>A device of a log directory as <see cref="NodeWatch"/> sees it: that of its segments, or that of its

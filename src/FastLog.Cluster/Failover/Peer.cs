@@ -8,6 +8,9 @@ internal sealed class Peer(Member member, NodePulse first)
     // When all disks were slow, the last one to finish its sync is not taken for slower than the others.
     private const long SyncPeakKeptMs = 4_000;
 
+    // The syncs of an overloaded disk vary widely.
+    private const long MetadataPeakKeptMs = 15_000;
+
     public int Id => Member.Id;
 
     public Member Member { get; set; } = member;
@@ -29,6 +32,9 @@ internal sealed class Peer(Member member, NodePulse first)
 
     /// <summary>The longest sync of its disks lately.</summary>
     public Peak SyncPeakMs { get; } = new(SyncPeakKeptMs);
+
+    /// <summary>The same for the disk of its metadata log.</summary>
+    public Peak MetadataPeakMs { get; } = new(MetadataPeakKeptMs);
 
     /// <summary>For being silent or cut off.</summary>
     public Probation Probation { get; } = new();

@@ -24,6 +24,7 @@ internal sealed class Remedies(IWatchedNode node, Func<Verdict> verdict, ILogger
     public Task ApplyAsync(long nowMs)
     {
         var found = verdict();
+        node.SetQuorumGrace(found.QuorumGraceMs);
         foreach (var voterId in found.AbsentVoters)
         {
             node.OnVoterAbsent(voterId);

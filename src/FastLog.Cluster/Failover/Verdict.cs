@@ -17,6 +17,9 @@ internal sealed record Verdict(Ailments Ailments)
     /// <summary>Whether this node's work on the metadata stands still, so it must not lead the quorum.</summary>
     public bool IsStuck { get; init; }
 
+    /// <summary>How much longer the voters wait for each other, because most of their disks are slow.</summary>
+    public int QuorumGraceMs { get; init; }
+
     /// <summary>Whether this node ails and gets no metadata that others have: they may lead in its place.</summary>
     public bool IsOutOfDate { get; init; }
 

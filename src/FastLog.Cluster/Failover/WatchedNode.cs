@@ -119,6 +119,8 @@ internal sealed class WatchedNode : IWatchedNode, IAsyncDisposable
         }
     }
 
+    public void SetQuorumGrace(int graceMs) => _parts.Quorum.GraceMs = graceMs;
+
     public async ValueTask DisposeAsync()
     {
         _parts.Metadata.Published -= OnPublished;

@@ -24,6 +24,9 @@ internal sealed class LeaderState(long epochStartOffset, long sinceMs)
     /// <summary>The change of voters under way, or null.</summary>
     public VoterChange? Change { get; set; }
 
+    /// <summary>Whether a replica has fetched in a later epoch.</summary>
+    public bool MayBeDeposed { get; set; }
+
     /// <summary>When voters that do not fetch are told of the epoch.</summary>
     public long NextBeginMs { get; set; } = sinceMs;
 

@@ -42,7 +42,7 @@ public sealed partial class RaftNode
             _leaderlessSinceMs = null;
             _lostElections = 0;
             _nextFetchMs = _nowMs;
-            _deadlineMs = _nowMs + _options.FetchTimeoutMs;
+            _deadlineMs = _nowMs + FetchTimeoutMs;
             Take(response);
         }
     }

@@ -8,6 +8,7 @@ public sealed partial class RaftNode
     private void OnFetch(long callerId, RaftRequest.Fetch fetch)
     {
         NoteAsker(fetch.Replica.Id, fetch.Epoch, fetch.LogEnd);
+        _leader?.MayBeDeposed |= fetch.Epoch > Epoch;
         var error = CheckLeads(fetch.Epoch);
         if (error == ErrorCode.None && !IsValid(fetch))
         {

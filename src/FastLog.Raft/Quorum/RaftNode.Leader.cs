@@ -80,7 +80,7 @@ public sealed partial class RaftNode
         var voters = Voters;
         var heardMs = LeaderState.ReachedByMajority(
             voters, voter => voter.Key.Matches(Self) ? Never : leader.FetchedMs(voters, voter));
-        return heardMs == Never ? Never : heardMs + _options.FetchTimeoutMs * 3L / 2;
+        return heardMs == Never ? Never : heardMs + FetchTimeoutMs * 3L / 2;
     }
 
     private void CommitByMajority(LeaderState leader)

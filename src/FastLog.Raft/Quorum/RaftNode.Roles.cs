@@ -48,7 +48,7 @@ public sealed partial class RaftNode
         _leaderEndPoints = endPoints;
         _contact = LeaderContact.Untried;
         (_found, _isCompared) = (null, false);
-        Enter(RaftRole.Follower, InEpoch(epoch) with { LeaderId = leaderId }, _options.FetchTimeoutMs);
+        Enter(RaftRole.Follower, InEpoch(epoch) with { LeaderId = leaderId }, FetchTimeoutMs);
     }
 
     private void BecomeProspective()

@@ -332,6 +332,22 @@ public sealed class FailureDetectorTests
         Assert.False(At(1).Verdict.IsStuck);
     }
 
+    [Theory]
+    [InlineData(3_000, 5, 5, 0)]
+    [InlineData(900, 800, 700, 8_000)]
+    [InlineData(9_000, 9_000, 9_000, 20_000)]
+    public void A_controller_gets_more_time_while_most_disks_are_slow(int first, int second, int third, int graceMs)
+    {
+        (At(1).SyncMs, At(2).SyncMs, At(3).SyncMs, At(1).IsBlocked) = (first, second, third, true);
+
+        Assert.Equal(3_000 + graceMs, RunUntil(() => At(1).Verdict.IsStuck));
+        Assert.All(_nodes, node => Assert.Equal(graceMs, node.Verdict.QuorumGraceMs));
+
+        At(2).IsPaused = At(3).IsPaused = true;
+        Run(1_000);
+        Assert.Equal(0, At(1).Verdict.QuorumGraceMs);
+    }
+
     private void Begin(DetectionTimes times, int nodesCount = 3)
     {
         _ticksCount = 0;

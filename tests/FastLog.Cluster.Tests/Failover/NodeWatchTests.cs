@@ -167,6 +167,8 @@ public sealed class NodeWatchTests
 
         public void SetStuck(bool isStuck) => Assert.False(isStuck);
 
+        public void SetQuorumGrace(int graceMs) => Assert.Equal(0, graceMs);
+
         private static MetadataImage WithBrokers(params int[] ids)
         {
             var draft = new MetadataDraft(MetadataImage.Empty(ClusterId));

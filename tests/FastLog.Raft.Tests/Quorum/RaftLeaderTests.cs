@@ -147,6 +147,19 @@ public sealed class RaftLeaderTests
     }
 
     [Fact]
+    public void A_leader_has_grace_until_it_hears_of_a_later_epoch()
+    {
+        var node = MemoryNode.Leading(1, 2, 3);
+        node.Node.GraceMs = 20_000;
+        node.PassTime(15_000);
+        Assert.Equal(RaftRole.Leader, node.Node.Role);
+
+        node.Ask(1, Peers.Fetch(3, epoch: 2, offset: 1, lastEpoch: 1));
+
+        Assert.Equal(RaftRole.Resigned, node.Node.Role);
+    }
+
+    [Fact]
     public void The_only_voter_needs_nobody()
     {
         var node = MemoryNode.Leading(1, 2, 3);
