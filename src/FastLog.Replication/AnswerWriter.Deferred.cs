@@ -27,6 +27,9 @@ internal sealed partial class AnswerWriter
     /// <summary>Completes when <see cref="ReleaseFinished"/> has something to release; null if none is held.</summary>
     public Task? NextRelease => _deferred.TryPeek(out var first) ? first.End : null;
 
+    public static (long Offset, int Epoch) EndOf(IFollower follower) =>
+        (follower.Replica.Log.LogEndOffset, follower.Replica.Log.LatestEpoch);
+
     /// <summary>Whether a partition had deferred work at the last <see cref="ReleaseFinished"/>.</summary>
     public bool Holds(IFollower follower) => _held.Count > 0 && _held.Contains(follower);
 
@@ -46,13 +49,11 @@ internal sealed partial class AnswerWriter
 
     /// <summary>Defers what may cut a log. It is dropped if another fetcher changes that log first, because the leader
     /// may count on the new records by then.</summary>
-    public void DeferCut(IFollower follower, Action cut)
+    public void DeferCut(IFollower follower, (long Offset, int Epoch) judgedEnd, Action cut)
     {
-        var log = follower.Replica.Log;
-        var judged = (log.LogEndOffset, log.LatestEpoch);
         Defer(follower, DiskClass.Replica, sizeInBytes: 0, () =>
         {
-            if ((log.LogEndOffset, log.LatestEpoch) == judged)
+            if (EndOf(follower) == judgedEnd)
             {
                 cut();
             }
@@ -72,7 +73,7 @@ internal sealed partial class AnswerWriter
         };
         if (isCut)
         {
-            DeferCut(follower, Take);
+            DeferCut(follower, EndOf(follower), Take);
         }
         else
         {

@@ -10,14 +10,16 @@ internal sealed partial class ReplicaFetcher
 {
     private async Task AskRangesAsync(ILeaderConnection connection, List<IFollower> followers)
     {
+        // Taken first, because the leader's offsets say nothing of records that another lane fetches meanwhile.
+        var ownEnds = followers.ConvertAll(AnswerWriter.EndOf);
         var ends = await AskOffsetsAsync(connection, followers, _ => OffsetQueries.Latest).ConfigureAwait(false);
         var starts = await AskOffsetsAsync(connection, followers, one => one.StartQuery).ConfigureAwait(false);
-        foreach (var follower in followers)
+        foreach (var (follower, ownEnd) in followers.Zip(ownEnds))
         {
             var partition = follower.Replica.Log.Partition;
             if (ends.TryGetValue(partition, out var end) && starts.TryGetValue(partition, out var start))
             {
-                _writer.DeferCut(follower, () => follower.OnLeaderOffsets(start, end));
+                _writer.DeferCut(follower, ownEnd, () => follower.OnLeaderOffsets(start, end));
             }
             else
             {
