@@ -32,7 +32,7 @@ internal static partial class CachedBytes
     }
 
     /// <summary>Whether both ends of a range are in memory. A log is written and read in order, so what lies between
-    /// them nearly always is too; where it is not, that costs time and nothing else.</summary>
+    /// them nearly always is too; where it is not, the sending thread waits for the disk.</summary>
     public static bool Cover(SafeHandle file, long offset, int sizeInBytes)
     {
         Span<byte> one = stackalloc byte[1];
