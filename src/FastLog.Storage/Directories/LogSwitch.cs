@@ -65,6 +65,7 @@ internal static class LogSwitch
         if (log.Set.Segments[^1].SizeInBytes > 0)
         {
             log.Rolls.RollAt(offset, log.Set.Config);
+            using var memory = log.Set.InMemory();
             log.Set.Offsets.Append(offset, isDurable: true);
         }
         else
