@@ -65,10 +65,17 @@ public sealed partial class ShardRunner<TShard>
             }
         }
 
-        ready.Go();
-        if (hasQueued)
+        try
         {
-            RunWaiting();
+            ready.Go();
+        }
+        finally
+        {
+            // Even when an answer throws: later requests would queue behind turns that nobody runs.
+            if (hasQueued)
+            {
+                RunWaiting();
+            }
         }
 
         return true;

@@ -204,8 +204,8 @@ public sealed partial class ShardRunner<TShard> : IDisposable
             }
         }
 
-        givenUp.Go();
-        unloaded.Go();
+        Give(givenUp);
+        Give(unloaded);
         RunWaiting();
     }
 

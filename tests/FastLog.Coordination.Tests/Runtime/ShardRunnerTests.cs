@@ -254,6 +254,20 @@ public sealed class ShardRunnerTests : IDisposable
         Assert.Null(shards.Progress.Oldest.Subject);
     }
 
+    [Fact]
+    public void An_answer_that_throws_leaves_no_turn_waiting()
+    {
+        Assert.Throws<InvalidOperationException>(() => _runner.Run(
+            (_, turn) =>
+            {
+                Add("a");
+                turn.Answer(_ => throw new InvalidOperationException(), new ShardAnswer());
+            },
+            _ => { }));
+
+        Assert.Equal((2, ErrorCode.None), Assert.Single(Flushed(Add("a"))));
+    }
+
     private static string[] IdsOf(ShardRunner<CounterShard> runner)
     {
         string[] ids = [];
