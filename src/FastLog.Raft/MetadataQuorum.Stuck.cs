@@ -18,7 +18,7 @@ public sealed partial class MetadataQuorum
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>While this is set, the node resigns and wins no election. It still votes and replicates. Setting it
+    /// <summary>While this is set, the node resigns and lets others win. It still votes and replicates. Setting it
     /// waits for nothing; one thread does so.</summary>
     internal bool DeclinesLead
     {

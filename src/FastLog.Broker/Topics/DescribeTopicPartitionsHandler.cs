@@ -16,6 +16,9 @@ namespace FastLog.Broker.Topics;
 internal sealed class DescribeTopicPartitionsHandler(IBrokerView broker, int partitionsMax)
     : RequestHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
 {
+    /// <inheritdoc cref="MetadataHandler.IsOutOfDate"/>
+    public Func<bool> IsOutOfDate { get; init; } = () => false;
+
     internal override ValueTask<DescribeTopicPartitionsResponse> HandleAsync(
         RequestContext context, DescribeTopicPartitionsRequest request)
     {
@@ -70,6 +73,12 @@ internal sealed class DescribeTopicPartitionsHandler(IBrokerView broker, int par
                 response.NextCursor = CursorAt(name, first + count);
                 break;
             }
+        }
+
+        if (IsOutOfDate() && response.Topics.Any(topic => topic.ErrorCode == ErrorCode.UnknownTopicOrPartition))
+        {
+            // The topic may exist, and the client would take the error as final.
+            context.Connection.Close(MetadataHandler.OutOfDateReason);
         }
 
         foreach (var entry in response.Topics)

@@ -15,6 +15,9 @@ namespace FastLog.Broker.Topics;
 internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
     : RequestHandler<MetadataRequest, MetadataResponse>
 {
+    public const string OutOfDateReason =
+        "this broker's metadata is out of date, so the client must ask another broker";
+
     // Clients of earlier versions do not know LISTENER_NOT_FOUND.
     private const short ListenerErrorVersionMin = 6;
 
@@ -67,8 +70,8 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
         if (IsOutOfDate() && !WantsAll(request, context.Version) && response.Topics.Any(IsAwaited))
         {
             // A client would ask for a new topic on this connection for as long as the fault lasts.
-            context.Connection.CloseWhenAnswered(
-                "this broker's metadata is out of date, so the client must ask another broker");
+            // It gets no answer, because admin clients take a topic's error as final.
+            context.Connection.Close(OutOfDateReason);
         }
 
         AddOperations(response, request, context);

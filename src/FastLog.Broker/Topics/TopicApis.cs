@@ -18,7 +18,10 @@ internal static class TopicApis
         Api.OfBrokers(
             ApiKey.DescribeTopicPartitions,
             Parts(Topic(Describe)),
-            broker => new DescribeTopicPartitionsHandler(broker.View, broker.Config.RequestPartitionsMax)),
+            broker => new DescribeTopicPartitionsHandler(broker.View, broker.Config.RequestPartitionsMax)
+            {
+                IsOutOfDate = () => broker.Node.IsOutOfDate,
+            }),
         Api.OfBrokers(
             ApiKey.DeleteRecords,
             Parts(Topic(Delete)),

@@ -107,6 +107,8 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
 
     private int Turn()
     {
+        // A journal that was given up may hang for ever, while the directory's own disk is well.
+        DiskAccess.Ticket?.IsAbandoned = isJournal ? () => IsOffline : null;
         if (_probes.TryDequeue(out var next))
         {
             Try(() => Write(next.Probe));

@@ -14,6 +14,7 @@ internal sealed class DirectorySurvey(LogDirectory directory)
     private Task _refreshed = Task.CompletedTask;
     private volatile JournalHealth? _journal;
     private volatile bool _isAsked;
+    private volatile bool _hasReachedJournal;
     private long _strayBytes;
     private long _refreshesCount;
 
@@ -40,14 +41,18 @@ internal sealed class DirectorySurvey(LogDirectory directory)
     {
         lock (_lock)
         {
-            if (_refreshed.IsCompleted && !directory.IsOffline)
+            if ((_refreshed.IsCompleted || (_hasReachedJournal && IsJournalAbandoned())) && !directory.IsOffline)
             {
+                _hasReachedJournal = false;
                 _refreshed = MeasureAsync();
             }
 
             return _refreshed;
         }
     }
+
+    // A call to such a journal may hang for ever, while the directory's own disk is well.
+    private bool IsJournalAbandoned() => directory.JournalFailure is not null;
 
     private async Task MeasureAsync() => await directory.Disk
         .RunAsync(DiskClass.Maintenance, Measure).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -63,6 +68,8 @@ internal sealed class DirectorySurvey(LogDirectory directory)
 
         if (directory is { JournalFolder: { } path, JournalFailure: null })
         {
+            _hasReachedJournal = true;
+            DiskAccess.Ticket?.IsAbandoned = IsJournalAbandoned;
             _journal = MeasureJournal(path);
         }
     }

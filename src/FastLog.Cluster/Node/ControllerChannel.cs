@@ -63,18 +63,20 @@ public sealed class ControllerChannel : IControllerChannel
             while (true)
             {
                 var leaderChanged = Volatile.Read(ref _leaderChanged).Task;
+                TResponse? response = null;
                 try
                 {
-                    var response = await TryAskAsync(request, either.Token).ConfigureAwait(false)
-                        ?? await TrySuccessorsAsync(request, either.Token).ConfigureAwait(false);
-                    if (response is not null)
-                    {
-                        return response;
-                    }
+                    response = await TryAskAsync(request, either.Token).ConfigureAwait(false);
                 }
                 catch (IOException exception)
                 {
                     problem = exception.Message;
+                }
+
+                response ??= await TrySuccessorsAsync(request, either.Token).ConfigureAwait(false);
+                if (response is not null)
+                {
+                    return response;
                 }
 
                 // Most often the news of another leader is under way.

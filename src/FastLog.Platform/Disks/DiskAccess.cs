@@ -16,6 +16,9 @@ internal readonly ref struct DiskAccess
     /// <summary>Whether the thread is in a scope of <see cref="MemoryOnly"/>.</summary>
     public static bool IsMemoryOnly => _current.IsMemoryOnly;
 
+    /// <summary>The ticket of the work that this thread does for an executor, or null.</summary>
+    public static QueueProgress.Ticket? Ticket => _current.Ticket;
+
     /// <summary>
     /// Has reads use only the tail cache and the page cache. One that would wait throws
     /// <see cref="NeedsDiskException"/> and leaves nothing behind, so the caller can repeat it on the disk's executor.

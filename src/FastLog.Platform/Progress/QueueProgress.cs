@@ -26,7 +26,7 @@ internal sealed class QueueProgress(QueueKind kind, string name)
         {
             lock (_lock)
             {
-                return _open.Where(ticket => ticket.WaitsFor == this).MinBy(ticket => ticket.Since) is { } oldest
+                return _open.Where(ticket => ticket.HasAge).MinBy(ticket => ticket.Since) is { } oldest
                     ? (_time.GetElapsedTime(oldest.Since), oldest.Subject)
                     : default;
             }
@@ -53,7 +53,7 @@ internal sealed class QueueProgress(QueueKind kind, string name)
             var last = _open[^1];
             (_open[ticket.Place], last.Place) = (last, ticket.Place);
             _open.RemoveAt(_open.Count - 1);
-            (ticket.Place, ticket.Subject) = (-1, null);
+            (ticket.Place, ticket.Subject, ticket.IsAbandoned) = (-1, null, null);
             if (_spare.Count < SpareTicketsMax)
             {
                 _spare.Push(ticket);
@@ -71,6 +71,11 @@ internal sealed class QueueProgress(QueueKind kind, string name)
 
         /// <summary>Work that waits for another queue, as a move does for its other disk, has no age here.</summary>
         internal QueueProgress? WaitsFor { get; set; }
+
+        /// <summary>Says whether nothing depends on the work any more. It has no age then.</summary>
+        internal Func<bool>? IsAbandoned { get; set; }
+
+        internal bool HasAge => WaitsFor == queue && IsAbandoned?.Invoke() != true;
 
         internal int Place { get; set; }
 

@@ -6,11 +6,17 @@ namespace FastLog.Raft.Quorum;
 /// <content>Elections: standing for one, and voting.</content>
 public sealed partial class RaftNode
 {
-    private Ballot? _ballot;
+    private const int DeclinedWinsMax = 3;
 
-    /// <summary>Whether this node resigns and wins no election, from the next input on. It still asks for pre-votes,
+    private Ballot? _ballot;
+    private int _declinedWins;
+
+    /// <summary>Whether this node resigns and lets others win, from the next input on. It still asks for pre-votes,
     /// because a voter that recovers learns from them where the logs end.</summary>
     internal bool DeclinesLead { get; set; }
+
+    // If nobody else wins, this log may be the longest. Then the node leads until a majority has it.
+    private bool AcceptsWin => !DeclinesLead || _declinedWins >= DeclinedWinsMax;
 
     // Unattached or resigned: looks for a leader until the election time.
     private long AwaitLeader()
@@ -39,7 +45,7 @@ public sealed partial class RaftNode
     private long Stand()
     {
         Invariant.Check(_ballot is not null, "who stands has a ballot");
-        if (_ballot.IsWon && !DeclinesLead && MayElect(_log.End, mayHaveVoted: false))
+        if (_ballot.IsWon && AcceptsWin && MayElect(_log.End, mayHaveVoted: false))
         {
             if (Role == RaftRole.Prospective)
             {
@@ -52,6 +58,7 @@ public sealed partial class RaftNode
         }
         else if (_ballot.IsLost || _nowMs >= _deadlineMs)
         {
+            _declinedWins += _ballot.IsWon && !AcceptsWin ? 1 : 0;
             Lose();
         }
 

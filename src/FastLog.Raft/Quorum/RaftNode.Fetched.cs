@@ -10,7 +10,7 @@ public sealed partial class RaftNode
     private long _firstHighWatermark = -1;
     private SnapshotFetch? _snapshot;
 
-    private void OnFetchAnswered(RaftRequest request, RaftResponse response)
+    private void OnFetchAnswered(int askedId, RaftRequest request, RaftResponse response)
     {
         // Only the leader of this epoch answers without an error.
         if (response.Error is ErrorCode.SnapshotNotFound or ErrorCode.PositionOutOfRange)
@@ -19,6 +19,12 @@ public sealed partial class RaftNode
         }
         else if (TellsOfNoLeader(response))
         {
+            if (Role == RaftRole.Follower && askedId == LeaderId)
+            {
+                // It has resigned, so it gets no grace. Its EndQuorumEpoch may be lost.
+                _deadlineMs = Math.Min(_deadlineMs, _nowMs + _options.FetchTimeoutMs);
+            }
+
             LoseContact();
             StandInIfNobodyLeads();
         }
@@ -40,7 +46,7 @@ public sealed partial class RaftNode
             _contact = LeaderContact.Heard;
             _oldLeader = null;
             _leaderlessSinceMs = null;
-            _lostElections = 0;
+            (_lostElections, _declinedWins) = (0, 0);
             _nextFetchMs = _nowMs;
             _deadlineMs = _nowMs + FetchTimeoutMs;
             Take(response);

@@ -50,7 +50,7 @@ public sealed partial class RaftNode
         var leader = _leader;
         Invariant.Check(leader is not null, "a leader keeps its epoch's state");
         var quorumEndsMs = QuorumEndsMs(leader);
-        if (_nowMs >= quorumEndsMs || DeclinesLead)
+        if (_nowMs >= quorumEndsMs)
         {
             BecomeResigned();
             return _nowMs;
@@ -66,6 +66,12 @@ public sealed partial class RaftNode
                 BecomeResigned();
                 return _nowMs;
             }
+        }
+
+        if (DeclinesLead && leader.HighWatermark >= 0)
+        {
+            BecomeResigned();
+            return _nowMs;
         }
 
         TellSilentVoters(leader);

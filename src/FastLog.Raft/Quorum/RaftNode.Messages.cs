@@ -55,7 +55,7 @@ public sealed partial class RaftNode
         else if (isFetch)
         {
             WatchOldLeader(sent.To, response);
-            OnFetchAnswered(sent.Request, response);
+            OnFetchAnswered(sent.To, sent.Request, response);
         }
         else if (sent.Request is RaftRequest.ApiVersions)
         {

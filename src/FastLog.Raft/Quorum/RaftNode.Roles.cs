@@ -76,7 +76,7 @@ public sealed partial class RaftNode
     {
         Invariant.Check(!_isLogChanging, "a leader knows where its epoch starts");
         Enter(RaftRole.Leader, _state with { LeaderId = Self.Id }, Never);
-        _lostElections = 0;
+        (_lostElections, _declinedWins) = (0, 0);
         _leader = new LeaderState(_log.End.Offset, _nowMs);
         AppendFirstBatch(grantingVoters);
     }

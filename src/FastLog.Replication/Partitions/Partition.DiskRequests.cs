@@ -34,7 +34,7 @@ public sealed partial class Partition
         {
             Task limited = answered.WaitAsync(patience, NodeEnvironment.Current.Time);
             await limited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (request.IsHanging || disk.IsHanging(kind))
+            if (request.HasBegun ? request.IsHanging : disk.IsHanging(kind))
             {
                 request.GivenUp.TrySetResult(ErrorCode.KafkaStorageError);
             }
@@ -47,18 +47,22 @@ public sealed partial class Partition
     private sealed class AwaitedDisk(Func<ErrorCode> work) : IOffsetWaiter
     {
         private readonly TimeProvider _time = NodeEnvironment.Current.Time;
-        private volatile bool _hasBegun;
+        private volatile QueueProgress.Ticket? _ticket;
         private long _beganAt;
 
         public TaskCompletionSource<ErrorCode> GivenUp { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsHanging => _hasBegun && _time.GetElapsedTime(_beganAt) >= DiskExecutor.HangingTime;
+        public bool HasBegun => _ticket is not null;
+
+        // Calls to the disk renew the ticket, so a long search that moves does not hang.
+        public bool IsHanging => _ticket is { } ticket
+            && _time.GetElapsedTime(Math.Max(_beganAt, ticket.Since)) >= DiskExecutor.HangingTime;
 
         public ErrorCode Run()
         {
             _beganAt = _time.GetTimestamp();
-            _hasBegun = true;
+            _ticket = DiskAccess.Ticket;
             return GivenUp.Task.IsCompleted ? GivenUp.Task.Result : work();
         }
 

@@ -134,6 +134,15 @@ internal sealed class ReplicaMove(
         }
     }
 
+    /// <summary>Ends a move whose state is in doubt. Its folder stays for the next start to judge.</summary>
+    public void Abandon()
+    {
+        if (IsCopying)
+        {
+            GiveUp(keepsFolder: true);
+        }
+    }
+
     private void Finish(FutureLog copy, LogDirectory source)
     {
         if (!replicas.IsRecordedIn(replica, destination.DirectoryId))

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using FastLog.Configs;
 using FastLog.Platform;
 using FastLog.Protocol;
@@ -189,7 +190,25 @@ internal sealed class ReplicaMoves(
         var source = store.HomeOf(move.Partition);
         if (source is not null && source != move.Destination)
         {
-            var route = RouteOf(source, move.Destination);
+            await MoveAsync(move, RouteOf(source, move.Destination)).ConfigureAwait(false);
+        }
+
+        lock (_lock)
+        {
+            move.Begun.TrySetResult(source == move.Destination ? ErrorCode.None : ErrorCode.ReplicaNotAvailable);
+            if (_newest[move.Partition].Move == move)
+            {
+                _newest.Remove(move.Partition);
+            }
+        }
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "One failed move must not block the partition's next.")]
+    private async Task MoveAsync(ReplicaMove move, Route route)
+    {
+        var source = route.Source;
+        try
+        {
             await BeginAsync(move, route).ConfigureAwait(false);
             await route.TakeTurnAsync(move.TurnedBack.Task, endTurn => CopyAsync(move, route, endTurn))
                 .ConfigureAwait(false);
@@ -202,14 +221,11 @@ internal sealed class ReplicaMoves(
                 }
             }
         }
-
-        lock (_lock)
+        catch (Exception failure)
         {
-            move.Begun.TrySetResult(source == move.Destination ? ErrorCode.None : ErrorCode.ReplicaNotAvailable);
-            if (_newest[move.Partition].Move == move)
-            {
-                _newest.Remove(move.Partition);
-            }
+            logger.LogError(failure, "The move of {Partition} to another log directory failed", move.Replica);
+            move.Begun.TrySetResult(ErrorCode.UnknownServerError);
+            await route.RunAsync(move.Abandon).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

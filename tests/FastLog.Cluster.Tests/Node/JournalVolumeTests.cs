@@ -52,6 +52,27 @@ public sealed class JournalVolumeTests
     }
 
     [Fact]
+    public async Task Calls_that_hang_on_an_abandoned_journal_do_not_age_the_data_disk()
+    {
+        var test = await StartWithRecordsAsync();
+        var directory = test.Node.LogDirectories[0];
+        var probe = new WatchedDirectory(directory, holdsMetadata: false, _files, isJournal: true);
+        using (var hung = new HungPath(_files, $"{Volume}/{WatchedDirectory.FileName}"))
+        {
+            probe.Start();
+            probe.Sync();
+            await hung.Reached;
+            _files.Fault = (_, path) => path.StartsWith(Volume) ? DiskException.InputOutputError : 0;
+            Assert.True(await test.Produce("t", 0) && await test.Produce("t", 1));
+
+            await Wait.UntilAsync(() => directory.Disk.Progress.Oldest.Age == TimeSpan.Zero);
+        }
+
+        probe.Dispose();
+        await test.Stop();
+    }
+
+    [Fact]
     public async Task Health_warns_when_a_journal_is_deleted_under_the_broker()
     {
         var test = await StartWithRecordsAsync();

@@ -22,6 +22,19 @@ public sealed class RaftFollowerTests
     }
 
     [Fact]
+    public void A_leader_that_denies_leading_has_no_grace()
+    {
+        var node = Following(3);
+        node.Node.GraceMs = 20_000;
+        Answer(node, Leader());
+
+        Answer(node, Leader() with { Error = ErrorCode.NotLeaderOrFollower, LeaderId = QuorumState.NoNode });
+        node.PassTime(2_000);
+
+        Assert.Equal(RaftRole.Prospective, node.Node.Role);
+    }
+
+    [Fact]
     public void Others_are_asked_first_when_the_leader_did_not_answer()
     {
         var node = Following(3);

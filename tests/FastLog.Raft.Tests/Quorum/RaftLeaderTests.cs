@@ -160,6 +160,28 @@ public sealed class RaftLeaderTests
     }
 
     [Fact]
+    public void A_stuck_voter_leads_when_nobody_else_does_until_a_majority_has_its_log()
+    {
+        var node = new MemoryNode(Peers.Options(1, Peers.Voters(1, 2, 3)));
+        node.Node.DeclinesLead = true;
+        HashSet<long> granted = [];
+        for (var steps = 0; steps < 1_000 && node.Node.Role != RaftRole.Leader; steps++)
+        {
+            node.PassTime(50);
+            if (node.Sent.FindLast(send => send is { To: 2, Request: RaftRequest.Vote }) is { } vote
+                && granted.Add(vote.RequestId))
+            {
+                node.Respond(vote.RequestId, Peers.Grant(node.Node.Epoch));
+            }
+        }
+
+        // Three pre-votes that it declined, a fourth, and the vote.
+        Assert.Equal((RaftRole.Leader, 5), (node.Node.Role, granted.Count));
+        node.Ask(1, Peers.Fetch(2, epoch: 1, node.Log.End.Offset, lastEpoch: 1));
+        Assert.Equal(RaftRole.Resigned, node.Node.Role);
+    }
+
+    [Fact]
     public void The_only_voter_needs_nobody()
     {
         var node = MemoryNode.Leading(1, 2, 3);
