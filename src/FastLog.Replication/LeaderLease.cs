@@ -17,7 +17,7 @@ internal sealed class LeaderLease
     // The first answer that a doubt held back.
     private (long SinceMs, long EndOffset)? _held;
     private long _handoverUntilMs = long.MinValue;
-    private long _minorityMs = long.MinValue / 2;
+    private long _outOfTouchMs = long.MinValue / 2;
 
     /// <summary>Writes below this offset may be acknowledged. Never goes back.</summary>
     public long AcknowledgedEnd { get; private set; }
@@ -27,6 +27,9 @@ internal sealed class LeaderLease
 
     /// <summary>Another replica is to lead soon.</summary>
     public void BeginHandover(long nowMs) => _handoverUntilMs = nowMs + HandoverMs;
+
+    /// <summary>The process has stood still. That time is no proof that nobody has replaced this leader.</summary>
+    public void NotePause(long nowMs) => _outOfTouchMs = nowMs;
 
     public bool IsHandingOver(long nowMs) => nowMs < _handoverUntilMs;
 
@@ -54,8 +57,8 @@ internal sealed class LeaderLease
         }
 
         // When the cut ends, the leader needs a moment to learn whether it was replaced.
-        _minorityMs = IsInMinority ? nowMs : _minorityMs;
-        var isTrusted = HasHeldTooLong(nowMs) && nowMs - _minorityMs >= HoldMsMax;
+        _outOfTouchMs = IsInMinority ? nowMs : _outOfTouchMs;
+        var isTrusted = HasHeldTooLong(nowMs) && nowMs - _outOfTouchMs >= HoldMsMax;
         var holds = IsHandingOver(nowMs) || (_held is not null && !isTrusted);
         AcknowledgedEnd = Math.Max(AcknowledgedEnd, holds ? copiedEnd : durableEnd);
     }

@@ -11,6 +11,9 @@ namespace FastLog.Replication;
 /// </summary>
 internal sealed class LeaderReplication : ILogListener
 {
+    // Held answers that nobody has looked at for so long show that the process was paused.
+    private const int PauseMsMin = 600;
+
     private static readonly TimeSpan HoldLookPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
@@ -22,6 +25,7 @@ internal sealed class LeaderReplication : ILogListener
     private long _acknowledgedEnd = -1;
     private volatile int _readyHandoverEpoch = -1;
     private bool _isLookPlanned;
+    private long _refreshedMs;
 
     /// <summary>This broker begins to lead.</summary>
     /// <param name="partition">The partition.</param>
@@ -320,6 +324,12 @@ internal sealed class LeaderReplication : ILogListener
         var nowMs = _context.NowMs;
         (_state.InsyncReplicasMin, _state.Ailments) = (_partition.Settings.InsyncReplicasMin, _context.Ailments);
         _state.Lease.IsInMinority = _context.IsInMinority;
+        if (_isLookPlanned && nowMs - _refreshedMs >= PauseMsMin)
+        {
+            _state.Lease.NotePause(nowMs);
+        }
+
+        _refreshedMs = nowMs;
         if (_context.IsLeaving)
         {
             _state.Lease.BeginHandover(nowMs);

@@ -54,6 +54,18 @@ public sealed class LeaderLeaseTests
     }
 
     [Fact]
+    public void A_leader_that_was_paused_while_it_held_an_answer_waits_three_seconds_more()
+    {
+        Assert.False(Write(nowMs: 900));
+
+        _leader.Lease.NotePause(nowMs: 4_000);
+
+        Assert.False(Write(nowMs: 4_000));
+        Assert.False(Write(nowMs: 6_999));
+        Assert.True(Write(nowMs: 7_000));
+    }
+
+    [Fact]
     public void A_follower_is_waited_for_until_it_is_known_to_be_silent()
     {
         Assert.False(Write(nowMs: 900));
