@@ -13,8 +13,12 @@ public sealed class HungDeviceTests : IAsyncLifetime
     private readonly RecordingLogger _log = new();
     private readonly TestNode _test;
 
-    public HungDeviceTests() =>
-        _test = new(_files, "/a", "/b") { Properties = ["log.flush.journal.dir=/journal"], Loggers = _log };
+    // The clock jumps past the period of the probes. The default session would end in that jump, and fence the broker.
+    public HungDeviceTests() => _test = new(_files, "/a", "/b")
+    {
+        Properties = ["log.flush.journal.dir=/journal", "broker.session.timeout.ms=60000"],
+        Loggers = _log,
+    };
 
     private HealthReport Report => HealthReport.Of(NodeFacts.Read(_test.Node));
 
