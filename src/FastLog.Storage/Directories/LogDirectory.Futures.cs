@@ -56,6 +56,7 @@ public sealed partial class LogDirectory
 
         // A start that finds the copy's folder without the log's takes the log for lost.
         var source = (LogDirectory)log.Set.Home;
+        log.Set.Store.BeforeLock();
         source.Guarded(source.SyncRootIfDirty);
         try
         {
@@ -90,6 +91,8 @@ public sealed partial class LogDirectory
         {
             // Whatever it is by now, this much is committed.
             Checkpoints.HighWatermarks.Set(partition, source.CheckpointedHighWatermark(partition));
+            // From here the move waits for its source, so health must not blame this disk.
+            log.Set.Store.BeforeLock();
             // A move takes these locks of its source only, so two opposite moves do not wait for each other.
             lock (source.LockOf(partition))
             {

@@ -133,6 +133,25 @@ public sealed class HungHostingTests
     }
 
     [Fact]
+    public async Task A_move_behind_a_hanging_checkpoint_of_its_source_does_not_age_its_destination()
+    {
+        var stuck = await StartWithRecord();
+        var (source, destination) = (_test.Node.LogDirectories[1], _test.Node.LogDirectories[2]);
+        using (var hung = new HungPath(_files, "/b/replication-offset-checkpoint"))
+        {
+            _ = source.Disk.RunAsync(DiskClass.Maintenance, () => source.CheckpointHighWatermarks([]));
+            await hung.Reached;
+            await _test.Node.MoveReplicaAsync(stuck.Log.Partition, destination);
+
+            await Wait.UntilAsync(() => source.Disk.Progress.Oldest.Age > 2 * DiskExecutor.HangingTime);
+            Assert.False(destination.Disk.StandsStill());
+        }
+
+        await Wait.UntilAsync(() => stuck.Disk == destination.Disk);
+        await _test.Stop();
+    }
+
+    [Fact]
     public async Task A_topic_that_is_made_again_while_its_copy_takes_its_place_has_nothing_of_it()
     {
         var before = await StartWithRecord();
