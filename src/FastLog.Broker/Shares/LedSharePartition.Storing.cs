@@ -138,8 +138,18 @@ internal sealed partial class LedSharePartition
 
             if (error != ErrorCode.None && Failure == ErrorCode.None)
             {
-                await _context.PauseAsync(RetryPauseMs).ConfigureAwait(false);
+                await PauseBeforeRetryAsync().ConfigureAwait(false);
             }
+        }
+    }
+
+    // While the broker stops, every pause and every wait ends at once, so retries would spin and hold up the stop.
+    private async Task PauseBeforeRetryAsync()
+    {
+        await _context.PauseAsync(RetryPauseMs).ConfigureAwait(false);
+        if (_context.Stopping.IsCancellationRequested)
+        {
+            Close(ErrorCode.NotLeaderOrFollower);
         }
     }
 
@@ -231,7 +241,7 @@ internal sealed partial class LedSharePartition
 
             if (doneCount == 0)
             {
-                await _context.PauseAsync(RetryPauseMs).ConfigureAwait(false);
+                await PauseBeforeRetryAsync().ConfigureAwait(false);
             }
         }
     }

@@ -7,6 +7,34 @@ namespace FastLog.Broker.Tests.Shares;
 public sealed class ColdShareFetchTests : QueueTests
 {
     [Fact]
+    public async Task A_broker_stops_although_a_write_of_share_state_waits_for_the_disk()
+    {
+        Produce("a", "b");
+        var worker = NewWorker();
+        Assert.Equal("a1 b1", worker.Fetch());
+        TaskCompletionSource asked = new(), recovered = new();
+        Disk.Fault = (_, path) =>
+        {
+            if (path.Contains("__share_group_state", StringComparison.Ordinal))
+            {
+                asked.TrySetResult();
+                recovered.Task.Wait();
+            }
+
+            return 0;
+        };
+        var said = Task.Run(() => worker.TrySay(1, Worker.Accept));
+        Wait.Until(() => asked.Task.IsCompleted);
+
+        var restarted = Task.Run(() => RestartAsync());
+        await Task.WhenAny(said);
+        recovered.SetResult();
+
+        await Wait.UntilAsync(() => restarted.IsCompleted);
+        await restarted;
+    }
+
+    [Fact]
     public void Workers_are_answered_and_acknowledge_while_a_read_hangs()
     {
         Produce("a");
