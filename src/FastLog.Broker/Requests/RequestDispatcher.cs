@@ -83,7 +83,7 @@ public sealed class RequestDispatcher : IRequestProcessor
     }
 
     /// <inheritdoc/>
-    public void OnPassCompleted(Connection connection) => ((ConnectionState)connection.State!).Rounds.Start();
+    void IRequestProcessor.OnPassCompleted(Connection connection) => ((ConnectionState)connection.State!).Rounds.Start();
 
     /// <inheritdoc/>
     public void OnDisconnected(Connection connection) =>
