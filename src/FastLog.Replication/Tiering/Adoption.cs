@@ -44,8 +44,9 @@ internal sealed class Adoption(LedFolder led, RemoteLog remote, StoredPartition 
             led.Store, Math.Max(_start, remote.EndOffset), name => name.FirstOffset >= firstMin, led.End)
             .ConfigureAwait(false);
 
-        // The disk has let go only of what was uploaded.
-        var found = (IsMetadataOld && chain.Log.EndOffset > remote.EndOffset ? chain.Through(_localStart) : chain).Log;
+        // The disk has let go only of what was uploaded or deleted. Its epochs may be the only sign of old metadata.
+        var isOld = IsMetadataOld || led.Partition.Replica.IsEpochOutdated;
+        var found = (isOld && chain.Log.EndOffset > remote.EndOffset ? chain.Through(_localStart) : chain).Log;
         var (segments, isInConflict) = await ChooseAsync(found).ConfigureAwait(false);
         var end = segments is [.., var last] ? last.EndOffset : remote.EndOffset;
         var start = isInConflict ? await SetAsideAsync(end).ConfigureAwait(false) : _start;
