@@ -182,10 +182,26 @@ internal sealed class ProduceOperation(
 
         if (_isLedElsewhere)
         {
+            WithdrawLoneAcks();
             SendElsewhere();
         }
 
         _context.RespondOrClose(_response);
+    }
+
+    // The answer may have waited for seconds with a partition that was then refused. The others were acknowledged by
+    // this disk alone, and a leader that nobody follows any more is about to lose them.
+    private void WithdrawLoneAcks()
+    {
+        foreach (var wait in _waits.Take(_waitCount))
+        {
+            if (wait.Error == ErrorCode.None
+                && wait.Partition.HighWatermark <= wait.Entry.BaseOffset
+                && wait.Partition.MayBeOutOfDate(wasOutOfTouch: true))
+            {
+                Fail(wait.Entry, ErrorCode.NotLeaderOrFollower);
+            }
+        }
     }
 
     private void SendElsewhere()
