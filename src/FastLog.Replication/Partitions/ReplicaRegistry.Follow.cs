@@ -165,7 +165,7 @@ public sealed partial class ReplicaRegistry
 
         var config = LogConfigs.From(settings, isTiered: topic.Remote is not null, hasStore: Tiering is not null);
         var isReconfigured = before?.Overrides != topic.Overrides || before.Remote?.Folder != topic.Remote?.Folder;
-        TopicImage? followed = replicas.Newest.Topic;
+        var followed = replicas.Newest.Topic;
         replicas.Newest = (topic, settings, config);
         for (var index = 0; index < topic.PartitionsCount; index++)
         {

@@ -11,7 +11,8 @@ internal static class SegmentAge
     {
         if (IsBlank(segment))
         {
-            segment = set.Segments.FirstOrDefault(one => one.BaseOffset > segment.BaseOffset && !IsBlank(one)) ?? segment;
+            segment = set.Segments.FirstOrDefault(one => one.BaseOffset > segment.BaseOffset && !IsBlank(one))
+                ?? segment;
         }
 
         var wasReady = segment.IsReady;

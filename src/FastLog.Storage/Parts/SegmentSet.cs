@@ -53,7 +53,8 @@ internal sealed class SegmentSet : ISegmentsOwner
     public LogConfig Config => Volatile.Read(ref _config);
 
     /// <summary>The segments from the oldest to the active one. Callers get the list of one moment.</summary>
-    public ImmutableArray<LogSegment> Segments => ImmutableCollectionsMarshal.AsImmutableArray(Volatile.Read(ref _array));
+    public ImmutableArray<LogSegment> Segments =>
+        ImmutableCollectionsMarshal.AsImmutableArray(Volatile.Read(ref _array));
 
     public string DirectoryPath => _store.Directory;
 

@@ -19,7 +19,8 @@ public sealed class CheckedBytes : IDisposable
     private int _position;
     private int _length;
 
-    internal CheckedBytes(ISegmentsOwner owner, ImmutableArray<LogSegment> segments) => (_owner, _segments) = (owner, segments);
+    internal CheckedBytes(ISegmentsOwner owner, ImmutableArray<LogSegment> segments) =>
+        (_owner, _segments) = (owner, segments);
 
     /// <summary>The bytes of a later read of the same log; empty unless all of them are here.</summary>
     public ReadOnlyMemory<byte> Of(in ReadResult read) =>

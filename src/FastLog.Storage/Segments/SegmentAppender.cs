@@ -74,7 +74,11 @@ internal sealed class SegmentAppender(LogSegment segment, GatheringFile file)
 
     /// <summary>Like <see cref="Write"/>, but to memory; false when there is no room for that.</summary>
     public bool TryGather(
-        ReadOnlySpan<byte> head, in ReadOnlySequence<byte> payload, TailCache cache, Readers readers, long segmentBytes) =>
+        ReadOnlySpan<byte> head,
+        in ReadOnlySequence<byte> payload,
+        TailCache cache,
+        Readers readers,
+        long segmentBytes) =>
         file.TryGather(Tail.SizeInBytes, head, payload, cache, readers, segmentBytes);
 
     /// <summary>Writes the index entries that appends have left in memory, if they are many.</summary>

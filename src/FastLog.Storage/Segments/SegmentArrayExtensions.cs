@@ -6,7 +6,8 @@ namespace FastLog.Storage;
 internal static class SegmentArrayExtensions
 {
     /// <summary>The last segment whose base is at or below the offset; the first one for offsets below all.</summary>
-    public static LogSegment Floor(this ImmutableArray<LogSegment> segments, long offset) => segments[segments.FloorIndex(offset)];
+    public static LogSegment Floor(this ImmutableArray<LogSegment> segments, long offset) =>
+        segments[segments.FloorIndex(offset)];
 
     public static int FloorIndex(this ImmutableArray<LogSegment> segments, long offset)
     {
