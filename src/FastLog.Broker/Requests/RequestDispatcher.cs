@@ -83,7 +83,8 @@ public sealed class RequestDispatcher : IRequestProcessor
     }
 
     /// <inheritdoc/>
-    void IRequestProcessor.OnPassCompleted(Connection connection) => ((ConnectionState)connection.State!).Rounds.Start();
+    void IRequestProcessor.OnPassCompleted(Connection connection) =>
+        ((ConnectionState)connection.State!).Rounds.Start();
 
     /// <inheritdoc/>
     public void OnDisconnected(Connection connection) =>

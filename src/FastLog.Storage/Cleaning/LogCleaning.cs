@@ -138,7 +138,8 @@ internal sealed class LogCleaning : IDisposable
     }
 
     /// <summary>Notes the newest offset of every key from the first dirty offset on, until the map is full.</summary>
-    private bool TryMapKeys(PartitionLog log, ImmutableArray<LogSegment> segments, in CleanableRange range, SegmentBatchReader reader)
+    private bool TryMapKeys(
+        PartitionLog log, ImmutableArray<LogSegment> segments, in CleanableRange range, SegmentBatchReader reader)
     {
         // No two records have one offset, so there are not more keys than offsets.
         _keys.Reset(

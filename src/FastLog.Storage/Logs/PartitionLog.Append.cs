@@ -111,7 +111,11 @@ public sealed partial class PartitionLog
 
     /// <returns>Null when the batches need the disk and may use only memory.</returns>
     private AppendResult? TryAppend(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch, Reach reach)
+        in ReadOnlySequence<byte> records,
+        in BatchAdmission admission,
+        AppendOrigin origin,
+        int leaderEpoch,
+        Reach reach)
     {
         if (admission.Error != AppendError.None)
             return admission.ToRefusal();
@@ -134,7 +138,11 @@ public sealed partial class PartitionLog
     // For a compression.type that differs from the producer's.
     // Packed before the log's lock is taken: several producers of one partition pack side by side.
     private AppendResult? AppendReencoded(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, BatchReencoding reencoding, int leaderEpoch, Reach reach)
+        in ReadOnlySequence<byte> records,
+        in BatchAdmission admission,
+        BatchReencoding reencoding,
+        int leaderEpoch,
+        Reach reach)
     {
         LogConfig config = Config;
         BatchReencoder reencoder = _reencoder ??= new BatchReencoder();
@@ -173,7 +181,11 @@ public sealed partial class PartitionLog
     }
 
     private Outcome AppendAtDisk(
-        in ReadOnlySequence<byte> records, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch, bool mayUseReserve)
+        in ReadOnlySequence<byte> records,
+        in BatchAdmission admission,
+        AppendOrigin origin,
+        int leaderEpoch,
+        bool mayUseReserve)
     {
         try
         {
@@ -217,7 +229,8 @@ public sealed partial class PartitionLog
         using (Set.InMemory())
         {
             _judgedElectionsCount = _electionsCount;
-            // An epoch in which this broker led and wrote nothing must not claim a gap that compaction left at the leader.
+            // An epoch in which this broker led and wrote nothing must not claim a gap that compaction
+            // left at the leader.
             if (origin == AppendOrigin.Replication && admission.First.BaseOffset > LogEndOffset)
                 Set.Epochs.TruncateFromEnd(LogEndOffset);
             if (origin != AppendOrigin.Replication && leaderEpoch < _fencedBelowEpoch)
@@ -261,7 +274,8 @@ public sealed partial class PartitionLog
             bool mayOpen = check == SequenceCheck.Accepted && header.IsTransactional && !header.IsControl;
             if (mayOpen && admission.Guard is { } guard)
                 check = Producers.Table.CheckTransaction(header, guard);
-            isNewest = check == SequenceCheck.Duplicate && duplicate == Producers.Table.Find(header.ProducerId)!.Batches.Newest;
+            isNewest = check == SequenceCheck.Duplicate
+                && duplicate == Producers.Table.Find(header.ProducerId)!.Batches.Newest;
         }
 
         switch (check)
@@ -306,7 +320,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>The way of a produce request: a patched copy of the header and the payload where it lies, in one write.</summary>
-    private Outcome? AppendOne(in ReadOnlySequence<byte> batch, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
+    private Outcome? AppendOne(
+        in ReadOnlySequence<byte> batch, in BatchAdmission admission, AppendOrigin origin, int leaderEpoch)
     {
         LogConfig config = Config;
         long? stampMs = StampOf(origin, admission, config);
@@ -324,7 +339,8 @@ public sealed partial class PartitionLog
         bool isHeader = RecordBatchHeader.TryRead(patched, out RecordBatchHeader header);
         Invariant.Check(isHeader && header.BaseOffset == baseOffset, "a patched header reads as it was written");
 
-        Outcome? outcome = TryWrite(patched, payload, header, header.LastOffset, header.MaxTimestamp, admission.HasAbort);
+        Outcome? outcome = TryWrite(
+            patched, payload, header, header.LastOffset, header.MaxTimestamp, admission.HasAbort);
         return config.MessageTimestampType == TimestampType.LogAppendTime && outcome is { } written
             ? written with { Result = written.Result with { LogAppendTimeMs = stampMs ?? -1 } }
             : outcome;
@@ -348,7 +364,8 @@ public sealed partial class PartitionLog
                 rest = rest[(int)header.TotalSizeInBytes..];
             }
             RecordBatchHeader.TryRead(bytes, out RecordBatchHeader first);
-            return TryWrite(default, new(copy, 0, bytes.Length), first, next - 1, admission.MaxTimestampMs, admission.HasAbort);
+            return TryWrite(
+                default, new(copy, 0, bytes.Length), first, next - 1, admission.MaxTimestampMs, admission.HasAbort);
         }
         finally
         {
@@ -360,8 +377,10 @@ public sealed partial class PartitionLog
     {
         _hasCopied = true;
         if (admission.First.BaseOffset < LogEndOffset)
-            return Refused(AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");
-        return TryWrite(default, records, admission.First, admission.LastOffset, admission.MaxTimestampMs, admission.HasAbort);
+            return Refused(
+                AppendError.UnexpectedOffset, "Replicated batches must start at or beyond the log end offset.");
+        return TryWrite(
+            default, records, admission.First, admission.LastOffset, admission.MaxTimestampMs, admission.HasAbort);
     }
 
     private void AnnounceAppend(ILogEvents? listener, long logEndOffset, bool becameDurable)
@@ -374,7 +393,8 @@ public sealed partial class PartitionLog
             listener.OnDurableEndAdvanced(logEndOffset);
     }
 
-    private static Outcome Unusable => Refused(AppendError.StorageError, "The log is closed or its directory is offline.");
+    private static Outcome Unusable =>
+        Refused(AppendError.StorageError, "The log is closed or its directory is offline.");
 
     private static Outcome Refused(AppendError error, string message) => new(AppendResult.Failed(error, message));
 

@@ -182,7 +182,12 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
     }
 
     private ReadStatus TryRead(
-        ImmutableArray<LogSegment> segments, long offset, int maxBytes, long limit, bool atLeastOneBatch, out ReadResult result,
+        ImmutableArray<LogSegment> segments,
+        long offset,
+        int maxBytes,
+        long limit,
+        bool atLeastOneBatch,
+        out ReadResult result,
         CheckedBytes? kept = null)
     {
         result = ReadResult.Empty(ReadStatus.Ok, offset);
