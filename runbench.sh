@@ -9,7 +9,8 @@
 #   ./runbench.sh --versus --peer kafka=HOST:PORT,pid=N --peer-cluster kafka=HOST:PORT,pid=N,pid=N,pid=N
 #   ./runbench.sh --versus --peer-nats --peer-redis --peer-rabbitmq
 #   ./runbench.sh --stand memory|delays|xfs|ext4 --versus ...    as root, on another file system: bench/stand/enter.sh
-#   ./runbench.sh --stand volume:MB_S:IOPS --versus ...    as root, with one capped volume for each node
+#   ./runbench.sh --stand volume:MB_S:IOPS[:LATENCY_MS] --versus ...    as root, with one capped volume for each node
+#   ./runbench.sh --stand volume:MB_S:IOPS:LATENCY_MS --paced ...       latency at fixed shares of that cap
 #   ./runbench.sh --versus --earlier FASTLOG ...     in turns with another build of the executable
 #   ./runbench.sh --versus --publish NAME ...        warms each side until its code is compiled, runs for 60 s, and
 #                                                    keeps a report in perf-reports/versus-NAME; versus.svg shows all
@@ -44,7 +45,7 @@ if [ "${1:-}" = --stand ]; then
 fi
 
 command=suite
-if [ "${1:-}" = --tiered ] || [ "${1:-}" = --effects ]; then
+if [ "${1:-}" = --tiered ] || [ "${1:-}" = --effects ] || [ "${1:-}" = --paced ]; then
   command=${1#--}
   shift
 fi

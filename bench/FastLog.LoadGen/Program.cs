@@ -4,15 +4,17 @@ using FastLog.Load.Commands;
 using FastLog.LoadGen;
 using FastLog.LoadGen.Clients;
 using FastLog.LoadGen.Growth;
+using FastLog.LoadGen.Paced;
 using FastLog.LoadGen.Queues;
 using FastLog.LoadGen.Storage;
 using FastLog.LoadGen.Suite;
+using FastLog.LoadGen.Volumes;
 using FastLog.Storage;
 
 var root = new RootCommand("Benchmark a broker that speaks the Kafka protocol.")
 {
     SuiteCommand.Create(), FiguresCommands.Tiered(), FiguresCommands.Effects(), GrowthCommand.Create(),
-    StorageCommand.Create(),
+    StorageCommand.Create(), PacedCommand.Create(), VolumeCommand.Create(),
 };
 foreach (Command load in LoadCommands.All().Append(PeerQueues.Create()).Append(ClientsCommand.Create()))
 {

@@ -5,21 +5,22 @@
 #   bench/stand/enter.sh delays COMMAND...    the same, with 1 ms added to each sync and each round trip; needs cc
 #   bench/stand/enter.sh xfs COMMAND...       XFS in a file
 #   bench/stand/enter.sh ext4 COMMAND...      ext4 with its journal in a file
-#   bench/stand/enter.sh volume:MB_S:IOPS COMMAND...
-#       three volumes on artifacts/stand/1 to 3, each with these caps on its writes: see volumes.sh
+#   bench/stand/enter.sh volume:MB_S:IOPS[:LATENCY_MS] COMMAND...
+#       three volumes on artifacts/stand/1 to 3, each with these caps: see volumes.sh
 #
 # ./runbench.sh --stand KIND calls this. A peer must run inside too: enter with bash, and start both from there.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 stand=$here/../../artifacts/stand
 
-if [ $# -lt 2 ] || ! [[ $1 =~ ^(memory|delays|xfs|ext4|volume:([1-9][0-9]{0,5}):([1-9][0-9]{0,8}))$ ]]; then
-  echo "usage: $0 memory|delays|xfs|ext4|volume:MB_S:IOPS COMMAND..." >&2 && exit 2
+volume='volume:[1-9][0-9]{0,5}:[1-9][0-9]{0,8}(:[0-9]{1,4}(\.[0-9]{1,3})?)?'
+if [ $# -lt 2 ] || ! [[ $1 =~ ^(memory|delays|xfs|ext4|$volume)$ ]]; then
+  echo "usage: $0 memory|delays|xfs|ext4|volume:MB_S:IOPS[:LATENCY_MS] COMMAND..." >&2 && exit 2
 fi
 
 # Caps would outlive the namespaces, so they are set and undone outside.
 with_volumes=()
-[ -z "${BASH_REMATCH[2]}" ] || with_volumes=("$here/volumes.sh" "${BASH_REMATCH[2]}" "${BASH_REMATCH[3]}")
+[[ $1 != volume:* ]] || with_volumes=("$here/volumes.sh" "${1#volume:}")
 
 # When the first process of the namespaces ends, the kernel takes all others and the mount away.
 [ $$ -eq 1 ] || exec "${with_volumes[@]}" unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"

@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
 # Runs a command with three capped block devices, whose paths it finds in STAND_VOLUMES. Needs root and xfsprogs.
 #
-#   bench/stand/volumes.sh MB_S IOPS COMMAND...
+#   bench/stand/volumes.sh MB_S:IOPS[:LATENCY_MS] COMMAND...
 #
-# Each device is a model of a cloud volume: XFS on a loop device in memory, whose writes are capped in bytes and in
-# requests a second. It has no write cache, takes at most 256 KiB in one write, and adds no latency. Reads are free.
+# Each device is a model of a cloud volume: XFS on a loop device in memory, capped in bytes and in requests a second.
+# It has no write cache, and takes at most 256 KiB in one request. With a latency, the load generator serves it through
+# FUSE, and reads count too; STAND_LOADGEN may name another build of it. Without one, a cgroup caps only the writes.
 # The caps name only these devices, and every change is undone at the end. After a SIGKILL the devices stay attached,
-# so that no other program gets one with its cap.
+# so that no other program gets one with its cap; losetup --detach frees one and ends its server.
 #
-# bench/stand/enter.sh volume:MB_S:IOPS calls this.
+# bench/stand/enter.sh calls this.
 set -euo pipefail
-bytes_per_second=$(($1 * 1000000))
-writes_per_second=$2
-export STAND_CAPS="$1 MB/s and $2 IOPS" # Reports quote this.
-shift 2
+IFS=: read -r megabytes requests_per_second latency_ms <<<"$1"
+shift
+bytes_per_second=$((megabytes * 1000000))
+export STAND_MB_S=$megabytes
+export STAND_CAPS="$megabytes MB/s and $requests_per_second IOPS${latency_ms:+, $latency_ms ms}" # Reports quote this.
+loadgen=${STAND_LOADGEN:-$(dirname "$0")/../../artifacts/bench/loadgen/FastLog.LoadGen}
 cgroups=/sys/fs/cgroup
 
 undo_steps=()
@@ -42,7 +45,7 @@ cap_in_v1() {
   for group in "$cgroups/blkio" "$cgroups/blkio$own"; do
     if [ -d "$group" ]; then
       put_for_now "$group/blkio.throttle.write_bps_device" "$1 $bytes_per_second" "$1 0"
-      put_for_now "$group/blkio.throttle.write_iops_device" "$1 $writes_per_second" "$1 0"
+      put_for_now "$group/blkio.throttle.write_iops_device" "$1 $requests_per_second" "$1 0"
     fi
   done
 }
@@ -68,14 +71,27 @@ remove_v2_group() {
   rmdir "$v2_group"
 }
 
-cap_in_v2() { put "$v2_group/io.max" "$1 wbps=$bytes_per_second wiops=$writes_per_second"; }
+cap_in_v2() { put "$v2_group/io.max" "$1 wbps=$bytes_per_second wiops=$requests_per_second"; }
+
+# The server must outlive the file system on its device. So it has a session of its own, which Ctrl-C does not reach,
+# and ends by itself when the device is detached.
+cover_with_model() {
+  local microseconds
+  microseconds=$(awk "BEGIN { print int($latency_ms * 1000 + 0.5) }")
+  if ! read -r < <(exec setsid "$loadgen" volume "$1" "$megabytes" "$requests_per_second" "$microseconds"); then
+    echo "$0: a volume with a latency needs /dev/fuse and $loadgen, which ./runbench.sh --list builds" >&2
+    exit 1
+  fi
+}
 
 add_volume() {
   local device block
   truncate --size 40G "$1"
   mkfs.xfs -q "$1"
-  device=$(losetup --find --show "$1")
+  [ -z "$latency_ms" ] || cover_with_model "$1"
+  device=$(losetup --find --show ${latency_ms:+--direct-io=on} "$1")
   at_end losetup --detach "$device"
+  [ -z "$latency_ms" ] || umount --lazy "$1"
   rm "$1"
   block=/sys/block/${device#/dev/}
   put_for_now "$block/queue/write_cache" "write through"
@@ -89,7 +105,7 @@ add_volume() {
     put "$block/bdi/max_bytes" $((4 * bytes_per_second))
   fi
 
-  "$cap" "$(cat "$block/dev")"
+  [ -z "$cap" ] || "$cap" "$(cat "$block/dev")"
   STAND_VOLUMES+="$device "
 }
 
@@ -101,7 +117,9 @@ stop_command() {
 }
 
 v2_group=
-if [ -e "$cgroups/blkio/blkio.throttle.write_bps_device" ]; then
+if [ -n "$latency_ms" ]; then
+  cap=
+elif [ -e "$cgroups/blkio/blkio.throttle.write_bps_device" ]; then
   cap=cap_in_v1
 elif grep -qsw io "$cgroups/cgroup.controllers"; then
   cap=cap_in_v2

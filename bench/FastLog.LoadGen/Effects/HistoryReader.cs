@@ -1,17 +1,13 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
-using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.LoadGen.Effects;
 
 /// <summary>Reads <see cref="Stand.History"/> round and round, and takes it out of the page cache before each round.
 /// It looks only at the headers of batches, so that its own CPU time disturbs little.</summary>
-internal sealed partial class HistoryReader(Stand stand)
+internal sealed class HistoryReader(Stand stand)
 {
-    private const int NotNeeded = 4;
-
     private long _offset;
 
     /// <summary>Goes on where it has stopped, until some other work ends. Returns the bytes it read a second.</summary>
@@ -23,7 +19,7 @@ internal sealed partial class HistoryReader(Stand stand)
         {
             if (_offset == 0)
             {
-                Uncache();
+                PageCache.Drop(stand.LogFolder, Stand.History);
             }
 
             bytesCount += await stand.FetchAsync(connection, Stand.History, _offset, Pass);
@@ -37,9 +33,6 @@ internal sealed partial class HistoryReader(Stand stand)
         return bytesCount / clock.Elapsed.TotalSeconds;
     }
 
-    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
-    private static partial int Advise(SafeFileHandle file, long position, long length, int advice);
-
     private int Pass(FetchResponse.PartitionData partition)
     {
         var batches = partition.Records.Bytes;
@@ -50,14 +43,5 @@ internal sealed partial class HistoryReader(Stand stand)
         }
 
         return partition.Records.SizeInBytes;
-    }
-
-    private void Uncache()
-    {
-        foreach (var path in Directory.EnumerateFiles(Path.Combine(stand.LogFolder, $"{Stand.History}-0"), "*.log"))
-        {
-            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
-            _ = Advise(file, 0, 0, NotNeeded);
-        }
     }
 }

@@ -68,14 +68,14 @@ internal static class SuiteCommand
         DefaultValueFactory = _ => "artifacts/bench",
     };
 
-    private static readonly Option<string[]> NodeDirectories = new("--node-dir")
+    public static readonly Option<string[]> NodeDirectories = new("--node-dir")
     {
         Description = "Like --data-dir, for the second node of a cluster, on a disk of its own; repeat it for the "
             + "third.",
         HelpName = "FOLDER",
     };
 
-    private static readonly Option<string?> Earlier = new("--earlier")
+    public static readonly Option<string?> Earlier = new("--earlier")
     {
         Description = "The executable of another build. It is started with the same settings on the same disks, and "
             + "the loads run against both in turns.",
@@ -88,7 +88,7 @@ internal static class SuiteCommand
             + "0.15 with --quick.",
     };
 
-    private static readonly Option<string[]> Peers = new("--peer")
+    public static readonly Option<string[]> Peers = new("--peer")
     {
         Description = "Another broker that speaks the Kafka protocol; may be repeated. The same loads run against it, "
             + "alternating with FastLog, and ratios are printed. With a pid, its resource use is read from /proc. It "
@@ -96,9 +96,9 @@ internal static class SuiteCommand
         HelpName = "NAME=HOST:PORT[,pid=N]...",
     };
 
-    private static readonly Option<string[]> PeerClusters = new("--peer-cluster")
+    public static readonly Option<string[]> PeerClusters = new("--peer-cluster")
     {
-        Description = "Like --peer, for a cluster of three, with --versus or --cluster; may be repeated.",
+        Description = "Like --peer, for a cluster of three, with --versus, --cluster or --paced; may be repeated.",
         HelpName = "NAME=HOST:PORT[,pid=N]...",
     };
 

@@ -31,6 +31,9 @@ internal static class Surroundings
     /// <summary>What <c>bench/stand/volumes.sh</c> says of its volumes; null outside of it.</summary>
     public static string? VolumeCaps() => Environment.GetEnvironmentVariable("STAND_CAPS");
 
+    public static int? VolumeMegabytesPerSecond() =>
+        int.TryParse(Environment.GetEnvironmentVariable("STAND_MB_S"), out var cap) ? cap : null;
+
     public static string LoadAverage() => string.Join(' ', File.ReadAllText("/proc/loadavg").Split(' ').Take(3));
 
     private static async Task<string?> TryRunAsync(
