@@ -172,12 +172,22 @@ internal sealed class ProduceOperation(
             Release();
         }
 
+        var wasHeldInVain = false;
         for (var i = 0; i < _waitCount; i++)
         {
             if (_waits[i].Error != ErrorCode.None)
             {
+                wasHeldInVain |= WasHeldInVain(_waits[i]);
                 Fail(_waits[i].Entry, _waits[i].Error);
             }
+        }
+
+        // The answers behind this one may have lone acknowledgements too, and can no longer be changed.
+        if (wasHeldInVain && _context.Connection.Queue.HasReadyBehind(_context.Response))
+        {
+            _context.Response.CloseConnection(
+                "this broker may have been replaced as leader while answers waited, so the client must send again");
+            return;
         }
 
         if (_isLedElsewhere)
@@ -188,6 +198,12 @@ internal sealed class ProduceOperation(
 
         _context.RespondOrClose(_response);
     }
+
+    // The records were appended with acks=1, and then refused by a leader that has lost its followers.
+    private bool WasHeldInVain(PartitionWait wait) => _acks != AcksAll
+        && wait.Entry.ErrorCode == ErrorCode.None
+        && LeaderHints.Helps(wait.Error)
+        && wait.Partition.MayBeOutOfDate(wasOutOfTouch: true);
 
     // The answer may have waited for seconds with a partition that was then refused. The others were acknowledged by
     // this disk alone, and a leader that nobody follows any more is about to lose them.

@@ -372,6 +372,21 @@ internal sealed partial class ResponseQueue(Connection connection, RequestBytesB
         }
     }
 
+    /// <summary>Whether a response that is already written waits behind a pending one.</summary>
+    public bool HasReadyBehind(PendingResponse pending)
+    {
+        lock (_gate)
+        {
+            var next = _closed ? null : pending.Next;
+            while (next is { State: not ResponseState.Ready })
+            {
+                next = next.Next;
+            }
+
+            return next is not null;
+        }
+    }
+
     /// <summary>Lets the read loop ask again, if it waits.</summary>
     public void WakeReader()
     {

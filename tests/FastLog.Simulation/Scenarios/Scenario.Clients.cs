@@ -28,6 +28,10 @@ internal sealed partial class Scenario
         return response.Result ?? throw World.Fail($"broker {brokerId} does not answer {request.ApiKey}");
     }
 
+    /// <summary>Sends a request while the script goes on. The task ends with null if no response comes.</summary>
+    public Task<TResponse?> SendAsync<TResponse>(int brokerId, IRequest<TResponse> request)
+        where TResponse : class, IResponse, new() => _client.SendAsync(brokerId, request, PatienceMs);
+
     /// <summary>Writes records to the first partition's leader, one in each batch. It must accept them all.</summary>
     public void Write(int count, short acks = -1)
     {
