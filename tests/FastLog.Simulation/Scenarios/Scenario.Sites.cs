@@ -1,5 +1,6 @@
 using FastLog.Simulation.Brokers;
 using FastLog.Simulation.Mistakes;
+using FastLog.Simulation.Tiering;
 
 namespace FastLog.Simulation.Scenarios;
 
@@ -20,5 +21,26 @@ internal sealed partial class Scenario
         var site = new Scenario(this, plan with { Site = Cluster.Plan.Site + 1 });
         Cluster.Remote = site.Cluster;
         return site;
+    }
+
+    /// <summary>Kills this tiered cluster. Its successor has the same store and brokers' disks, and controllers from
+    /// an older copy. Its nodes do not run yet.</summary>
+    public Scenario ReplaceControllers(ClusterCopy backup)
+    {
+        foreach (var node in Cluster.Nodes)
+        {
+            node.IsKeptDown = true;
+            node.Kill();
+        }
+
+        Wait(TieringPlan.LateMsMax);
+        var next = new Scenario(this, Cluster.Plan);
+        next.Cluster.Remote = null;
+        backup.PutMetadataInto(next.Cluster);
+        new ClusterCopy(Cluster).PutDisksInto(next.Cluster);
+        next.Cluster.OnCommitted(backup.Image);
+        next.Cluster.Tiers = new TierWatch(World, next.Cluster, Store);
+        next.Cluster.Tiers.Succeed(Cluster.Tiers!);
+        return next;
     }
 }

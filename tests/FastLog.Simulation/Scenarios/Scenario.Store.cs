@@ -56,6 +56,13 @@ internal sealed partial class Scenario
     /// <summary>Deletes the records below an offset, and waits until the store has the mark of that start.</summary>
     public void DeleteUploadedRecords(long endOffset)
     {
+        DeleteRecords(endOffset);
+        Await(() => Store.Find(Objects.OfStart(endOffset)) is not null);
+    }
+
+    /// <summary>The same without waiting for the store.</summary>
+    public void DeleteRecords(long endOffset)
+    {
         var request = new DeleteRecordsRequest { TimeoutMs = PatienceMs };
         var topic = request.Topics.Add();
         topic.Name = BrokerCluster.Topic;
@@ -63,7 +70,6 @@ internal sealed partial class Scenario
         Cluster.Tiers!.LedgerOf(0).AllowStart(endOffset);
         var error = Ask(Partition.Leader, request).Topics[0].Partitions[0].ErrorCode;
         Expect(error == ErrorCode.None, $"a deletion, not {error}");
-        Await(() => Store.Find(Objects.OfStart(endOffset)) is not null);
     }
 
     /// <summary>The store comes to hold every record and no other object, and no broker reports a problem with it.
