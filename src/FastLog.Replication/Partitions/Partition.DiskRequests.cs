@@ -13,6 +13,9 @@ public sealed partial class Partition
     /// <returns>Always true, since no count of downloads reaches the awaited one.</returns>
     internal bool TryWaitForFailure(IOffsetWaiter w) => TryWaitForDownload(w, long.MaxValue);
 
+    /// <summary>How many wait for a disk or a download; for tests.</summary>
+    internal int ReadWaitersCount => Downloads.Waiters.Count;
+
     /// <summary>Has the disk do some work, and waits for as long as its queue moves.</summary>
     /// <param name="kind">Who waits.</param>
     /// <param name="timeoutMs">How long to wait even if nothing moves.</param>

@@ -73,12 +73,20 @@ public sealed class HungDiskReadTests : IAsyncLifetime
     public void A_read_that_outlasts_its_fetch_answers_a_later_one(int replicaId)
     {
         Assert.Equal([0], SizesOf(_client.Send(Fetch(replicaId, maxWaitMs: 0), Version)));
-        _recovered.SetResult();
+
+        // A consumer is answered once the read counts as hanging. After that, only the read's end wakes a fetch.
+        Assert.Equal([0], SizesOf(_client.Send(Fetch(Consumer, maxWaitMs: 0), Version)));
 
         // Records that were read anew would be too few to end this wait.
         var later = Fetch(replicaId, LongWaitMs);
         later.MinBytes = 1_000_000;
-        Assert.Equal([_batch.Length], SizesOf(_client.Send(later, Version)));
+        _client.SendOnly(_client.Frame(later, Version));
+
+        // A fetch that came just before the read's end would find the records in memory, and rightly wait for more.
+        Wait.Until(() => _hung.ReadWaitersCount == 1);
+        _recovered.SetResult();
+
+        Assert.Equal([_batch.Length], SizesOf(_client.Receive<FetchResponse>(ApiKey.Fetch, Version)));
     }
 
     [Theory]

@@ -120,6 +120,10 @@ public sealed class HangingAppendTests : IAsyncLifetime
         Wait.Until(() => _other.Send(new FindCoordinatorRequest { Key = "a" }, 2).ErrorCode == ErrorCode.None);
         Wait.Until(() => ErrorOf(_other.Send(Commit("a"), 7)) == ErrorCode.None);
 
+        // Each shard loads by itself, and refuses commits until then.
+        var offsets = new OffsetFetchRequest { GroupId = groups[0], Topics = null };
+        Wait.Until(() => _other.Send(offsets, 5).ErrorCode == ErrorCode.None);
+
         _writer.SendOnly([.. groups.SelectMany(group => _writer.Frame(Commit(group), 7))]);
         Wait.Until(() => _isHanging);
         Assert.Equal(ErrorCode.None, ErrorOf(_other.Send(Commit("a"), 7)));

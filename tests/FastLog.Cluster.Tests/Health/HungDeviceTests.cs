@@ -12,6 +12,7 @@ public sealed class HungDeviceTests : IAsyncLifetime
     private readonly ManualResetEventSlim _cured = new();
     private readonly RecordingLogger _log = new();
     private readonly TestNode _test;
+    private volatile bool _isHanging;
 
     // The clock jumps past the period of the probes. The default session would end in that jump, and fence the broker.
     public HungDeviceTests() => _test = new(_files, "/a", "/b")
@@ -41,7 +42,13 @@ public sealed class HungDeviceTests : IAsyncLifetime
     public async Task An_idle_device_that_hangs_is_named_until_it_is_cured(string device, string calls)
     {
         Hang(device, calls);
-        _test.Clock.Advance(10_000);
+
+        // A probe from the start may be about to end, and no other begins beside it.
+        await Wait.UntilAsync(() =>
+        {
+            _test.Clock.Advance(10_000);
+            return SpinWait.SpinUntil(() => _isHanging, Wait.Limit / 4);
+        });
 
         await UntilWarnsAsync("disk-stuck", $"UTC, at {device}");
         Assert.Equal((HealthStatus.Warning, true, true), (Report.Status, Report.Ready, Report.IsServing()));
@@ -71,6 +78,7 @@ public sealed class HungDeviceTests : IAsyncLifetime
     {
         if (path.StartsWith(device, StringComparison.Ordinal) && call.StartsWith(calls, StringComparison.Ordinal))
         {
+            _isHanging = true;
             _cured.Wait();
         }
     };
