@@ -7,26 +7,34 @@ namespace FastLog.Server.Commands;
 
 /// <summary>A record as <c>fastlog consume --json</c> prints it (<see cref="RecordJson"/>) or the console
 /// downloads it. Topic and offset are left to where it is stored; all else may be missing, but for the value.
-/// </summary>
+/// An optional field that is null counts as missing, since tools that write tables fill every column.</summary>
 internal sealed class JsonRecord
 {
+    private Part _key;
+    private Part _value;
+
     /// <summary>The partition, or <see cref="TopicProducer.AnyPartition"/>.</summary>
     public int Partition { get; private set; } = TopicProducer.AnyPartition;
 
     /// <summary>The timestamp, or <see cref="TopicProducer.Now"/>.</summary>
     public long TimestampMs { get; private set; } = TopicProducer.Now;
 
-    public byte[]? Key { get; private set; }
+    public byte[]? Key => _key.Bytes;
 
-    public byte[]? Value { get; private set; }
+    public byte[]? Value => _value.Bytes;
 
     public RecordHeader[] Headers { get; private set; } = [];
 
     /// <summary>The key as a schema has decoded it. Only a download has the stored bytes too.</summary>
-    public byte[]? KeyJson { get; private set; }
+    public byte[]? KeyJson => _key.Json;
 
     /// <summary>The same for the value.</summary>
-    public byte[]? ValueJson { get; private set; }
+    public byte[]? ValueJson => _value.Json;
+
+    /// <summary>A line without white space around it, and without the byte-order mark that joined files have inside.
+    /// </summary>
+    public static ReadOnlySpan<byte> Trim(ReadOnlySpan<byte> line) =>
+        (line.StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line).Trim(" \t\r"u8);
 
     /// <summary>Reads one line.</summary>
     /// <exception cref="JsonException">It is no such record; the message says why.</exception>
@@ -34,16 +42,16 @@ internal sealed class JsonRecord
     {
         var record = new JsonRecord();
         var reader = new Utf8JsonReader(line);
-        var hasValue = false;
         var headersCount = 0L;
         Expect(reader.Read() && reader.TokenType == JsonTokenType.StartObject, "an object is expected");
         while (Next(ref reader, JsonTokenType.EndObject))
         {
-            var name = reader.GetString();
-            reader.Read();
+            var name = NameOf(ref reader);
             switch (name)
             {
                 case "topic" or "offset":
+                case "partition" or "timestampMs" or "headers" or "headersCount" or "error"
+                    when reader.TokenType == JsonTokenType.Null:
                     reader.Skip();
                     break;
                 case "partition":
@@ -52,42 +60,27 @@ internal sealed class JsonRecord
                 case "timestampMs":
                     record.TimestampMs = Number(ref reader, name, long.MaxValue);
                     break;
-                case "key" when reader.TokenType == JsonTokenType.StartObject:
-                    (record.Key, record.KeyJson) = DownloadedPart.Read(ref reader, name);
-                    break;
-                case "value" when reader.TokenType == JsonTokenType.StartObject:
-                    (record.Value, record.ValueJson) = DownloadedPart.Read(ref reader, name);
-                    hasValue = true;
-                    break;
                 case "headersCount":
                     headersCount = Number(ref reader, name, int.MaxValue);
                     break;
                 case "error":
                     var note = Encoding.UTF8.GetString(Raw(ref reader, line));
                     throw new JsonException($"the file reports an error, so records may be missing: {note}");
-                case "key" or "keyBase64":
-                    record.Key = Bytes(ref reader, name);
+                case "key" or "keyBase64" or "keyJson":
+                    record._key = record._key.Or(PartOf(ref reader, name, line));
                     break;
-                case "value" or "valueBase64":
-                    record.Value = Bytes(ref reader, name);
-                    hasValue = true;
-                    break;
-                case "keyJson":
-                    record.Key = record.KeyJson = Raw(ref reader, line);
-                    break;
-                case "valueJson":
-                    record.Value = record.ValueJson = Raw(ref reader, line);
-                    hasValue = true;
+                case "value" or "valueBase64" or "valueJson":
+                    record._value = record._value.Or(PartOf(ref reader, name, line));
                     break;
                 case "headers":
-                    record.Headers = HeadersIn(ref reader);
+                    record.Headers = HeadersIn(ref reader, line);
                     break;
                 default:
                     throw new JsonException($"{name} is not a field of a record");
             }
         }
 
-        Expect(hasValue, "value is missing; use null for a record without one");
+        Expect(record._value.Field is not null, "value is missing; use null for a record without one");
         Expect(headersCount <= record.Headers.Length, "there are fewer headers than headersCount says");
         Expect(!reader.Read(), "there is more than one object");
         return record;
@@ -97,7 +90,7 @@ internal sealed class JsonRecord
     public static string Reason(JsonException e) =>
         e.Message.Split(" LineNumber:")[0].Split(" which is not supported in this mode")[0].TrimEnd('.');
 
-    private static RecordHeader[] HeadersIn(ref Utf8JsonReader reader)
+    private static RecordHeader[] HeadersIn(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)
     {
         List<RecordHeader> headers = [];
         Expect(reader.TokenType == JsonTokenType.StartArray, "headers must be an array");
@@ -105,22 +98,21 @@ internal sealed class JsonRecord
         {
             Expect(reader.TokenType == JsonTokenType.StartObject, "a header must be an object");
             byte[]? key = null;
-            byte[]? value = null;
+            Part value = default;
             var isKeyExact = false;
             while (Next(ref reader, JsonTokenType.EndObject))
             {
-                var name = reader.GetString();
-                reader.Read();
+                var name = NameOf(ref reader);
                 switch (name)
                 {
                     case "key" or "keyBase64":
                         // The text of a key that is no UTF-8 is there for people; the other form is exact.
                         var bytes = Bytes(ref reader, name);
-                        key = isKeyExact ? key : bytes;
-                        isKeyExact |= name == "keyBase64";
+                        key = isKeyExact ? key : bytes ?? key;
+                        isKeyExact |= name == "keyBase64" && bytes is not null;
                         break;
                     case "value" or "valueBase64":
-                        value = Bytes(ref reader, name);
+                        value = value.Or(PartOf(ref reader, name, line));
                         break;
                     default:
                         throw new JsonException($"{name} is not a field of a header");
@@ -128,8 +120,8 @@ internal sealed class JsonRecord
             }
 
             headers.Add(key is null ? throw new JsonException("a header needs a key")
-                : value is null ? new RecordHeader(key)
-                : new RecordHeader(key, value));
+                : value.Bytes is null ? new RecordHeader(key)
+                : new RecordHeader(key, value.Bytes));
         }
 
         return [.. headers];
@@ -138,11 +130,46 @@ internal sealed class JsonRecord
     /// <summary>Goes to the next item; false at the end.</summary>
     private static bool Next(ref Utf8JsonReader reader, JsonTokenType end) => reader.Read() && reader.TokenType != end;
 
+    /// <summary>Reads the name of a field, and goes to its value.</summary>
+    private static string NameOf(ref Utf8JsonReader reader)
+    {
+        try
+        {
+            var name = reader.GetString()!;
+            reader.Read();
+            return name;
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new JsonException("the name of a field is not valid Unicode text", e);
+        }
+    }
+
+    private static Part PartOf(ref Utf8JsonReader reader, string name, ReadOnlySpan<byte> line)
+    {
+        var isNull = reader.TokenType == JsonTokenType.Null;
+        if (name.EndsWith("Json", StringComparison.Ordinal))
+        {
+            var json = Raw(ref reader, line);
+            return new(name, isNull, json, json);
+        }
+
+        if (reader.TokenType == JsonTokenType.StartObject)
+        {
+            var downloaded = DownloadedPart.Read(ref reader, name);
+            return new(name, isNull, downloaded.Bytes, downloaded.Json);
+        }
+
+        return new(name, isNull, Bytes(ref reader, name), null);
+    }
+
+    // A column of integers with a null in it often comes back as 3.0.
     private static long Number(ref Utf8JsonReader reader, string name, long max)
     {
         var isNumber = reader.TokenType == JsonTokenType.Number;
-        return isNumber && reader.TryGetInt64(out var number) && number >= -1 && number <= max
-            ? number
+        return isNumber && reader.TryGetDecimal(out var number) && decimal.IsInteger(number)
+            && number >= -1 && number <= max
+            ? (long)number
             : throw new JsonException($"{name} must be an integer, 0 or more");
     }
 
@@ -190,5 +217,19 @@ internal sealed class JsonRecord
         {
             throw new JsonException(otherwise);
         }
+    }
+
+    /// <summary>A key or a value, and the field that gave it.</summary>
+    private readonly record struct Part(string? Field, bool IsNull, byte[]? Bytes, byte[]? Json)
+    {
+        /// <summary>Of two fields for one part, the one that is not null counts. A null in <c>valueJson</c> is decoded
+        /// data only where it stands alone.</summary>
+        public Part Or(Part other) => Field is null ? other : (IsNull, other.IsNull) switch
+        {
+            (false, false) => throw new JsonException($"{Field} and {other.Field} are both given; keep one"),
+            (false, true) => this,
+            (true, false) => other,
+            (true, true) => this with { Bytes = null, Json = null },
+        };
     }
 }

@@ -17,19 +17,21 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
     private int _start;
     private int _end;
     private int _searched;
-    private bool _isAtEnd;
 
     private static ReadOnlySpan<byte> Utf8Mark => [0xEF, 0xBB, 0xBF];
 
     /// <summary>The number of the line that was taken last, from 1 on.</summary>
     public long LineNumber { get; private set; }
 
+    /// <summary>Whether all of the input was read.</summary>
+    public bool IsAtEnd { get; private set; }
+
     /// <summary>Takes the next line, without its end; valid until <see cref="ReadAsync"/>.</summary>
     /// <exception cref="InvalidDataException">The input is UTF-16.</exception>
     public bool TryTake(out ReadOnlySpan<byte> line)
     {
         var length = _buffer.AsSpan(_searched, _end - _searched).IndexOf((byte)'\n');
-        if (length < 0 && (!_isAtEnd || _start == _end))
+        if (length < 0 && (!IsAtEnd || _start == _end))
         {
             _searched = _end;
             line = default;
@@ -58,11 +60,14 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
         LineNumber--;
     }
 
+    /// <summary>Puts all lines back. Only for a caller that has done so before every <see cref="ReadAsync"/>.</summary>
+    public void Rewind() => (_start, _searched, LineNumber) = (0, 0, 0);
+
     /// <summary>Reads more; false when there is no more.</summary>
     /// <exception cref="InvalidDataException">A line is longer than a record may be.</exception>
     public async ValueTask<bool> ReadAsync(CancellationToken cancellationToken)
     {
-        if (_isAtEnd)
+        if (IsAtEnd)
         {
             return false;
         }
@@ -72,8 +77,8 @@ internal sealed class LineReader(Stream input, int lineBytesMax, bool isRaw = fa
         var read = await input.ReadAsync(_buffer.AsMemory(_end), CancellationToken.None).AsTask()
             .WaitAsync(cancellationToken).ConfigureAwait(false);
         _end += read;
-        _isAtEnd = read == 0;
-        return !_isAtEnd || _start < _end;
+        IsAtEnd = read == 0;
+        return !IsAtEnd || _start < _end;
     }
 
     private ReadOnlySpan<byte> Strip(ReadOnlySpan<byte> line, bool hasLineFeed)

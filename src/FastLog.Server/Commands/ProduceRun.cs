@@ -124,7 +124,8 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         // After a failure the rest would most likely fail too, and what the user sees must be the first one.
         while (Volatile.Read(ref _failure) is null && await lines.ReadAsync(cancellationToken).ConfigureAwait(false))
         {
-            while (!TrySendRead(target, lines))
+            _takesRecords ??= Raw ? false : HasRecords(lines);
+            while (_takesRecords is { } takesRecords && !TrySendRead(target, lines, takesRecords))
             {
                 if (_linesLeft == 0)
                 {
@@ -167,19 +168,19 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
     }
 
     /// <summary>Appends the lines that were read; false when the buffer memory or the transaction is full.</summary>
-    private bool TrySendRead(TopicProducer target, LineReader lines)
+    private bool TrySendRead(TopicProducer target, LineReader lines, bool takesRecords)
     {
         while (_linesLeft > 0 && lines.TryTake(out var text))
         {
-            // A blank line is no JSON, but -Z makes a null of an empty one.
-            if (ValueEncoder is not null && text.Trim(" \t\r"u8).IsEmpty && !(EmptyIsNull && text.IsEmpty))
+            // A blank line is no JSON, but -Z makes a null of an empty line of text.
+            var isJson = takesRecords || (ValueEncoder is not null && !(EmptyIsNull && text.IsEmpty));
+            if (isJson && JsonRecord.Trim(text).IsEmpty)
             {
                 continue;
             }
 
-            _takesRecords ??= !Raw && IsRecord(text);
             var number = lines.LineNumber;
-            if (!(_takesRecords.Value ? TrySendRecord(target, text, number) : TrySendText(target, text, number)))
+            if (!(takesRecords ? TrySendRecord(target, text, number) : TrySendText(target, text, number)))
             {
                 lines.PutBack();
                 return false;
@@ -193,6 +194,11 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
 
     private bool TrySendText(TopicProducer target, ReadOnlySpan<byte> text, long lineNumber)
     {
+        if (Json && !Raw)
+        {
+            InputFormat.RequireText(text, lineNumber);
+        }
+
         var line = RecordLine.Split(text, KeySeparator.Span, EmptyIsNull);
         var key = Encoded(KeyEncoder, line.Key, line.KeyIsNull, lineNumber);
         var value = Encoded(ValueEncoder, line.Value, line.ValueIsNull, lineNumber);
@@ -201,15 +207,10 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
 
     private bool TrySendRecord(TopicProducer target, ReadOnlySpan<byte> text, long lineNumber)
     {
-        if (text.Trim(" \t"u8).IsEmpty)
-        {
-            return true;
-        }
-
         JsonRecord record;
         try
         {
-            record = JsonRecord.Parse(text);
+            record = JsonRecord.Parse(JsonRecord.Trim(text));
         }
         catch (JsonException e)
         {
@@ -240,15 +241,15 @@ internal sealed class ProduceRun(ProducerOptions options) : IDeliveryHandler
         return encoder is null || bytes is null ? bytes : encoder.Encode(json ?? bytes, lineNumber);
     }
 
-    private bool IsRecord(ReadOnlySpan<byte> firstLine)
+    private bool? HasRecords(LineReader lines)
     {
-        var format = InputFormat.Of(firstLine, Json, hasTextOptions: EmptyIsNull || !KeySeparator.IsEmpty);
-        if (format.Warning is { } warning)
+        var format = InputFormat.Of(lines, Json, hasTextOptions: EmptyIsNull || !KeySeparator.IsEmpty);
+        if (format?.Warning is { } warning)
         {
             options.Logger.LogWarning("{Warning}", warning);
         }
 
-        return format.HasRecords;
+        return format?.HasRecords;
     }
 
     private string Progress(double recordsPerSecond) =>

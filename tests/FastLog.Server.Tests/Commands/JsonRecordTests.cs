@@ -44,10 +44,20 @@ public class JsonRecordTests
         Assert.Equal([false, true, false], record.Headers.Select(header => header.ValueIsNull));
     }
 
-    [Fact]
-    public void A_value_is_enough()
+    [Theory]
+    [InlineData("""{"value":"v","valueBase64":null,"valueJson":null}""", "v")]
+    [InlineData("""{"valueJson":null,"valueBase64":"dg==","value":null,"partition":3.0}""", "v")]
+    [InlineData("""{"value":null,"valueJson":null}""", null)]
+    [InlineData("""{"valueJson":null}""", "null")]
+    public void A_null_does_not_replace_the_value_of_another_field(string line, string? value) => Assert.Equal(
+        value is null ? null : Encoding.UTF8.GetBytes(value), JsonRecord.Parse(Encoding.UTF8.GetBytes(line)).Value);
+
+    [Theory]
+    [InlineData("""{"value":"v"}""")]
+    [InlineData("""{"partition":null,"timestampMs":null,"key":null,"keyJson":null,"headers":null,"value":"v"}""")]
+    public void A_value_is_enough(string line)
     {
-        var record = JsonRecord.Parse("""{"value":"v"}"""u8);
+        var record = JsonRecord.Parse(Encoding.UTF8.GetBytes(line));
         Assert.Equal(TopicProducer.AnyPartition, record.Partition);
         Assert.Equal(TopicProducer.Now, record.TimestampMs);
         Assert.Null(record.Key);
@@ -56,6 +66,9 @@ public class JsonRecordTests
 
     [Theory]
     [InlineData("""{"value":"v",}""", "trailing comma")]
+    [InlineData("""{"value":"v","valueBase64":"dw=="}""", "both given")]
+    [InlineData("""{"value":"v","partition":0.5}""", "partition must be an integer")]
+    [InlineData("""{"\ud800":1}""", "not valid Unicode text")]
     [InlineData("v", "invalid start")]
     [InlineData("""{"key":"k"}""", "value is missing")]
     [InlineData("""{"value":5}""", "value must be a string or null")]
