@@ -1,3 +1,4 @@
+using FastLog.Load.Judging;
 using FastLog.Load.Sustaining;
 using static FastLog.Load.Tests.RunSamples;
 
@@ -67,6 +68,52 @@ public sealed class RateSearchTests
         Assert.Equal(failure, step.Failure);
     }
 
+    // A character is a second in which records came in time (.), late (a digit), or not at all (_).
+    [Theory]
+    [InlineData("...5......", true)]
+    [InlineData("..__93....", true)]
+    [InlineData(".......__9", true)]
+    [InlineData("......1234", false)]
+    [InlineData("......123_", false)]
+    [InlineData(".5.....4..", false)]
+    [InlineData(".3454323..", false)]
+    [InlineData("__________", false)]
+    public void One_stall_is_distinguished_from_overload(string seconds, bool isStall)
+    {
+        var result = Run() with
+        {
+            Consumed = Flow(60_000, 60),
+            EndToEndLatency = Latency(900_000_000),
+            Timeline = [.. Run().Timeline.Zip(seconds, (sample, mark) => mark == '_' ? sample : sample with
+            {
+                ConsumedRecordsCount = 1_000,
+                EndToEndLatency = Latency(mark == '.' ? 1_000_000 : (mark - '0') * 100_000_000L),
+            })],
+        };
+        var (step, time) = (new RateStep { OfferedRecordsPerSecond = 1_000 }, TimeSpan.FromSeconds(60));
+
+        Assert.Equal(isStall, step.Judge(result, time, 50).StallMs is not null);
+        Assert.Null(step.Judge(result with { Quota = "producer_byte_rate" }, time, 50).StallMs);
+    }
+
+    [Fact]
+    public void A_trial_that_one_stall_spoiled_is_repeated_and_reported()
+    {
+        var found = SearchWithStalls(step => step is { OfferedRecordsPerSecond: 75_000, IsRetry: false });
+
+        Assert.Equal(75_000, found.SustainedRecordsPerSecond);
+        Assert.StartsWith("The search repeated 2 trials", RunWarnings.Of(Run() with { Search = found }).Single());
+    }
+
+    [Fact]
+    public void A_cluster_that_keeps_stalling_is_not_tried_until_it_passes()
+    {
+        var found = SearchWithStalls(step => step.IsConfirmation);
+
+        Assert.Null(found.SustainedRecordsPerSecond);
+        Assert.Equal(RateSearch.RetriesMax, found.Steps.Count(step => step.IsRetry));
+    }
+
     internal static SearchSummary Search(Func<RateStep, bool> holds, double rateMax = double.MaxValue)
     {
         var steps = new List<RateStep>();
@@ -74,6 +121,19 @@ public sealed class RateSearchTests
         {
             steps.Add(holds(step) ? step with { P99Ms = 9 } : step with { P99Ms = 90, Failure = "too slow" });
             Assert.True(steps.Count <= RateSearch.ShortStepsMax + RateSearch.ConfirmationsMax);
+        }
+
+        return new(50, steps);
+    }
+
+    private static SearchSummary SearchWithStalls(Func<RateStep, bool> stalls)
+    {
+        var steps = new List<RateStep>();
+        while (new RateSearch(Peak: 100_000, double.MaxValue).Next(steps) is { } step)
+        {
+            steps.Add(stalls(step) ? step with { Failure = "too slow", StallMs = 900 }
+                : step.OfferedRecordsPerSecond > 75_000 ? step with { Failure = "too slow" }
+                : step);
         }
 
         return new(50, steps);

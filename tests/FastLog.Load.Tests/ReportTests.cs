@@ -35,6 +35,48 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void The_headline_weighs_stalls_latency_and_quotas()
+    {
+        var stalled = Run() with { AcknowledgementLatency = Latency(5_000_000) with { MaxMs = 3_000 } };
+        (LoadResult A, LoadResult B, string Headline)[] cases =
+        [
+            (Run().Paced(1_000), Run(930, 13_000).Paced(1_000), "^a was faster: .* but b had a p99 latency of 13,000"),
+            (Run(930).Paced(1_000), Run().Paced(1_000), "^b was faster: .* but a fell behind"),
+            (Run(930).Paced(1_000), Run(1_000, 50).Paced(1_000), "^No run was clearly faster"),
+            (stalled, Run(950), "^b was faster: .* but a stalled for 3,000 ms"),
+            (stalled.Paced(1_000), Run().Paced(1_000), "^b was faster: .* but a stalled"),
+            (stalled, Run(500), "^a was faster: .* But a stalled"),
+            (stalled, stalled, "^a and b were about equally fast"),
+            (Read(pauseSeconds: 4), Read(pauseSeconds: 0), "^b was faster: .* but a stalled for 4,000 ms"),
+            (Run(), Run(10) with { Quota = "producer_byte_rate" }, "^A quota held b back"),
+        ];
+
+        Assert.All(cases, one => Assert.Matches(one.Headline, Finding.Headline(Pair(one.A, one.B))));
+        Assert.Matches("^b was faster: at the same pace .* c fell behind", Finding.Headline(
+            [.. Pair(Run(1_000, 8).Paced(1_000), Run().Paced(1_000)), new("c", Run(500).Paced(1_000))]));
+
+        static LoadResult Read(int pauseSeconds) => Run() with
+        {
+            AcknowledgementLatency = null,
+            Timeline = [.. Run().Timeline.Select((one, at) =>
+                one with { ConsumedRecordsCount = at < pauseSeconds ? 0 : 1 })],
+        };
+    }
+
+    [Fact]
+    public void Records_with_acks_0_are_called_sent()
+    {
+        var run = Run().Paced(2_000);
+        var producers = run.Conditions!.Producers! with { Acks = "0" };
+        var sent = run with { Conditions = run.Conditions with { Producers = producers, Cluster = null } };
+
+        Assert.DoesNotContain("acknowledg", ReportPage.Render([new("a", sent)]));
+        Assert.DoesNotContain(ResultColumns.All, column =>
+            column.Head.StartsWith("ack", StringComparison.Ordinal) && column.Show(sent) != ResultColumns.Nothing);
+        Assert.StartsWith("a only sent its records", Finding.Headline(Pair(sent, run)));
+    }
+
+    [Fact]
     public void Other_settings_get_a_warning_and_another_address_does_not()
     {
         var other = Run().On(cluster => cluster with { ClusterId = "two", BootstrapServers = "two:1", Topic = "t" });

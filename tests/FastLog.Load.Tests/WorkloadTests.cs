@@ -145,7 +145,7 @@ public sealed class WorkloadTests : IDisposable
     private byte[] FirstValue(string workload, string driver = Driver)
     {
         var produce = Workload.Of(Read(workload), Read(driver), Nowhere).Produce;
-        new RecordSource(produce, new(produce.Payload, 1, 1024, 1), 0, false).Next(0, out _, out var value);
+        new RecordSource(produce, new(produce.Payload, 1, 1024, 1), 0, null).Next(0, out _, out var value);
         return value.ToArray();
     }
 

@@ -12,8 +12,10 @@ namespace FastLog.Client;
 public sealed class BrokerConnection : IAsyncDisposable
 {
     private readonly NodeConnection _connection;
+    private readonly Action<IResponse>? _onResponse;
 
-    private BrokerConnection(NodeConnection connection) => _connection = connection;
+    private BrokerConnection(NodeConnection connection, Action<IResponse>? onResponse) =>
+        (_connection, _onResponse) = (connection, onResponse);
 
     /// <summary>Where the broker listens.</summary>
     public BrokerEndpoint Endpoint => new(_connection.Address.Host, _connection.Address.Port);
@@ -53,9 +55,10 @@ public sealed class BrokerConnection : IAsyncDisposable
         };
         try
         {
-            return new BrokerConnection(await NodeConnection
+            var connection = await NodeConnection
                 .OpenAsync(new NodeAddress(endpoint.Host, endpoint.Port), connecting, pool, cancellationToken)
-                .ConfigureAwait(false));
+                .ConfigureAwait(false);
+            return new BrokerConnection(connection, options.OnResponse);
         }
         catch (RequestFailedException failure)
         {
@@ -101,7 +104,8 @@ public sealed class BrokerConnection : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            return await _connection.RequestAsync(request, read, cancellationToken, versionMax).ConfigureAwait(false);
+            return await _connection.RequestAsync(request, Observed(read), cancellationToken, versionMax)
+                .ConfigureAwait(false);
         }
         catch (RequestFailedException failure)
         {
@@ -123,6 +127,7 @@ public sealed class BrokerConnection : IAsyncDisposable
         try
         {
             _connection.Decode(frame, response, version);
+            _onResponse?.Invoke(response);
         }
         catch (RequestFailedException failure)
         {
@@ -135,4 +140,11 @@ public sealed class BrokerConnection : IAsyncDisposable
 
     /// <inheritdoc cref="NodeConnection.FeatureLevel"/>
     internal short FeatureLevel(string feature) => _connection.FeatureLevel(feature);
+
+    private Func<TResponse, TResult> Observed<TResponse, TResult>(Func<TResponse, TResult> read)
+        where TResponse : IResponse => _onResponse is not { } observe ? read : response =>
+        {
+            observe(response);
+            return read(response);
+        };
 }

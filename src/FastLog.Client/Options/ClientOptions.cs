@@ -1,3 +1,4 @@
+using FastLog.Protocol;
 using FastLog.Security;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -62,4 +63,7 @@ public record ClientOptions
 
     /// <summary>The clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+
+    /// <summary>Sees every response, on the thread that decodes it. It must not keep the response.</summary>
+    internal Action<IResponse>? OnResponse { get; init; }
 }

@@ -14,10 +14,20 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
 
     private readonly List<Task> _reading = [];
     private readonly CancellationTokenSource _closing = new();
+    private readonly TaskCompletionSource _atEnds = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Awaited? _awaited;
+    private long _foreignRecordsCount;
+    private int _endsReachedCount;
 
-    /// <summary>Whether values begin with the time they were meant to be sent at, which latency counts from.</summary>
-    public bool ReadsTimes { get; init; }
+    /// <summary>If set, only the records that carry it count, and their latency is measured.</summary>
+    public SendStamp? Stamp { get; init; }
+
+    /// <summary>If set, nothing more is awaited once every group has reached these offsets. Compaction and
+    /// transaction markers leave a topic with fewer records than offsets.</summary>
+    public IReadOnlyDictionary<TopicAndPartition, long>? Ends { get; init; }
+
+    /// <summary>The records without the <see cref="Stamp"/> that a group has read, in the mean.</summary>
+    public long ForeignRecordsCount => Interlocked.Read(ref _foreignRecordsCount) / Math.Max(1, settings.GroupsCount);
 
     public int PartitionsCount { get; private set; }
 
@@ -55,7 +65,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
         // Whoever counts meanwhile sees who waits, or is seen here.
         Interlocked.Exchange(ref _awaited, awaited);
         awaited.Judge(RecordsCount);
-        var reached = awaited.Task;
+        Task reached = Task.WhenAny(awaited.Task, _atEnds.Task);
         long startNs = MonotonicClock.NowNs;
         while (!stop.Token.IsCancellationRequested && MonotonicClock.NowNs < untilNs)
         {
@@ -76,6 +86,12 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
         stop.ThrowIfFailed();
     }
 
+    public override void BeginAnew()
+    {
+        base.BeginAnew();
+        Interlocked.Exchange(ref _foreignRecordsCount, 0);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync().ConfigureAwait(false);
@@ -91,13 +107,17 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
             foreach (var (partition, offset) in nextOffsets)
             {
                 consumer.Assign(partition, StartPosition.AtOffset(offset));
+                OnMoved(partition, long.MinValue, offset);
             }
 
             while (!_closing.IsCancellationRequested)
             {
                 using var fetched = await consumer.ReadAsync(_closing.Token).ConfigureAwait(false);
                 var partition = new TopicAndPartition(fetched.Topic, fetched.Partition);
-                nextOffsets[partition] = Count(fetched, nextOffsets[partition]);
+                var offset = nextOffsets[partition];
+                Count(fetched, offset);
+                OnMoved(partition, offset, fetched.NextOffset);
+                nextOffsets[partition] = fetched.NextOffset;
             }
         }
         catch (OperationCanceledException) when (_closing.IsCancellationRequested)
@@ -112,39 +132,56 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
         }
     }
 
-    /// <summary>Returns the offset that has to come next.</summary>
-    private long Count(FetchedRecords fetched, long firstOffset)
+    private void Count(FetchedRecords fetched, long nextOffset)
     {
-        var (nowNs, nextOffset, valueBytes) = (MonotonicClock.NowNs, firstOffset, 0L);
-        var endToEnd = ReadsTimes ? Latency : null;
+        var (nowNs, recordsCount, valueBytes, foreignCount) = (MonotonicClock.NowNs, 0L, 0L, 0L);
+        var stamp = Stamp;
         foreach (var record in fetched)
         {
-            if (record.Offset != nextOffset)
+            if (record.Offset < nextOffset)
             {
                 throw new LoadFailedException(
-                    $"{fetched.Topic}-{fetched.Partition}: got offset {record.Offset}, expected {nextOffset}");
+                    $"{fetched.Topic}-{fetched.Partition}: got offset {record.Offset}, expected {nextOffset} or more");
             }
 
-            nextOffset++;
+            nextOffset = record.Offset + 1;
+            if (stamp is not null)
+            {
+                if (!stamp.TryRead(record.Value, nowNs, out var intendedNs))
+                {
+                    foreignCount++;
+                    continue;
+                }
+
+                Latency.Record(nowNs - intendedNs);
+            }
+
+            recordsCount++;
             valueBytes += record.Value.Length;
-            endToEnd?.Record(nowNs - IntendedNs(fetched, record.Value));
         }
 
-        var recordsCount = Add(nextOffset - firstOffset, valueBytes);
-        Volatile.Read(ref _awaited)?.Judge(recordsCount);
-        return nextOffset;
+        Interlocked.Add(ref _foreignRecordsCount, foreignCount);
+        if (recordsCount > 0)
+        {
+            var totalCount = Add(recordsCount, valueBytes);
+            Volatile.Read(ref _awaited)?.Judge(totalCount);
+        }
     }
 
-    private static long IntendedNs(FetchedRecords fetched, ReadOnlySpan<byte> value) =>
-        value.Length >= RecordSource.TimeBytes
-            ? RecordSource.IntendedNs(value)
-            : throw new LoadFailedException(
-                $"{fetched.Topic}-{fetched.Partition} has records from other producers, which carry no send time");
+    private void OnMoved(TopicAndPartition partition, long fromOffset, long toOffset)
+    {
+        if (Ends is { } ends && ends.TryGetValue(partition, out var end) && fromOffset < end && toOffset >= end
+            && Interlocked.Increment(ref _endsReachedCount) == ends.Count * settings.GroupsCount)
+        {
+            _atEnds.SetResult();
+        }
+    }
 
     private static ConsumerOptions OptionsFor(LoadTarget target, ConsumeSettings settings) => new()
     {
         BootstrapServers = target.BootstrapServers,
         Security = target.Security,
+        OnResponse = target.Throttles.OnResponse,
         ClientId = "fastlog-load",
         FetchMinBytes = settings.FetchMinBytes,
         FetchMaxWaitMs = settings.FetchMaxWaitMs,

@@ -16,6 +16,24 @@ internal static class RunWarnings
             yield return "The run was interrupted.";
         }
 
+        if (result.Quota is { } quota)
+        {
+            yield return $"A quota ({quota}) held the run back, so the figures do not show the cluster's limit. "
+                + "See fastlog quota list.";
+        }
+
+        if (!result.IsAcknowledged)
+        {
+            yield return "With acks=0 a record counts when it is sent, although the cluster may never store it. "
+                + "Producers do not learn of a quota either.";
+        }
+
+        if (result.ForeignRecordsCount > 0)
+        {
+            yield return $"The consumers skipped {Wording.Count(result.ForeignRecordsCount, "record")} of other "
+                + "producers. Reading them took time, so a topic of its own may give the run lower latencies.";
+        }
+
         if (result.GeneratorLimit is { } limit)
         {
             yield return limit;
@@ -24,6 +42,12 @@ internal static class RunWarnings
         if (result.Search is { IsCapped: true })
         {
             yield return "The cluster sustained the highest rate that was tried, so it may sustain more.";
+        }
+
+        if (result.Search?.Steps.Count(step => step.IsRetry) is > 0 and var retries)
+        {
+            yield return $"The search repeated {Wording.Count(retries, "trial")} because of a stall of up to "
+                + $"{Wording.Ms(result.Search.Steps.Max(step => step.StallMs ?? 0))}. The rate does not show that.";
         }
 
         if (result.Search?.WasLimitedByStall() == true)
@@ -46,8 +70,8 @@ internal static class RunWarnings
         if (IsBelowItsRate(result))
         {
             yield return $"Only {result.Produced!.RecordsPerSecond:N0} of the offered "
-                + $"{result.Pacing!.TargetRecordsPerSecond:N0} a second were acknowledged, so the latencies would grow "
-                + "in a longer run.";
+                + $"{result.Pacing!.TargetRecordsPerSecond:N0} a second were {result.ProducedVerb}, so the latencies "
+                + "would grow in a longer run.";
         }
 
         if (result.Conditions?.Cluster?.UnderReplicatedCount is > 0 and var count)

@@ -20,33 +20,39 @@ public sealed class ConsumeLoad(LoadTarget target, ConsumeSettings settings, Loa
     /// <exception cref="OperationCanceledException">Cancelled before the clock started.</exception>
     public async Task<LoadResult> RunAsync(CancellationToken cancellationToken)
     {
-        var bounded = StopsAtEnd ? await BoundByTopicAsync(cancellationToken).ConfigureAwait(false) : extent;
+        var ends = StopsAtEnd
+            ? (await PartitionStarts.FindAsync(target, atEnd: true, cancellationToken).ConfigureAwait(false))
+                .ToDictionary()
+            : null;
+        var bounded = ends is null ? extent : await BoundByAsync(ends, cancellationToken).ConfigureAwait(false);
         var cluster = await ClusterProbe.AskAsync(target, hasTopic: true, cancellationToken).ConfigureAwait(false);
         var work = settings.ReadsTail ? "read new records" : "read records from the topic's start";
         var conditions = Announcement.Make(
             target, new() { Work = work, Cluster = cluster, Consumers = settings }, bounded);
         using LoadStop stop = new(cancellationToken);
-        await using ConsumerFleet consumers = new(target, settings, stop);
+        await using ConsumerFleet consumers = new(target, settings, stop) { Ends = ends };
+        var warmedCount = 0L;
         var result = await new LoadMeter(LoadKind.Consume, target, conditions, null, consumers, stop)
             .RunAsync(bounded, quota => ReadAsync(consumers, quota), WarmUpAsync).ConfigureAwait(false);
         return result with
         {
             PartitionsCount = consumers.PartitionsCount,
-            WarmupRecordsCount = bounded.WarmupRecordsCount,
+            WarmupRecordsCount = Math.Min(bounded.WarmupRecordsCount, warmedCount),
         };
 
         async Task WarmUpAsync(LoadQuota quota)
         {
-            await using ConsumerFleet warming = new(target, settings, stop);
+            await using ConsumerFleet warming = new(target, settings, stop) { Ends = ends };
             await ReadAsync(warming, quota).ConfigureAwait(false);
+            warmedCount += warming.RecordsCount / Math.Max(1, settings.GroupsCount);
         }
     }
 
-    private async Task<LoadExtent> BoundByTopicAsync(CancellationToken cancellationToken)
+    private async Task<LoadExtent> BoundByAsync(
+        Dictionary<TopicAndPartition, long> ends, CancellationToken cancellationToken)
     {
         var starts = await PartitionStarts.FindAsync(target, atEnd: false, cancellationToken).ConfigureAwait(false);
-        var ends = await PartitionStarts.FindAsync(target, atEnd: true, cancellationToken).ConfigureAwait(false);
-        var count = ends.Sum(end => end.Offset) - starts.Sum(start => start.Offset);
+        var count = ends.Values.Sum() - starts.Sum(start => start.Offset);
         return count <= 0
             ? throw new LoadFailedException(
                 $"topic {target.Topic} has no records: produce some first, or wait for them with --tail or --records")

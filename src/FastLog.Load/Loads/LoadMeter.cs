@@ -65,6 +65,7 @@ internal sealed class LoadMeter(
             Conditions = conditions,
             TopicFlushMessages = conditions.Cluster?.FlushMessages,
             Warmup = warmup,
+            Quota = target.Throttles.QuotaSince(StartNs),
             StartedAt = startedAt,
             IsInterrupted = stop.IsInterrupted,
             PartitionsCount = target.PartitionsCount,
@@ -109,8 +110,16 @@ internal sealed class LoadMeter(
     private async Task MoveAsync(string phase, LoadQuota quota, Func<LoadQuota, Task> move)
     {
         using var progress = LiveProgress.Start(target, phase, quota.RecordsCount, () => Counted.RecordsCount);
-        await move(quota).ConfigureAwait(false);
-        stop.ThrowIfFailed();
+        var startNs = MonotonicClock.NowNs;
+        try
+        {
+            await move(quota).ConfigureAwait(false);
+            stop.ThrowIfFailed();
+        }
+        catch (LoadFailedException e) when (target.Throttles.QuotaSince(startNs) is { } name)
+        {
+            throw new LoadFailedException($"{e.Message}; a quota ({name}) held the run back", e);
+        }
     }
 
     private void OnInterval(Measurement measurement)

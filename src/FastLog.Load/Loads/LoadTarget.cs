@@ -57,9 +57,17 @@ public sealed record LoadTarget
         ? [this]
         : Enumerable.Range(0, TopicsCount).Select(number => this with { Topic = $"{Topic}-{number}", TopicsCount = 1 });
 
+    /// <summary>Sees the responses to all clients of the load. Copies of this target share it.</summary>
+    internal ThrottleWatch Throttles { get; } = new();
+
     /// <summary>What a client of that broker needs.</summary>
-    internal ClientOptions Client =>
-        new() { BootstrapServers = BootstrapServers, Security = Security, ClientId = "fastlog-load" };
+    internal ClientOptions Client => new()
+    {
+        BootstrapServers = BootstrapServers,
+        Security = Security,
+        ClientId = "fastlog-load",
+        OnResponse = Throttles.OnResponse,
+    };
 
     /// <summary>Opens a bare connection to the first broker.</summary>
     internal Task<BrokerConnection> ConnectAsync(PinnedBlockPool pool, CancellationToken cancellationToken) =>

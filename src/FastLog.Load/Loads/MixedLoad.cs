@@ -37,8 +37,8 @@ public sealed class MixedLoad(
         await using ProducerFleet producers = new(target, produce, stop);
         await using ConsumerFleet consumers = new(target, consume, stop);
         await using ConsumerFleet tail =
-            new(target, consume with { GroupsCount = HasTailGroup ? 1 : 0 }, stop) { ReadsTimes = true };
-        await producers.OpenAsync(carriesTime: HasTailGroup).ConfigureAwait(false);
+            new(target, consume with { GroupsCount = HasTailGroup ? 1 : 0 }, stop) { Stamp = new(produce.Sizes) };
+        await producers.OpenAsync(HasTailGroup ? tail.Stamp : null).ConfigureAwait(false);
         await tail.StartAsync(atEnd: true).ConfigureAwait(false);
 
         var meter = new LoadMeter(LoadKind.Mixed, target, conditions, producers, consumers, stop);
@@ -51,6 +51,7 @@ public sealed class MixedLoad(
             BytesCount = result.BytesCount + consumed.BytesCount,
             Consumed = consumed,
             EndToEndLatency = LatencySummary.OfAny(tail.Latency.Total()),
+            ForeignRecordsCount = tail.ForeignRecordsCount,
         };
 
         async Task ProduceAsync(LoadQuota quota, CancellationToken enough)

@@ -37,9 +37,9 @@ internal sealed class ProducerFleet(LoadTarget target, ProduceSettings settings,
     }
 
     /// <summary>Connects all producers.</summary>
-    /// <param name="carriesTime">Whether values begin with the time they were meant to be sent at.</param>
+    /// <param name="stamp">What values begin with; null for nothing.</param>
     /// <param name="idPrefix">What their transactional ids begin with; null for none.</param>
-    public async Task OpenAsync(bool carriesTime = false, string? idPrefix = null)
+    public async Task OpenAsync(SendStamp? stamp = null, string? idPrefix = null)
     {
         var stretch = RecordPayloads.StretchFor(
             settings.Payload, settings.Sizes, settings.Compression != CompressionType.None, settings.Seed);
@@ -50,7 +50,7 @@ internal sealed class ProducerFleet(LoadTarget target, ProduceSettings settings,
             Producer producer = new(idPrefix is null ? options : options with { TransactionalId = $"{idPrefix}-{i}" });
             var topic = await producer.OpenTopicAsync(one.Topic, this, stop.Token).ConfigureAwait(false);
             _partitionsCount = topic.PartitionsCount * target.TopicsCount;
-            RecordSource source = new(settings, stretch, i, carriesTime);
+            RecordSource source = new(settings, stretch, i, stamp);
             _lanes.Add(new(producer, topic, source, new PartitionTurn(settings.Spread, topic.PartitionsCount, i)));
         }
 

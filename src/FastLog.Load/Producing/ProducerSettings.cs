@@ -37,6 +37,7 @@ internal static class ProducerSettings
         {
             BootstrapServers = target.BootstrapServers,
             Security = target.Security,
+            OnResponse = target.Throttles.OnResponse,
             ClientId = "fastlog-load",
             Acks = settings.Acks,
             EnableIdempotence = settings.IsIdempotent,

@@ -43,6 +43,7 @@ internal sealed class ConsumerGroupBroker(LoadTarget target, QueueSettings setti
         {
             BootstrapServers = Target.BootstrapServers,
             Security = Target.Security,
+            OnResponse = Target.Throttles.OnResponse,
             GroupId = GroupId,
             EnableAutoCommit = false,
         };

@@ -43,6 +43,7 @@ internal sealed class ShareGroupBroker(LoadTarget target, QueueSettings settings
         {
             BootstrapServers = Target.BootstrapServers,
             Security = Target.Security,
+            OnResponse = Target.Throttles.OnResponse,
             GroupId = GroupId,
             MaxPollRecords = settings.BatchRecordsMax,
         };

@@ -3,6 +3,7 @@ using FastLog.Load.Conditions;
 using FastLog.Load.Loads;
 using FastLog.Load.Measuring;
 using FastLog.Load.Results;
+using FastLog.Records;
 using FastLog.Security;
 
 namespace FastLog.Load.Replay;
@@ -40,7 +41,7 @@ public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadE
             .ConfigureAwait(false);
         IReplayedApi api = settings.FetchBytesMax is { } bytesMax
             ? new ReplayedFetch(target.Topic, bytesMax)
-            : new ReplayedProduce(target.Topic, settings);
+            : new ReplayedProduce(target.Topic, settings) { Throttles = target.Throttles };
         var (leaders, partitionsCount) =
             await ReplayLeader.FindAsync(target, api, cancellationToken).ConfigureAwait(false);
         if (leaders.Count == 0)
@@ -59,7 +60,9 @@ public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadE
                 : leader.Next));
         }
 
-        var readers = ReadersOf(leaders).ToList();
+        RecordBatchHeader? sent =
+            api is ReplayedProduce own && RecordBatchHeader.TryRead(own.Batch.Span, out var header) ? header : null;
+        var readers = ReadersOf(leaders, sent).ToList();
         var tail = new ReplayTally(readers.Count) { IsAtTail = true };
         var connections = senders
             .Select(one => new ReplayConnection(one.Leader, one.Next, api, tally, settings.InFlightMax))
@@ -82,9 +85,10 @@ public sealed class ReplayLoad(LoadTarget target, ReplaySettings settings, LoadE
             () => loop.Run(quota, stop.Token), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    private IEnumerable<(ReplayLeader Leader, TailReader Reader)> ReadersOf(IReadOnlyList<ReplayLeader> leaders) =>
+    private IEnumerable<(ReplayLeader Leader, TailReader Reader)> ReadersOf(
+        IReadOnlyList<ReplayLeader> leaders, RecordBatchHeader? sent) =>
         from number in Enumerable.Range(0, settings.GroupsCount)
         from leader in leaders
         from some in leader.Partitions.Index().GroupBy(one => one.Index % ReadersPerLeader, one => one.Item)
-        select (leader, new TailReader(target.Topic, some));
+        select (leader, new TailReader(target.Topic, some) { Sent = sent, Throttles = target.Throttles });
 }

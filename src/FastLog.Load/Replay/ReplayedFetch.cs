@@ -1,4 +1,5 @@
 using FastLog.Load.Loads;
+using FastLog.Load.Measuring;
 using FastLog.Load.Payloads;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -43,7 +44,11 @@ internal sealed class ReplayedFetch(string topic, int bytesMax) : IReplayedApi
     public Moved Check(ReplayedRequest request, ref MessageReader response)
     {
         // FetchResponse.Decode wants the records too, so the fields before them are read here.
-        response.Skip(sizeof(int)); // ThrottleTimeMs
+        if (response.ReadInt32() > 0) // ThrottleTimeMs
+        {
+            throw new LoadFailedException($"a quota ({ThrottleWatch.QuotaOf(ApiKey.Fetch)}) held a fetch back");
+        }
+
         ThrowIfFailed(response.ReadErrorCode(), topic, partition: null);
         response.Skip(sizeof(int)); // SessionId
         RequireOne(response.ReadInt32());
@@ -70,7 +75,6 @@ internal sealed class ReplayedFetch(string topic, int bytesMax) : IReplayedApi
         throw new LoadFailedException($"a fetch from {topic}-{partition} returned no batch");
     }
 
-    // A broker that throttles a fetch returns no partitions.
     private static void RequireOne(int count)
     {
         if (count != 1)

@@ -1,4 +1,5 @@
 using FastLog.Load.Loads;
+using FastLog.Load.Measuring;
 using FastLog.Load.Payloads;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -20,6 +21,8 @@ internal sealed class ReplayedProduce(string topic, ReplaySettings settings) : I
 
     public ReadOnlyMemory<byte> Batch => _batch;
 
+    public ThrottleWatch? Throttles { get; init; }
+
     public int CheckedBytesMax => 16 * 1024 * 1024;
 
     public IReadOnlyList<ReplayedRequest> Encode(IReadOnlyList<PartitionExtent> partitions) =>
@@ -28,6 +31,7 @@ internal sealed class ReplayedProduce(string topic, ReplaySettings settings) : I
     public Moved Check(ReplayedRequest request, ref MessageReader response)
     {
         _response.Decode(ref response, Version);
+        Throttles?.OnResponse(_response);
         long batchesCount = 0;
         foreach (var answered in _response.Responses)
         {

@@ -1,4 +1,5 @@
 using FastLog.Load.Loads;
+using FastLog.Load.Measuring;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
@@ -29,6 +30,11 @@ internal sealed class TailReader : IResponseCheck
         }
     }
 
+    /// <summary>The batch that the load sends. If set, the batches of other producers do not count.</summary>
+    public RecordBatchHeader? Sent { get; init; }
+
+    public ThrottleWatch? Throttles { get; init; }
+
     public int CheckedBytesMax => 2 * FetchBytesMax;
 
     public ReplayedRequest Next() => ReplayedRequest.Encode(_request, Version, correlationId: 0, recordsCount: 0);
@@ -36,6 +42,7 @@ internal sealed class TailReader : IResponseCheck
     public Moved Check(ReplayedRequest request, ref MessageReader response)
     {
         _response.Decode(ref response, Version);
+        Throttles?.OnResponse(_response);
         ReplayedFetch.ThrowIfFailed(_response.ErrorCode, _request.Topics[0].Topic, partition: null);
         var (recordsCount, bytesCount, batchesCount) = (0L, 0L, 0L);
         foreach (var topic in _response.Responses)
@@ -47,9 +54,13 @@ internal sealed class TailReader : IResponseCheck
                 while (RecordBatchHeader.TryRead(rest, out var batch) && batch.TotalSizeInBytes <= rest.Length)
                 {
                     Pass(data.PartitionIndex, batch);
-                    recordsCount += batch.RecordsCount;
-                    bytesCount += batch.TotalSizeInBytes;
-                    batchesCount++;
+                    if (IsOwn(batch))
+                    {
+                        recordsCount += batch.RecordsCount;
+                        bytesCount += batch.TotalSizeInBytes;
+                        batchesCount++;
+                    }
+
                     rest = rest.Slice(batch.TotalSizeInBytes);
                 }
             }
@@ -57,6 +68,11 @@ internal sealed class TailReader : IResponseCheck
 
         return new Moved(recordsCount, bytesCount, batchesCount);
     }
+
+    // A broker that sets the time of a batch may overwrite its base timestamp too.
+    private bool IsOwn(in RecordBatchHeader batch) => Sent is not { } sent
+        || (!batch.IsTransactional && batch.RecordsCount == sent.RecordsCount
+            && (batch.BaseTimestamp == sent.BaseTimestamp || batch.TimestampType == TimestampType.LogAppendTime));
 
     private void Pass(int partition, in RecordBatchHeader batch)
     {

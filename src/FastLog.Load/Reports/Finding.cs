@@ -10,6 +10,12 @@ internal static class Finding
     // Two runs against one cluster often differ by this much.
     private const double ClearRatioMin = 1.1;
 
+    // Where latency is not what runs are ranked by, it varies far more, and a short wait is no stall.
+    private const double WeaknessRatioMin = 2;
+    private const double StallMsMin = 500;
+
+    private const string FellBehind = "fell behind the offered rate";
+
     public static string Headline(IReadOnlyList<NamedRun> runs)
     {
         if (runs is [var only])
@@ -29,6 +35,16 @@ internal static class Finding
             return "A search was interrupted, so these runs cannot be ranked.";
         }
 
+        if (runs.FirstOrDefault(run => run.Result.Quota is not null) is { } throttled)
+        {
+            return $"A quota held {throttled.Name} back, so these runs cannot be ranked.";
+        }
+
+        if (runs.FirstOrDefault(run => IsOnlySent(run.Result)) is { } unconfirmed)
+        {
+            return $"{unconfirmed.Name} only sent its records (acks=0), so these runs cannot be ranked.";
+        }
+
         var hasOneRate = results.DistinctBy(result => result.Pacing?.TargetRecordsPerSecond).Count() == 1;
         return results[0] switch
         {
@@ -36,7 +52,7 @@ internal static class Finding
             { Kind: LoadKind.Groups } => ByLatency(runs),
             { Pacing: null } or { Kind: LoadKind.Mixed } => ByRate(runs),
             _ when !hasOneRate => "These runs were offered different rates, so they cannot be ranked.",
-            _ => results.Any(RunWarnings.FellBehind) ? ByRate(runs) : ByLatency(runs),
+            _ => AtOnePace(runs),
         };
     }
 
@@ -51,10 +67,12 @@ internal static class Finding
                 : $"{run.Name} sustained no rate with p99 within {Ms(search.P99MsMax)}.";
         }
 
-        var verb = result.Search is null ? "handled" : result.Search.IsCapped ? "sustained at least" : "sustained";
+        var verb = IsOnlySent(result) ? "sent"
+            : result.Search is null ? "handled"
+            : result.Search.IsCapped ? "sustained at least" : "sustained";
         var arrived = result.EndToEndLatency is not null ? "the records reached their consumer"
             : result.Kind == LoadKind.Replay ? "the requests were answered"
-            : "them were acknowledged";
+            : $"them were {result.ProducedVerb}";
         return $"{run.Name} {verb} {RateOf(result):N0} {UnitOf(result)} a second"
             + (result.BytesCount > 0 ? $" ({result.MegabytesPerSecond:N1} MB/s)" : "")
             + (result.MainLatency is { } latency ? $", and 99 % of {arrived} within {Ms(latency.P99Ms)}." : ".");
@@ -70,6 +88,17 @@ internal static class Finding
         LoadKind.Connections => "connections",
         _ => "records",
     };
+
+    private static bool IsOnlySent(LoadResult result) => result is { IsAcknowledged: false, EndToEndLatency: null };
+
+    // The rate of a run that kept up is only what it was offered, so such runs differ in their latency alone.
+    private static string AtOnePace(IReadOnlyList<NamedRun> runs)
+    {
+        var behind = runs.ToLookup(run => RunWarnings.FellBehind(run.Result));
+        return behind[false].Count() < 2
+            ? ByRate(runs)
+            : ByLatency([.. behind[false]]) + string.Concat(behind[true].Select(run => $" {run.Name} {FellBehind}."));
+    }
 
     private static string OfSearches(IReadOnlyList<NamedRun> runs)
     {
@@ -92,27 +121,63 @@ internal static class Finding
         {
             double.NaN => $"No run reached any rate{goal}.",
             double.PositiveInfinity => $"Only {best.Name} reached any rate{goal}.",
-            < ClearRatioMin => $"{best.Name} and {next.Name} were about equally fast: their rates are within 10 %.",
+            < ClearRatioMin =>
+                OfTie([.. ranked.Where(run => RateOf(best.Result) / RateOf(run.Result) < ClearRatioMin)], "rates"),
 
             // One failed confirmation lowers a result by a tenth, while the limit may lie just below the failed rate.
             _ when RateOf(best.Result) <= next.Result.Search?.LimitingStep()?.OfferedRecordsPerSecond =>
                 $"{best.Name} and {next.Name} are too close to rank: they are only one step of the search apart.",
             _ when best.Result.MegabytesPerSecond < next.Result.MegabytesPerSecond =>
                 $"{best.Name} moved more records a second, but {next.Name} more bytes.",
-            _ => $"{best.Name} was {Rank(runs)}: it {verb} {ratio:N1} times the rate of {next.Name}{goal}.",
+            _ => $"{best.Name} was {Rank(runs)}: it {verb} {ratio:N1} times the rate of {next.Name}{goal}."
+                + Caveat(best, next),
         };
     }
 
     private static string ByLatency(IReadOnlyList<NamedRun> runs)
     {
-        var ranked = runs.Select(run => (run.Name, Ms: run.Result.MainLatency?.P99Ms ?? 0)).OrderBy(run => run.Ms);
-        var (best, next) = (ranked.First(), ranked.ElementAt(1));
-        return best.Ms <= 0 ? $"{best.Name} measured no latency, so these runs cannot be ranked."
-            : next.Ms / best.Ms < ClearRatioMin
-                ? $"{best.Name} and {next.Name} were about equally fast: their p99 latencies are within 10 %."
-            : $"{best.Name} was {Rank(runs)}: at the same pace its p99 latency was {Ms(best.Ms)}, against "
-                + $"{Ms(next.Ms)} for {next.Name}.";
+        NamedRun[] ranked = [.. runs.OrderBy(P99Ms)];
+        var (best, next) = (ranked[0], ranked[1]);
+        NamedRun[] tied = [.. ranked.Where(run => P99Ms(run) < ClearRatioMin * P99Ms(best))];
+        return P99Ms(best) <= 0 ? $"{best.Name} measured no latency, so these runs cannot be ranked."
+            : tied.Length > 1 ? OfTie(tied, "p99 latencies")
+            : $"{best.Name} was {Rank(runs)}: at the same pace its p99 latency was {Ms(P99Ms(best))}, against "
+                + $"{Ms(P99Ms(next))} for {next.Name}.{Caveat(best, next)}";
     }
+
+    // Runs whose main figures are close are equal only if none has a weakness that another lacks.
+    private static string OfTie(NamedRun[] tied, string figures)
+    {
+        var judged = Array.ConvertAll(tied, run =>
+            (run.Name, Weakness: tied.Select(other => WeaknessOf(run, other)).FirstOrDefault(one => one is not null)));
+        string[] good = [.. from run in judged where run.Weakness is null select run.Name];
+        string[] weak = [.. from run in judged where run.Weakness is not null select $"{run.Name} {run.Weakness}"];
+        var verdict = good switch
+        {
+            [] => "No run was clearly faster: the",
+            [var only] => $"{only} was {Rank(tied)}: the",
+            _ => $"{string.Join(" and ", good)} were about equally fast: their",
+        };
+        return $"{verdict} {figures} are within 10 %{(weak is [] ? "" : ", but ")}{string.Join(", and ", weak)}.";
+    }
+
+    private static string Caveat(NamedRun best, NamedRun next) =>
+        WeaknessOf(best, next) is { } weakness ? $" But {best.Name} {weakness}." : "";
+
+    private static string? WeaknessOf(NamedRun run, NamedRun other)
+    {
+        var waitMs = Stalls.LongestWaitMs(run.Result);
+
+        // Searches end wherever their p99 meets the goal.
+        var isSlow = run.Result.Search is null && P99Ms(other) > 0 && P99Ms(run) >= WeaknessRatioMin * P99Ms(other);
+        return isSlow ? $"had a p99 latency of {Ms(P99Ms(run))} against {Ms(P99Ms(other))}"
+            : waitMs >= Math.Max(StallMsMin, WeaknessRatioMin * Stalls.LongestWaitMs(other.Result))
+                ? $"stalled for {Ms(waitMs)}"
+            : RunWarnings.FellBehind(run.Result) && !RunWarnings.FellBehind(other.Result) ? FellBehind
+            : null;
+    }
+
+    private static double P99Ms(NamedRun run) => run.Result.MainLatency?.P99Ms ?? 0;
 
     private static string Rank(IReadOnlyList<NamedRun> runs) => runs.Count > 2 ? "fastest" : "faster";
 }

@@ -15,7 +15,8 @@ internal static class ReportPage
         var title = HtmlEncode($"Benchmark: {string.Join(" against ", runs.Select(run => run.Name))}");
         var latency = runs.All(run => run.Result.EndToEndLatency is not null)
             ? "Latency is end-to-end: from the time at which a record was due until a consumer had it."
-            : "Latency ends at the consumer where the run measured that, and otherwise at the acknowledgement.";
+            : "Latency ends at the consumer where the run measured that, and otherwise when the record was "
+                + $"{string.Join(" or ", runs.Select(run => run.Result.ProducedVerb).Distinct())}.";
         var queueing = runs.Any(run => run.Result.Pacing is null)
             ? " At full speed, most of it is waiting in the load generator's own queue."
             : "";

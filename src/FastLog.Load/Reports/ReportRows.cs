@@ -83,7 +83,7 @@ internal static class ReportRows
             ($"{Finding.UnitOf(result)} a second", $"{result.RecordsPerSecond:N0}{mark}"),
             ("MB a second", result.BytesCount > 0 ? $"{result.MegabytesPerSecond:N1}{mark}" : null),
             .. Percentiles("end-to-end", result.EndToEndLatency),
-            .. Percentiles("acknowledgement", result.AcknowledgementLatency),
+            .. Percentiles(result.IsAcknowledged ? "acknowledgement" : "send", result.AcknowledgementLatency),
             .. Percentiles("commit", result.Transactions?.CommitLatency),
             ("broker CPU seconds per GB", result.BrokerCpuSecondsPerGigabyte is { } cpu ? $"{cpu:N2}" : null),
         ];

@@ -70,9 +70,9 @@ internal static class RunCharts
     {
         Series[] series =
         [
-            .. OverTime(runs, "acknowledged", false, (result, sample) =>
+            .. OverTime(runs, result => result.ProducedVerb, false, (result, sample) =>
                 result.Produced is null ? null : sample.ProducedRecordsPerSecond),
-            .. OverTime(runs, "read", true, (result, sample) =>
+            .. OverTime(runs, _ => "read", true, (result, sample) =>
                 result.Consumed is { RecordsCount: > 0 } ? sample.ConsumedRecordsPerSecond : null),
         ];
         var up = Axis.Linear($"{Finding.UnitOf(runs[0].Result)} a second", Heights(series));
@@ -83,8 +83,8 @@ internal static class RunCharts
     {
         Series[] series =
         [
-            .. OverTime(runs, "p99", false, (result, sample) => Of(result, sample)?.P99Ms),
-            .. OverTime(runs, "p50", true, (result, sample) => Of(result, sample)?.P50Ms),
+            .. OverTime(runs, _ => "p99", false, (result, sample) => Of(result, sample)?.P99Ms),
+            .. OverTime(runs, _ => "p50", true, (result, sample) => Of(result, sample)?.P50Ms),
         ];
         return Latencies("Latency over time", Time(series), series, hasDots: false);
 
@@ -109,7 +109,10 @@ internal static class RunCharts
     };
 
     private static IEnumerable<Series> OverTime(
-        IReadOnlyList<NamedRun> runs, string what, bool isDashed, Func<LoadResult, TimelineSample, double?> of) =>
+        IReadOnlyList<NamedRun> runs,
+        Func<LoadResult, string> what,
+        bool isDashed,
+        Func<LoadResult, TimelineSample, double?> of) =>
         from run in runs.Index()
         let points = (
             from sample in TimelineMerge.Of([(0, run.Item.Result.Timeline)], PointsMax)
@@ -117,7 +120,7 @@ internal static class RunCharts
             where value is not null
             select (sample.AtSeconds - (sample.Seconds / 2), value.Value)).ToArray()
         where points.Length > 1
-        select new Series($"{run.Item.Name}, {what}", points, run.Index, isDashed);
+        select new Series($"{run.Item.Name}, {what(run.Item.Result)}", points, run.Index, isDashed);
 
     private static string? Latencies(string title, Axis across, Series[] series, bool hasDots) => Heights(series).Any()
         ? LineChart.Draw(title, across, Axis.Logarithmic("ms (logarithmic)", Heights(series)), series, hasDots)

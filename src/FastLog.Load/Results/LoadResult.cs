@@ -58,7 +58,7 @@ public sealed record LoadResult
     public FlowResult? Consumed { get; init; }
 
     /// <summary>From handing a record to the client (closed loop), or from the time it was meant to be sent (open loop),
-    /// to its acknowledgement. Null where nothing is acknowledged.</summary>
+    /// to its acknowledgement; with acks=0, only until it was sent. Null where nothing is produced.</summary>
     public LatencySummary? AcknowledgementLatency { get; init; }
 
     /// <summary>From the time a record was meant to be sent until a consumer had it. Null where not measured.</summary>
@@ -117,6 +117,20 @@ public sealed record LoadResult
     /// <summary>Why the figures may show the generator's limit instead of the cluster's; null if they do not.</summary>
     [JsonInclude]
     internal string? GeneratorLimit { get; init; }
+
+    /// <summary>The quota by which brokers throttled the run; null if they did not.</summary>
+    [JsonInclude]
+    internal string? Quota { get; init; }
+
+    /// <summary>Records of other producers that arrived among the timed ones, and are in no figure.</summary>
+    [JsonInclude]
+    internal long ForeignRecordsCount { get; init; }
+
+    /// <summary>False with acks=0, where a record counts as soon as it is sent.</summary>
+    internal bool IsAcknowledged => Conditions?.Producers?.Acks != "0";
+
+    /// <summary>What is known of the produced records.</summary>
+    internal string ProducedVerb => IsAcknowledged ? "acknowledged" : "sent";
 
     /// <summary>The latency that the run is judged by.</summary>
     internal LatencySummary? MainLatency => EndToEndLatency ?? AcknowledgementLatency;

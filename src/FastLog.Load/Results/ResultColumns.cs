@@ -41,7 +41,9 @@ public static class ResultColumns
         ("produced + consumed records/s", result => result is { Produced: { } produced, Consumed: { } consumed }
             ? $"{Number(produced.RecordsPerSecond, "N0")} + {Number(consumed.RecordsPerSecond, "N0")}"
             : Nothing),
-        ("ack p50 / p99 / max ms", result => Percentiles(result.AcknowledgementLatency)),
+        ("ack p50 / p99 / max ms", result => Percentiles(result.IsAcknowledged ? result.AcknowledgementLatency : null)),
+        ("send p50 / p99 / max ms", result =>
+            Percentiles(result.IsAcknowledged ? null : result.AcknowledgementLatency)),
         ("ack p99.9 ms", result => IsOfRecords(result) ? Nothing : Number(result.AcknowledgementLatency?.P999Ms, "N2")),
         ("end-to-end p50 / p99 / max ms", result => Percentiles(result.EndToEndLatency)),
         ("pacing late p50 / p99 / max ms", result => Percentiles(result.Pacing?.Lateness)),

@@ -2,7 +2,8 @@ namespace FastLog.Load.Sustaining;
 
 /// <summary>
 /// Chooses the next rate to try. Four rates up to the peak give the curve of latency; all are tried, so that one stall
-/// at a low rate does not end the search. Bisection then finds the edge, and a long run has to confirm it.
+/// at a low rate does not end the search. Bisection then finds the edge, and a long run has to confirm it. A step
+/// that one stall spoiled is repeated once.
 /// </summary>
 /// <param name="Peak">The records a second that the cluster took without a bound on latency.</param>
 /// <param name="RateMax">The highest rate that the user allows.</param>
@@ -11,6 +12,10 @@ internal sealed record RateSearch(double Peak, double RateMax)
     public const int ShortStepsMax = 12;
     public const int ConfirmationsMax = 4;
 
+    /// <summary>Of short steps, and of confirmations. A cluster that stalls more often is judged by its stalls.
+    /// </summary>
+    public const int RetriesMax = 2;
+
     private const int LadderSteps = 4;
     private const double Resolution = 0.05;
     private const double Growth = 1.25;
@@ -18,7 +23,13 @@ internal sealed record RateSearch(double Peak, double RateMax)
     private const double PeakShareMin = 0.005;
 
     /// <summary>Returns null when the search is over.</summary>
-    public RateStep? Next(IReadOnlyList<RateStep> steps)
+    public RateStep? Next(IReadOnlyList<RateStep> steps) =>
+        steps is [.., { StallMs: not null, IsRetry: false } spoiled]
+        && steps.Count(step => step.IsRetry && step.IsConfirmation == spoiled.IsConfirmation) < RetriesMax
+            ? At(spoiled.OfferedRecordsPerSecond, spoiled.IsConfirmation) with { IsRetry = true }
+            : NextRate(RateStep.Counted(steps));
+
+    private RateStep? NextRate(List<RateStep> steps)
     {
         if (steps is [.., { IsConfirmation: true } last])
         {

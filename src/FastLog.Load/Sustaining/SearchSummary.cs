@@ -13,7 +13,7 @@ internal sealed record SearchSummary(double P99MsMax, IReadOnlyList<RateStep> St
     public bool IsCapped => SustainedRecordsPerSecond is not null && LimitingStep() is null;
 
     /// <summary>The lowest rate above the sustained one that failed.</summary>
-    public RateStep? LimitingStep() => Steps
+    public RateStep? LimitingStep() => RateStep.Counted(Steps)
         .Where(step => !step.Holds && step.OfferedRecordsPerSecond > (SustainedRecordsPerSecond ?? 0))
         .MinBy(step => step.OfferedRecordsPerSecond);
 

@@ -2,6 +2,7 @@ using FastLog.Client;
 using FastLog.Load.Conditions;
 using FastLog.Load.Judging;
 using FastLog.Load.Loads;
+using FastLog.Load.Measuring;
 using FastLog.Load.Results;
 using static FastLog.Load.Conditions.Wording;
 
@@ -61,6 +62,7 @@ internal sealed class SustainLoad(
             {
                 var rate = step.OfferedRecordsPerSecond;
                 var time = step.IsConfirmation ? settings.ConfirmationTime : settings.StepTime;
+                var startNs = MonotonicClock.NowNs;
                 try
                 {
                     last = await RunAsync(rate, time, null, cancellationToken).ConfigureAwait(false);
@@ -69,12 +71,16 @@ internal sealed class SustainLoad(
                 catch (LoadFailedException failure)
                 {
                     // A cluster that is overloaded may fail a delivery, and still hold a lower rate.
-                    step = step with { Failure = failure.Message };
+                    step = step with { Failure = failure.Message, Quota = target.Throttles.QuotaSince(startNs) };
                 }
 
                 cancellationToken.ThrowIfCancellationRequested();
                 steps.Add(step);
-                Say($"{rate,12:N0} records/s for {Time(time)}: p99 {Ms(step.P99Ms)}, {step.Failure ?? "holds"}");
+                Say(List(
+                    $"{rate,12:N0} records/s for {Time(time)}{(step.IsRetry ? " again" : "")}: p99 {Ms(step.P99Ms)}",
+                    step.Failure ?? "holds",
+                    step.StallMs is { } stallMs ? $"because of one stall of {Ms(stallMs)}" : null,
+                    step.Quota is null ? null : "throttled by a quota"));
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -89,8 +95,9 @@ internal sealed class SustainLoad(
             Warmup = warm.Warmup,
             WarmupRecordsCount = warm.WarmupRecordsCount,
 
-            // What matters is whether the generator kept the next higher rate from holding.
+            // What matters is whether the generator or a quota kept the next higher rate from holding.
             GeneratorLimit = summary.LimitingStep()?.GeneratorLimit ?? last.GeneratorLimit,
+            Quota = summary.LimitingStep()?.Quota ?? last.Quota,
         };
     }
 

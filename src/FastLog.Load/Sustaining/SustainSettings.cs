@@ -16,6 +16,6 @@ internal sealed record SustainSettings(
     public TimeSpan LeadTime => StepTime / 10;
 
     public TimeSpan TimeMax => WarmupTimeMax
-        + ((RateSearch.ShortStepsMax + 1) * (LeadTime + StepTime))
-        + (RateSearch.ConfirmationsMax * (LeadTime + ConfirmationTime));
+        + ((RateSearch.ShortStepsMax + RateSearch.RetriesMax + 1) * (LeadTime + StepTime))
+        + ((RateSearch.ConfirmationsMax + RateSearch.RetriesMax) * (LeadTime + ConfirmationTime));
 }
