@@ -12,10 +12,12 @@ public static class InternalTopics
     /// <summary>The topic of the schema registry.</summary>
     public const string Schemas = "_schemas";
 
+    internal const string TransactionState = "__transaction_state";
+
     private static readonly Dictionary<string, string> Contents = new()
     {
         [ConsumerOffsets] = "every group's offsets",
-        ["__transaction_state"] = "the state of every transaction",
+        [TransactionState] = "the state of every transaction",
         ["__share_group_state"] = "the progress of every share group",
         [Schemas] = "the schema of every schema id",
     };
@@ -36,6 +38,22 @@ public static class InternalTopics
             throw new KafkaException(
                 ErrorCode.PolicyViolation,
                 $"topic {topic} is internal, and this would lose {content}: add {force} to do it anyway");
+        }
+    }
+
+    /// <summary>The partitions of one of them; none when it does not exist yet, or may not be seen.</summary>
+    /// <exception cref="KafkaException">No broker answers.</exception>
+    internal static async Task<IReadOnlyList<PartitionMetadata>> PartitionsAsync(
+        AdminClient admin, string topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await admin.DescribeTopicAsync(topic, cancellationToken).ConfigureAwait(false)).Partitions;
+        }
+        catch (KafkaException e) when (
+            e.ErrorCode is ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed)
+        {
+            return [];
         }
     }
 }

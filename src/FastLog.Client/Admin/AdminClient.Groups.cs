@@ -63,6 +63,28 @@ public sealed partial class AdminClient
             cancellationToken);
     }
 
+    /// <summary>The groups of each broker. A broker that is unavailable does not fail the others.</summary>
+    /// <exception cref="KafkaException">No broker can be reached, or one refuses for good.</exception>
+    internal async Task<(int BrokerId, List<GroupListing> Groups, KafkaException? Failure)[]> ListGroupsByBrokerAsync(
+        CancellationToken cancellationToken)
+    {
+        await _cluster.RefreshAsync([], false, cancellationToken).ConfigureAwait(false);
+        return await Task.WhenAll(_cluster.Metadata.Brokers.Select(one => AskAsync(one.NodeId))).ConfigureAwait(false);
+
+        async Task<(int, List<GroupListing>, KafkaException?)> AskAsync(int nodeId)
+        {
+            try
+            {
+                var listing = RetryAsync(() => ListGroupsAsync(nodeId, new(), cancellationToken), cancellationToken);
+                return (nodeId, await listing.ConfigureAwait(false), null);
+            }
+            catch (KafkaException e) when (e.IsRetriable || e.ErrorCode == ErrorCode.BrokerNotAvailable)
+            {
+                return (nodeId, [], e);
+            }
+        }
+    }
+
     private Task<T> AskCoordinatorAsync<T>(
         string groupId, Func<BrokerConnection, Task<T>> attempt, CancellationToken cancellationToken) =>
         RetryAsync(

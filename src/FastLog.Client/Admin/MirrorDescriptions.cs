@@ -31,7 +31,8 @@ public sealed record MirrorDescription(
 }
 
 /// <summary>How one kind of thing in a copy compares with the source.</summary>
-/// <param name="Part">The kind: topics, configs, groups, acls or schemas; or source, for the connection.</param>
+/// <param name="Part">The kind: topics, configs, starts, groups, acls or schemas; or source, for the connection.
+/// </param>
 /// <param name="AgeMs">How long ago the last complete comparison began; null before the first.</param>
 /// <param name="Differences">What the sync could not repair or read.</param>
 /// <param name="Pending">Why the latest comparison was not complete; null if it was.</param>

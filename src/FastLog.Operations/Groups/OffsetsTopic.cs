@@ -15,8 +15,8 @@ public static class OffsetsTopic
     {
         try
         {
-            return (await admin.DescribeTopicAsync(InternalTopics.ConsumerOffsets, cancellationToken)
-                .ConfigureAwait(false)).Partitions;
+            return await InternalTopics.PartitionsAsync(admin, InternalTopics.ConsumerOffsets, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (KafkaException)
         {
@@ -47,7 +47,7 @@ public static class OffsetsTopic
     }
 
     // Kafka places a group by Java's hash of its id.
-    private static int PartitionOf(string groupId, int partitionsCount) =>
+    internal static int PartitionOf(string groupId, int partitionsCount) =>
         groupId.Aggregate(0, (hash, character) => unchecked((31 * hash) + character)) is not int.MinValue and var code
             ? Math.Abs(code) % partitionsCount
             : 0;

@@ -112,46 +112,58 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
             .Concat(local.Topics.Where(topic => !topic.IsCopying).Select(topic => topic.Name)).Except(copied).ToList();
         var topics = new Residents([.. switched, .. stayed.Concat(view.Copies.TopicsFromHere).Except(copied)], copied);
 
-        // Transactional ids are not copied, so one that this cluster knows has been used here. On an old source it may
-        // have moved since.
-        var producers = new Residents([], []);
-        if ((switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0))
-            && acls.Exists(acl => acl.ResourceType == AclResourceType.TransactionalId))
-        {
-            var listed =
-                await link.Here.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-            producers.Here.UnionWith(listed.Select(one => one.TransactionalId));
-            producers.AtSource.UnionWith(acls
-                .Where(acl => acl.ResourceType == AclResourceType.TransactionalId).Select(acl => acl.ResourceName)
-                .Where(id => view.IsReversed || !producers.Here.Contains(id)));
-        }
+        var residents = new Dictionary<AclResourceType, Residents> { [AclResourceType.Topic] = topics };
+        List<Difference> unread = [];
+        await AddAsync(
+            AclResourceType.TransactionalId,
+            "transactional ids",
+            mayLiveHere: switched.Count > 0 || (view.IsReversed && topics.Here.Count > 0),
+            () => FindProducersAsync(view, acls, cancellationToken)).ConfigureAwait(false);
+        await AddAsync(
+            AclResourceType.Group,
+            "groups",
+            mayLiveHere: topics.Here.Count > 0,
+            () => FindReadersAsync(topics, cancellationToken)).ConfigureAwait(false);
+        return (residents, unread);
 
-        var residents = new Dictionary<AclResourceType, Residents>
+        async Task AddAsync(AclResourceType type, string name, bool mayLiveHere, Func<Task<Residents>> find)
         {
-            [AclResourceType.Topic] = topics,
-            [AclResourceType.TransactionalId] = producers,
-        };
-        try
-        {
-            residents[AclResourceType.Group] =
-                topics.Here.Count > 0 && acls.Exists(acl => acl.ResourceType == AclResourceType.Group)
-                    ? await FindReadersAsync(topics, cancellationToken).ConfigureAwait(false)
+            try
+            {
+                residents[type] = mayLiveHere && acls.Exists(acl => acl.ResourceType == type)
+                    ? await find().ConfigureAwait(false)
                     : new([], []);
-            return (residents, []);
+            }
+            catch (KafkaException e)
+            {
+                unread.AddRange(Difference.Unread(
+                    $"the ACLs on {name} wait to be mirrored, because this cluster's {name} cannot all be read: "
+                    + e.Message));
+            }
         }
-        catch (KafkaException e)
-        {
-            var cause =
-                $"the ACLs on groups wait to be mirrored, because a group in this cluster cannot be read: {e.Message}";
-            return (residents, Difference.Unread(cause));
-        }
+    }
+
+    // Transactional ids are not copied, so one that this cluster knows has been used here. On an old source it may have
+    // moved since.
+    private async Task<Residents> FindProducersAsync(
+        MirrorView view, List<AclBinding> acls, CancellationToken cancellationToken)
+    {
+        var listed = await link.Here.ListTransactionsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var partitions = await InternalTopics
+            .PartitionsAsync(link.Here, InternalTopics.TransactionState, cancellationToken).ConfigureAwait(false);
+        var here = listed.Select(one => one.TransactionalId).ToHashSet();
+        var named = acls.Where(acl => acl.ResourceType == AclResourceType.TransactionalId);
+        return partitions.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
+            ? throw new KafkaException(
+                ErrorCode.CoordinatorNotAvailable, $"{InternalTopics.TransactionState}-{offline.Index} has no leader")
+            : new(here, [.. named.Select(acl => acl.ResourceName).Where(id => view.IsReversed || !here.Contains(id))]);
     }
 
     private async Task<Residents> FindReadersAsync(Residents topics, CancellationToken cancellationToken)
     {
-        var listed = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var (read, problems) = await GroupSync
-            .ReadAsync(link.Here, listed, [.. topics.Here, .. topics.AtSource], cancellationToken)
+        var listed = await GroupDirectory.ListAsync(link.Here, cancellationToken).ConfigureAwait(false);
+        var (read, problems) = await listed
+            .ReadAsync(listed.Groups, [.. topics.Here, .. topics.AtSource], cancellationToken)
             .ConfigureAwait(false);
         return problems is [var problem, ..]
             ? throw new KafkaException(ErrorCode.CoordinatorNotAvailable, problem)

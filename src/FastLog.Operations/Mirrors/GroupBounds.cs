@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using FastLog.Client;
-using FastLog.Operations.Groups;
+using FastLog.Protocol;
 
 namespace FastLog.Operations.Mirrors;
 
@@ -35,16 +35,50 @@ internal static class GroupBounds
         AdminClient here, HashSet<string> topics, CancellationToken cancellationToken) =>
         MoveAllAsync(here, topics, movesBack: true, cancellationToken);
 
+    /// <summary>Moves the groups back that are beyond some ends or further than at the source.</summary>
+    /// <returns>The problems.</returns>
+    public static async Task<List<string>> MoveBackAsync(
+        AdminClient admin,
+        Dictionary<TopicAndPartition, long> ends,
+        List<GroupPositions> source,
+        CancellationToken cancellationToken)
+    {
+        var listed = await GroupDirectory.ListAsync(admin, cancellationToken).ConfigureAwait(false);
+        var (groups, problems) = await listed
+            .ReadAsync(listed.Groups, [.. ends.Keys.Select(partition => partition.Topic)], cancellationToken)
+            .ConfigureAwait(false);
+        problems.AddRange(
+            await listed.ForEachAsync(groups, group => group.Id, MoveAsync, cancellationToken).ConfigureAwait(false));
+        return problems;
+
+        async Task MoveAsync(GroupPositions group)
+        {
+            var there = source.Find(one => one.Id == group.Id);
+
+            // A share group may have acknowledged records beyond its start, and forgets that when the start is set.
+            var back = group.Offsets.Keys.Where(ends.ContainsKey)
+                .Select(one => (Partition: one, Max: Math.Min(ends[one], there?.Find(one)?.Offset ?? long.MaxValue)))
+                .Where(bound => group.Offsets[bound.Partition].Offset > (group.IsShare ? -1 : bound.Max))
+                .ToDictionary(
+                    bound => bound.Partition,
+                    bound => new OffsetAndMetadata(Math.Min(bound.Max, group.Offsets[bound.Partition].Offset)));
+            if (!await (group with { Offsets = back }).TryWriteAsync(admin, cancellationToken).ConfigureAwait(false))
+            {
+                throw new KafkaException(
+                    ErrorCode.NonEmptyGroup,
+                    $"the offsets of group {group.Id} must be rewound: stop its consumers in this cluster");
+            }
+        }
+    }
+
     private static async Task<(List<MovedGroup> Forward, List<MovedGroup> Back, List<string> Problems)> MoveAllAsync(
         AdminClient here, HashSet<string> topics, bool movesBack, CancellationToken cancellationToken)
     {
         // A share group begins at the start of the log by itself.
-        var listed = await here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var (groups, problems) = await GroupSync
-            .ReadAsync(here, listed.Where(group => group.Type != GroupPositions.ShareType), topics, cancellationToken)
+        var listed = await GroupDirectory.ListAsync(here, cancellationToken).ConfigureAwait(false);
+        var (groups, problems) = await listed
+            .ReadAsync(listed.Groups.Where(group => group.Type != GroupPositions.ShareType), topics, cancellationToken)
             .ConfigureAwait(false);
-        problems.AddRange(GroupSync.Uncoordinated(
-            await OffsetsTopic.PartitionsAsync(here, cancellationToken).ConfigureAwait(false)));
 
         // The ends are asked for after the offsets, or a group that reads on would seem to be beyond them.
         var survey = new OffsetSurvey(here, groups.SelectMany(group => group.Offsets.Keys).Distinct());
@@ -54,7 +88,8 @@ internal static class GroupBounds
             : starts.Keys.ToDictionary(partition => partition, _ => long.MaxValue);
         problems.AddRange(survey.Missing.Select(missing => missing.Message!));
         ConcurrentQueue<(MovedGroup Group, bool IsForward)> moves = [];
-        problems.AddRange(await MirrorLink.ForEachAsync(groups, MoveAsync, cancellationToken).ConfigureAwait(false));
+        problems.AddRange(
+            await listed.ForEachAsync(groups, group => group.Id, MoveAsync, cancellationToken).ConfigureAwait(false));
         var moved = moves.Distinct().OrderBy(one => one.Group.Group, StringComparer.Ordinal)
             .ToLookup(one => one.IsForward, one => one.Group);
         return ([.. moved[true]], [.. moved[false]], problems);
@@ -65,7 +100,7 @@ internal static class GroupBounds
             if (!await within.TryWriteAsync(here, cancellationToken).ConfigureAwait(false))
             {
                 throw new KafkaException(
-                    Protocol.ErrorCode.NonEmptyGroup,
+                    ErrorCode.NonEmptyGroup,
                     $"group {group.Id} has a committed offset that is out of range in {within.Offsets.Keys.First()}: "
                     + "stop its members in this cluster so that the offset can be corrected");
             }

@@ -16,6 +16,10 @@ internal sealed record GroupPositions(
     /// <summary>The partitions that a share group knows, and has no start offset in yet.</summary>
     public IReadOnlyList<TopicAndPartition> Unbegun { get; private init; } = [];
 
+    /// <summary>A group without offsets.</summary>
+    public static GroupPositions None(GroupListing group) =>
+        new(group, new Dictionary<TopicAndPartition, OffsetAndMetadata>());
+
     /// <summary>Reads them.</summary>
     public static async Task<GroupPositions> ReadAsync(
         AdminClient admin, GroupListing group, CancellationToken cancellationToken)

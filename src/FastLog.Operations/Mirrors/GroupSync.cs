@@ -9,9 +9,6 @@ namespace FastLog.Operations.Mirrors;
 /// <param name="isCopying">Whether a topic is still copied. It is asked right before each commit.</param>
 internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
 {
-    /// <summary>The state of a group that the source does not list.</summary>
-    public const string Unlisted = "Unlisted";
-
     // Half of what the controller allows: a switch must find room for its own.
     private const int NotesMax = 50_000;
 
@@ -25,78 +22,6 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
     private HashSet<string> _lacking = [];
     private ReachedOffsets _reached = ReachedOffsets.None;
 
-    /// <summary>The offsets that all groups of a cluster have in some topics, sorted by group.</summary>
-    public static async Task<(List<GroupPositions> Groups, List<string> Problems)> ReadAsync(
-        AdminClient admin,
-        IEnumerable<GroupListing> groups,
-        HashSet<string> topics,
-        CancellationToken cancellationToken)
-    {
-        ConcurrentQueue<GroupPositions> found = [];
-        var problems = await MirrorLink.ForEachAsync(groups, ReadOneAsync, cancellationToken).ConfigureAwait(false);
-        return ([.. found.OrderBy(group => group.Id, StringComparer.Ordinal)], problems);
-
-        async Task ReadOneAsync(GroupListing group)
-        {
-            var all = await GroupPositions.ReadAsync(admin, group, cancellationToken).ConfigureAwait(false);
-            found.Enqueue(all.In(topics.Contains));
-        }
-    }
-
-    /// <summary>Moves the groups back that are beyond some ends or further than at the source.</summary>
-    /// <returns>The problems.</returns>
-    public static async Task<List<string>> MoveBackAsync(
-        AdminClient admin,
-        Dictionary<TopicAndPartition, long> ends,
-        List<GroupPositions> source,
-        CancellationToken cancellationToken)
-    {
-        var listed = await admin.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var (groups, problems) = await ReadAsync(
-            admin, listed, [.. ends.Keys.Select(partition => partition.Topic)], cancellationToken)
-            .ConfigureAwait(false);
-        problems.AddRange(await MirrorLink.ForEachAsync(groups, MoveAsync, cancellationToken).ConfigureAwait(false));
-        return problems;
-
-        async Task MoveAsync(GroupPositions group)
-        {
-            var there = source.Find(one => one.Id == group.Id);
-
-            // A share group may have acknowledged records beyond its start, and forgets that when the start is set.
-            var back = group.Offsets.Keys.Where(ends.ContainsKey)
-                .Select(one => (Partition: one, Max: Math.Min(ends[one], there?.Find(one)?.Offset ?? long.MaxValue)))
-                .Where(bound => group.Offsets[bound.Partition].Offset > (group.IsShare ? -1 : bound.Max))
-                .ToDictionary(
-                    bound => bound.Partition,
-                    bound => new OffsetAndMetadata(Math.Min(bound.Max, group.Offsets[bound.Partition].Offset)));
-            if (!await (group with { Offsets = back }).TryWriteAsync(admin, cancellationToken).ConfigureAwait(false))
-            {
-                throw new KafkaException(
-                    ErrorCode.NonEmptyGroup,
-                    $"the offsets of group {group.Id} must be rewound: stop its consumers in this cluster");
-            }
-        }
-    }
-
-    /// <summary>The source's groups, and those that were copied and that it does not list. They may be deleted, but a
-    /// list also lacks the groups of a coordinator that is down.</summary>
-    public async Task<List<GroupListing>> ListAsync(MirrorDescription mirror, CancellationToken cancellationToken)
-    {
-        var listed = await link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        var unlisted = MirrorNotes.Groups.Of(mirror).Keys.Select(name => name.Split('/', 2)[^1])
-            .Except(listed.Select(group => group.GroupId)).ToHashSet();
-        var here = unlisted.Count > 0
-            ? await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
-            : [];
-        var others = here.Where(group => unlisted.Contains(group.GroupId));
-        return [.. listed, .. others.Select(group => group with { State = Unlisted })];
-    }
-
-    /// <summary>The groups of a coordinator that is down are missing from a list without an error.</summary>
-    public static IEnumerable<string> Uncoordinated(IEnumerable<PartitionMetadata> offsetsTopic) => offsetsTopic
-        .Where(partition => partition.LeaderId < 0)
-        .Select(partition => $"{InternalTopics.ConsumerOffsets}-{partition.Index} has no leader");
-
     /// <summary>Compares the offsets of all groups. Applying the result also keeps the notes on them.</summary>
     public async Task<Comparison> CompareAsync(MirrorView view, CancellationToken cancellationToken)
     {
@@ -105,23 +30,16 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             return Comparison.Of();
         }
 
-        var listed = await ListAsync(view.Mirror, cancellationToken).ConfigureAwait(false);
-        var offsetsTopic = view.SourceTopics.GetValueOrDefault(InternalTopics.ConsumerOffsets)?.Partitions ?? [];
-        var unread = Difference.Unread(Uncoordinated(offsetsTopic).Select(problem => $"at the source, {problem}"));
-        if (listed.Count == 0)
-        {
-            return Comparison.Of(unread);
-        }
-
-        var topics = view.Copying.Where(view.HasSource).Select(topic => topic.Name).ToHashSet();
-        var (groups, problems) = await ReadAsync(link.Source, listed, topics, cancellationToken).ConfigureAwait(false);
-        unread.AddRange(Difference.Unread(problems));
+        var sides = await GroupSides.ListAsync(link, view.Mirror, [], cancellationToken).ConfigureAwait(false);
+        var (groups, problems) =
+            await sides.Source.ReadAsync(sides.Followed, TopicsOf(view), cancellationToken).ConfigureAwait(false);
+        var unread = Difference.Unread(problems.Select(problem => $"at the source, {problem}"));
 
         // The ends are asked for after the offsets, or every busy group would seem to be ahead of the copy.
         var mirror = await link.Here.DescribeMirrorAsync(link.Name, cancellationToken).ConfigureAwait(false);
         var now = view with { Mirror = mirror };
         unread.AddRange(now.Unready);
-        var look = await LookAsync(now, cancellationToken).ConfigureAwait(false);
+        var look = new Look(sides, TopicsOf(view), mirror);
         var comparison = await CompareAsync(groups, now, look, cancellationToken).ConfigureAwait(false);
 
         var lagMs = unread.Count == 0 ? NoteHeldGroups(groups, now, look) : 0;
@@ -140,12 +58,12 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
     }
 
     /// <summary>Compares the groups here with what the caller has read of them at the source.</summary>
-    public async Task<Comparison> CompareAsync(
-        List<GroupPositions> groups, MirrorView view, CancellationToken cancellationToken)
-    {
-        var look = await LookAsync(view, cancellationToken).ConfigureAwait(false);
-        return await CompareAsync(groups, view, look, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<Comparison> CompareAsync(
+        GroupSides sides, List<GroupPositions> groups, MirrorView view, CancellationToken cancellationToken) =>
+        CompareAsync(groups, view, new Look(sides, TopicsOf(view), view.Mirror), cancellationToken);
+
+    private static HashSet<string> TopicsOf(MirrorView view) =>
+        [.. view.Copying.Where(view.HasSource).Select(topic => topic.Name)];
 
     // Only a partition that copies is known to have the source's records at the source's offsets.
     private static Dictionary<TopicAndPartition, long> EndsOf(MirrorDescription mirror) => mirror.Topics
@@ -170,12 +88,6 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             : null;
     }
 
-    private async Task<Look> LookAsync(MirrorView view, CancellationToken cancellationToken)
-    {
-        var known = await link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        return new(EndsOf(view.Mirror), known.ToDictionary(group => group.GroupId), MirrorNotes.Groups.Of(view.Mirror));
-    }
-
     private async Task<Comparison> CompareAsync(
         List<GroupPositions> groups, MirrorView view, Look look, CancellationToken cancellationToken)
     {
@@ -198,38 +110,104 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
             DifferenceKind.Pending)).ToList();
         _lacking = [.. lacking.Select(one => one.Name)];
 
-        ConcurrentQueue<(Difference? Difference, Func<Task> RepairAsync)> findings = [];
-        var compared = groups.Where(group => group.Offsets.Count > 0 || sure.Contains(group.Id));
-        differences.AddRange(Difference.Unread(
-            await MirrorLink.ForEachAsync(compared, FindAsync, cancellationToken).ConfigureAwait(false)));
-        var found = findings.Select(one => one.Difference).OfType<Difference>()
-            .OrderBy(one => one.Text, StringComparer.Ordinal).ToList();
-        return new Comparison([.. differences, .. found], async () =>
-        [
-            .. differences,
-            .. found.Where(one => one.Kind != DifferenceKind.Open),
-            .. Difference.Of(await MirrorLink.ForEachAsync(findings, one => one.RepairAsync(), cancellationToken)
-                .ConfigureAwait(false)),
-        ]);
+        ConcurrentQueue<Finding> findings = [];
+        var here = look.Sides.Here;
+        var compared = groups.Concat(look.Sides.OnlyHere.Select(GroupPositions.None))
+            .Where(group => group.Offsets.Count > 0 || sure.Contains(group.Id) || here.Find(group.Id) is not null);
+        var unread = await here.ForEachAsync(compared, one => one.Id, AddAsync, cancellationToken)
+            .ConfigureAwait(false);
+        differences.AddRange(Difference.Unread(here.Gaps.Concat(unread).Select(problem => $"here, {problem}")));
+        return new Comparison([.. differences, .. DifferencesOf(findings)], ApplyAsync);
 
-        async Task FindAsync(GroupPositions source)
+        async Task AddAsync(GroupPositions source) =>
+            (await FindAsync(source, [.. sure[source.Id]], look, cancellationToken).ConfigureAwait(false))
+            .ForEach(findings.Enqueue);
+
+        async Task<List<Difference>> ApplyAsync()
         {
-            var id = source.Id;
-            var here = await GroupPositions.ReadAsync(link.Here, source.Group, cancellationToken).ConfigureAwait(false);
-            var commit = Plan(source, _before.GetValueOrDefault(id), here, look);
-            findings.Enqueue((
-                OffsetRules.Compare(source, here, commit, look.HasMembers(id)),
-                () => CopyAsync(source, here, commit, look, cancellationToken)));
-            if (sure.Contains(id))
-            {
-                var digests = GroupNote.DigestsOf(here);
-                var copies = here.In(topic => sure[id].Contains(topic) && !look.HasMembers(id)
-                    && look.NoteOf(topic, id).IsMereCopy(digests[topic]));
-                findings.Enqueue((
-                    copies.Offsets.Count > 0 ? new($"the source has deleted offsets of group {id}") : null,
-                    () => ForgetAsync(copies, [.. sure[id]], look, cancellationToken)));
-            }
+            var failures = await here.ForEachAsync(
+                findings, one => one.Group, one => one.ApplyAsync?.Invoke() ?? Task.CompletedTask, cancellationToken)
+                .ConfigureAwait(false);
+            return [.. differences, .. DifferencesOf(findings.Where(one => one.Stays)), .. Difference.Of(failures)];
         }
+
+        static IEnumerable<Difference> DifferencesOf(IEnumerable<Finding> some) =>
+            some.Select(one => one.Difference).OfType<Difference>().OrderBy(one => one.Text, StringComparer.Ordinal);
+    }
+
+    /// <summary>Compares one group in both directions, given the topics in which the source has deleted its offsets.
+    /// </summary>
+    private async Task<List<Finding>> FindAsync(
+        GroupPositions source, List<string> deleted, Look look, CancellationToken cancellationToken)
+    {
+        var id = source.Id;
+        var all = await GroupPositions.ReadAsync(link.Here, look.Sides.Here.Find(id) ?? source.Group, cancellationToken)
+            .ConfigureAwait(false);
+        var digests = GroupNote.DigestsOf(all);
+        if (all.IsShare != source.IsShare && source.Offsets.Count > 0)
+        {
+            return !look.HasMembers(id) && digests.Keys.All(IsMereCopy)
+                ? [new(id, OffsetRules.OtherType(source), () => ReplaceAsync(source, all, look, cancellationToken))]
+                : [new(id, OffsetRules.OtherType(source))];
+        }
+
+        var here = all.In(look.Topics.Contains);
+        var commit = Plan(source, _before.GetValueOrDefault(id), here, look);
+        var members = look.HasMembers(id) && commit.Offsets.Count > 0
+            ? await link.Here.DescribeGroupAsync(id, cancellationToken).ConfigureAwait(false)
+            : null;
+
+        // Offsets that wait for the members to stop do not count as copied, or a reset at the source would be lost.
+        var waiting = OffsetRules.WaitingTopics(commit, members);
+        var copies = here.In(topic => deleted.Contains(topic) && !look.HasMembers(id) && IsMereCopy(topic));
+        return
+        [
+            new(id, OffsetRules.Blocked(here, commit, members)),
+            new(
+                id,
+                OffsetRules.Compare(source.In(IsFree), here, commit, look.HasMembers(id)),
+                () => CopyAsync(source.In(IsFree), here, commit.In(IsFree), look, cancellationToken)),
+            new(
+                id,
+                copies.Offsets.Count > 0
+                    ? new($"the source has deleted offsets of group {id}")
+                    : OffsetRules.OnlyHere(source, here.In(topic => !IsUnconfirmed(topic))),
+                () => ForgetAsync(copies, deleted, look, cancellationToken)),
+        ];
+
+        bool IsMereCopy(string topic) =>
+            look.Topics.Contains(topic) && look.NoteOf(topic, id).IsMereCopy(digests[topic]);
+
+        bool IsFree(string topic) => !waiting.Contains(topic);
+
+        bool IsUnconfirmed(string topic) => _lacking.Contains(GroupNote.NameOf(topic, id)) && !deleted.Contains(topic);
+    }
+
+    /// <summary>Replaces the mirror's own copy of a group, because a group cannot change its type.</summary>
+    private async Task ReplaceAsync(
+        GroupPositions source, GroupPositions here, Look look, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // The sync and a promotion may both be at it, and the later one must not delete the new group.
+            var now = await link.Here.DescribeGroupAsync(here.Id, cancellationToken).ConfigureAwait(false);
+            if (now.Type != here.Group.Type || !here.Offsets.Concat(source.Offsets).All(IsCopied))
+            {
+                return;
+            }
+
+            await link.Here.DeleteGroupAsync(here.Id, cancellationToken).ConfigureAwait(false);
+        }
+        catch (KafkaException e) when (e.ErrorCode == ErrorCode.GroupIdNotFound)
+        {
+            return;
+        }
+
+        _before.TryRemove(source.Id, out _);
+        var none = GroupPositions.None(source.Group);
+        await CopyAsync(source, none, Plan(source, null, none, look), look, cancellationToken).ConfigureAwait(false);
+
+        bool IsCopied(KeyValuePair<TopicAndPartition, OffsetAndMetadata> offset) => isCopying(offset.Key.Topic);
     }
 
     private List<KeyValuePair<string, string?>> ChangedNotes(
@@ -315,18 +293,30 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         topics.ForEach(topic => look.Note(topic, copies.Id, null));
     }
 
-    /// <summary>This cluster as one round of copying sees it, and what comes of that round.</summary>
-    private sealed record Look(
-        Dictionary<TopicAndPartition, long> Ends,
-        Dictionary<string, GroupListing> Known,
-        Dictionary<string, string> Notes)
+    /// <summary>How a group differs, if it does, and what the sync does about it.</summary>
+    private sealed record Finding(string Group, Difference? Difference, Func<Task>? ApplyAsync = null)
     {
+        public bool Stays => ApplyAsync is null || Difference?.Kind != DifferenceKind.Open;
+    }
+
+    /// <summary>The clusters as one round of copying sees them, and what comes of that round.</summary>
+    private sealed class Look(GroupSides sides, HashSet<string> topics, MirrorDescription mirror)
+    {
+        public GroupSides Sides => sides;
+
+        /// <summary>The topics in which the source's offsets were read.</summary>
+        public HashSet<string> Topics => topics;
+
+        public Dictionary<TopicAndPartition, long> Ends { get; } = EndsOf(mirror);
+
+        public Dictionary<string, string> Notes { get; } = MirrorNotes.Groups.Of(mirror);
+
         /// <summary>The notes that have changed; null for one that goes.</summary>
         public ConcurrentDictionary<string, GroupNote?> Changed { get; } = [];
 
-        public bool HasRun(string group) => Known.GetValueOrDefault(group) is { ProtocolType.Length: > 0 };
+        public bool HasRun(string group) => sides.Here.Find(group) is { ProtocolType.Length: > 0 };
 
-        public bool HasMembers(string group) => Known.GetValueOrDefault(group) is { State: not "Empty" };
+        public bool HasMembers(string group) => sides.Here.Find(group) is { State: not "Empty" };
 
         public GroupNote NoteOf(string topic, string group) =>
             GroupNote.Parse(Notes.GetValueOrDefault(GroupNote.NameOf(topic, group)));

@@ -51,8 +51,13 @@ public sealed record MirrorLink(string Name, AdminClient Here, AdminClient Sourc
 
     /// <summary>Does the same for many things side by side. One that fails does not stop the others.</summary>
     /// <returns>Why they failed, sorted.</returns>
+    internal static Task<List<string>> ForEachAsync<T>(
+        IEnumerable<T> items, Func<T, Task> work, CancellationToken cancellationToken) =>
+        ForEachAsync(items, work, stopsAll: _ => false, cancellationToken);
+
+    /// <summary>The same, but no more work begins after an error that all the rest would meet too.</summary>
     internal static async Task<List<string>> ForEachAsync<T>(
-        IEnumerable<T> items, Func<T, Task> work, CancellationToken cancellationToken)
+        IEnumerable<T> items, Func<T, Task> work, Func<ErrorCode, bool> stopsAll, CancellationToken cancellationToken)
     {
         ConcurrentQueue<string> problems = [];
         var waiting = new ConcurrentQueue<T>(items);
@@ -72,6 +77,10 @@ public sealed record MirrorLink(string Name, AdminClient Here, AdminClient Sourc
                 catch (KafkaException e)
                 {
                     problems.Enqueue(e.Message);
+                    if (stopsAll(e.ErrorCode))
+                    {
+                        waiting.Clear();
+                    }
                 }
             }
         }

@@ -12,8 +12,11 @@ public sealed class MirrorNotes(string prefix)
     /// <summary>By the part of the sync: why it fails. Only brokers of an earlier release write these.</summary>
     public static MirrorNotes Problems { get; } = new("problem.");
 
-    /// <summary>By topic: how it was switched. It is not copied again, even if it is deleted here.</summary>
+    /// <summary>By topic: how it was switched.</summary>
     public static MirrorNotes Switched { get; } = new("switched.");
+
+    /// <summary>By topic: the id that it had at the source when it was switched.</summary>
+    internal static MirrorNotes SwitchedIds { get; } = new("switched-id.");
 
     /// <summary>As TOPIC/GROUP: the group has read more of the topic at the source than the copy has.</summary>
     public static MirrorNotes HeldBack { get; } = new("held.");

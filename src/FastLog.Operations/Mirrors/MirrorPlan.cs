@@ -121,7 +121,7 @@ public sealed class MirrorPlan
         // Before the cut, after which a group that is too far can no longer be told from one that has read on.
         var common = _commonEnds.Where(end => _takenOver.ContainsKey(end.Key.Topic)).ToDictionary();
         if (common.Count > 0
-            && await GroupSync.MoveBackAsync(_link.Here, common, _groups, cancellationToken).ConfigureAwait(false)
+            && await GroupBounds.MoveBackAsync(_link.Here, common, _groups, cancellationToken).ConfigureAwait(false)
                 is [var problem, ..])
         {
             throw new KafkaException(ErrorCode.InvalidRequest, problem);
@@ -269,11 +269,14 @@ public sealed class MirrorPlan
     {
         var emptied = _commonEnds.Keys
             .Where(one => _commonEnds[one] == 0 && _ends[one] > 0 && _takenOver.ContainsKey(one.Topic)).ToHashSet();
-        var listed = emptied.Count > 0
-            ? await _link.Here.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
-            : [];
-        var (own, _) = await GroupSync
-            .ReadAsync(_link.Here, listed.ExceptBy(Groups, one => one.GroupId), [.. _takenOver.Keys], cancellationToken)
+        if (emptied.Count == 0)
+        {
+            return;
+        }
+
+        var listed = await GroupDirectory.ListAsync(_link.Here, cancellationToken).ConfigureAwait(false);
+        var (own, _) = await listed
+            .ReadAsync(listed.Groups.ExceptBy(Groups, one => one.GroupId), [.. _takenOver.Keys], cancellationToken)
             .ConfigureAwait(false);
         Warnings.AddRange(own.SelectMany(
             group => group.Offsets.Where(pair => pair.Value.Offset > 0 && emptied.Contains(pair.Key)),
@@ -283,13 +286,16 @@ public sealed class MirrorPlan
 
     private async Task FindGroupsAsync(CancellationToken cancellationToken)
     {
+        if (!_settings.Groups)
+        {
+            return;
+        }
+
         try
         {
-            var listed = _settings.Groups
-                ? await _link.Source.ListGroupsAsync(cancellationToken: cancellationToken).ConfigureAwait(false)
-                : [];
-            var (groups, problems) = await GroupSync.ReadAsync(
-                _link.Source, listed, [.. Topics.Select(topic => topic.Name)], cancellationToken)
+            var listed = await GroupDirectory.ListAsync(_link.Source, cancellationToken).ConfigureAwait(false);
+            var (groups, problems) = await listed
+                .ReadAsync(listed.Groups, [.. Topics.Select(topic => topic.Name)], cancellationToken)
                 .ConfigureAwait(false);
             _groups.AddRange(groups.Where(group => group.Offsets.Count > 0));
             Warnings.AddRange(problems.Select(problem => $"offsets will not be mirrored: {problem}"));

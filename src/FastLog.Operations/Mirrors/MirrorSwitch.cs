@@ -97,7 +97,11 @@ public static class MirrorSwitch
         var change = new MirrorChange(MirrorAction.Switch)
         {
             Topics = names.Select(topic => new NewMirroredTopic(new(topic))),
-            Notes = topics.Where(topic => topic.IsCopying).Select(topic => MirrorNotes.Switched.Set(topic.Name, kind)),
+            Notes = topics.Where(topic => topic.IsCopying).SelectMany(topic => new[]
+            {
+                MirrorNotes.Switched.Set(topic.Name, kind),
+                MirrorNotes.SwitchedIds.Set(topic.Name, $"{topic.SourceTopicId}"),
+            }),
         };
         var raised = topics.Any(topic => topic.IsCopying)
             ? await GroupBounds.RaiseAsync(here, names, time, cancellationToken).ConfigureAwait(false)

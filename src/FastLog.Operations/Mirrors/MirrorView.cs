@@ -18,8 +18,7 @@ public sealed record MirrorView(MirrorDescription Mirror, IReadOnlyDictionary<st
 
     /// <summary>The source's topics that the mirror should have and does not.</summary>
     public IEnumerable<TopicMetadata> Missing => SourceTopics.Values
-        .ExceptBy(
-            Mirror.Topics.Select(topic => topic.Name).Concat(MirrorNotes.Switched.Of(Mirror).Keys), topic => topic.Name)
+        .ExceptBy(Mirror.Topics.Where(IsAccountedFor).Select(topic => topic.Name), topic => topic.Name)
         .Where(topic => Concerns(topic.Name) && Settings.Selects(topic) && !Copies.IsFromHere(topic.Name));
 
     /// <summary>The timestamp from before the first question to the source.</summary>
@@ -47,6 +46,10 @@ public sealed record MirrorView(MirrorDescription Mirror, IReadOnlyDictionary<st
         && (there.Id == topic.SourceTopicId || there.Id == Guid.Empty || topic.SourceTopicId == Guid.Empty);
 
     internal bool Concerns(string topic) => Names.Count == 0 || Names.Contains(topic);
+
+    // A switched topic does not stand for another one that the source has created under its name.
+    private bool IsAccountedFor(MirroredTopic topic) =>
+        topic.IsCopying || HasSource(topic) || Copies.WasSwitched(topic.Name);
 
     private bool HasAllPartitions(MirroredTopic topic) =>
         topic.Partitions.Count >= SourceTopics[topic.Name].Partitions.Count;

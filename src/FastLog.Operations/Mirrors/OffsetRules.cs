@@ -45,7 +45,8 @@ internal static class OffsetRules
     /// <param name="source">Its offsets at the source.</param>
     /// <param name="here">Those here.</param>
     /// <param name="commit">Those that it is to get here.</param>
-    /// <param name="hasMembers">Whether it has members here, which are left alone.</param>
+    /// <param name="hasMembers">Whether it has members here, which are left alone: see <see cref="Blocked"/>.
+    /// </param>
     public static Difference? Compare(
         GroupPositions source, GroupPositions here, GroupPositions commit, bool hasMembers)
     {
@@ -79,6 +80,49 @@ internal static class OffsetRules
 
         long OffsetIn(TopicAndPartition partition) => here.Find(partition)?.Offset ?? -1;
     }
+
+    /// <summary>The topics of a commit that a group's members here keep out, although they are not known to read
+    /// them.</summary>
+    public static HashSet<string> WaitingTopics(GroupPositions commit, GroupDescription? group) =>
+        group is not null
+            ? [.. commit.Offsets.Keys.Select(partition => partition.Topic)
+                .Except(group.Members.SelectMany(member => member.Assignment, (_, partition) => partition.Topic))]
+            : [];
+
+    /// <summary>The difference of a group that would repeat or skip records after a switch, because a coordinator takes
+    /// no offsets from outside while the group has members; null for any other.</summary>
+    /// <param name="here">Its offsets here.</param>
+    /// <param name="commit">Those that it is to get.</param>
+    /// <param name="group">Its description here; null if it had no members.</param>
+    public static Difference? Blocked(GroupPositions here, GroupPositions commit, GroupDescription? group)
+    {
+        var waiting = WaitingTopics(commit, group);
+        var blocked =
+            from pair in commit.Offsets
+            let offset = here.Find(pair.Key)?.Offset ?? -1
+            where group is not null && (offset < pair.Value.Offset || waiting.Contains(pair.Key.Topic))
+            select new Difference(
+                $"group {here.Id} has offset {offset} in {pair.Key} here, and should have {pair.Value.Offset}: stop "
+                + "its members in this cluster for a moment, so that its offsets can be copied")
+            {
+                Key = $"group {here.Id} is blocked",
+            };
+        return blocked.FirstOrDefault();
+    }
+
+    /// <summary>The notice of an offset that the source lacks; null if there is none. The mirror itself starts a share
+    /// group at 0 in its <see cref="UnseenPartitions"/>.</summary>
+    public static Difference? OnlyHere(GroupPositions source, GroupPositions here) => here.Offsets
+        .Where(pair => source.Find(pair.Key) is null && (!here.IsShare || pair.Value.Offset > 0))
+        .Select(pair => new Difference(
+            $"group {here.Id} has an offset in {pair.Key} only here: delete it unless the group is to go on from there",
+            DifferenceKind.Notice))
+        .FirstOrDefault();
+
+    /// <summary>The difference of a group that is a share group on one side only.</summary>
+    public static Difference OtherType(GroupPositions source) => new(
+        $"group {source.Id} is a share group only {(source.IsShare ? "at the source" : "here")}: stop its members "
+        + $"here, and run 'fastlog {(source.IsShare ? "group" : "share")} delete' for it in this cluster");
 
     /// <summary>The partitions that were added to a share group's topics since it last ran. The source would give it
     /// all their records, but here they may be as old as their topics.</summary>

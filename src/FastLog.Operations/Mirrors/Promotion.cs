@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using FastLog.Client;
-using FastLog.Operations.Groups;
 using FastLog.Protocol;
 
 namespace FastLog.Operations.Mirrors;
@@ -108,9 +107,9 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         _warnings.Clear();
         var parts = MirrorParts.Names.Except([MirrorParts.Groups]);
         var differences = await _parts.FindAsync(parts, view, applies: true, cancellationToken).ConfigureAwait(false);
+        var chosen = topics.Select(topic => topic.Name).ToHashSet();
         var ofGroups = view.Settings.Groups
-            ? await CopyGroupsAsync(view, [.. topics.Select(topic => topic.Name)], cancellationToken)
-                .ConfigureAwait(false)
+            ? await CopyGroupsAsync(view, chosen, cancellationToken).ConfigureAwait(false)
             : [];
         obstacles.AddRange(ObstaclesAmong(differences.Where(one => one.Kind != DifferenceKind.Pending)));
         var starts = await AskAsync(link.Here, StartPosition.Earliest, topics, ofGroups, cancellationToken)
@@ -119,15 +118,7 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             .ConfigureAwait(false);
         ofGroups.AddRange(
             _sourceGroups.Values.Select(one => PromotionRules.Obstacle(one, starts, sourceStarts)).OfType<string>());
-        _warnings.AddRange(starts.Where(start => start.Value > sourceStarts.GetValueOrDefault(start.Key))
-            .Select(start => $"only the source still has {start.Key} below offset {start.Value}"));
-        foreach (var broker in (await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
-        {
-            var damage = await link.Here.DescribeDamageAsync(broker.NodeId, cancellationToken).ConfigureAwait(false);
-            obstacles.AddRange(damage.Ranges.Select(range => range.Partition).Where(starts.ContainsKey).Select(one =>
-                $"{one} is damaged here: if no replica repairs it, delete the topic here so that the "
-                + "mirror copies it again"));
-        }
+        obstacles.AddRange(await CheckReplicasAsync(chosen, cancellationToken).ConfigureAwait(false));
 
         // The ends come last, so that they are fresh at the switch.
         var ends = await AskAsync(link.Source, StartPosition.Latest, topics, obstacles, cancellationToken)
@@ -144,6 +135,28 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         _sourceEnds = ends;
         obstacles.AddRange([.. ofGroups.Except(obstacles)]);
         obstacles.AddRange(ObstaclesAmong(differences.Where(one => one.Kind == DifferenceKind.Pending)));
+    }
+
+    /// <returns>Why the replicas here are not fit to take over.</returns>
+    private async Task<List<string>> CheckReplicasAsync(HashSet<string> topics, CancellationToken cancellationToken)
+    {
+        var reduced = (await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
+            .Where(topic => topics.Contains(topic.Name))
+            .Where(topic => topic.Partitions.Any(one => one.Isr.Count < one.Replicas.Count)).ToList();
+        var configs = await TopicSync
+            .ConfigsAsync(link.Here, reduced.Select(topic => topic.Name), [TopicRules.MinInSync], cancellationToken)
+            .ConfigureAwait(false);
+        var obstacles =
+            reduced.Select(one => PromotionRules.Obstacle(one, configs[one.Name])).OfType<string>().ToList();
+        foreach (var broker in (await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
+        {
+            var damage = await link.Here.DescribeDamageAsync(broker.NodeId, cancellationToken).ConfigureAwait(false);
+            obstacles.AddRange(damage.Ranges.Where(range => topics.Contains(range.Partition.Topic)).Select(range =>
+                $"{range.Partition} is damaged here: if no replica repairs it, delete the topic here so that the "
+                + "mirror copies it again"));
+        }
+
+        return obstacles;
     }
 
     /// <summary>Keeps the notices as warnings, and returns the other differences.</summary>
@@ -172,45 +185,31 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
     private async Task<List<string>> CopyGroupsAsync(
         MirrorView view, HashSet<string> topics, CancellationToken cancellationToken)
     {
-        var listed = await _groups.ListAsync(view.Mirror, cancellationToken).ConfigureAwait(false);
-        listed.RemoveAll(group => IgnoredGroups.Contains(group.GroupId));
+        var sides = await GroupSides.ListAsync(link, view.Mirror, IgnoredGroups, cancellationToken)
+            .ConfigureAwait(false);
         ConcurrentBag<string?> busy = [];
 
-        // A group's first offsets are found only by naming every partition, which is left until all else is clear.
-        // It comes before the reading, so that no commit falls between the two.
-        var partitions = view.Mirror.Topics.Where(topic => topics.Contains(topic.Name))
-            .SelectMany(topic => topic.Partitions, (_, one) => one.Partition).ToList();
-        var unasked = await MirrorLink.ForEachAsync(
-            listed.Where(group => _hasBeenClear && group.Type != GroupPositions.ShareType),
-            FindPendingAsync,
-            cancellationToken).ConfigureAwait(false);
+        // Transactions are left until all else is clear. They come before the reading, so no commit falls in between.
+        var undecided = _hasBeenClear
+            ? await FindPendingOffsetsAsync(sides, view, cancellationToken).ConfigureAwait(false)
+            : [];
         var (groups, unread) =
-            await GroupSync.ReadAsync(link.Source, listed, topics, cancellationToken).ConfigureAwait(false);
-        var undescribed = await MirrorLink.ForEachAsync(groups, JudgeAsync, cancellationToken).ConfigureAwait(false);
+            await sides.Source.ReadAsync(sides.Followed, topics, cancellationToken).ConfigureAwait(false);
+        var undescribed = await sides.Source.ForEachAsync(groups, group => group.Id, JudgeAsync, cancellationToken)
+            .ConfigureAwait(false);
         _sourceGroups = groups.ToDictionary(group => group.Id);
-        var comparison = await _groups.CompareAsync(groups, view, cancellationToken).ConfigureAwait(false);
+        var comparison = await _groups.CompareAsync(sides, groups, view, cancellationToken).ConfigureAwait(false);
         var left = await comparison.ApplyAsync().ConfigureAwait(false);
-        var offline = GroupSync.Uncoordinated(
-            await OffsetsTopic.PartitionsAsync(link.Source, cancellationToken).ConfigureAwait(false));
         return
         [
             .. busy.OfType<string>().Order(StringComparer.Ordinal),
-            .. unasked.Union(unread).Concat(undescribed).Concat(offline).Select(problem => $"at the source, {problem}"),
+            .. undecided.Union(unread.Concat(undescribed).Select(problem => $"at the source, {problem}")),
             .. ObstaclesAmong([.. left, .. comparison.Differences]),
         ];
 
-        async Task FindPendingAsync(GroupListing group)
-        {
-            var id = group.GroupId;
-            if (await link.Source.HasPendingOffsetsAsync(id, partitions, cancellationToken).ConfigureAwait(false))
-            {
-                busy.Add($"an open transaction holds offsets of group {id} at the source");
-            }
-        }
-
         async Task JudgeAsync(GroupPositions group)
         {
-            if (group is { Group.State: GroupSync.Unlisted, Offsets.Count: 0 })
+            if (group.Offsets.Count == 0 && sides.Source.Find(group.Id) is null)
             {
                 return;
             }
@@ -219,6 +218,30 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             var hasMoved = group.Offsets.Except(_sourceGroups.GetValueOrDefault(group.Id, group).Offsets).Any();
             busy.Add(PromotionRules.Obstacle(described, group.Offsets.Count > 0, topics)
                 ?? (hasMoved ? $"group {group.Id} still commits at the source" : null));
+        }
+    }
+
+    /// <returns>The obstacles from offsets that open transactions hold at the source.</returns>
+    private async Task<List<string>> FindPendingOffsetsAsync(
+        GroupSides sides, MirrorView view, CancellationToken cancellationToken)
+    {
+        var all = view.Copying.SelectMany(topic => topic.Partitions, (_, one) => one.Partition).ToList();
+        var isUndecided = await sides.Source.FindUndecidedAsync(cancellationToken).ConfigureAwait(false);
+        var ids = sides.Followed.Where(group => group.Type != GroupPositions.ShareType).Select(group => group.GroupId);
+        ConcurrentBag<string> held = [];
+        var unasked = await sides.Source.ForEachAsync(ids, id => id, AskAsync, cancellationToken).ConfigureAwait(false);
+        return [.. held.Order(StringComparer.Ordinal), .. unasked.Select(problem => $"at the source, {problem}")];
+
+        async Task AskAsync(string id)
+        {
+            // A group's first offset in a partition is found only by naming that partition. To name all partitions for
+            // all groups would cost their product.
+            var asked = isUndecided(id) ? all : [.. _sourceGroups.GetValueOrDefault(id)?.Offsets.Keys ?? []];
+            if (asked.Count > 0
+                && await link.Source.HasPendingOffsetsAsync(id, asked, cancellationToken).ConfigureAwait(false))
+            {
+                held.Add($"an open transaction holds offsets of group {id} at the source");
+            }
         }
     }
 }

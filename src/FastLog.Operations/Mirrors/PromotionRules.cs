@@ -38,6 +38,16 @@ internal static class PromotionRules
         _ => null,
     };
 
+    /// <summary>With too few replicas in sync, a switch would stop the copying and not open the partition.</summary>
+    public static string? Obstacle(TopicMetadata topic, IReadOnlyList<ConfigEntry> configs)
+    {
+        var countMin = TopicRules.NumberOf(TopicRules.ValueOf(configs, TopicRules.MinInSync)) ?? 1;
+        return topic.Partitions.Where(one => one.Isr.Count < Math.Min(countMin, one.Replicas.Count))
+            .Select(one => $"{topic.Name}-{one.Index} has fewer in-sync replicas here than {TopicRules.MinInSync}: "
+                + "start the brokers that are down")
+            .FirstOrDefault();
+    }
+
     /// <summary>Retention or an operator may have deleted records here that a group has yet to read.</summary>
     public static string? Obstacle(
         GroupPositions group,

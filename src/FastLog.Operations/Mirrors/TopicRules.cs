@@ -7,7 +7,8 @@ namespace FastLog.Operations.Mirrors;
 /// <summary>Decides what the copy of a topic looks like. It asks nobody.</summary>
 internal static class TopicRules
 {
-    private const string MinInSync = "min.insync.replicas";
+    public const string MinInSync = "min.insync.replicas";
+
     private const string Tiered = "remote.storage.enable";
 
     private static readonly Dictionary<string, string> Endless =
@@ -15,7 +16,7 @@ internal static class TopicRules
 
     /// <summary>How the topics and partitions of a mirror differ from the source's.</summary>
     /// <param name="view">The mirror.</param>
-    /// <param name="taken">The topics of this cluster that are not the mirror's.</param>
+    /// <param name="taken">The topics of this cluster that the mirror does not copy.</param>
     public static List<Difference> Compare(MirrorView view, HashSet<string> taken)
     {
         var followed = view.Followed.Select(topic => topic.Name).ToHashSet();
@@ -27,10 +28,16 @@ internal static class TopicRules
             select followed.Contains(topic.Name) && there!.Partitions.Count > topic.Partitions.Count
                 ? new TopicDifference(text, there, IsAbsent: false)
                 : new Difference(text);
+        var (switched, ids) = (MirrorNotes.Switched.Of(view.Mirror), MirrorNotes.SwitchedIds.Of(view.Mirror));
         var ofMissing = view.Missing.Select(topic =>
-            !taken.Contains(topic.Name) ? new TopicDifference($"topic {topic.Name} is not copied yet", topic, true)
-            : new Difference(view.Copies.WasSwitched(topic.Name) ? Unreversed(topic.Name) : Conflict(topic.Name)));
+            taken.Contains(topic.Name)
+                ? new Difference(view.Copies.WasSwitched(topic.Name) ? Unreversed(topic.Name) : Conflict(topic.Name))
+            : switched.ContainsKey(topic.Name) && !IsRecreated(topic) ? new Difference(Deleted(topic.Name))
+            : new TopicDifference($"topic {topic.Name} is not copied yet", topic, IsAbsent: true));
         return [.. ofCopies, .. ofMissing, .. view.Copies.Notices];
+
+        bool IsRecreated(TopicMetadata topic) => Guid.TryParse(ids.GetValueOrDefault(topic.Name), out var id)
+            && id != topic.Id && id != Guid.Empty && topic.Id != Guid.Empty;
     }
 
     /// <summary>How the configs of a copy differ from those that it is to have.</summary>
@@ -161,11 +168,19 @@ internal static class TopicRules
 
     public static bool IsCompacted(IReadOnlyList<ConfigEntry> configs) => Compacts(ValueOf(configs, "cleanup.policy"));
 
+    public static string? ValueOf(IReadOnlyList<ConfigEntry> configs, string name) =>
+        configs.FirstOrDefault(entry => entry.Name == name)?.Value;
+
+    public static long? NumberOf(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    // Copying it unasked would bring back the records that its owner has deleted, and make the name read-only.
+    private static string Deleted(string topic) =>
+        $"topic {topic} is not copied, because it was switched and then deleted here: delete it at the source too, or "
+        + "leave it out with --exclude. Another mirror can then copy it again";
+
     private static string Unreversed(string topic) =>
         $"topic {topic} is not copied, because it was already promoted or failed over: see 'fastlog mirror reverse'";
-
-    private static string? ValueOf(IReadOnlyList<ConfigEntry> configs, string name) =>
-        configs.FirstOrDefault(entry => entry.Name == name)?.Value;
 
     private static Dictionary<string, string> FirstConfigs(
         string topic, IReadOnlyList<ConfigEntry> source, MirrorSettings settings)
@@ -194,9 +209,6 @@ internal static class TopicRules
         && (topic.SourceClusterId, topic.SourceTopicId) == (source.ClusterId, source.Topic.Id)
             ? [.. Enumerable.Range(0, count).Select(at => topic.Partitions.ElementAtOrDefault(at)?.SwitchOffset ?? 0)]
             : null;
-
-    private static long? NumberOf(string? text) =>
-        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
 
 /// <summary>A topic that the sync creates here, or to which it adds partitions.</summary>

@@ -91,6 +91,24 @@ internal sealed class TopicSync(MirrorLink link)
         AdminClient admin, string topic, CancellationToken cancellationToken) =>
         admin.DescribeConfigsAsync(ConfigResourceType.Topic, topic, cancellationToken);
 
+    /// <summary>Some configs of each of many topics.</summary>
+    /// <exception cref="KafkaException">Those of one topic cannot be read.</exception>
+    public static async Task<Dictionary<string, IReadOnlyList<ConfigEntry>>> ConfigsAsync(
+        AdminClient admin, IEnumerable<string> topics, IEnumerable<string> keys, CancellationToken cancellationToken)
+    {
+        var names = topics.Distinct().ToList();
+        var configs = names.Count > 0
+            ? await admin.DescribeTopicConfigsAsync(names, keys, cancellationToken).ConfigureAwait(false)
+            : [];
+        foreach (var name in names.FindAll(name => !configs.ContainsKey(name)))
+        {
+            // Asked for alone, a topic that was left out says why.
+            configs[name] = await ConfigsAsync(admin, name, cancellationToken).ConfigureAwait(false);
+        }
+
+        return configs;
+    }
+
     private static IEnumerable<KeyValuePair<string, string?>> ChangedRoutes(MirrorView view)
     {
         // The route of a topic that the source has lost stays, since the copy still came that way.
@@ -101,7 +119,7 @@ internal sealed class TopicSync(MirrorLink link)
                select MirrorNotes.Routes.Set(topic.Name, route.Length > 0 ? route : null);
     }
 
-    /// <summary>The topics here that are not the mirror's, if it lacks any of the source's.</summary>
+    /// <summary>The topics here that the mirror does not copy, if it lacks any of the source's.</summary>
     private async Task<HashSet<string>> FindTakenAsync(MirrorView view, CancellationToken cancellationToken)
     {
         if (!view.Missing.Any())
@@ -112,6 +130,7 @@ internal sealed class TopicSync(MirrorLink link)
         // The mirror is asked last, so that a topic that it has just got is not taken for another's.
         var here = await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false);
         var mirror = await link.Here.DescribeMirrorAsync(link.Name, cancellationToken).ConfigureAwait(false);
-        return [.. here.Select(topic => topic.Name).Except(mirror.Topics.Select(topic => topic.Name))];
+        var copying = mirror.Topics.Where(topic => topic.IsCopying).Select(topic => topic.Name);
+        return [.. here.Select(topic => topic.Name).Except(copying)];
     }
 }

@@ -27,6 +27,9 @@ internal sealed class Relay : IDisposable
     /// <summary>The requests that it has passed on.</summary>
     public ConcurrentQueue<(ApiKey Api, string ClientId)> Passed { get; } = [];
 
+    /// <summary>The size of those requests, by client id.</summary>
+    public ConcurrentDictionary<string, long> PassedBytes { get; } = [];
+
     /// <summary>To pass for an old broker: its APIs with their highest versions. Other requests end a connection.
     /// </summary>
     public IReadOnlyDictionary<ApiKey, short>? Versions { get; set; }
@@ -97,6 +100,7 @@ internal sealed class Relay : IDisposable
             }
 
             Assert.False(version > Versions?[api]);
+            PassedBytes.AddOrUpdate(clientId, request.Length, (_, sum) => sum + request.Length);
             await to.WriteAsync((byte[])[.. size, .. request]);
             Passed.Enqueue((api, clientId));
         }

@@ -162,6 +162,19 @@ public sealed class ComparisonRulesTests
             new Dictionary<TopicAndPartition, OffsetAndMetadata> { [Site.T0] = new(offset) });
     }
 
+    [Theory]
+    [InlineData("cleanup.policy=delete retention.bytes=100", true)]
+    [InlineData("cleanup.policy=delete retention.bytes=101", false)]
+    [InlineData("cleanup.policy=delete retention.bytes=-1", false)]
+    [InlineData("cleanup.policy=compact retention.bytes=100", false)]
+    [InlineData("cleanup.policy=compact,delete retention.bytes=101", true)]
+    public void A_size_limit_explains_a_late_start_only_if_the_log_has_reached_it(string configs, bool explains)
+    {
+        var late = new LateStart(Site.T0, 5, RetentionLimits.Of(Described(configs)));
+
+        Assert.Equal(explains, late.IsDueToSize(new(Site.T0, SizeInBytes: 100, 0, false)));
+    }
+
     [Fact]
     public void Settings_keep_what_only_the_commands_set()
     {

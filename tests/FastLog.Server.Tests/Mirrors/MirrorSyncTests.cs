@@ -81,6 +81,7 @@ public sealed class MirrorSyncTests : TwoSites
         await Here.Admin.DeleteTopicAsync("t");
         await Source.WriteAsync(1, "later");
         await Here.UntilCopiedAsync(1, "later");
+        await Here.UntilProblemAsync("topic t is not copied, because it was switched and then deleted here");
         Assert.Null(Here.Node.Server.Image.FindTopic("t"));
     }
 

@@ -50,9 +50,13 @@ internal sealed class Administrator(
 
     public bool HasStopped { get; private set; }
 
-    /// <summary>The group reads to the end of its partition.</summary>
-    public Task ReadOnAsync() =>
-        machine.RetryAsync(async () => await CommitAsync(await OffsetAsync(StartPosition.Latest)));
+    /// <summary>The group reads to the end of its partition, and deletes what it has read.</summary>
+    public Task ReadOnAsync() => machine.RetryAsync(async () =>
+    {
+        var end = await OffsetAsync(StartPosition.Latest);
+        await CommitAsync(end);
+        await _admin.DeleteRecordsAsync(Read, end);
+    });
 
     /// <summary>Commits once, so that the timeline knows where the group stands.</summary>
     public Task BeginAsync() => machine.RetryAsync(CommitAsync);

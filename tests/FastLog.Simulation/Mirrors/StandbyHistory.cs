@@ -114,8 +114,8 @@ internal sealed class StandbyHistory
             var promoting = Begin(standby.PromoteAsync);
             RunNoise(_source, _target);
 
-            // The old source may have deleted records that the group was then rewound to. Promote rightly waits for
-            // such a group, and advises to let it read on.
+            // The old source may have deleted records that the new one still has. Promote rightly waits then, and
+            // advises to let the group read on, and to delete them there too.
             _target.RunUntilNothingLacks(() => promoting() || MustReadOn() ? null : Complaint());
             if (MustReadOn())
             {
@@ -123,7 +123,8 @@ internal sealed class StandbyHistory
                 _target.RunUntilNothingLacks(() => promoting() ? null : Complaint());
             }
 
-            bool MustReadOn() => administrator.HasStopped && !promoting() && Complaint().Contains("let it read on");
+            bool MustReadOn() => administrator.HasStopped && !promoting()
+                && (Complaint().Contains("let it read on") || Complaint().Contains("at the source too"));
 
             string Complaint() => $"promote says: {standby.Complaint}";
         }

@@ -30,16 +30,19 @@ internal sealed class ScriptedMirror
 
     /// <summary>Starts both sites, and mirrors the source's topic to all brokers of the standby. Broker 1 leads the
     /// copy and runs the sync, twice a second.</summary>
-    public static ScriptedMirror Start(Scenario source, Scenario standby)
+    public static ScriptedMirror Start(Scenario source, Scenario standby, int coordinatorsCount = 1)
     {
-        source.StartCluster();
+        source.Cluster.StartNodes();
+        source.Cluster.CreateTopic(BrokerCluster.Topic, 1);
+        source.Cluster.CreateTopic(InternalTopics.ConsumerOffsets, coordinatorsCount);
+        source.Await(() => source.Partition.Replicas.All(id => source.LogOf(id) is not null));
         foreach (var broker in standby.Cluster.Brokers)
         {
             broker.StartBeside = (server, loggers) => new BackgroundMirrors(server, loggers, broker.Clock);
         }
 
         standby.Cluster.StartNodes();
-        standby.Cluster.CreateTopic(InternalTopics.ConsumerOffsets, 1);
+        standby.Cluster.CreateTopic(InternalTopics.ConsumerOffsets, coordinatorsCount);
         var mirror = new ScriptedMirror(source, standby);
         mirror.Run(() => mirror.CreateAsync(source.Cluster));
         standby.Await(() => standby.Cluster.Brokers.All(broker => standby.LogOf(broker.Id) is not null));
@@ -66,6 +69,31 @@ internal sealed class ScriptedMirror
             && status.ComparedMs < _standby.World.NowMs - sinceMs
                 ? null
                 : $"the mirror is not in sync: {status} {string.Join("; ", status.Problems)}");
+    }
+
+    /// <summary>Commits an offset in the topic at the source.</summary>
+    public void Commit(string group, long offset) =>
+        Run(() => _machine.RetryAsync(() => _link.Source.AlterGroupOffsetsAsync(
+            group, new Dictionary<TopicAndPartition, OffsetAndMetadata> { [Administrator.Read] = new(offset) })));
+
+    /// <summary>The offset that a group has in the copy; -1 for none.</summary>
+    public long AskCopiedOffset(string group)
+    {
+        long offset = 0;
+        Run(() => _machine.RetryAsync(async () => offset = (await _link.Here.ListGroupOffsetsAsync([group]))[group]
+            .GetValueOrDefault(Administrator.Read, new(-1)).Offset));
+        return offset;
+    }
+
+    /// <summary>Sets a config of the copy.</summary>
+    public void Configure(string key, string value) => Run(() => _link.Here.IncrementalAlterConfigsAsync(
+        ConfigResourceType.Topic, BrokerCluster.Topic, [new(key, ConfigChangeKind.Set, value)]));
+
+    public SwitchProgress BeginPromotion()
+    {
+        var progress = new SwitchProgress();
+        _machine.Begin(() => _machine.RetryAsync(() => new Promotion(_link, [], progress).RunAsync(default)));
+        return progress;
     }
 
     private async Task CreateAsync(BrokerCluster source)
