@@ -17,7 +17,6 @@ internal sealed class AzureConnection : IDisposable
     // This is the first version in which a listing can start at a name. The SDK's default is the newest version, which
     // some regions do not have yet.
     private const BlobClientOptions.ServiceVersion Version = BlobClientOptions.ServiceVersion.V2026_02_06;
-    private const int BlockRetriesMax = 3;
 
     private static readonly TimeSpan LoginTimeMax = TimeSpan.FromMinutes(1);
     private static readonly string[] WorkloadVariables = ["AZURE_TENANT_ID", "AZURE_FEDERATED_TOKEN_FILE"];
@@ -28,7 +27,6 @@ internal sealed class AzureConnection : IDisposable
     private readonly HttpClient _loginHttp;
     private readonly Lazy<TokenCredential> _identity;
     private readonly Lazy<BlobContainerClient> _sdk;
-    private readonly Lazy<BlobContainerClient> _retryingSdk;
 
     /// <param name="container">The container.</param>
     /// <param name="config">How to reach it.</param>
@@ -45,8 +43,7 @@ internal sealed class AzureConnection : IDisposable
         _loginHttp = NewHttp(transport, usesProxy: config.Identity != AzureConfig.Managed);
         _loginHttp.Timeout = LoginTimeMax;
         _identity = new(NewIdentity);
-        _sdk = new(() => NewClient(retriesMax: 0));
-        _retryingSdk = new(() => NewClient(BlockRetriesMax));
+        _sdk = new(NewClient);
     }
 
     public string CredentialKey { get; }
@@ -56,10 +53,6 @@ internal sealed class AzureConnection : IDisposable
 
     /// <summary>One blob, whose requests are sent once.</summary>
     public BlockBlobClient BlobOf(string name) => BlobIn(Sdk, name);
-
-    /// <summary>For the blocks of a large object. The caller could only repeat all of them, and a throttled account
-    /// would rarely accept hundreds in a row.</summary>
-    public BlockBlobClient RetryingBlobOf(string name) => BlobIn(_retryingSdk.Value, name);
 
     public void Dispose()
     {
@@ -87,17 +80,17 @@ internal sealed class AzureConnection : IDisposable
         return new HttpClient(transport) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    private static T Configure<T>(T options, HttpClient http, int retriesMax)
+    private static T Configure<T>(T options, HttpClient http)
         where T : ClientOptions
     {
         options.Transport = new HttpClientTransport(http);
-        options.Retry.MaxRetries = retriesMax;
+        options.Retry.MaxRetries = 0;
         options.Diagnostics.IsLoggingEnabled = false;
         options.Diagnostics.IsDistributedTracingEnabled = false;
         return options;
     }
 
-    private BlobContainerClient NewClient(int retriesMax)
+    private BlobContainerClient NewClient()
     {
         var endpoint = _config.Endpoint?.AbsoluteUri ?? $"https://{_container.Account}.blob.core.windows.net";
         var url = new Uri($"{endpoint.TrimEnd('/')}/{_container.Name}");
@@ -108,7 +101,7 @@ internal sealed class AzureConnection : IDisposable
                 $"the endpoint names no account. Add /{_container.Account} to {AzureConfig.EndpointKey}");
         }
 
-        var options = Configure(new BlobClientOptions(Version), _blobHttp, retriesMax);
+        var options = Configure(new BlobClientOptions(Version), _blobHttp);
         options.Retry.NetworkTimeout = Timeout.InfiniteTimeSpan;
         options.TransferValidation.Upload.ChecksumAlgorithm = StorageChecksumAlgorithm.MD5;
         options.AddPolicy(new OriginCheck(), HttpPipelinePosition.PerCall);
@@ -138,7 +131,7 @@ internal sealed class AzureConnection : IDisposable
         options.ClientId = _config.ClientId ?? options.ClientId;
         return string.IsNullOrEmpty(options.ClientId)
             ? throw new IOException($"the workload identity has no client id. Set {AzureConfig.ClientIdKey}")
-            : new WorkloadIdentityCredential(Configure(options, _loginHttp, retriesMax: 0));
+            : new WorkloadIdentityCredential(Configure(options, _loginHttp));
     }
 
     // The page of some web server must not pass for an object or an empty listing.

@@ -28,8 +28,10 @@ internal static partial class AzureFailure
                 new FileNotFoundException($"{request} failed: there is no such object."),
             UnreadableObjectException
                 or RequestFailedException { Status: 416 }
+                or RequestFailedException { ErrorCode: "BlobUsesCustomerSpecifiedEncryption" }
                 or RequestFailedException { ErrorCode: "BlobArchived" or "BlobBeingRehydrated" } when isRead =>
                 new UnreadableObjectException(message),
+            RequestFailedException { Status: >= 300 and var status } => StoreFailure.OfStatus(status, message),
             _ => new IOException(message),
         };
     }

@@ -13,7 +13,6 @@ internal sealed class AzureStore : IObjectStore
     private const string Reading = "Reading";
     private const string UseFlatAccount = "Use a storage account without a hierarchical namespace";
     private const int NamesPerPageMax = 1000;
-    private const int DeletesAtOnce = 16;
 
     private readonly StoreUrl.Container _container;
     private readonly AzureConnection _connection;
@@ -41,9 +40,15 @@ internal sealed class AzureStore : IObjectStore
         var parts = new ObjectParts(sizeInBytes, crc, nextPartAsync);
         await using (parts.ConfigureAwait(false))
         {
-            var upload = new AzureUpload(_connection, _container.Prefix + name, parts);
-            await RunAsync("Writing", name, () => upload.RunAsync(cancellation), cancellation).ConfigureAwait(false);
+            var upload = new AzureUpload(UrlOf(name), parts, SendAsync);
+            await Task.Run(() => upload.RunAsync(cancellation), cancellation).ConfigureAwait(false);
         }
+
+        Task SendAsync(Func<BlockBlobClient, CancellationToken, Task> request, Predicate<IOException>? isRepeatable) =>
+            StoreAttempt.StepAsync(
+                token => RunAsync("Writing", name, () => request(BlobOf(name), token), token),
+                isRepeatable,
+                cancellation);
     }
 
     /// <inheritdoc/>
@@ -67,24 +72,33 @@ internal sealed class AzureStore : IObjectStore
             : RunAsync(Reading, name, () => GetRangeAsync(name, position, destination, cancellation), cancellation);
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation)
-    {
-        List<string> names = [];
-        await RunAsync("Listing", prefix, () => ListAsync(prefix, after, names, cancellation), cancellation)
-            .ConfigureAwait(false);
-        return names;
-    }
+    public Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation) =>
+        StoreSteps.ListAsync(async marker =>
+        {
+            var page = default(StoreSteps.Page);
+            await StepAsync(
+                "Listing",
+                prefix,
+                async token => page = await ReadPageAsync(prefix, after, marker, token).ConfigureAwait(false),
+                cancellation).ConfigureAwait(false);
+            return page;
+        });
 
     /// <inheritdoc/>
-    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) => Parallel.ForEachAsync(
-        names,
-        new ParallelOptions { MaxDegreeOfParallelism = DeletesAtOnce, CancellationToken = cancellation },
-        (name, _) => new ValueTask(RunAsync("Deleting", name, () => DeleteOneAsync(name, cancellation), cancellation)));
+    public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) => StoreSteps.DeleteEachAsync(
+        names, name => StepAsync("Deleting", name, token => DeleteOneAsync(name, token), cancellation));
 
     /// <inheritdoc/>
     public void Dispose() => _connection.Dispose();
 
     private BlockBlobClient BlobOf(string name) => _connection.BlobOf(_container.Prefix + name);
+
+    private string UrlOf(string name) => $"azure://{_container.Account}/{_container.Name}/{_container.Prefix}{name}";
+
+    private Task StepAsync(
+        string doing, string name, Func<CancellationToken, Task> request, CancellationToken cancellation) =>
+        StoreAttempt.StepAsync(
+            token => RunAsync(doing, name, () => request(token), token), isRepeatable: null, cancellation);
 
     // Requests run on the pool, because the first one loads the SDK, and any may wait for a token.
     private async Task RunAsync(string doing, string name, Func<Task> request, CancellationToken cancellation)
@@ -102,8 +116,7 @@ internal sealed class AzureStore : IObjectStore
         catch (Exception e)
         {
             cancellation.ThrowIfCancellationRequested();
-            var url = $"azure://{_container.Account}/{_container.Name}/{_container.Prefix}{name}";
-            throw AzureFailure.Of($"{doing} {url}", e, isRead: doing == Reading, _connection.CredentialKey);
+            throw AzureFailure.Of($"{doing} {UrlOf(name)}", e, isRead: doing == Reading, _connection.CredentialKey);
         }
     }
 
@@ -145,29 +158,24 @@ internal sealed class AzureStore : IObjectStore
         await download.Content.ReadExactlyAsync(destination, cancellation).ConfigureAwait(false);
     }
 
-    private async Task ListAsync(string prefix, string? after, List<string> names, CancellationToken cancellation)
+    private async Task<StoreSteps.Page> ReadPageAsync(
+        string prefix, string? after, string? marker, CancellationToken cancellation)
     {
         var options = new GetBlobsOptions
         {
             Prefix = _container.Prefix + prefix,
             StartFrom = after?.StartsWith(prefix, StringComparison.Ordinal) == true ? _container.Prefix + after : null,
         };
-        var pages = _connection.Sdk.GetBlobsAsync(options, cancellation).AsPages(pageSizeHint: NamesPerPageMax);
-        await foreach (var page in pages.ConfigureAwait(false))
+        var page = await _connection.Sdk.GetBlobsAsync(options, cancellation).AsPages(marker, NamesPerPageMax)
+            .FirstAsync(cancellation).ConfigureAwait(false);
+        var listed = page.Values.Select(blob => blob.Name[_container.Prefix.Length..]).ToList();
+        if (!listed.SequenceEqual(listed.Order(StringComparer.Ordinal)))
         {
-            var listed = page.Values.Select(blob => blob.Name[_container.Prefix.Length..]).ToList();
-            if (!listed.SequenceEqual(listed.Order(StringComparer.Ordinal)))
-            {
-                throw new IOException($"the names are not in order. {UseFlatAccount}");
-            }
-
-            // Azure includes the name that it starts from, and a page may be empty although more follow.
-            names.AddRange(listed.Where(name => string.CompareOrdinal(name, after) > 0));
-            if (names.Count > 0)
-            {
-                return;
-            }
+            throw new IOException($"the names are not in order. {UseFlatAccount}");
         }
+
+        // Azure includes the name that it starts from.
+        return new(listed.FindAll(name => string.CompareOrdinal(name, after) > 0), page.ContinuationToken);
     }
 
     private async Task DeleteOneAsync(string name, CancellationToken cancellation)

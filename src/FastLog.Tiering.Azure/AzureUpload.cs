@@ -1,5 +1,6 @@
 using System.Buffers;
 using Azure.Storage.Blobs.Models;
+using Azure.Storage.Blobs.Specialized;
 using FastLog.Records;
 using FastLog.Tiering.Stores;
 
@@ -10,13 +11,17 @@ namespace FastLog.Tiering.Azure;
 /// before its body. So the bytes go through a buffer: the object's CRC-32C is checked there, and the server checks the
 /// MD5 of each request. Blocks are invisible until their list is committed, and Azure discards others after a week.
 /// </summary>
-internal sealed class AzureUpload(AzureConnection connection, string blobName, ObjectParts parts)
+internal sealed class AzureUpload(string url, ObjectParts parts, AzureUpload.Send sendAsync)
 {
     // A blob may have 50,000 blocks, which is about a hundred times the largest segment.
     public const int BlockBytes = 4 * 1024 * 1024;
 
     private ReadOnlyMemory<byte> _rest;
     private uint _crc;
+
+    /// <summary>Sends one request for the blob, as <see cref="StoreAttempt.StepAsync"/> does.</summary>
+    public delegate Task Send(
+        Func<BlockBlobClient, CancellationToken, Task> request, Predicate<IOException>? isRepeatable = null);
 
     private bool HasMore => parts.HasMore || !_rest.IsEmpty;
 
@@ -25,9 +30,10 @@ internal sealed class AzureUpload(AzureConnection connection, string blobName, O
         var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(parts.SizeInBytes, BlockBytes));
         if (parts.SizeInBytes <= BlockBytes)
         {
-            using var body = await FillAsync(buffer, cancellation).ConfigureAwait(false);
-            await connection.BlobOf(blobName).UploadAsync(body, new BlobUploadOptions(), cancellation)
-                .ConfigureAwait(false);
+            var count = await FillAsync(buffer, cancellation).ConfigureAwait(false);
+            await sendAsync(
+                (blob, token) => blob.UploadAsync(BodyOf(buffer, count), new BlobUploadOptions(), token),
+                isRepeatable: StoreFailure.IsBusy).ConfigureAwait(false);
         }
         else
         {
@@ -38,23 +44,27 @@ internal sealed class AzureUpload(AzureConnection connection, string blobName, O
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
+    private static MemoryStream BodyOf(byte[] buffer, int count) => new(buffer, 0, count, writable: false);
+
     private async Task SendBlocksAsync(byte[] buffer, CancellationToken cancellation)
     {
-        var blob = connection.RetryingBlobOf(blobName);
         List<string> ids = [];
         while (HasMore)
         {
             // With random ids, a late block of an earlier attempt cannot replace one of these.
             ids.Add(Convert.ToBase64String(Guid.NewGuid().ToByteArray()));
-            using var body = await FillAsync(buffer, cancellation).ConfigureAwait(false);
-            await blob.StageBlockAsync(ids[^1], body, new BlockBlobStageBlockOptions(), cancellation)
+            var count = await FillAsync(buffer, cancellation).ConfigureAwait(false);
+            await sendAsync((blob, token) =>
+                blob.StageBlockAsync(ids[^1], BodyOf(buffer, count), new BlockBlobStageBlockOptions(), token))
                 .ConfigureAwait(false);
         }
 
-        await blob.CommitBlockListAsync(ids, new CommitBlockListOptions(), cancellation).ConfigureAwait(false);
+        // Repeated also without an answer: the alternative is to send all blocks again.
+        await sendAsync((blob, token) => blob.CommitBlockListAsync(ids, new CommitBlockListOptions(), token))
+            .ConfigureAwait(false);
     }
 
-    private async Task<MemoryStream> FillAsync(byte[] buffer, CancellationToken cancellation)
+    private async Task<int> FillAsync(byte[] buffer, CancellationToken cancellation)
     {
         var filled = 0;
         while (HasMore && filled < BlockBytes)
@@ -69,7 +79,7 @@ internal sealed class AzureUpload(AzureConnection connection, string blobName, O
 
         _crc = Crc32C.Append(_crc, buffer.AsSpan(0, filled));
         return HasMore || _crc == parts.Crc
-            ? new MemoryStream(buffer, 0, filled, writable: false)
-            : throw new IOException(ObjectParts.Changed);
+            ? filled
+            : throw new IOException($"Writing {url} failed: {ObjectParts.Changed}.");
     }
 }

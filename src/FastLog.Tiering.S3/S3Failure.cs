@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
@@ -47,6 +48,9 @@ internal static partial class S3Failure
             {
                 ErrorCode: "InvalidObjectState" or "InvalidRange" or "KMS.DisabledException" or "KMS.NotFoundException",
             } when isRead => new UnreadableObjectException(message),
+            AmazonServiceException refusal when IsBusy(refusal.ErrorCode ?? "") => StoreFailure.Busy(message),
+            AmazonServiceException { StatusCode: >= HttpStatusCode.MultipleChoices and var status } =>
+                StoreFailure.OfStatus((int)status, message),
             _ => new IOException(message),
         };
     }
@@ -55,17 +59,21 @@ internal static partial class S3Failure
     public static bool MayBeAboutHeader(AmazonServiceException refusal) =>
         (int)refusal.StatusCode is 400 or 501 && !IsWrongChecksum(refusal) && !NamesOtherCause(refusal.ErrorCode ?? "");
 
+    /// <summary>Whether a code asks for a retry, although it may come with status 400 or 409.</summary>
+    public static bool IsBusy(string code) =>
+        code is "RequestTimeout" or "OperationAborted" || code.Contains("Throttl", StringComparison.Ordinal);
+
     private static bool NamesOtherCause(string code) =>
-        code is "RequestTimeout" or "IncompleteBody" or "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired"
+        code is "IncompleteBody" or "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired"
         || code.StartsWith("KMS", StringComparison.OrdinalIgnoreCase)
-        || code.StartsWith("Throttl", StringComparison.Ordinal);
+        || IsBusy(code);
 
     private static bool IsWrongChecksum(AmazonServiceException refusal) =>
         refusal.ErrorCode is "BadDigest" or "XAmzContentChecksumMismatch";
 
     private static string ReasonOf(Exception failure) => failure switch
     {
-        AmazonServiceException { StatusCode: >= System.Net.HttpStatusCode.MultipleChoices } refusal =>
+        AmazonServiceException { StatusCode: >= HttpStatusCode.MultipleChoices } refusal =>
             $"the server answered {(int)refusal.StatusCode} {refusal.ErrorCode}".TrimEnd() + AdviceFor(refusal),
         HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } or EndOfStreamException =>
             "the connection closed before the whole answer had come",

@@ -13,8 +13,8 @@ namespace FastLog.Tiering.S3;
 internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObjectStore
 {
     private const string Reading = "Reading";
+    private const string Deleting = "Deleting";
     private const int DeletesPerRequestMax = 1000;
-    private const int SingleDeletesAtOnce = 8;
 
     private readonly S3Connection _connection = new(bucket.Name, config);
     private readonly S3Uploads _uploads = new(config.KmsKeyId);
@@ -59,26 +59,34 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
             : RunAsync(Reading, name, () => GetRangeAsync(name, position, destination, cancellation), cancellation);
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation)
-    {
-        List<string> names = [];
-        await RunAsync("Listing", prefix, () => ListAsync(prefix, after, names, cancellation), cancellation)
-            .ConfigureAwait(false);
-        return names;
-    }
+    public Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation) =>
+        StoreSteps.ListAsync(async marker =>
+        {
+            var page = default(StoreSteps.Page);
+            await StepAsync(
+                "Listing",
+                prefix,
+                async token => page = await ReadPageAsync(prefix, after, marker, token).ConfigureAwait(false),
+                cancellation).ConfigureAwait(false);
+            return page;
+        });
 
     /// <inheritdoc/>
     public async Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         foreach (var some in names.Chunk(DeletesPerRequestMax))
         {
-            await RunAsync("Deleting", some[0], () => DeleteSomeAsync(some, cancellation), cancellation)
-                .ConfigureAwait(false);
+            await DeleteSomeAsync(some, cancellation).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc/>
     public void Dispose() => _connection.Dispose();
+
+    private Task StepAsync(
+        string doing, string name, Func<CancellationToken, Task> request, CancellationToken cancellation) =>
+        StoreAttempt.StepAsync(
+            token => RunAsync(doing, name, () => request(token), token), isRepeatable: null, cancellation);
 
     // On the pool: the first request loads the SDK, and any may wait for credentials.
     private async Task RunAsync(string doing, string name, Func<Task> request, CancellationToken cancellation)
@@ -128,50 +136,53 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         await body.ReadExactlyAsync(destination, cancellation).ConfigureAwait(false);
     }
 
-    private async Task ListAsync(string prefix, string? after, List<string> names, CancellationToken cancellation)
+    private async Task<StoreSteps.Page> ReadPageAsync(
+        string prefix, string? after, string? marker, CancellationToken cancellation)
     {
         var request = new ListObjectsV2Request
         {
             BucketName = bucket.Name,
             Prefix = bucket.Prefix + prefix,
             StartAfter = after is null ? null : bucket.Prefix + after,
+            ContinuationToken = marker,
         };
-
-        // A page may be empty although more follow, as in a bucket that keeps versions.
-        do
-        {
-            var page = await _connection.Sdk.ListObjectsV2Async(request, cancellation).ConfigureAwait(false);
-            if (page.Name is null)
-            {
-                throw new IOException(S3Failure.NotS3);
-            }
-
-            names.AddRange((page.S3Objects ?? []).Select(found => found.Key[bucket.Prefix.Length..]));
-            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-        }
-        while (names.Count == 0 && request.ContinuationToken is not null);
+        var page = await _connection.Sdk.ListObjectsV2Async(request, cancellation).ConfigureAwait(false);
+        return page.Name is null
+            ? throw new IOException(S3Failure.NotS3)
+            : new StoreSteps.Page(
+                [.. (page.S3Objects ?? []).Select(found => found.Key[bucket.Prefix.Length..])],
+                page.IsTruncated == true ? page.NextContinuationToken : null);
     }
 
     private async Task DeleteSomeAsync(string[] names, CancellationToken cancellation)
     {
-        if (_deletesSingly || !await TryDeleteAtOnceAsync(names, cancellation).ConfigureAwait(false))
+        var isDone = false;
+        if (!_deletesSingly)
         {
-            var options = new ParallelOptions
-            {
-                MaxDegreeOfParallelism = SingleDeletesAtOnce,
-                CancellationToken = cancellation,
-            };
-            await Parallel.ForEachAsync(names, options, DeleteOneAsync).ConfigureAwait(false);
+            List<string> keys = [.. names.Select(name => bucket.Prefix + name)];
+            await StepAsync(
+                Deleting,
+                names[0],
+                async token => isDone = await TryDeleteAtOnceAsync(keys, token).ConfigureAwait(false),
+                cancellation).ConfigureAwait(false);
+        }
+
+        if (!isDone)
+        {
+            await StoreSteps.DeleteEachAsync(
+                names, name => StepAsync(Deleting, name, token => DeleteOneAsync(name, token), cancellation))
+                .ConfigureAwait(false);
             _deletesSingly = true;
         }
     }
 
-    private async Task<bool> TryDeleteAtOnceAsync(string[] names, CancellationToken cancellation)
+    // S3 throttles single keys of a request too. Only those stay in the list, for the next attempt.
+    private async Task<bool> TryDeleteAtOnceAsync(List<string> keys, CancellationToken cancellation)
     {
         var request = new DeleteObjectsRequest
         {
             BucketName = bucket.Name,
-            Objects = [.. names.Select(name => new KeyVersion { Key = bucket.Prefix + name })],
+            Objects = keys.ConvertAll(key => new KeyVersion { Key = key }),
             Quiet = true,
         };
         try
@@ -181,13 +192,20 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         }
         catch (DeleteObjectsException e)
         {
-            return e.Response.DeleteErrors.FindAll(error => error.Code != S3Failure.NoSuchKey) is [var first, ..] left
+            var left = e.Response.DeleteErrors.FindAll(error => error.Code != S3Failure.NoSuchKey);
+            var leftKeys = left.Select(error => error.Key).ToHashSet(StringComparer.Ordinal);
+            if (leftKeys.IsSubsetOf(keys))
+            {
+                keys.RemoveAll(key => !leftKeys.Contains(key));
+            }
+
+            return left is [var first, ..]
                 ? throw new IOException(
-                    $"{left.Count} of {names.Length} objects could not be deleted; "
+                    $"{left.Count} of {request.Objects.Count} objects could not be deleted; "
                     + $"{first.Key} failed with {first.Code}")
                 : true;
         }
-        catch (AmazonS3Exception e) when (e.StatusCode
+        catch (AmazonS3Exception e) when (!S3Failure.IsBusy(e.ErrorCode ?? "") && e.StatusCode
             is HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
         {
             // Google's store has no such request, and older servers want a checksum that the SDK no longer sends.
@@ -195,7 +213,7 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         }
     }
 
-    private async ValueTask DeleteOneAsync(string name, CancellationToken cancellation)
+    private async Task DeleteOneAsync(string name, CancellationToken cancellation)
     {
         try
         {

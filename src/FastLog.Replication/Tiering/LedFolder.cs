@@ -28,6 +28,9 @@ internal sealed record LedFolder(
 
     public StoreFaults Faults { get; } = new();
 
+    /// <summary>The uploads that have failed a read, in this epoch or an earlier one.</summary>
+    public required DamagedUploads Damaged { get; init; }
+
     /// <summary>The lost segments that an operator has given up, until the controller has recorded that.</summary>
     public required ConcurrentDictionary<RemoteSegment, bool> GivenUp { get; init; }
 

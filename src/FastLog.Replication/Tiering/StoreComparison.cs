@@ -14,6 +14,9 @@ internal sealed class StoreComparison
 {
     private const int GapIntervalsCount = 10;
 
+    // A lifecycle rule archives thousands of objects, so each comparison reads only a few that stay unreadable.
+    private const int FailedChecksMax = 8;
+
     private readonly LedFolder _led;
     private readonly Chore _chore;
     private long _askedCount = 1;
@@ -73,6 +76,15 @@ internal sealed class StoreComparison
         return true;
     }
 
+    /// <summary>Has it check a segment that a consumer could not read at an offset.</summary>
+    public void Suspect(RemoteSegment segment, long offset)
+    {
+        if (!_led.Faults.Lacking.Contains(segment) && _led.Damaged.Suspect(ObjectName.Of(segment), offset))
+        {
+            Ask();
+        }
+    }
+
     /// <summary>Has it compare once more.</summary>
     public void Ask()
     {
@@ -85,7 +97,9 @@ internal sealed class StoreComparison
     {
         var tiering = _led.Tiering;
         var intervalsCount = (tiering.Context.NowMs - Volatile.Read(ref _comparedMs)) / tiering.Config.TaskIntervalMs;
-        var isDue = _led.Faults.IsEmpty ? _hasGaps && intervalsCount >= GapIntervalsCount : intervalsCount > 0;
+        var isDue = _led.Faults.IsEmpty && !_led.Damaged.HasSuspects
+            ? _hasGaps && intervalsCount >= GapIntervalsCount
+            : intervalsCount > 0;
         tiering.Sweepers.Offer(_chore, IsAsked || isDue);
     }
 
@@ -110,10 +124,11 @@ internal sealed class StoreComparison
             remote = _led.Remote ?? remote;
         }
 
+        await CheckDamageAsync(stored).ConfigureAwait(false);
         await FillGapsAsync(remote, stored).ConfigureAwait(false);
         var start = stored.MarkedStart;
         var recorded = (_led.Remote ?? remote).SegmentsIn(start, remote.EndOffset).ToList();
-        _led.Faults.Note(recorded, stored);
+        _led.Faults.Note(recorded, stored, _led.Damaged);
         _hasGaps = recorded.Exists(segment => segment.IsGap);
 
         // A broker that finds nothing of what others have uploaded was given another store.
@@ -153,6 +168,26 @@ internal sealed class StoreComparison
         return _hasAdopted = true;
     }
 
+    // Confirms what consumers have run into, and notices objects that can be read again.
+    private async Task CheckDamageAsync(StoredPartition stored)
+    {
+        var checks = _led.Damaged.InOrderOfChecks().Join(
+            stored.Segments, entry => entry.Name, upload => upload.Name, (entry, upload) => (upload, entry.Offset));
+        var failedCount = 0;
+        try
+        {
+            foreach (var (upload, offset) in checks.TakeWhile(_ => failedCount < FailedChecksMax))
+            {
+                failedCount += await VerifyAsync(upload, offset, offset + 1).ConfigureAwait(false) ? 0 : 1;
+            }
+        }
+        catch (IOException failure)
+        {
+            // This proves nothing about the object, and must hold up neither uploads nor a skip.
+            _led.Tiering.Trouble.OnFailed(_chore.Title, failure);
+        }
+    }
+
     private async Task FillGapsAsync(RemoteLog remote, StoredPartition stored)
     {
         foreach (var gap in remote.Segments.Where(segment => segment.IsGap))
@@ -163,7 +198,8 @@ internal sealed class StoreComparison
             var found = chain.Log.Segments.Where(one => !one.IsGap).Take(Adoption.SegmentsAtOnce).ToList();
 
             // The gap may stand for this very segment, which was given up as damaged.
-            if (found.Count > 1 || (found is [var only] && await IsSoundAsync(stored.Find(only)).ConfigureAwait(false)))
+            if (found.Count > 1 || (found is [var only]
+                && await VerifyAsync(stored.Find(only), 0, long.MaxValue).ConfigureAwait(false)))
             {
                 await _led.FillAsync(found, chain.Log.Epochs).ConfigureAwait(false);
                 _led.Tiering.Logger.LogInformation(
@@ -174,20 +210,23 @@ internal sealed class StoreComparison
             }
 
             bool Fits(ObjectName name) => name.EndOffset <= gap.EndOffset
-                && remote.IsInGap(name.FirstOffset, name.EndOffset) && !_led.Faults.Damaged.ContainsKey(name);
+                && remote.IsInGap(name.FirstOffset, name.EndOffset) && _led.Damaged.WhyDamaged(name) is null;
         }
     }
 
-    private async Task<bool> IsSoundAsync(StoredSegment segment)
+    /// <summary>Reads a range of an upload, and records whether it is valid.</summary>
+    private async Task<bool> VerifyAsync(StoredSegment upload, long offset, long endOffset)
     {
         try
         {
-            await segment.ReadBatchesAsync(_led.Store, 0, long.MaxValue, _ => { }, _led.End).ConfigureAwait(false);
+            await upload.ReadBatchesAsync(_led.Store, offset, endOffset, batch => offset = batch.NextOffset, _led.End)
+                .ConfigureAwait(false);
+            _led.Damaged.Forget(upload.Name);
             return true;
         }
         catch (InvalidDataException damage)
         {
-            _led.Faults.Damaged[segment.Name] = damage.Message;
+            _led.Damaged.Confirm(upload.Name, offset, damage.Message);
             return false;
         }
     }
@@ -226,7 +265,7 @@ internal sealed class StoreComparison
                 && (range.EndOffset, range.SizeInBytes) == (segment.EndOffset, segment.SizeInBytes))
             {
                 await _led.UploadAsync(range, segment).ConfigureAwait(false);
-                _led.Faults.Damaged.TryRemove(ObjectName.Of(segment), out _);
+                _led.Damaged.Forget(ObjectName.Of(segment));
                 _led.Tiering.Logger.LogWarning(
                     "{Object} was missing or damaged, and is uploaded again", _led.Names.Of(segment, ObjectNames.Log));
                 hasUploaded = true;

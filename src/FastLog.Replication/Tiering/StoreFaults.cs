@@ -10,9 +10,6 @@ internal sealed class StoreFaults
 {
     private volatile IReadOnlyList<(RemoteSegment Segment, string Why)> _lacking = [];
 
-    /// <summary>Uploads whose objects are there and have failed a reading, and how.</summary>
-    public ConcurrentDictionary<ObjectName, string> Damaged { get; } = new();
-
     /// <summary>Uploads with other records than the partition has at their offsets, and their names.</summary>
     public ConcurrentDictionary<ObjectName, string> Conflicting { get; } = new();
 
@@ -28,19 +25,19 @@ internal sealed class StoreFaults
         : null;
 
     /// <summary>Takes in a listing of the whole folder, and segments that were recorded before it began.</summary>
-    public void Note(IEnumerable<RemoteSegment> recorded, StoredPartition stored)
+    public void Note(IEnumerable<RemoteSegment> recorded, StoredPartition stored, DamagedUploads damaged)
     {
         var listed = stored.Segments.Where(one => one.Has(ObjectNames.Log)).Select(one => one.Name).ToHashSet();
-        foreach (var gone in Damaged.Keys.Concat(Conflicting.Keys).Where(name => !listed.Contains(name)))
+        damaged.ForgetAll(name => !listed.Contains(name));
+        foreach (var gone in Conflicting.Keys.Where(name => !listed.Contains(name)))
         {
-            Damaged.TryRemove(gone, out _);
             Conflicting.TryRemove(gone, out _);
         }
 
         _lacking =
         [
             .. from segment in recorded
-               let why = WhyLacking(segment, stored) ?? Damaged.GetValueOrDefault(ObjectName.Of(segment))
+               let why = WhyLacking(segment, stored) ?? damaged.WhyDamaged(ObjectName.Of(segment))
                where why is not null
                select (segment, why),
         ];

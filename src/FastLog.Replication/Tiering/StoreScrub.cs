@@ -44,6 +44,7 @@ internal sealed class StoreScrub(LedFolder led, StoreComparison comparison, bool
     private async Task<int> ReadAsync(RemoteSegment segment, CancellationToken cancellation)
     {
         var stored = new StoredSegment(ObjectName.Of(segment), led.Names.Of(segment, ""), []);
+        var offset = segment.FirstOffset;
         try
         {
             _chunks ??= new(segment.IsGap
@@ -51,19 +52,17 @@ internal sealed class StoreScrub(LedFolder led, StoreComparison comparison, bool
                 : (await stored.ReadIndexesAsync(led.Store, cancellation).ConfigureAwait(false)).Chunks);
             if (_chunks.TryDequeue(out var chunk))
             {
+                offset = chunk.EndOffset - 1;
                 await stored.ReadChunkAsync(led.Store, chunk, cancellation).ConfigureAwait(false);
                 return chunk.SizeInBytes;
             }
 
             // Of a gap too: the comparison then reads what lies there again.
-            foreach (var name in led.Faults.Damaged.Keys.Where(name => name.EndOffset == segment.EndOffset))
-            {
-                led.Faults.Damaged.TryRemove(name, out _);
-            }
+            led.Damaged.ForgetAll(name => name.EndOffset == segment.EndOffset);
         }
         catch (InvalidDataException damage)
         {
-            led.Faults.Damaged[stored.Name] = damage.Message;
+            led.Damaged.Confirm(stored.Name, offset, damage.Message);
         }
 
         _segments.Dequeue();

@@ -27,6 +27,7 @@ internal sealed class TieredReplica : IDisposable
     private readonly CancellationToken _end;
     private readonly (StoreClaim Claim, bool MayChange) _ownership;
     private readonly ConcurrentDictionary<RemoteSegment, bool> _givenUp;
+    private readonly DamagedUploads _damaged;
     private readonly Chore _probe;
     private readonly Chore _check;
     private readonly Chore _skip;
@@ -46,6 +47,7 @@ internal sealed class TieredReplica : IDisposable
         _seenEndOffset = before?._folder == folder ? Volatile.Read(ref before._seenEndOffset) : 0;
         _seenLeaderEpoch = before?._folder == folder ? before._seenLeaderEpoch : -1;
         _givenUp = before?._folder == folder ? before._givenUp : new(concurrencyLevel: 1, capacity: 0);
+        _damaged = before?._folder == folder ? before._damaged : new();
         _ownership = Ownership;
         _probe = new Chore($"Finding the end of {replica} in the object store", ProbeAsync, _end);
         _check = new Chore($"Finding {replica} in the object store", CheckAsync, _end) { Log = replica.Log };
@@ -53,7 +55,8 @@ internal sealed class TieredReplica : IDisposable
         _drop = new Chore($"Deleting local segments of {replica}", DropAsync, _end) { Log = replica.Log };
         Leader = _leading is null
             ? null
-            : new TieredLeader(new(tiering, _leading, _leaderEpoch, Names, _end) { GivenUp = _givenUp });
+            : new TieredLeader(
+                new(tiering, _leading, _leaderEpoch, Names, _end) { GivenUp = _givenUp, Damaged = _damaged });
     }
 
     /// <summary>What it does beyond that as the leader; null for a follower.</summary>
@@ -61,9 +64,9 @@ internal sealed class TieredReplica : IDisposable
 
     public string? Problem => Leader?.Problem ?? _probe.Problem ?? _check.Problem ?? _skip.Problem ?? _drop.Problem;
 
-    private (StoreClaim, bool) Ownership => (_tiering.Ownership.Claim, _tiering.Ownership.MayChange);
+    public ObjectNames Names => new(_folder, _replica.Index);
 
-    private ObjectNames Names => new(_folder, _replica.Index);
+    private (StoreClaim, bool) Ownership => (_tiering.Ownership.Claim, _tiering.Ownership.MayChange);
 
     private RemoteLog? Remote => _replica.Remote is { } remote && remote.Folder == _folder ? remote : null;
 

@@ -51,6 +51,7 @@ public sealed class TieredStorage : IAsyncDisposable
         _describer = new ClusterDescriber(_tiering, replicas, _stopping.Token);
         _snapshots = new SnapshotWriters(_tiering, replicas, _stopping.Token);
         replicas.Tiering = _tiering;
+        Reader.Damaged += OnDamaged;
     }
 
     /// <summary>The store, with the counts of its requests.</summary>
@@ -120,6 +121,10 @@ public sealed class TieredStorage : IAsyncDisposable
         var period = TimeSpan.FromMilliseconds(Math.Min(_tiering.Config.TaskIntervalMs, LookMsMax));
         _timer = _tiering.Context.Time.CreateTimer(_ => Look(), null, TimeSpan.Zero, period);
     }
+
+    private void OnDamaged(Piece piece) =>
+        _tiered.Select(pair => pair.Value).FirstOrDefault(tiered => tiered.Names == piece.Names)?.Leader?.Comparison
+            .Suspect(piece.Segment, piece.Chunk is { } chunk ? chunk.EndOffset - 1 : piece.Segment.FirstOffset);
 
     private void Look()
     {

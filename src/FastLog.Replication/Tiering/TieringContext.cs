@@ -39,6 +39,8 @@ internal sealed class TieringContext
         Store = new(store, options.StallMsMax, context.Time)
         {
             BeforeChangeAsync = (kind, cancellation) => Ownership!.ConfirmAsync(kind, cancellation),
+            FirstPause = TimeSpan.FromMilliseconds(
+                Math.Min(StoreRetries.FirstPauseMs, options.BackoffMsMax / StoreRetries.GrowthMax)),
         };
         Reader = new RemoteReader(Store, config, context.Background, context.Time, Trouble.OnReadFailed);
         Quota = new UploadQuota(() => Config.CopyBytesPerSecondMax, context.Time, context.Background);

@@ -34,6 +34,9 @@ internal sealed class DownloadCache(
     private int _runningCount;
     private bool _isShort;
 
+    /// <summary>A download has found its piece damaged, unreadable or gone. No lock is held.</summary>
+    public event Action<Piece>? Damaged;
+
     public long SizeInBytes => Volatile.Read(ref _sizeInBytes);
 
     private long NowMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
@@ -215,6 +218,10 @@ internal sealed class DownloadCache(
             if (!_stopping.IsCancellationRequested)
             {
                 onFailed(download.Piece.Name, failure);
+                if (result.IsDamaged)
+                {
+                    Damaged?.Invoke(download.Piece);
+                }
             }
         }
         finally

@@ -27,6 +27,13 @@ public sealed class RemoteReader(
     private readonly DownloadCache _cache = new(store, config, background, time, onFailed);
     private readonly TokenBucket _quota = new(fillMs: 1000);
 
+    /// <inheritdoc cref="DownloadCache.Damaged"/>
+    internal event Action<Piece>? Damaged
+    {
+        add => _cache.Damaged += value;
+        remove => _cache.Damaged -= value;
+    }
+
     /// <summary>Memory that downloads take.</summary>
     public long CachedBytes => _cache.SizeInBytes;
 

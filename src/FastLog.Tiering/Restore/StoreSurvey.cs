@@ -15,7 +15,7 @@ public sealed record FoundTopic(
 /// <summary>Finds out what a store holds without any metadata. It only reads, and tries again when the store fails.
 /// </summary>
 /// <param name="store">The store.</param>
-/// <param name="firstPause">How long it waits after a first failure; each further pause is twice as long.</param>
+/// <param name="firstPause">How long it waits after a first failure; later pauses are longer.</param>
 public sealed class StoreSurvey(IObjectStore store, TimeSpan firstPause)
 {
     private const int PartitionsAtOnce = 8;

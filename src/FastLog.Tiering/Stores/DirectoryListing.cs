@@ -57,6 +57,7 @@ internal sealed class DirectoryListing(IFileSystem files, Func<string, string> p
                 .. files.ListDirectories(pathOf(folder)).Where(IsOurs).Select(below => $"{folder}{below}/"),
             ];
             _entriesCount += entries.Length;
+            StoreAttempt.NoteProgress();
             return entries;
         }
         catch (DiskException e) when (e.IsNotFound)

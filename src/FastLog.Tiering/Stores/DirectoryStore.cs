@@ -20,6 +20,7 @@ public sealed partial class DirectoryStore(string root, IFileSystem files, Func<
 
     private const int ThreadsMax = 64;
     private const int CreateAttemptsMax = 10;
+    private const int ReadBytesMax = 1024 * 1024;
 
     private readonly SemaphoreSlim _threads = new(ThreadsMax);
     private volatile bool _hasSeenMark;
@@ -87,9 +88,15 @@ public sealed partial class DirectoryStore(string root, IFileSystem files, Func<
 
     private static void Fill(IFile file, long position, Span<byte> bytes)
     {
-        if (file.Read(position, bytes) < bytes.Length)
+        for (var start = 0; start < bytes.Length; start += ReadBytesMax)
         {
-            throw new UnreadableObjectException($"{file.Path} is shorter than {position + bytes.Length} bytes.");
+            var slice = bytes.Slice(start, Math.Min(ReadBytesMax, bytes.Length - start));
+            if (file.Read(position + start, slice) < slice.Length)
+            {
+                throw new UnreadableObjectException($"{file.Path} is shorter than {position + bytes.Length} bytes.");
+            }
+
+            StoreAttempt.NoteProgress();
         }
     }
 
@@ -127,6 +134,8 @@ public sealed partial class DirectoryStore(string root, IFileSystem files, Func<
         {
             // Another broker was quicker.
         }
+
+        StoreAttempt.NoteProgress();
     }
 
     private async Task RunAsync(Action request, CancellationToken cancellation)
@@ -162,12 +171,12 @@ public sealed partial class DirectoryStore(string root, IFileSystem files, Func<
         }
         else if (!files.DirectoryExists(root))
         {
-            throw new IOException($"The store's directory {root} does not exist. Mount or create it.");
+            throw StoreFailure.Lasting($"The store's directory {root} does not exist. Mount or create it.");
         }
         else if ((_hasSeenMark || holdsHistory?.Invoke() == true) && !files.FileExists(PathOf(MarkName)))
         {
             // The second look is for a first write that came in between.
-            throw new IOException(
+            throw StoreFailure.Lasting(
                 $"{root} is not the object store directory that was written to before: it has no marker file "
                 + $"{MarkName}. Mount the share, or create that file if the objects are there.");
         }
@@ -274,6 +283,6 @@ public sealed partial class DirectoryStore(string root, IFileSystem files, Func<
     }
 
     private string PathOf(string name) => name.Split('/', '\\').Any(part => part == ".." || part.Contains('\0'))
-        ? throw new IOException($"'{name}' is not the name of an object.")
+        ? throw StoreFailure.Lasting($"'{name}' is not the name of an object.")
         : Path.Join(root, name);
 }

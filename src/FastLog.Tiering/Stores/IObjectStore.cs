@@ -2,7 +2,7 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>
 /// Where the history of tiered topics lies. Names have slashes between their parts, and no name is ever given other
-/// records. A store tries nothing twice and waits as long as it is let: callers decide both. Every failure is an
+/// records. A store has no retries or timeouts of its own: <see cref="WatchedStore"/> adds both. Every failure is an
 /// <see cref="IOException"/>, after which a change may or may not have happened. Thread-safe.
 /// </summary>
 public partial interface IObjectStore : IDisposable

@@ -45,6 +45,7 @@ internal sealed class ObjectParts(long sizeInBytes, uint crc, Func<Task<ReadOnly
         while (await readAsync(position, buffer.Memory).ConfigureAwait(false) is > 0 and var count)
         {
             (position, found) = (position + count, Crc32C.Append(found, buffer.Memory.Span[..count]));
+            StoreAttempt.NoteProgress();
         }
 
         return (position, found) == (sizeInBytes, crc);

@@ -6,12 +6,14 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>
 /// A connection whose bytes are moved on threads of the pool. A broker goes on upon the thread that saw a socket ready,
-/// and that thread serves producers and consumers too: it must not copy or decrypt a download.
+/// and that thread serves producers and consumers too: it must not copy or decrypt a download. Bytes that move
+/// count as progress of the request, so a slow link is not taken for a stalled one.
 /// </summary>
 internal sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
     // The thread that watches the socket finishes a send that had to wait.
     private const int SendBytesMax = 256 * 1024;
+    private const int TcpNotSentLowWater = 25;
 
     public static async ValueTask<Stream> ConnectAsync(DnsEndPoint server, CancellationToken cancellation)
     {
@@ -19,6 +21,7 @@ internal sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ow
         try
         {
             await socket.ConnectAsync(server, cancellation).ConfigureAwait(false);
+            LimitUnsentBytes(socket);
             return new PoolSocketStream(socket);
         }
         catch
@@ -40,6 +43,7 @@ internal sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ow
             // A read of nothing only waits.
             _ = await base.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
             await OnPool();
+            StoreAttempt.NoteProgress();
             return buffer.IsEmpty ? 0 : await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -58,11 +62,29 @@ internal sealed class PoolSocketStream(Socket socket) : NetworkStream(socket, ow
             {
                 var slice = buffer.Slice(start, Math.Min(SendBytesMax, buffer.Length - start));
                 await base.WriteAsync(slice, cancellationToken).ConfigureAwait(false);
+                StoreAttempt.NoteProgress();
             }
             finally
             {
                 await OnPool();
             }
+        }
+    }
+
+    // Otherwise the kernel takes megabytes at once, and no progress shows while a slow link carries them.
+    private static void LimitUnsentBytes(Socket socket)
+    {
+        try
+        {
+            if (OperatingSystem.IsLinux())
+            {
+                socket.SetRawSocketOption(
+                    (int)ProtocolType.Tcp, TcpNotSentLowWater, BitConverter.GetBytes(SendBytesMax));
+            }
+        }
+        catch (SocketException)
+        {
+            // Some sandboxes lack the option.
         }
     }
 

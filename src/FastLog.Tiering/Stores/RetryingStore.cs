@@ -1,14 +1,13 @@
 namespace FastLog.Tiering.Stores;
 
-/// <summary>A store for commands, which have no next round: what fails is tried again. A write is not, since its bytes
-/// are given only once.</summary>
+/// <summary>A <see cref="WatchedStore"/> for commands. They have no next round, so they wait longer.</summary>
 /// <param name="store">The store; it stays its owner's to dispose.</param>
-/// <param name="firstPause">How long it waits after a first failure; each further pause is twice as long.</param>
+/// <param name="firstPause">How long it waits after a first failure; later pauses are longer.</param>
 public sealed class RetryingStore(IObjectStore store, TimeSpan firstPause) : IObjectStore
 {
-    private const int AttemptsMax = 7;
+    private const int StallMsMax = 60_000;
 
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(1);
+    private readonly WatchedStore _watched = new(store, StallMsMax, TimeProvider.System) { FirstPause = firstPause };
 
     /// <inheritdoc/>
     public Task PutAsync(
@@ -16,57 +15,25 @@ public sealed class RetryingStore(IObjectStore store, TimeSpan firstPause) : IOb
         long sizeInBytes,
         uint crc,
         Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
-        CancellationToken cancellation) => store.PutAsync(name, sizeInBytes, crc, nextPartAsync, cancellation);
+        CancellationToken cancellation) => _watched.PutAsync(name, sizeInBytes, crc, nextPartAsync, cancellation);
 
     /// <inheritdoc/>
-    public Task<byte[]> GetAsync(string name, CancellationToken cancellation) =>
-        RetryAsync(token => store.GetAsync(name, token), cancellation).Unwrap();
+    public Task<byte[]> GetAsync(string name, CancellationToken cancellation) => _watched.GetAsync(name, cancellation);
 
     /// <inheritdoc/>
     public Task ReadAsync(string name, long position, Memory<byte> destination, CancellationToken cancellation) =>
-        RetryAsync(token => store.ReadAsync(name, position, destination, token), cancellation);
+        _watched.ReadAsync(name, position, destination, cancellation);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken cancellation) =>
-        RetryAsync(token => store.ListAsync(prefix, after, token), cancellation).Unwrap();
+        _watched.ListAsync(prefix, after, cancellation);
 
     /// <inheritdoc/>
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        RetryAsync(token => store.DeleteAsync(names, token), cancellation);
+        _watched.DeleteAsync(names, cancellation);
 
     /// <summary>Does nothing.</summary>
     public void Dispose()
     {
-    }
-
-    /// <returns>The attempt that has succeeded.</returns>
-    private async Task<T> RetryAsync<T>(Func<CancellationToken, T> request, CancellationToken cancellation)
-        where T : Task
-    {
-        for (var (attempt, pause) = (1, firstPause); ; attempt++, pause *= 2)
-        {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            limit.CancelAfter(RequestTimeout);
-            try
-            {
-                var asked = request(limit.Token);
-                await asked.ConfigureAwait(false);
-                return asked;
-            }
-            catch (OperationCanceledException late) when (!cancellation.IsCancellationRequested)
-            {
-                if (attempt == AttemptsMax)
-                {
-                    throw new IOException("the object store does not answer", late);
-                }
-            }
-            catch (IOException failure)
-                when (failure is not (FileNotFoundException or UnreadableObjectException) && attempt < AttemptsMax)
-            {
-                // So many reads at once may well be throttled.
-            }
-
-            await Task.Delay(pause, cancellation).ConfigureAwait(false);
-        }
     }
 }

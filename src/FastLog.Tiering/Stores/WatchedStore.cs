@@ -16,7 +16,7 @@ public enum StoreRequest
     Delete,
 }
 
-/// <summary>A store whose requests are counted, and given up when they make no progress.</summary>
+/// <summary>A store whose requests are counted, cancelled when they make no progress, and retried.</summary>
 /// <param name="store">The store; it is disposed with this one.</param>
 /// <param name="stallMsMax">For how long a request may stand still.</param>
 /// <param name="time">The clock.</param>
@@ -30,7 +30,8 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
     private long _uploadedBytes;
     private long _downloadedBytes;
 
-    /// <summary>Awaited before each write and each deletion. What it throws is their failure.</summary>
+    /// <summary>Awaited before each write and each deletion, and before their retries. What it throws is their
+    /// failure.</summary>
     public Func<StoreRequest, CancellationToken, Task>? BeforeChangeAsync { get; init; }
 
     /// <summary>Bytes of the objects that were stored.</summary>
@@ -39,7 +40,10 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
     /// <summary>Bytes that were read.</summary>
     public long DownloadedBytes => Volatile.Read(ref _downloadedBytes);
 
-    /// <summary>How many requests of a kind were begun.</summary>
+    /// <summary>The pause before a request's first retry.</summary>
+    internal TimeSpan FirstPause { get; init; } = TimeSpan.FromMilliseconds(StoreRetries.FirstPauseMs);
+
+    /// <summary>How many requests of a kind were begun, retries included.</summary>
     public long RequestsCountOf(StoreRequest kind) => Volatile.Read(ref _requestsCounts[(int)kind]);
 
     /// <summary>How many of them failed.</summary>
@@ -53,22 +57,41 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
         Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
         CancellationToken cancellation)
     {
-        var leftBytes = sizeInBytes;
-        await WatchAsync(
-            StoreRequest.Put,
-            end => store.PutAsync(name, sizeInBytes, crc, () => NextAsync(end), end.Token),
-            cancellation).ConfigureAwait(false);
+        var (part, partsCount) = (ReadOnlyMemory<byte>.Empty, 0);
+        await WatchAsync(StoreRequest.Put, SendAsync, IsRepeatable, cancellation).ConfigureAwait(false);
         Interlocked.Add(ref _uploadedBytes, sizeInBytes);
 
-        // The time that this broker's disk takes is not the store's.
-        async Task<ReadOnlyMemory<byte>> NextAsync(CancellationTokenSource end)
+        // A write without an answer may still arrive, so its caller must hear of it and sweep later. And parts come
+        // only once: the first is gone when the second is taken.
+        bool IsRepeatable(IOException failure) => StoreFailure.IsBusy(failure) && partsCount <= 1;
+
+        Task SendAsync(StoreAttempt attempt)
         {
-            end.CancelAfter(Timeout.InfiniteTimeSpan);
-            var part = await nextPartAsync().ConfigureAwait(false);
-            leftBytes -= part.Length;
-            end.CancelAfter(
-                TimeSpan.FromMilliseconds(stallMsMax + (leftBytes > 0 ? 0 : sizeInBytes / SyncedBytesPerMsMin)));
-            return part;
+            var givenBytes = 0L;
+            return store.PutAsync(name, sizeInBytes, crc, NextAsync, attempt.Token);
+
+            async Task<ReadOnlyMemory<byte>> NextAsync()
+            {
+                if (givenBytes > 0 || partsCount == 0)
+                {
+                    // The time that this broker's disk takes is not the store's.
+                    await attempt.RunUntimedAsync(TakeAsync).ConfigureAwait(false);
+                }
+
+                givenBytes += part.Length;
+                if (givenBytes == sizeInBytes)
+                {
+                    attempt.Extend(sizeInBytes / SyncedBytesPerMsMin);
+                }
+
+                return part;
+            }
+        }
+
+        async Task TakeAsync()
+        {
+            partsCount++;
+            part = await nextPartAsync().ConfigureAwait(false);
         }
     }
 
@@ -78,7 +101,7 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
         byte[] bytes = [];
         await WatchAsync(
             StoreRequest.Get,
-            async end => bytes = await store.GetAsync(name, end.Token).ConfigureAwait(false),
+            async attempt => bytes = await store.GetAsync(name, attempt.Token).ConfigureAwait(false),
             cancellation).ConfigureAwait(false);
         Interlocked.Add(ref _downloadedBytes, bytes.Length);
         return bytes;
@@ -87,7 +110,8 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
     /// <inheritdoc/>
     public async Task ReadAsync(string name, long position, Memory<byte> destination, CancellationToken cancellation)
     {
-        await WatchAsync(StoreRequest.Get, end => store.ReadAsync(name, position, destination, end.Token), cancellation)
+        await WatchAsync(
+            StoreRequest.Get, attempt => store.ReadAsync(name, position, destination, attempt.Token), cancellation)
             .ConfigureAwait(false);
         Interlocked.Add(ref _downloadedBytes, destination.Length);
     }
@@ -98,7 +122,7 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
         IReadOnlyList<string> names = [];
         await WatchAsync(
             StoreRequest.List,
-            async end => names = await store.ListAsync(prefix, after, end.Token).ConfigureAwait(false),
+            async attempt => names = await store.ListAsync(prefix, after, attempt.Token).ConfigureAwait(false),
             cancellation).ConfigureAwait(false);
         return names;
     }
@@ -106,38 +130,46 @@ public sealed partial class WatchedStore(IObjectStore store, int stallMsMax, Tim
     /// <inheritdoc/>
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) => names.Count == 0
         ? Task.CompletedTask
-        : WatchAsync(StoreRequest.Delete, end => store.DeleteAsync(names, end.Token), cancellation);
+        : WatchAsync(StoreRequest.Delete, attempt => store.DeleteAsync(names, attempt.Token), cancellation);
 
     /// <inheritdoc/>
     public void Dispose() => store.Dispose();
 
+    private Task WatchAsync(StoreRequest kind, Func<StoreAttempt, Task> askAsync, CancellationToken cancellation) =>
+        WatchAsync(kind, askAsync, isRepeatable: null, cancellation);
+
     private async Task WatchAsync(
-        StoreRequest kind, Func<CancellationTokenSource, Task> askAsync, CancellationToken cancellation)
+        StoreRequest kind,
+        Func<StoreAttempt, Task> askAsync,
+        Predicate<IOException>? isRepeatable,
+        CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        Interlocked.Increment(ref _requestsCounts[(int)kind]);
-        using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        using var stop = cancellation.Register(end.Cancel);
         try
         {
-            if (kind is StoreRequest.Put or StoreRequest.Delete && BeforeChangeAsync is { } permitAsync)
-            {
-                await permitAsync(kind, cancellation).ConfigureAwait(false);
-            }
-
-            end.CancelAfter(stallMsMax);
-            await askAsync(end).ConfigureAwait(false);
+            await BeginAsync().ConfigureAwait(false);
+            await new StoreCall(stallMsMax, FirstPause, time, BeginAgainAsync)
+                .RunAsync(askAsync, isRepeatable, cancellation).ConfigureAwait(false);
         }
         catch (Exception failure) when (
             failure is IOException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
             Interlocked.Increment(ref _failuresCounts[(int)kind]);
-            if (end.IsCancellationRequested)
-            {
-                throw new IOException($"the object store made no progress for {stallMsMax} ms", failure);
-            }
-
             throw;
+        }
+
+        Task BeginAsync()
+        {
+            Interlocked.Increment(ref _requestsCounts[(int)kind]);
+            return kind is StoreRequest.Put or StoreRequest.Delete && BeforeChangeAsync is { } permitAsync
+                ? permitAsync(kind, cancellation)
+                : Task.CompletedTask;
+        }
+
+        Task BeginAgainAsync()
+        {
+            Interlocked.Increment(ref _failuresCounts[(int)kind]);
+            return BeginAsync();
         }
     }
 }

@@ -274,6 +274,8 @@ public sealed class HistoryReadTests : TieredTests
     [Fact]
     public async Task A_store_that_throttles_is_not_asked_again_for_each_fetch()
     {
+        // With the pauses of a real broker.
+        Options = new() { ChunkBytes = Options.ChunkBytes };
         Create([1]);
         await WriteHistoryAsync(3);
         Store.Refuse(StoreRequest.Get);

@@ -56,6 +56,7 @@ public sealed class TieredReplicaTests : TieredTests
         Store.Refuse(StoreRequest.Get);
         Start(2);
         await Wait.UntilAsync(() => Store.Asked(StoreRequest.Get, ObjectNames.Indexes).Count >= 3);
+        await Wait.UntilAsync(() => Broker(2).Tiering!.Problem is not null);
         Assert.Contains("SlowDown", Broker(2).Tiering!.Problem, StringComparison.Ordinal);
         Write(1);
         Assert.Equal([1], Controller["t"].Isr);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using FastLog.Client;
@@ -7,7 +8,7 @@ using FastLog.Testing.Stores;
 
 namespace FastLog.Interop.Tiering;
 
-/// <summary>All nodes lose their disks, and only the bucket is left.</summary>
+/// <summary>All nodes lose their disks, and only the bucket is left. It throttles the restore.</summary>
 public sealed class RestoreTests
 {
     private const string Topic = "history";
@@ -33,10 +34,11 @@ public sealed class RestoreTests
         await cluster.UntilKnownAsync(Topic);
         await cluster.UntilInSyncAsync(Topic);
         await WriteAsync(cluster, "old");
+        await using var proxy = new StoreProxy(minio.Port);
         string[] restore =
         [
             "cluster", "restore", "--json", "-b", cluster.BootstrapServers,
-            .. store.SelectMany(setting => new[] { "--override", setting }),
+            .. minio.Settings("lost", proxy.Port).SelectMany(setting => new[] { "--override", setting }),
         ];
         await cluster.UntilAsync("all records are uploaded", () => Task.FromResult(IsUploaded(cluster.Node(1))));
         await cluster.UntilAsync("the cluster has described itself", async () =>
@@ -50,6 +52,8 @@ public sealed class RestoreTests
 
         await cluster.StartStoppedAsync();
         Assert.Empty(await cluster.Admin.ListTopicsAsync());
+        ConcurrentDictionary<string, bool> throttled = [];
+        proxy.Fault = line => throttled.TryAdd(line.Split('?')[0], true) ? StoreFault.SlowDown : StoreFault.None;
         var report = await RunAsync([.. restore, "--execute", "--old-cluster-is-gone"]);
         await cluster.UntilKnownAsync(Topic);
         await cluster.UntilInSyncAsync(Topic);

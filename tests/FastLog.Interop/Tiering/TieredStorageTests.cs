@@ -83,12 +83,13 @@ public sealed class TieredStorageTests(SharedMinio minio) : IClassFixture<Shared
             Assert.Equal(
                 Enumerable.Range(writtenCount - 80, 80).Select(ValueOf), await broker.ReadAsync("-o", "-80"));
 
+            // A failure is logged when its retries are used up.
+            await Wait.UntilAsync(() => broker.Process.Output.ToString().Contains("503 SlowDown"));
             proxy.Fault = _ => StoreFault.None;
             await broker.UntilOnlyRemoteAsync();
         }
 
         Assert.Equal(Enumerable.Range(0, writtenCount).Select(ValueOf), await broker.ReadAsync("-o", "beginning"));
-        Assert.Contains("503 SlowDown", broker.Process.Output.ToString());
         Assert.DoesNotMatch(Secrets, broker.Process.Output.ToString());
     }
 

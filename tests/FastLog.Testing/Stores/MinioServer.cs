@@ -82,10 +82,13 @@ public sealed class MinioServer : IAsyncDisposable
     /// <summary>A broker's properties for this store, as <c>key=value</c>.</summary>
     /// <param name="prefix">Keeps tests apart that share the server.</param>
     /// <param name="port">That of a <see cref="StoreProxy"/> in front of it.</param>
-    public string[] Settings(string prefix, int? port = null) =>
+    public string[] Settings(string prefix, int? port = null) => SettingsAt(prefix, port ?? Port);
+
+    /// <summary>The same for any server on loopback.</summary>
+    public static string[] SettingsAt(string prefix, int port) =>
     [
         $"fastlog.remote.storage.url=s3://{Bucket}/{prefix}",
-        $"fastlog.remote.storage.s3.endpoint=http://127.0.0.1:{port ?? Port}",
+        $"fastlog.remote.storage.s3.endpoint=http://127.0.0.1:{port}",
         $"fastlog.remote.storage.s3.access.key.id={KeyId}",
         $"fastlog.remote.storage.s3.secret.access.key={Secret}",
     ];

@@ -32,6 +32,15 @@ public sealed class StoreProxy : IAsyncDisposable
     /// <summary>The first lines of all requests so far.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
+    /// <summary>Throttles every second request with the same method and path, starting with the first.</summary>
+    public void ThrottleEverySecond()
+    {
+        ConcurrentDictionary<string, int> counts = [];
+        Fault = line => counts.AddOrUpdate(line.Split('?')[0], 1, (_, count) => count + 1) % 2 == 1
+            ? StoreFault.SlowDown
+            : StoreFault.None;
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();

@@ -55,7 +55,8 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         _proxy.Fault = _ => _proxy.Requests.Count == 1 ? Error(503, "ServerBusy") : StoreFault.None;
         var parts = new Queue<ReadOnlyMemory<byte>>([Large.AsMemory(..700_001), Large.AsMemory(700_001..)]);
 
-        await _store.PutAsync("b", Large.Length, Crc32C.Compute(Large), () => Task.FromResult(parts.Dequeue()), None);
+        await Watch(_store)
+            .PutAsync("b", Large.Length, Crc32C.Compute(Large), () => Task.FromResult(parts.Dequeue()), None);
 
         Assert.Equal(4, _proxy.Requests.Count);
         Assert.Equal(Large, await _store.GetAsync("b", None));
@@ -164,6 +165,54 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
 
         Assert.Equal(["c"], await _store.ListAsync("", "b", None));
         Assert.Contains($"startFrom={_prefix}/b", Uri.UnescapeDataString(_proxy.Requests.First()));
+    }
+
+    [Fact]
+    public async Task A_long_listing_of_empty_pages_goes_on_at_the_page_that_was_throttled()
+    {
+        var clock = new ManualClock();
+        Queue<StoreFault> answers = new([Page("m1"), Page("m2"), Error(503, "ServerBusy"), Page("m3"), Page("", "c")]);
+        _proxy.Fault = _ =>
+        {
+            clock.Advance(StallMsMax - 1);
+            return answers.Dequeue();
+        };
+
+        Assert.Equal(["c"], await Watch(_store, clock).ListAsync("", null, None));
+        Assert.Equal(2, _proxy.Requests.Count(line => line.Contains("marker=m2")));
+    }
+
+    [Fact]
+    public async Task A_listing_that_repeats_its_marker_fails()
+    {
+        _proxy.Fault = _ => Page("same");
+
+        await AssertFailsAsync(() => _store.ListAsync("", null, None), "the same empty page");
+    }
+
+    [Fact]
+    public async Task A_blob_that_stays_throttled_is_retried_alone_and_keeps_no_other()
+    {
+        string[] names = ["busy", .. Enumerable.Range(0, 40).Select(number => $"{number}")];
+        _proxy.Fault = line => line.Contains("/busy") ? Error(503, "ServerBusy") : Answer(202, "");
+
+        await AssertFailsAsync(() => Watch(_store).DeleteAsync(names, None), "busy failed");
+
+        Assert.Equal(40 + StoreRetries.AttemptsMax, _proxy.Requests.Count);
+    }
+
+    [Theory]
+    [InlineData(503, "ServerBusy", StoreRetries.AttemptsMax)]
+    [InlineData(403, "AuthenticationFailed", 1)]
+    public async Task Every_watched_request_has_the_same_retries(int status, string code, int attemptsCount)
+    {
+        _proxy.Fault = _ => Error(status, code);
+        var watched = Watch(_store);
+
+        await AssertAllFailAsync(watched, code);
+
+        Assert.Equal(attemptsCount * RequestsOf(_store, None).Length, _proxy.Requests.Count);
+        Assert.Equal(_proxy.Requests.Count, Enum.GetValues<StoreRequest>().Sum(watched.FailuresCountOf));
     }
 
     [Fact]

@@ -149,6 +149,34 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
             "1 of 3 objects could not be deleted; c failed with Access");
     }
 
+    [Theory]
+    [InlineData(503, "SlowDown", StoreRetries.AttemptsMax)]
+    [InlineData(400, "RequestTimeout", StoreRetries.AttemptsMax)]
+    [InlineData(507, "XMinioStorageFull", 1)]
+    public async Task Every_watched_request_has_the_same_retries(int status, string code, int attemptsCount)
+    {
+        _proxy.Fault = _ => StoreFault.Error(status, code);
+        var watched = Watch(_store);
+
+        await AssertAllFailAsync(watched, code);
+
+        Assert.Equal(attemptsCount * RequestsOf(_store, None).Length, _proxy.Requests.Count);
+        Assert.Equal(_proxy.Requests.Count, Enum.GetValues<StoreRequest>().Sum(watched.FailuresCountOf));
+    }
+
+    [Fact]
+    public async Task Only_the_throttled_keys_of_a_delete_are_sent_again()
+    {
+        await _store.PutAsync("b", BytesOf(1), None);
+        var partial = $"<DeleteResult><Error><Key>{_prefix}/b</Key><Code>SlowDown</Code></Error></DeleteResult>";
+        _proxy.Fault = _ => _proxy.Requests.Count == 1 ? new StoreFault.Answer(200, partial) : StoreFault.None;
+
+        await Watch(_store).DeleteAsync([Name, "b"], None);
+
+        // The first request never reached the server.
+        Assert.Equal([Name], await ListAllAsync(_store));
+    }
+
     [Fact]
     public async Task Objects_are_deleted_singly_where_they_cannot_be_at_once()
     {

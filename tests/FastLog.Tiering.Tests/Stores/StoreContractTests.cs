@@ -7,15 +7,35 @@ using static FastLog.Tiering.Tests.Stores.StoreStand;
 
 namespace FastLog.Tiering.Tests.Stores;
 
-/// <summary>What <see cref="IObjectStore"/> promises, of every store.</summary>
+/// <summary>What <see cref="IObjectStore"/> promises, of every store, also of one that throttles.</summary>
 [Collection(nameof(StoreStand))]
-public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite) : IDisposable
+public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite) : IAsyncDisposable
 {
     private readonly ScratchDirectory _directory = new(isInMemory: true);
+    private StoreProxy? _proxy;
 
-    public void Dispose() => _directory.Dispose();
+    public static TheoryData<string> Kinds => ["file", "s3", "azure", "throttled s3", "throttled azure"];
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    public async ValueTask DisposeAsync()
+    {
+        await (_proxy?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _directory.Dispose();
+    }
+
+    [Theory, MemberData(nameof(Kinds))]
+    public async Task A_large_object_may_come_in_one_part(string kind)
+    {
+        using var store = await OpenAsync(kind);
+        var (bytes, end) = (BytesOf(4_200_000), new byte[10_000]);
+
+        await store.PutAsync("t/0/a.log", bytes, None);
+        await store.ReadAsync("t/0/a.log", bytes.Length - end.Length, end, None);
+
+        Assert.Equal(bytes[^end.Length..], end);
+    }
+
+    // S3 gets these parts again only if it throttles within the second that the body waits for its consent.
+    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure"), InlineData("throttled azure")]
     public async Task An_object_is_read_whole_and_in_ranges(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -42,7 +62,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         }
     }
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Theory, MemberData(nameof(Kinds))]
     public async Task Bytes_that_change_on_their_way_are_refused_and_leave_no_object(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -50,7 +70,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         await AssertChangeIsRefusedAsync(store);
     }
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Theory, MemberData(nameof(Kinds))]
     public async Task An_object_may_be_empty_and_may_be_written_again(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -62,7 +82,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal(["t/0/a.start"], await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Theory, MemberData(nameof(Kinds))]
     [Trait("Speed", "Slow")]
     public async Task A_missing_object_is_told_from_a_short_one(string kind)
     {
@@ -121,7 +141,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         }
     }
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Theory, MemberData(nameof(Kinds))]
     public async Task Names_are_listed_in_ordinal_order_by_prefix_and_behind_a_name(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -156,7 +176,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal(names[1000..], await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Theory, MemberData(nameof(Kinds))]
     public async Task Deleting_what_is_not_there_is_no_failure(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -169,7 +189,7 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
         Assert.Equal(["t/0/b"], await ListAllAsync(store));
     }
 
-    [Theory, InlineData("file"), InlineData("s3"), InlineData("azure")]
+    [Theory, MemberData(nameof(Kinds))]
     public async Task A_topic_with_the_longest_name_has_a_folder(string kind)
     {
         using var store = await OpenAsync(kind);
@@ -184,6 +204,16 @@ public sealed class StoreContractTests(SharedMinio minio, AzuriteServer azurite)
     {
         "file" => Open($"fastlog.remote.storage.url={new Uri(_directory.Path).AbsoluteUri}"),
         "s3" => Open((await minio.GetAsync()).Settings($"a b+c=ü/{Guid.NewGuid():N}")),
-        _ => Open(AzuriteServer.Settings($"a b+c=ü/{Guid.NewGuid():N}", await azurite.GetPortAsync())),
+        "azure" => Open(AzuriteServer.Settings($"a b+c=ü/{Guid.NewGuid():N}", await azurite.GetPortAsync())),
+        "throttled s3" when await minio.GetAsync() is var server =>
+            Watch(Open(server.Settings($"{Guid.NewGuid():N}", Throttle(server.Port)))),
+        _ => Watch(Open(AzuriteServer.Settings($"{Guid.NewGuid():N}", Throttle(await azurite.GetPortAsync())))),
     };
+
+    private int Throttle(int serverPort)
+    {
+        _proxy = new StoreProxy(serverPort);
+        _proxy.ThrottleEverySecond();
+        return _proxy.Port;
+    }
 }

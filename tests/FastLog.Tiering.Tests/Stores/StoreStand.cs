@@ -10,11 +10,17 @@ namespace FastLog.Tiering.Tests.Stores;
 [CollectionDefinition(nameof(StoreStand))]
 public sealed class StoreStand : ICollectionFixture<SharedMinio>, ICollectionFixture<AzuriteServer>
 {
+    public const int StallMsMax = 30_000;
+
     public static CancellationToken None => CancellationToken.None;
 
     /// <summary>Opens a store as a broker does; of two values for a key the later one counts.</summary>
     public static IObjectStore Open(params string[] settings) =>
         ObjectStores.Open(ConfigOf(settings), new PosixFileSystem())!;
+
+    /// <summary>Adds a broker's retries, without their pauses. Only the test moves the clock.</summary>
+    public static WatchedStore Watch(IObjectStore store, ManualClock? clock = null) =>
+        new(store, StallMsMax, clock ?? new ManualClock()) { FirstPause = TimeSpan.Zero };
 
     public static TieringConfig ConfigOf(params string[] settings) =>
         BrokerConfig.Parse(ServerProperties.Parse(string.Join('\n', settings)), "host").Config.Tiering;

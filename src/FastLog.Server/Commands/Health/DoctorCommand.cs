@@ -82,6 +82,7 @@ internal static class DoctorCommand
                 .Select(listener => MachineChecks.Listener(listener, config, Machine.IsPortInUse(listener.Port))),
             .. config.HttpListeners
                 .Select(endPoint => MachineChecks.HttpListener(endPoint, config, Machine.IsPortInUse(endPoint.Port))),
+            .. SasCheck.Of(config, TimeProvider.System.GetUtcNow()),
             .. CertificateChecks.Of(config, TimeProvider.System.GetUtcNow()),
         ]);
     }

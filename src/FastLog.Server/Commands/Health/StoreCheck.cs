@@ -4,20 +4,24 @@ using System.Security.Cryptography;
 using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Storage;
+using FastLog.Tiering.Objects;
 using FastLog.Tiering.Stores;
 
 namespace FastLog.Server.Commands.Health;
 
-/// <summary>Does with one small object all that a broker does with the object store.</summary>
+/// <summary>Does with two objects all that a broker does with the object store.</summary>
 internal static class StoreCheck
 {
     private const string Name = "remote-storage";
     private const int ProbeBytes = 4096;
     private const int RangeBytes = 1024;
+
+    // Like a segment, it goes to Azure in blocks, and is more than many proxies let pass.
+    private const int LargeProbeBytes = 5 * 1024 * 1024;
     private const string Advice = $"Check {TieringConfig.UrlKey} and the credentials, and run this as the broker's "
         + "user. The broker must write, read, list and delete there.";
 
-    private static readonly TimeSpan StepTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StallTimeMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Tries the store of a configuration; null when it has none.</summary>
     public static async Task<HealthCheck?> OfAsync(BrokerConfig config, CancellationToken cancellation)
@@ -36,7 +40,7 @@ internal static class StoreCheck
             }
 
             using var store = ObjectStores.Open(config.Tiering, new PosixFileSystem())!;
-            return await OfAsync(store, StepTimeMax, cancellation).ConfigureAwait(false);
+            return await OfAsync(store, StallTimeMax, cancellation).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigException)
         {
@@ -44,56 +48,71 @@ internal static class StoreCheck
         }
     }
 
-    /// <summary>Tries a store. The object is deleted also when a step fails: a write may have happened all the same.
-    /// </summary>
+    /// <summary>Tries a store. The objects are deleted also when a step fails: a write may have happened all the
+    /// same.</summary>
     public static async Task<HealthCheck> OfAsync(
-        IObjectStore store, TimeSpan stepTimeMax, CancellationToken cancellation)
+        IObjectStore opened, TimeSpan stallTimeMax, CancellationToken cancellation)
     {
-        var (name, bytes) = (NewName(), RandomNumberGenerator.GetBytes(ProbeBytes));
+        var store = new WatchedStore(opened, (int)stallTimeMax.TotalMilliseconds, TimeProvider.System);
+        var (prefix, bytes) = (NewName(), RandomNumberGenerator.GetBytes(LargeProbeBytes));
+        var (small, large) = (prefix + ObjectNames.Indexes, prefix + ObjectNames.Log);
         List<string> times = [];
-        var failure = await TryAsync("write", token => store.PutAsync(name, bytes, token)).ConfigureAwait(false)
+        var failure = await TryAsync("write", () => WriteAsync(small, ProbeBytes)).ConfigureAwait(false)
+            ?? await TryAsync("large write", () => WriteAsync(large, LargeProbeBytes)).ConfigureAwait(false)
+            ?? await TryAsync("read", GetAsync).ConfigureAwait(false)
             ?? await TryAsync("ranged read", ReadAsync).ConfigureAwait(false)
             ?? await TryAsync("list", ListAsync).ConfigureAwait(false);
-        var deletion = await TryAsync("delete", token => store.DeleteAsync([name], token)).ConfigureAwait(false);
+        var deletion =
+            await TryAsync("delete", () => store.DeleteAsync([small, large], cancellation)).ConfigureAwait(false);
+        var retriesCount = Enum.GetValues<StoreRequest>().Sum(store.FailuresCountOf);
+        var retries = retriesCount > 0 ? $"; {retriesCount} request(s) had to be repeated" : "";
         return (failure ?? deletion) is { } reason
             ? HealthCheck.Failed(Name, reason, Advice)
-            : HealthCheck.Ok(Name, $"the object store works: {string.Join(", ", times)}");
+            : HealthCheck.Ok(Name, $"the object store works: {string.Join(", ", times)}{retries}");
 
-        async Task ReadAsync(CancellationToken token)
+        Task WriteAsync(string name, int count) => store.PutAsync(name, bytes.AsMemory(0, count), cancellation);
+
+        async Task GetAsync() => Compare(await store.GetAsync(small, cancellation).ConfigureAwait(false), ..ProbeBytes);
+
+        async Task ReadAsync()
         {
             var range = new byte[RangeBytes];
-            await store.ReadAsync(name, RangeBytes, range, token).ConfigureAwait(false);
-            if (!range.AsSpan().SequenceEqual(bytes.AsSpan(RangeBytes, RangeBytes)))
+            await store.ReadAsync(large, LargeProbeBytes - RangeBytes, range, cancellation).ConfigureAwait(false);
+            Compare(range, ^RangeBytes..);
+        }
+
+        void Compare(byte[] read, Range written)
+        {
+            if (!read.AsSpan().SequenceEqual(bytes.AsSpan(written)))
             {
                 throw new IOException("it returned other bytes than were written");
             }
         }
 
-        async Task ListAsync(CancellationToken token)
+        // A broker's listings start after a name.
+        async Task ListAsync()
         {
-            if (!(await store.ListAsync(name, null, token).ConfigureAwait(false)).Contains(name))
+            var names = await store.ListAsync(prefix, after: small, cancellation).ConfigureAwait(false);
+            if (!names.SequenceEqual([large]))
             {
-                throw new IOException("it lacks the object that was just written");
+                throw new IOException(names.Contains(small)
+                    ? "it ignores the name after which it should start"
+                    : "it lacks the object that was just written");
             }
         }
 
-        async Task<string?> TryAsync(string step, Func<CancellationToken, Task> doAsync)
+        async Task<string?> TryAsync(string step, Func<Task> doAsync)
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            limit.CancelAfter(stepTimeMax);
             var watch = Stopwatch.StartNew();
             try
             {
-                // A directory on a network that hangs does not heed the token.
-                await Task.Run(() => doAsync(limit.Token), limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);
+                await doAsync().ConfigureAwait(false);
                 times.Add(string.Create(CultureInfo.InvariantCulture, $"{step} {watch.ElapsedMilliseconds} ms"));
                 return null;
             }
-            catch (Exception e) when (e is IOException or OperationCanceledException)
+            catch (IOException e)
             {
-                cancellation.ThrowIfCancellationRequested();
-                var cause = limit.IsCancellationRequested ? "no answer" : e.Message;
-                return $"the {step} of a probe object failed after {watch.ElapsedMilliseconds} ms: {cause}";
+                return $"the {step} of a probe object failed after {watch.ElapsedMilliseconds} ms: {e.Message}";
             }
         }
     }
@@ -106,7 +125,7 @@ internal static class StoreCheck
         try
         {
             using var store = new DirectoryStore(aside.FullName, new PosixFileSystem());
-            var check = await OfAsync(store, StepTimeMax, cancellation).ConfigureAwait(false);
+            var check = await OfAsync(store, StallTimeMax, cancellation).ConfigureAwait(false);
             return check with
             {
                 Advice = check.Advice

@@ -16,7 +16,7 @@ internal sealed class RestoreCommand
 {
     private const int PlainProgressMs = 10_000;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(400);
 
     private readonly Option<string?> _file = new("--config", "-c")
     {

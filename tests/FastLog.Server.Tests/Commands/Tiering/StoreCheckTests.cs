@@ -22,7 +22,9 @@ public sealed class StoreCheckTests : IDisposable
 
         var check = await StoreCheck.OfAsync(ConfigOf($"fastlog.remote.storage.url=file://{_scratch.Path}"), default);
 
-        Assert.Matches(@"works: write \d+ ms, ranged read \d+ ms, list \d+ ms, delete \d+ ms$", check!.Reason);
+        Assert.Matches(
+            @"works: write \d+ ms, large write \d+ ms, read \d+ ms, ranged read \d+ ms, list \d+ ms, delete \d+ ms$",
+            check!.Reason);
         Assert.Equal(isUsed, check.Advice is null);
         Assert.Equal(before, Directory.GetFileSystemEntries(_scratch.Path));
     }
@@ -45,6 +47,8 @@ public sealed class StoreCheckTests : IDisposable
     [Theory]
     [InlineData("ignores ranges", "^the ranged read of .* other bytes than were written$")]
     [InlineData("lists nothing", "^the list of .* lacks the object")]
+    [InlineData("lists all", "^the list of .* ignores the name")]
+    [InlineData("limits sizes", "^the large write of .*: 413$")]
     [InlineData("loses an answer", "^the write of .*: connection reset$")]
     public async Task A_store_that_misbehaves_fails_and_the_probe_is_deleted(string fault, string reason)
     {
@@ -54,7 +58,7 @@ public sealed class StoreCheckTests : IDisposable
 
         Assert.Equal(HealthStatus.Failed, check.Status);
         Assert.Matches(reason, check.Reason);
-        Assert.Null(store.Name);
+        Assert.Empty(store.Objects);
     }
 
     [Fact]
@@ -64,18 +68,33 @@ public sealed class StoreCheckTests : IDisposable
 
         var check = await StoreCheck.OfAsync(store, TimeSpan.FromMilliseconds(50), default);
 
-        Assert.Matches("^the write of .*: no answer$", check.Reason);
+        Assert.Matches("^the write of .*: the object store made no progress for 50 ms$", check.Reason);
+    }
+
+    [Theory]
+    [InlineData("se=2031-01-01T00%3A00%3A00Z", HealthStatus.Ok, "valid until 2031-01-01 00:00:00Z")]
+    [InlineData("se=2030-01-20", HealthStatus.Warning, "expires at 2030-01-20 00:00:00Z")]
+    [InlineData("se=2031-01-01&ske=2030-01-03T10:30Z", HealthStatus.Warning, "expires at 2030-01-03 10:30:00Z")]
+    [InlineData("se=2030-01-01T01:00:00%2B02:00", HealthStatus.Failed, "expired at 2029-12-31 23:00:00Z")]
+    [InlineData("si=policy", HealthStatus.Ok, "stored access policy")]
+    public void A_SAS_is_judged_by_its_earliest_expiry(string fields, HealthStatus status, string reason)
+    {
+        var config = ConfigOf(
+            "fastlog.remote.storage.url=azure://madeup/history",
+            $"fastlog.remote.storage.azure.sas.token={fields}&sig=secret");
+
+        var check = Assert.Single(SasCheck.Of(config, new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero)));
+
+        Assert.Equal(status, check.Status);
+        Assert.EndsWith(reason, check.Reason);
     }
 
     private static BrokerConfig ConfigOf(params string[] properties) =>
         BrokerConfig.Parse(ServerProperties.Empty.With(properties), "localhost").Config;
 
-    /// <summary>Holds one object.</summary>
     private sealed class FaultyStore(string fault) : IObjectStore
     {
-        private byte[] _bytes = [];
-
-        public string? Name { get; private set; }
+        public Dictionary<string, byte[]> Objects { get; } = [];
 
         public async Task PutAsync(
             string name,
@@ -84,28 +103,32 @@ public sealed class StoreCheckTests : IDisposable
             Func<Task<ReadOnlyMemory<byte>>> nextPartAsync,
             CancellationToken token)
         {
-            await (fault == "hangs" ? new TaskCompletionSource().Task : Task.CompletedTask);
-            (Name, _bytes) = (name, (await nextPartAsync()).ToArray());
+            await (fault == "hangs" ? new TaskCompletionSource().Task.WaitAsync(token) : Task.CompletedTask);
+            Objects[name] = fault == "limits sizes" && sizeInBytes > 1024 * 1024
+                ? throw new IOException("413")
+                : (await nextPartAsync()).ToArray();
             if (fault == "loses an answer")
             {
                 throw new IOException("connection reset");
             }
         }
 
-        public Task<byte[]> GetAsync(string name, CancellationToken token) => Task.FromResult(_bytes);
+        public Task<byte[]> GetAsync(string name, CancellationToken token) => Task.FromResult(Objects[name]);
 
         public Task ReadAsync(string name, long position, Memory<byte> destination, CancellationToken token)
         {
-            _bytes.AsMemory(fault == "ignores ranges" ? 0 : (int)position, destination.Length).CopyTo(destination);
+            Objects[name].AsMemory(fault == "ignores ranges" ? 0 : (int)position, destination.Length)
+                .CopyTo(destination);
             return Task.CompletedTask;
         }
 
         public Task<IReadOnlyList<string>> ListAsync(string prefix, string? after, CancellationToken token) =>
-            Task.FromResult<IReadOnlyList<string>>(fault == "lists nothing" ? [] : [Name!]);
+            Task.FromResult<IReadOnlyList<string>>(
+                [.. Objects.Keys.Where(name => fault == "lists all" || (fault != "lists nothing" && name != after))]);
 
         public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token)
         {
-            Name = names.Contains(Name) ? null : Name;
+            names.ToList().ForEach(name => Objects.Remove(name));
             return Task.CompletedTask;
         }
 

@@ -1,0 +1,32 @@
+namespace FastLog.Tiering.Stores;
+
+/// <summary>Decides whether and when one request is sent again, for all stores and all their callers.</summary>
+/// <param name="firstPause">The pause after the first failure.</param>
+internal sealed class StoreRetries(TimeSpan firstPause)
+{
+    public const int AttemptsMax = 7;
+    public const int FirstPauseMs = 100;
+
+    /// <summary>Pauses double until they are so many times as long as the first.</summary>
+    public const int GrowthMax = 8;
+
+    // A stall takes long, and health hears of it only when the call has failed.
+    private const int StallsMax = 2;
+    private const double JitterShare = 0.25;
+
+    private int _failuresCount;
+    private int _stallsCount;
+
+    /// <summary>The pause before the next attempt; null when there is none.</summary>
+    /// <param name="failure">How the last attempt has ended.</param>
+    /// <param name="hasStalled">Whether it was cancelled for making no progress.</param>
+    /// <param name="jitter">From 0 to 1. It spreads requests that were throttled together.</param>
+    public TimeSpan? PauseAfter(IOException failure, bool hasStalled, double jitter)
+    {
+        var growth = Math.Min(1 << _failuresCount++, GrowthMax);
+        _stallsCount += hasStalled ? 1 : 0;
+        return StoreFailure.IsLasting(failure) || _failuresCount >= AttemptsMax || _stallsCount >= StallsMax
+            ? null
+            : firstPause * growth * (1 + (JitterShare * jitter));
+    }
+}
