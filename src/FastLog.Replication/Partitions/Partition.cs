@@ -174,7 +174,16 @@ public sealed partial class Partition : ILogListener
     /// here.</summary>
     /// <param name="rack">The consumer's rack.</param>
     /// <param name="offset">Where it reads.</param>
-    public int FindPreferredReplica(string rack, long offset) => Followers?.FindPreferredReplica(rack, offset) ?? -1;
+    public int FindPreferredReplica(string rack, long offset)
+    {
+        var followerId = Followers?.FindPreferredReplica(rack, offset) ?? -1;
+        if (followerId >= 0)
+        {
+            Replica.Tiering?.OnRedirected?.Invoke(Log.Partition, offset);
+        }
+
+        return followerId;
+    }
 
     /// <summary>
     /// Ends a wait, after a timeout as a rule. When this returns, the waiter will not be called any more or has been

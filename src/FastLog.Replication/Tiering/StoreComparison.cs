@@ -85,6 +85,19 @@ internal sealed class StoreComparison
         }
     }
 
+    /// <summary>Has it check, within a task interval, an offset at which a consumer is sent to a follower. One that
+    /// fails there comes back to be sent again, and the leader learns of that damage in no other way.</summary>
+    public void CheckLater(long offset)
+    {
+        if (offset < _led.Log.LogStartOffset && _led.Remote is { } remote)
+        {
+            foreach (var segment in remote.SegmentsIn(offset, offset + 1).Where(one => !one.IsGap))
+            {
+                _led.Damaged.Suspect(ObjectName.Of(segment), offset);
+            }
+        }
+    }
+
     /// <summary>Has it compare once more.</summary>
     public void Ask()
     {

@@ -52,6 +52,7 @@ public sealed class TieredStorage : IAsyncDisposable
         _snapshots = new SnapshotWriters(_tiering, replicas, _stopping.Token);
         replicas.Tiering = _tiering;
         Reader.Damaged += OnDamaged;
+        _tiering.OnRedirected = (partition, offset) => ComparisonOf(partition)?.CheckLater(offset);
     }
 
     /// <summary>The store, with the counts of its requests.</summary>
@@ -85,8 +86,7 @@ public sealed class TieredStorage : IAsyncDisposable
 
     /// <summary>Lets readers pass offsets that the store has lost; false unless it has lost exactly these.</summary>
     public bool TrySkip(TopicPartition partition, long firstOffset, long endOffset) =>
-        _replicas.FindReplica(partition) is { } replica
-        && LeaderOf(replica)?.Comparison.TrySkip(new(firstOffset, endOffset)) == true;
+        ComparisonOf(partition)?.TrySkip(new(firstOffset, endOffset)) == true;
 
     /// <summary>Ends all work; the registry is to be closed after.</summary>
     public async ValueTask DisposeAsync()
@@ -121,6 +121,9 @@ public sealed class TieredStorage : IAsyncDisposable
         var period = TimeSpan.FromMilliseconds(Math.Min(_tiering.Config.TaskIntervalMs, LookMsMax));
         _timer = _tiering.Context.Time.CreateTimer(_ => Look(), null, TimeSpan.Zero, period);
     }
+
+    private StoreComparison? ComparisonOf(TopicPartition partition) =>
+        _replicas.FindReplica(partition) is { } replica ? LeaderOf(replica)?.Comparison : null;
 
     private void OnDamaged(Piece piece) =>
         _tiered.Select(pair => pair.Value).FirstOrDefault(tiered => tiered.Names == piece.Names)?.Leader?.Comparison

@@ -4,6 +4,7 @@ using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Storage;
 using FastLog.Tiering;
 using FastLog.Tiering.Reading;
 using FastLog.Tiering.Stores;
@@ -73,6 +74,9 @@ internal sealed class TieringContext
         get => Volatile.Read(ref _probeAnsweredMs);
         set => Volatile.Write(ref _probeAnsweredMs, value);
     }
+
+    /// <summary>Hears that a leader sends a consumer to a follower, and at which offset.</summary>
+    public Action<TopicPartition, long>? OnRedirected { get; set; }
 
     public ILogger Logger { get; }
 

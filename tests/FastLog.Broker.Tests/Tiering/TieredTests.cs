@@ -93,13 +93,16 @@ public abstract class TieredTests : IAsyncLifetime
         }
     }
 
-    private protected void Start(int id)
+    private protected void Start(int id) => Start(id, rack: null);
+
+    private protected void Start(int id, string? rack)
     {
         var broker = new ReplicaBroker(
             id,
             DiskOf(id),
             Controller,
-            Quick,
+            Quick with { SelectsByRack = rack is not null },
+            rack,
             tiering: (context, replicas) => new TieredStorage(
                 context, replicas, Recorder.Metadata, Recorder, Store, () => Config, NullLogger.Instance, Options));
         _running[id] = (broker, broker.Connect());

@@ -41,6 +41,21 @@ public sealed class UnreadableHistoryTests : TieredTests
     }
 
     [Fact]
+    public async Task The_leader_reports_it_although_it_sends_the_consumer_to_a_follower()
+    {
+        Start(1, rack: "a");
+        Start(2, rack: "b");
+        Controller.Create("t", [1, 2], ("local.retention.bytes", "0"));
+        SwitchOn();
+        await WriteHistoryAsync(6, 2);
+        Damage(NameOf(0, ObjectNames.Log), "changed");
+
+        await Wait.UntilAsync(() => ReplicaOn(1).Leading!.FindPreferredReplica("b", 4) == 2);
+
+        await Wait.UntilAsync(() => Lost is [(0, 6)]);
+    }
+
+    [Fact]
     public async Task One_wrong_download_is_no_damage()
     {
         Create([1]);
