@@ -19,6 +19,7 @@ using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Raft;
 using FastLog.Replication.Partitions;
+using FastLog.Security.Authentication.Tokens;
 using FastLog.Security.Tls;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging;
@@ -70,6 +71,7 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
             new MetadataUsers(() => node.Image, config.DelegationTokens.Secret, time),
             loggers.CreateLogger<Logins>(),
             time);
+        node.FindKeyProblems = _logins.FindKeyProblems;
         var controller = new ControllerService(node, this, _authorizer, _levels, channels, _logins, time);
         _controller = controller.Local;
         node.Channel.Local = controller.AnswerOwnAsync;
@@ -120,6 +122,9 @@ public sealed class BrokerServer : IBrokerView, IAsyncDisposable
 
     /// <summary>The certificates of <c>http.listeners</c>; null without an HTTPS address.</summary>
     public TlsServerChannels? HttpTls => _channels.Of(HttpEndPoint.ListenerName) as TlsServerChannels;
+
+    /// <summary>The keys that the tokens of single sign-on are signed with; null when that is off.</summary>
+    internal KeySetSource? SignOnKeys => _logins.SignOn?.Keys;
 
     /// <summary>This node's way to the active controller; for tests.</summary>
     internal IControllerChannel Channel => _node.Channel;

@@ -47,6 +47,7 @@ internal sealed partial class BrokerConfigReader
         var reader = new BrokerConfigReader(BrokerConfigValues.FromStatic(properties.Values, properties.Origins));
         var config = reader.Build(machineHostName, warnings);
         warnings.AddRange(config.LogDirs.Select(LogDirWarning.For).OfType<string>());
+        warnings.AddRange(NameClaimWarnings.For(config));
         warnings.AddRange(KeyWarnings.For(properties.Names));
         return new BrokerConfigResult(config, warnings);
     }

@@ -2,6 +2,7 @@ using System.Net;
 using FastLog.Client;
 using FastLog.Configs;
 using FastLog.Http;
+using FastLog.Security.Authentication.Tokens;
 using FastLog.Security.Authorization;
 using FastLog.Security.Tls;
 using FastLog.WebConsole.Views;
@@ -29,6 +30,10 @@ public sealed record ConsoleNode(
 
     /// <summary>Checks the cluster's health as a client; null when the host program has no such checks.</summary>
     internal Func<ClientOptions, CancellationToken, Task<IReadOnlyList<HealthRow>>>? CheckCluster { get; init; }
+
+    /// <summary>The keys with which the node checks the tokens of single sign-on; null when the host program does not
+    /// share them.</summary>
+    internal Func<KeySetSource>? SigningKeys { get; init; }
 
     internal bool IsReadOnly => Config.HttpConsoleMode == "read-only";
 

@@ -73,6 +73,7 @@ internal sealed class BackgroundConsole : IAsyncDisposable
         {
             SchemaRegistry = registry.OwnClient,
             Tls = server.HttpTls,
+            SigningKeys = () => server.SignOnKeys!,
             OnTraffic = sample => server.History?.AddTraffic(sample.AtMs, sample.ToFigures()),
             CheckCluster = options.CheckCluster is { } check
                 ? async (client, token) => [.. (await check(client, token).ConfigureAwait(false)).Select(RowOf)]

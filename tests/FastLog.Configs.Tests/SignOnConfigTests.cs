@@ -21,6 +21,21 @@ public sealed class SignOnConfigTests
     }
 
     [Theory]
+    [InlineData("sasl.oauthbearer.sub.claim.name=preferred_username", true)]
+    [InlineData("listener.name.sasl_plaintext.sasl.oauthbearer.sub.claim.name=email", true)]
+    [InlineData("sasl.oauthbearer.sub.claim.name=sub", false)]
+    [InlineData("sasl.oauthbearer.sub.claim.name=oid", false)]
+    public void A_claim_that_users_choose_is_warned_of_beside_super_users(string property, bool warns)
+    {
+        var properties = Valid.With(
+            [property, $"authorizer.class.name={AuthorizationConfig.StandardAuthorizer}", "super.users=User:admin"]);
+
+        var warnings = BrokerConfig.Parse(properties, "localhost").Warnings;
+
+        Assert.Equal(warns, warnings.Any(one => one.Contains("'User:admin' in super.users", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("http.console.oidc.issuer.url=", "issuer.url")]
     [InlineData("http.console.oidc.issuer.url=http://id.example", "https://")]
     [InlineData("http.console.oidc.base.url=http://logs.example", "https://")]

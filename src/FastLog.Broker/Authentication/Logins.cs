@@ -22,6 +22,13 @@ internal sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILo
     /// <summary>Whom the metadata knows.</summary>
     public MetadataUsers Users => users;
 
+    /// <summary>The listener whose keys and rules the console and the registry use; null without single sign-on.
+    /// </summary>
+    public SaslListener? SignOn => config().SignOn is { } signOn ? Find(signOn.Listener.Name) : null;
+
+    private IEnumerable<KeySetSource> KeysInUse =>
+        config().SaslListeners.Keys.Select(name => Find(name)?.Keys).OfType<KeySetSource>().Distinct();
+
     /// <summary>How clients log in to a listener; null where they need not.</summary>
     public SaslListener? Find(string listenerName)
     {
@@ -44,18 +51,15 @@ internal sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILo
 
     /// <summary>Gets the keys of token issuers. Listeners open after this, because clients give up when a login is
     /// refused. An issuer that is down does not stop the start: it is asked again in the background.</summary>
-    public Task LoadKeysAsync(CancellationToken cancellationToken)
-    {
-        foreach (var listenerName in config().SaslListeners.Keys)
-        {
-            Find(listenerName);
-        }
+    public Task LoadKeysAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(KeysInUse.Select(source => source.FirstAttempt)).WaitAsync(cancellationToken);
 
-        lock (_gate)
-        {
-            return Task.WhenAll(_keys.Values.Select(source => source.FirstAttempt)).WaitAsync(cancellationToken);
-        }
-    }
+    /// <summary>A sentence for each issuer of which this node has no keys.</summary>
+    public IReadOnlyList<string> FindKeyProblems() =>
+    [
+        .. KeysInUse.Select(source => source.Problem).OfType<string>()
+            .Select(problem => $"node {config().NodeId} refuses OAuth tokens, because it {problem}"),
+    ];
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using FastLog.Broker.Authentication;
 using FastLog.Configs;
@@ -38,6 +39,9 @@ internal sealed class ClusterReaders(
     private const int FailureDelayMs = 100;
 
     private static readonly Right Describing = new(AclResourceType.Cluster, AclOperation.Describe);
+
+    /// <summary>Whether access tokens are a login, which they are with single sign-on.</summary>
+    public bool AcceptsTokens => config().SignOn is not null;
 
     /// <summary>Looks whether somebody may read. A wrong password is answered late.</summary>
     /// <param name="name">His name; null when he gives none.</param>
@@ -84,12 +88,20 @@ internal sealed class ClusterReaders(
     }
 
     /// <summary>Finds out whose an access token is, by the rules of the listener that single sign-on uses.</summary>
-    /// <returns>Null when the token is refused, or single sign-on is off.</returns>
-    public HttpUser? IdentifyToken(string token, IPAddress address) =>
-        config().SignOn is { } signOn
-        && logins.Find(signOn.Listener.Name)?.CheckToken(signOn.Mechanism, token).Identity is { } identity
-            ? new HttpUser(new Requester(identity.Principal, ClientHost.Of(address)), authorizer)
-            : null;
+    /// <exception cref="AuthenticationException">The token is refused; the message says why.</exception>
+    public async Task<HttpUser> IdentifyTokenAsync(string token, IPAddress address)
+    {
+        var listener = logins.SignOn ?? throw new AuthenticationException("single sign-on is off");
+        var step = await listener.CheckTokenAsync(listener.Find(SaslMechanism.OAuthBearer)!, token)
+            .ConfigureAwait(false);
+        if (step.Identity is not { } identity)
+        {
+            await listener.DelayFailureAsync().ConfigureAwait(false);
+            throw new AuthenticationException(step.Refusal);
+        }
+
+        return new HttpUser(new Requester(identity.Principal, ClientHost.Of(address)), authorizer);
+    }
 
     private async Task<KafkaPrincipal?> LogInAsync(string? name, string password)
     {

@@ -4,6 +4,7 @@ using FastLog.Broker.Schemas;
 using FastLog.Broker.Topics;
 using FastLog.Cluster;
 using FastLog.Cluster.Events;
+using FastLog.Cluster.Health;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
@@ -116,8 +117,10 @@ internal sealed class DescribeClusterHandler(IBrokerView view, DescribedNodes en
 
     private static void AddAilments(DescribeClusterResponse response, ClusterNode node)
     {
-        var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text));
-        foreach (var one in ailments.Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text))))
+        var ailments = node.Ailments.Select(ailment => (ailment.NodeId, ailment.Name, ailment.Text))
+            .Concat(node.Stalls.Select(stall => (stall.NodeId, stall.Name, stall.Text)))
+            .Concat(node.FindKeyProblems().Select(text => (node.NodeId, SigningKeysCheck.Name, Text: text)));
+        foreach (var one in ailments)
         {
             var entry = response.Ailments.Add();
             (entry.NodeId, entry.Kind, entry.Text) = one;

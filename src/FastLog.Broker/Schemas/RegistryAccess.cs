@@ -24,11 +24,15 @@ public sealed class RegistryAccess
 
     internal SchemaTopic Leader { get; }
 
+    /// <inheritdoc cref="ClusterReaders.AcceptsTokens"/>
+    internal bool AcceptsTokens => _readers.AcceptsTokens;
+
     /// <inheritdoc cref="ClusterReaders.IdentifyAsync"/>
     public Task<HttpUser?> IdentifyAsync(
         string? name, string password, X509Certificate2? certificate, IPAddress address) =>
         _readers.IdentifyAsync(name, password, certificate, address);
 
-    /// <inheritdoc cref="ClusterReaders.IdentifyToken"/>
-    internal HttpUser? IdentifyToken(string token, IPAddress address) => _readers.IdentifyToken(token, address);
+    /// <inheritdoc cref="ClusterReaders.IdentifyTokenAsync"/>
+    internal Task<HttpUser> IdentifyTokenAsync(string token, IPAddress address) =>
+        _readers.IdentifyTokenAsync(token, address);
 }

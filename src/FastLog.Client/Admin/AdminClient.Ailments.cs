@@ -5,7 +5,8 @@ namespace FastLog.Client;
 /// <summary>Why a node has stepped back, or which of its queues does not move.</summary>
 /// <param name="NodeId">The node.</param>
 /// <param name="Kind">For programs: <c>node-silent</c>, <c>node-unreachable</c>, <c>disk-slow</c> or
-/// <c>disk-full</c>. The kind of a queue ends in <c>-stuck</c>, as in <c>disk-stuck</c>.</param>
+/// <c>disk-full</c>. The kind of a queue ends in <c>-stuck</c>, as in <c>disk-stuck</c>. A broker that cannot
+/// check OAuth tokens reports <c>signing-keys</c>.</param>
 /// <param name="Text">For people.</param>
 public sealed record NodeAilment(int NodeId, string Kind, string Text);
 

@@ -2,7 +2,7 @@ using FastLog.Metadata.Control;
 
 namespace FastLog.Cluster.Health;
 
-/// <summary>What health checks say of a node that has stepped back, or whose work is stuck.</summary>
+/// <summary>What health checks say of a node that has stepped back, lacks keys, or whose work is stuck.</summary>
 public static class AilmentCheck
 {
     /// <summary>The check for one ailment.</summary>
@@ -10,6 +10,11 @@ public static class AilmentCheck
     /// <param name="text">Its <see cref="Ailment.Text"/>.</param>
     public static HealthCheck Of(string name, string text)
     {
+        if (name == SigningKeysCheck.Name)
+        {
+            return SigningKeysCheck.Of(text);
+        }
+
         if (Stall.FindAdvice(name) is { } advice)
         {
             return HealthCheck.Warning(name, text, advice);

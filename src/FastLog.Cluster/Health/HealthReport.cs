@@ -34,6 +34,7 @@ public sealed record HealthReport(
             .. Quorum(facts),
             .. facts.IsBroker ? Troubles(facts) : [],
             .. CoordinatorHealth.Check(facts.CoordinatorProblems),
+            .. facts.KeyProblems.Select(SigningKeysCheck.Of),
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),
@@ -50,14 +51,14 @@ public sealed record HealthReport(
             facts.Descriptors);
     }
 
-    /// <summary>Whether the node is ready and all its replicas are in sync: a rolling restart may go on.</summary>
-    public bool IsInSync() => Ready && IsCaughtUp();
+    /// <summary>Whether the node is ready, can check logins and is in sync: a rolling restart may go on.</summary>
+    public bool IsInSync() => Ready && IsServing() && IsCaughtUp();
 
     /// <summary>Whether no replica here lags behind a leader.</summary>
     public bool IsCaughtUp() => Passes("replicas");
 
     /// <summary>Whether the node itself can serve, whatever has become of the others.</summary>
-    public bool IsServing() => Passes("registration") && Passes("log-directories");
+    public bool IsServing() => Passes("registration") && Passes("log-directories") && Passes(SigningKeysCheck.Name);
 
     private bool Passes(string name) => Checks.All(check => check.Name != name || check.Status == HealthStatus.Ok);
 

@@ -50,6 +50,9 @@ public sealed record NodeFacts(
     /// <summary>How its work with the object store goes; null without one.</summary>
     public UploadFacts? Uploads { get; init; }
 
+    /// <summary>The issuers of tokens whose keys it lacks, and why.</summary>
+    internal IReadOnlyList<string> KeyProblems { get; init; } = [];
+
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];
 
@@ -71,6 +74,7 @@ public sealed record NodeFacts(
             Ailments = [.. node.Ailments.Where(ailment => ailment.NodeId == node.NodeId)],
             ControllerSilenceMs = node.Quorum.LeaderSilenceMs,
             CoordinatorProblems = node.Coordinators.FindProblems(),
+            KeyProblems = node.FindKeyProblems(),
             Uploads = UploadFacts.Read(node),
             Journal = JournalHealth.Read(node),
             Stalls = node.Progress.Stalls,

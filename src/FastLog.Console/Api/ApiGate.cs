@@ -46,7 +46,8 @@ internal sealed class ApiGate(ConsoleNode node, SessionTable sessions, ILogger l
         _rules.CheckOrigin(context);
         var endpoint = context.GetEndpoint()
             ?? throw new ApiException(StatusCodes.Status404NotFound, "There is no such address. /api lists them all.");
-        await sessions.EndIfExpiredAsync(SessionApi.IdOf(context));
+        var id = new SessionCookie(context, node.Config.SignOn).Id;
+        await sessions.ResumeAsync(id, context.RequestAborted);
         if (endpoint.Metadata.GetMetadata<IAllowAnonymous>() is not null)
         {
             body.MaxRequestBodySize = LoginBytesMax;
@@ -55,10 +56,10 @@ internal sealed class ApiGate(ConsoleNode node, SessionTable sessions, ILogger l
         }
 
         var request = context.Request;
-        var session = sessions.Find(SessionApi.IdOf(context)) ?? throw ApiException.NoLogin();
+        var session = sessions.Find(id) ?? throw ApiException.NoLogin();
         _rules.CheckUse(context, session);
         context.Features.Set(session);
-        await next(context);
+        await session.UseAsync(() => next(context));
         if (!HttpMethods.IsGet(request.Method) && context.Response.StatusCode < StatusCodes.Status400BadRequest)
         {
             session.Expire();

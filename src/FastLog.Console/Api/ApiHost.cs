@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using FastLog.Security.Authentication.Tokens;
 using FastLog.WebConsole.Collecting;
 using FastLog.WebConsole.Sessions;
 using Microsoft.AspNetCore.Builder;
@@ -19,6 +20,7 @@ internal sealed class ApiHost : IAsyncDisposable
     private readonly Relay _relay = new();
     private readonly WebApplication _application;
     private readonly SignOnApi? _signOn;
+    private readonly KeySetSource? _ownKeys;
 
     private ApiHost(ConsoleNode node, MetricsCollector collector, TrafficHistory history, ILogger logger)
     {
@@ -47,8 +49,13 @@ internal sealed class ApiHost : IAsyncDisposable
         _application = builder.Build();
         _application.Use(new ApiGate(node, sessions, logger).ServeAsync);
         _application.MapOpenApi("/api").AllowAnonymous();
-        _signOn = node.Config.SignOn is { } signOn ? new SignOnApi(signOn, sessions, logger) : null;
-        _signOn?.Map(_application);
+        if (node.Config.SignOn is { } signOn)
+        {
+            _ownKeys = node.SigningKeys is null ? new(signOn.Mechanism.Keys!, logger, TimeProvider.System) : null;
+            _signOn = new SignOnApi(signOn, node.SigningKeys ?? (() => _ownKeys!), sessions, logger);
+            _signOn.Map(_application);
+        }
+
         var api = _application.MapGroup("/api/v1").WithMetadata(
             new ProducesResponseTypeMetadata(StatusCodes.Status400BadRequest, typeof(ApiError), ["application/json"]));
         SessionApi.Map(api);
@@ -94,6 +101,10 @@ internal sealed class ApiHost : IAsyncDisposable
         await _application.DisposeAsync();
         _signOn?.Dispose();
         _relay.Dispose();
+        if (_ownKeys is not null)
+        {
+            await _ownKeys.DisposeAsync();
+        }
     }
 
     // Stands in for the server, and for the usual lifetime, which would take SIGTERM away from the broker.

@@ -34,14 +34,9 @@ internal static class SessionApi
         api.MapDelete("/session", LogOutAsync).AllowAnonymous();
     }
 
-    public static string? IdOf(HttpContext context) => context.Request.Cookies[CookieName(context)];
-
-    public static void SetCookie(HttpContext context, string id, bool isSecure) => context.Response.Cookies.Append(
-        CookieName(context), id, new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = isSecure });
-
     /// <summary>Tells who is logged in, and the token that changes need.</summary>
     public static SessionState Describe(HttpContext context, SessionTable sessions, ConsoleNode node) =>
-        StateOf(sessions.Find(IdOf(context)), node);
+        StateOf(sessions.Find(new SessionCookie(context, node.Config.SignOn).Id), node);
 
     /// <summary>Logs in as a user of SCRAM or PLAIN, and sets the session's cookie.</summary>
     public static async Task<SessionState> LogInAsync(
@@ -49,25 +44,26 @@ internal static class SessionApi
     {
         login.Check();
         var id = await sessions.LogInAsync(login.User, login.Password, context.RequestAborted);
-        var isSecure = context.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal);
-        SetCookie(context, id, isSecure);
+        new SessionCookie(context, node.Config.SignOn).Set(id);
         return StateOf(sessions.Find(id), node);
     }
 
     /// <summary>Logs out.</summary>
-    public static async Task<NoContent> LogOutAsync(HttpContext context, SessionTable sessions)
+    public static async Task<NoContent> LogOutAsync(HttpContext context, SessionTable sessions, ConsoleNode node)
     {
-        if (IdOf(context) is { Length: > 0 } id)
+        await EndAsync(new SessionCookie(context, node.Config.SignOn), sessions);
+        return TypedResults.NoContent();
+    }
+
+    public static async Task EndAsync(SessionCookie cookie, SessionTable sessions)
+    {
+        if (cookie.Id is { Length: > 0 } id)
         {
             await sessions.EndAsync(id, "the user has logged out");
         }
 
-        context.Response.Cookies.Delete(CookieName(context));
-        return TypedResults.NoContent();
+        cookie.Delete();
     }
-
-    // Browsers keep cookies by host, and one host may run several brokers.
-    private static string CookieName(HttpContext context) => $"fastlog-session{context.Request.Host.Port}";
 
     private static SessionState StateOf(Session? session, ConsoleNode node) => new(
         session?.User,

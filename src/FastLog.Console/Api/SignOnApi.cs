@@ -1,5 +1,6 @@
 using FastLog.Client;
 using FastLog.Configs;
+using FastLog.Security.Authentication.Tokens;
 using FastLog.Security.Properties;
 using FastLog.WebConsole.Sessions;
 using FastLog.WebConsole.SignOn;
@@ -14,11 +15,12 @@ namespace FastLog.WebConsole.Api;
 internal sealed record ProviderLogout(string? Url);
 
 /// <summary>Logging in and out with OpenID Connect.</summary>
-internal sealed class SignOnApi(SignOnConfig config, SessionTable sessions, ILogger logger) : IDisposable
+internal sealed class SignOnApi(SignOnConfig config, Func<KeySetSource> keys, SessionTable sessions, ILogger logger)
+    : IDisposable
 {
     private const int ReasonLengthMax = 1_000;
 
-    private readonly OpenIdProvider _provider = new(config);
+    private readonly OpenIdProvider _provider = new(config, keys);
 
     public void Map(IEndpointRouteBuilder site)
     {
@@ -31,12 +33,15 @@ internal sealed class SignOnApi(SignOnConfig config, SessionTable sessions, ILog
     /// <summary>Logs out, and says where the provider's own session is ended.</summary>
     public async Task<ProviderLogout> LogOutAsync(HttpContext context)
     {
-        var url = sessions.Find(SessionApi.IdOf(context))?.Tokens?.LogoutUrl;
-        await SessionApi.LogOutAsync(context, sessions);
+        var cookie = CookieOf(context);
+        var url = sessions.Find(cookie.Id)?.Tokens?.LogoutUrl;
+        await SessionApi.EndAsync(cookie, sessions);
         return new(url);
     }
 
     public void Dispose() => _provider.Dispose();
+
+    private SessionCookie CookieOf(HttpContext context) => new(context, config) { BaseUrl = config.BaseUrl };
 
     private async Task StartAsync(HttpContext context)
     {
@@ -56,7 +61,7 @@ internal sealed class SignOnApi(SignOnConfig config, SessionTable sessions, ILog
         {
             var tokens = await _provider.FinishAsync(context);
             var id = await sessions.LogInAsync(tokens, context.RequestAborted);
-            SessionApi.SetCookie(context, id, isSecure: config.BaseUrl.Scheme == "https");
+            CookieOf(context).Set(id);
             logger.LogInformation(
                 "Console: single sign-on by {User} from {Address}",
                 Quoted.Plain(tokens.User, ReasonLengthMax),

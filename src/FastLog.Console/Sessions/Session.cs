@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using FastLog.Client;
-using FastLog.Operations;
 using FastLog.Operations.Groups;
 using FastLog.Operations.Mirrors;
 using FastLog.Operations.Moves;
@@ -14,26 +13,18 @@ using Microsoft.AspNetCore.Http;
 namespace FastLog.WebConsole.Sessions;
 
 /// <summary>
-/// One login: its connections and all that was read through them. Sessions share nothing, so nobody sees what another
-/// user's ACLs allow. Where nobody logs in, all browsers have the same session.
+/// One login. Sessions share nothing, so nobody sees what another user's ACLs allow. Where nobody logs in, all browsers
+/// have the same session. A suspended session keeps only its login, and connects again when it is used.
 /// </summary>
 internal sealed class Session(string? user, ConsumerOptions options)
     : IAsyncDisposable, IBindableFromHttpContext<Session>
 {
     private const int LoggedNameLengthMax = 1_000;
 
-    private readonly Cached<ClusterView> _cluster = new(view => view.PartitionsCount);
-    private readonly Cached<IReadOnlyList<BrokerDescription>> _brokers = new(brokers => brokers.Count);
-    private readonly Cached<IReadOnlyList<GroupListing>> _groups = new(groups => groups.Count);
-    private readonly Cached<IReadOnlyList<SurveyedGroup>> _lags = new(groups => groups.Count);
-    private readonly Cached<TopicActivity> _activity = new(activity => activity.Cost);
-    private readonly Cached<Dictionary<string, MirrorStatus>> _copies = new(copies => copies.Count);
-
-    // A client remembers the topics that it has listed, which would slow down every later request of Admin.
-    private readonly AdminClient _listing = new(options);
-    private readonly AdminClient _surveying = new(options);
+    private readonly Lock _gate = new();
     private readonly CancellationTokenSource _ended = new();
-    private TopicActivity? _lastActivity;
+    private volatile SessionReads? _reads;
+    private int _usesCount;
 
     public string? User => user;
 
@@ -46,20 +37,20 @@ internal sealed class Session(string? user, ConsumerOptions options)
 
     public string Token { get; } = NewSecret();
 
-    public AdminClient Admin { get; } = new(options);
+    public AdminClient Admin => Resume().Admin;
+
+    public Func<SchemaRegistryClient?>? OpenRegistry { get; init; }
 
     /// <summary>The schema registry, asked as the same user; null when the node has none.</summary>
-    public SchemaRegistryClient? Registry { get; init; }
+    public SchemaRegistryClient? Registry => Resume().Registry;
 
-    public LagHistory Lags { get; } = new();
+    public LagHistory Lags => Resume().Lags;
 
-    public MirrorHistory MirrorLags { get; } = new();
+    public MirrorHistory MirrorLags => Resume().MirrorLags;
 
     public BackgroundMove Move { get; } = new(options);
 
-    /// <summary>The checks read every partition, so a large cluster keeps them for longer.</summary>
-    public Cached<(IReadOnlyList<HealthRow> Checks, int PartitionsCount)> Health { get; } =
-        new(health => health.PartitionsCount);
+    public Cached<(IReadOnlyList<HealthRow> Checks, int PartitionsCount)> Health => Resume().Health;
 
     public CopyRate CopyRate { get; } = new();
 
@@ -67,39 +58,22 @@ internal sealed class Session(string? user, ConsumerOptions options)
 
     public long UsedAt { get; set; }
 
+    public bool IsSuspended => _reads is null;
+
     public static string NewSecret() => RandomNumberGenerator.GetHexString(48, lowercase: true);
 
     public static ValueTask<Session?> BindAsync(HttpContext context, System.Reflection.ParameterInfo parameter) =>
         new(context.Features.Get<Session>() ?? throw ApiException.NoLogin());
 
-    /// <summary>A large cluster's view is kept for long, but not beyond a broker's death or return.</summary>
-    public async Task<ClusterView> ClusterAsync()
-    {
-        var view = await ReadAsync();
-        var brokers = await _brokers.GetAsync(() => Admin.DescribeBrokersAsync(Ended));
-        if (brokers.Where(one => !one.IsFenced).Select(one => one.NodeId).ToHashSet().SetEquals(view.Running))
-        {
-            return view;
-        }
+    public Task<ClusterView> ClusterAsync() => Resume().ClusterAsync();
 
-        _cluster.Expire();
-        return await ReadAsync();
+    public Task<IReadOnlyList<GroupListing>> GroupsAsync() => Resume().GroupsAsync();
 
-        Task<ClusterView> ReadAsync() => _cluster.GetAsync(() => ClusterView.ReadAsync(_listing, Ended));
-    }
+    public Task<IReadOnlyList<SurveyedGroup>> LagsAsync() => Resume().LagsAsync();
 
-    public Task<IReadOnlyList<GroupListing>> GroupsAsync() =>
-        _groups.GetAsync(() => Admin.ListGroupsAsync(cancellationToken: Ended));
+    public Task<Dictionary<string, MirrorStatus>> CopiesAsync() => Resume().CopiesAsync();
 
-    public Task<IReadOnlyList<SurveyedGroup>> LagsAsync() =>
-        _lags.GetAsync(() => GroupSurvey.ReadAsync(_surveying, Ended));
-
-    /// <summary>The topics that are read-only copies, each with its mirror.</summary>
-    public Task<Dictionary<string, MirrorStatus>> CopiesAsync() =>
-        _copies.GetAsync(() => TopicMirrors.ReadAsync(Admin, Ended));
-
-    public Task<TopicActivity> ActivityAsync() => _activity.GetAsync(async () => _lastActivity =
-        await TopicActivity.ReadAsync(_surveying, (await ClusterAsync()).Metadata, _lastActivity, Ended));
+    public Task<TopicActivity> ActivityAsync() => Resume().ActivityAsync();
 
     /// <summary>A producer that answers within the time of a request.</summary>
     public Producer NewProducer() => new(new ProducerOptions
@@ -114,22 +88,51 @@ internal sealed class Session(string? user, ConsumerOptions options)
     });
 
     /// <summary>Has the lists read again, since the user has changed something.</summary>
-    public void Expire()
+    public void Expire() => _reads?.Expire();
+
+    /// <exception cref="ApiException">The session has ended.</exception>
+    public SessionReads Resume()
     {
-        _cluster.Expire();
-        _groups.Expire();
-        _lags.Expire();
-        _activity.Expire();
-        _copies.Expire();
-        Health.Expire();
+        lock (_gate)
+        {
+            return _ended.IsCancellationRequested
+                ? throw ApiException.NoLogin()
+                : _reads ??= new(options, OpenRegistry?.Invoke());
+        }
+    }
+
+    /// <summary>Does work during which the session is not suspended.</summary>
+    public async Task UseAsync(Func<Task> work)
+    {
+        Interlocked.Increment(ref _usesCount);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _usesCount);
+        }
+    }
+
+    /// <summary>Closes the connections and drops what was read, unless the session is in use and goes on.</summary>
+    public ValueTask SuspendAsync()
+    {
+        SessionReads? reads = null;
+        lock (_gate)
+        {
+            if (Volatile.Read(ref _usesCount) == 0 || _ended.IsCancellationRequested)
+            {
+                (reads, _reads) = (_reads, null);
+            }
+        }
+
+        return reads?.DisposeAsync() ?? default;
     }
 
     public async ValueTask DisposeAsync()
     {
         await _ended.CancelAsync();
-        await Admin.DisposeAsync();
-        await _listing.DisposeAsync();
-        await _surveying.DisposeAsync();
-        Registry?.Dispose();
+        await SuspendAsync();
     }
 }

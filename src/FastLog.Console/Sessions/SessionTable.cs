@@ -12,14 +12,15 @@ namespace FastLog.WebConsole.Sessions;
 /// <summary>Who is logged in. A session ends when it is idle, or its password or token is no longer good.</summary>
 internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogger logger) : BackgroundService
 {
-    public const int SessionsMax = 64;
-
+    private const int ChecksAtOnceMax = 8;
     private const string AnonymousId = "";
 
     public static readonly TimeSpan IdleTimeMax = TimeSpan.FromHours(1);
     private static readonly TimeSpan UpkeepPeriod = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
+
+    public SessionLimits Limits { get; init; } = new();
 
     public Session? Find(string? id)
     {
@@ -33,19 +34,18 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     /// <summary>Has the broker check the password, and returns the id of the new session.</summary>
     public async Task<string> LogInAsync(string user, string password, CancellationToken cancellationToken)
     {
-        var options = await FindAcceptedAsync(access.Logins(user, password), cancellationToken)
-            ?? throw new ApiException(StatusCodes.Status401Unauthorized, "The user name or the password is wrong.");
+        var options = await FindAcceptedAsync(
+            access.Logins(user, password), _ => "The user name or the password is wrong.", cancellationToken);
         return await AddAsync(Begin(user, password, options));
     }
 
     /// <summary>Has the broker check the access token, and returns the id of the new session.</summary>
     public async Task<string> LogInAsync(UserTokens tokens, CancellationToken cancellationToken)
     {
-        var options = await FindAcceptedAsync(access.Logins(tokens), cancellationToken)
-            ?? throw new ApiException(
-                StatusCodes.Status401Unauthorized,
-                $"the broker refuses the access token of {tokens.User}; compare the token's issuer and audience with "
-                + "sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience");
+        var options = await FindAcceptedAsync(
+            access.Logins(tokens),
+            reason => $"the broker refuses the access token of {tokens.User}: {reason}",
+            cancellationToken);
         return await AddAsync(Begin(tokens.User, null, options, tokens));
     }
 
@@ -62,34 +62,42 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
         }
     }
 
-    /// <summary>Ends a session whose token has expired, since its open connections would outlast the token.</summary>
-    public async Task EndIfExpiredAsync(string? id)
+    /// <summary>Prepares a session for a request, or ends it. Open connections would outlast an expired token, and
+    /// nobody has checked the login of a suspended session.</summary>
+    public async Task ResumeAsync(string? id, CancellationToken cancellationToken)
     {
-        if (id is not null && _sessions.GetValueOrDefault(id)?.Tokens is { } tokens
-            && await tokens.FindEndAsync() is { } reason)
+        if (id is null || !_sessions.TryGetValue(id, out var session))
+        {
+            return;
+        }
+
+        if (await FindEndAsync(session, asksBroker: session.IsSuspended, cancellationToken) is { } reason)
         {
             await EndAsync(id, reason);
         }
+        else if (session is { IsSuspended: true, Ended.IsCancellationRequested: false })
+        {
+            await ConnectAsync(session);
+        }
     }
 
+    /// <summary>Ends idle sessions and checks the connected ones. A suspended session costs neither the brokers nor
+    /// the provider anything.</summary>
     public async Task KeepUpAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(_sessions.Keys.Select(EndIfExpiredAsync)).WaitAsync(cancellationToken);
         foreach (var (id, session) in _sessions)
         {
-            var isIdle = time.GetElapsedTime(session.UsedAt) > IdleTimeMax
-                && session.Move.Last is not { Running: true };
-            if (isIdle || (session.User is not null && await TryConnectAsync(session.Options, cancellationToken)
-                is { ErrorCode: ErrorCode.SaslAuthenticationFailed }))
+            if (time.GetElapsedTime(session.UsedAt) > IdleTimeMax && session.Move.Last is not { Running: true })
             {
-                await EndAsync(id, isIdle ? "it is idle" : "the broker no longer accepts its login");
-            }
-            else
-            {
-                await session.Lags.SampleAsync(session.Admin, cancellationToken);
-                await session.MirrorLags.SampleAsync(session.Admin, cancellationToken);
+                await EndAsync(id, "it is idle");
             }
         }
+
+        await SuspendBeyondAsync(Limits.IdleConnectedMax, one => time.GetElapsedTime(one.UsedAt) > UpkeepPeriod);
+        await Parallel.ForEachAsync(
+            _sessions.Where(entry => !entry.Value.IsSuspended),
+            new ParallelOptions { MaxDegreeOfParallelism = ChecksAtOnceMax, CancellationToken = cancellationToken },
+            async (entry, token) => await entry.Value.UseAsync(() => CheckAsync(entry.Key, entry.Value, token)));
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -103,14 +111,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
         using var timer = new PeriodicTimer(UpkeepPeriod, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            try
-            {
-                await KeepUpAsync(stoppingToken);
-            }
-            catch (Exception e) when (!stoppingToken.IsCancellationRequested)
-            {
-                logger.LogWarning(e, "The console could not check its sessions, and will try again");
-            }
+            await KeepUpAsync(stoppingToken);
         }
     }
 
@@ -129,9 +130,8 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
         }
     }
 
-    // Null when the broker refuses the login.
-    private static async Task<ConsumerOptions?> FindAcceptedAsync(
-        IEnumerable<ConsumerOptions> logins, CancellationToken cancellationToken)
+    private static async Task<ConsumerOptions> FindAcceptedAsync(
+        IEnumerable<ConsumerOptions> logins, Func<string?, string> explainRefusal, CancellationToken cancellationToken)
     {
         List<KafkaException> failures = [];
         foreach (var options in logins)
@@ -144,34 +144,84 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
             failures.Add(failure);
         }
 
-        return failures.Count > 0 && failures.All(failure => failure.ErrorCode != ErrorCode.SaslAuthenticationFailed)
-            ? throw failures[0]
+        var refusal = failures.Find(failure => failure.ErrorCode == ErrorCode.SaslAuthenticationFailed);
+        if (refusal is null && failures.Count > 0)
+        {
+            throw failures[0];
+        }
+
+        throw new ApiException(StatusCodes.Status401Unauthorized, explainRefusal(refusal?.Message));
+    }
+
+    private static async Task<string?> FindEndAsync(
+        Session session, bool asksBroker, CancellationToken cancellationToken)
+    {
+        if (session.Tokens is { } tokens && await tokens.FindEndAsync().WaitAsync(cancellationToken) is { } reason)
+        {
+            return reason;
+        }
+
+        return asksBroker && session.User is not null && await TryConnectAsync(session.Options, cancellationToken)
+            is { ErrorCode: ErrorCode.SaslAuthenticationFailed }
+            ? "the broker no longer accepts its login"
             : null;
+    }
+
+    private async Task CheckAsync(string id, Session session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await FindEndAsync(session, asksBroker: true, cancellationToken) is { } reason)
+            {
+                await EndAsync(id, reason);
+                return;
+            }
+
+            await session.Lags.SampleAsync(session.Admin, cancellationToken);
+            await session.MirrorLags.SampleAsync(session.Admin, cancellationToken);
+        }
+        catch (Exception) when (session.Ended.IsCancellationRequested)
+        {
+            // The user has logged out meanwhile.
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            logger.LogWarning(e, "The console could not check a session, and will try again");
+        }
     }
 
     private Session Begin(string? user, string? password, ConsumerOptions options, UserTokens? tokens = null) =>
         new(user, options)
         {
             UsedAt = time.GetTimestamp(),
-            Registry = access.Registry(user, password, tokens),
+            OpenRegistry = () => access.Registry(user, password, tokens),
             Tokens = tokens,
         };
 
     private async Task<string> AddAsync(Session session)
     {
+        await EndBeyondAsync(Limits.OfUserMax - 1, one => one.User == session.User, "the user has too many sessions");
+        await EndBeyondAsync(Limits.SessionsMax - 1, _ => true, "the broker has too many sessions");
+        await ConnectAsync(session);
         var id = Session.NewSecret();
         _sessions[id] = session;
-        await MakeRoomAsync();
         return id;
     }
 
-    // The user with the most sessions loses one, so that a script that logs in again and again ends only its own.
-    private async Task MakeRoomAsync()
+    private Task ConnectAsync(Session session)
     {
-        while (_sessions.ToArray() is { Length: > SessionsMax } all)
-        {
-            var ofUser = all.GroupBy(entry => entry.Value.User).MaxBy(group => group.Count())!;
-            await EndAsync(ofUser.MinBy(entry => entry.Value.UsedAt).Key, "the broker has too many sessions");
-        }
+        session.UsedAt = time.GetTimestamp();
+        session.Resume();
+        return SuspendBeyondAsync(Limits.ConnectedMax - 1, other => other != session);
     }
+
+    private Task EndBeyondAsync(int countMax, Func<Session, bool> counts, string reason) =>
+        Task.WhenAll(Beyond(countMax, counts).Select(entry => EndAsync(entry.Key, reason)));
+
+    private Task SuspendBeyondAsync(int countMax, Func<Session, bool> counts) => Task.WhenAll(
+        Beyond(countMax, one => !one.IsSuspended && counts(one)).Select(entry => entry.Value.SuspendAsync().AsTask()));
+
+    // The sessions that exceed a limit: those that have been idle longest.
+    private IEnumerable<KeyValuePair<string, Session>> Beyond(int countMax, Func<Session, bool> counts) =>
+        _sessions.Where(entry => counts(entry.Value)).OrderByDescending(entry => entry.Value.UsedAt).Skip(countMax);
 }

@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Microsoft.IdentityModel.Protocols;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace FastLog.WebConsole.SignOn;
@@ -24,11 +25,12 @@ internal sealed class OpenIdProvider : IDisposable
     private static readonly AuthenticationScheme Scheme = new("oidc", null, typeof(OpenIdConnectHandler));
 
     private readonly SignOnConfig _config;
+    private readonly Func<KeySetSource> _keys;
     private readonly OptionsMonitor<OpenIdConnectOptions> _options;
 
-    public OpenIdProvider(SignOnConfig config)
+    public OpenIdProvider(SignOnConfig config, Func<KeySetSource> keys)
     {
-        _config = config;
+        (_config, _keys) = (config, keys);
         var factory = new OptionsFactory<OpenIdConnectOptions>(
             [new ConfigureNamedOptions<OpenIdConnectOptions>(Scheme.Name, Configure)],
             [new OpenIdConnectPostConfigureOptions(new EphemeralDataProtectionProvider())]);
@@ -95,7 +97,6 @@ internal sealed class OpenIdProvider : IDisposable
 
     private void Configure(OpenIdConnectOptions options)
     {
-        options.Authority = _config.Issuer;
         options.ClientId = _config.ClientId;
         options.ClientSecret = _config.ClientSecret?.Value;
         options.Scope.Clear();
@@ -108,9 +109,13 @@ internal sealed class OpenIdProvider : IDisposable
         options.CallbackPath = $"/{CallbackPath}";
         // Anybody may start a login, and must not be able to make the broker flood the provider that way.
         options.PushedAuthorizationBehavior = PushedAuthorizationBehavior.Disable;
-        // The channel requires HTTPS itself, except on loopback.
-        options.RequireHttpsMetadata = false;
-        options.BackchannelHttpHandler = new ProviderChannel(_config.Mechanism.Keys!.Tls);
+        options.Backchannel = new HttpClient(new ProviderChannel(_config.Mechanism.Keys!.Tls));
+        options.ConfigurationManager = new ConfigurationManager<OpenIdConnectConfiguration>(
+            $"{_config.Issuer.TrimEnd('/')}/.well-known/openid-configuration",
+            new DiscoveryReader(),
+            // The channel requires HTTPS itself, except on loopback.
+            new HttpDocumentRetriever(options.Backchannel) { RequireHttps = false });
+        UseKeysOfNode(options);
         options.TokenValidationParameters.ClockSkew = TimeSpan.FromMilliseconds(_config.Mechanism.Tokens.ClockSkewMs);
         options.TokenValidationParameters.IgnoreTrailingSlashWhenValidatingAudience = false;
 
@@ -140,6 +145,18 @@ internal sealed class OpenIdProvider : IDisposable
             ticket.HandleResponse();
             return Task.CompletedTask;
         };
+    }
+
+    private void UseKeysOfNode(OpenIdConnectOptions options)
+    {
+        options.Events.OnTokenResponseReceived = received => Task.WhenAll(
+            _keys().RefreshForAsync(received.TokenEndpointResponse.IdToken ?? ""),
+            _keys().RefreshForAsync(received.TokenEndpointResponse.AccessToken ?? ""));
+        options.TokenValidationParameters.IssuerSigningKeyResolver = (text, _, _, _) =>
+            TokenClaims.Read(text) is { } token && _keys().Current.For(token).ToList() is [_, ..] keys
+                ? keys
+                : throw new AuthenticationException(
+                    _keys().Problem ?? "the ID token is not signed by a key of sasl.oauthbearer.jwks.endpoint.url");
     }
 
     private async Task<OpenIdConnectHandler> HandlerOfAsync(HttpContext context)

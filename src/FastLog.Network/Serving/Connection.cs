@@ -24,6 +24,7 @@ public sealed class Connection
     private readonly ConnectionSendLoop _sending;
     private readonly long _started;
     private bool _isShaken;
+    private volatile bool _awaitsLogin;
     private long _drainStarted;
     private long _sweptBytes;
     private long? _sweptSending;
@@ -105,7 +106,7 @@ public sealed class Connection
     internal int? LoginRequestBytesMax { get; private set; }
 
     /// <summary>Whether the handshake is done and the client has logged in, where it has to.</summary>
-    public bool HasProved => Volatile.Read(ref _isShaken) && LoginRequestBytesMax is null;
+    public bool HasProved => Volatile.Read(ref _isShaken) && !_awaitsLogin;
 
     /// <summary>The client has to log in. Until <see cref="EndLogin"/> it has the time and the memory of
     /// <see cref="NetworkOptions.LoginMsMax"/> and <see cref="NetworkOptions.LoginBytesMax"/>. To be called before the
@@ -113,15 +114,19 @@ public sealed class Connection
     /// <param name="requestBytesMax">The largest request until then.</param>
     public void BeginLogin(int requestBytesMax)
     {
+        _awaitsLogin = true;
         LoginRequestBytesMax = requestBytesMax;
         // So little that an answer has to be read before the next request is taken.
         Queue.MoveTo(_context.LoginBudget, PinnedBlockPool.SmallBytes);
     }
 
-    /// <summary>The client has logged in, perhaps once more. To be called while its request is processed.</summary>
-    public void EndLogin()
+    /// <summary>The client has logged in, perhaps once more. Any thread may call it, before the answer.</summary>
+    public void EndLogin() => _awaitsLogin = false;
+
+    /// <summary>Gives a client that has logged in the ordinary bounds. For the read loop, between two frames.</summary>
+    internal void LiftLoginBounds()
     {
-        if (LoginRequestBytesMax is not null)
+        if (LoginRequestBytesMax is not null && !_awaitsLogin)
         {
             LoginRequestBytesMax = null;
             Queue.MoveTo(_context.Budget, _context.Options.ConnectionQueuedBytesMax);

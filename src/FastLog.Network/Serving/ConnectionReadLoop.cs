@@ -124,6 +124,12 @@ internal sealed class ConnectionReadLoop(Connection connection, ServingContext c
     {
         while (true)
         {
+            // A frame that is charged already stays with the budget that it was charged to.
+            if (_partialBytes == 0)
+            {
+                connection.LiftLoginBounds();
+            }
+
             ReadOnlySequence<byte> rest = buffer;
             int bytesMax = connection.LoginRequestBytesMax ?? context.Options.SocketRequestBytesMax;
             FrameStatus status = FrameDecoder.TryTake(

@@ -3,7 +3,6 @@ using System.Security.Authentication;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using FastLog.Broker.Authorization;
 using FastLog.Broker.Schemas;
 using FastLog.Configs;
 using FastLog.Http;
@@ -28,6 +27,7 @@ internal sealed class RegistryApplication(
     private static readonly string[] MediaTypes =
         ["application/vnd.schemaregistry.v1+json", "application/vnd.schemaregistry+json", "application/json"];
 
+    private readonly RegistryLogins _logins = new(broker, logger);
     private readonly LargeBodies _largeBodies = new(2 * MemoryBudget.OfProcess.ParsesMax, TimeProvider.System);
 
     public static long BodyBytesMax => MemoryBudget.OfProcess.BodyBytesMax;
@@ -57,7 +57,7 @@ internal sealed class RegistryApplication(
             response.StatusCode = refusal.Status;
             if (refusal.Error == RegistryError.Unauthenticated)
             {
-                response.Headers.WWWAuthenticate = BasicAuthentication.Challenge;
+                _logins.Challenge(response);
             }
         }
 
@@ -134,7 +134,7 @@ internal sealed class RegistryApplication(
     {
         var request = http.Request;
         CheckBrowser(http);
-        var user = await IdentifyAsync(http);
+        var user = await _logins.IdentifyAsync(http);
         var route = Routes.Get(request.Method, PathOf(http));
         if (AcceptedType(request) is null)
         {
@@ -175,26 +175,6 @@ internal sealed class RegistryApplication(
                 RegistryError.Forbidden,
                 $"The registry does not know the host name {request.Host.Host}. Add it to http.console.hosts.");
         }
-    }
-
-    private async Task<HttpUser> IdentifyAsync(HttpContext http)
-    {
-        var reader = BasicAuthentication.Read(http.Features);
-        var certificate = http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
-        if (certificate is null
-            && http.Request.Headers.Authorization.ToString().Split(' ') is [var scheme, var token]
-            && scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)
-            && broker.IdentifyToken(token, reader.Address) is { } user)
-        {
-            return user;
-        }
-
-        return await broker.IdentifyAsync(reader.Name, reader.Password, certificate, reader.Address)
-            ?? throw new RegistryException(
-                RegistryError.Unauthenticated,
-                reader.Name is null
-                    ? "Log in with the name and password of a PLAIN or SCRAM user, or with a client certificate."
-                    : "The user name or the password is wrong.");
     }
 
     private RegistryException Explain(Exception failure, HttpRequest request)

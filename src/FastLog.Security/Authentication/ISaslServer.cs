@@ -36,8 +36,8 @@ public sealed class SaslStep
     /// <summary>Who the client is; null until it has proved it.</summary>
     public SaslIdentity? Identity { get; }
 
-    /// <summary>Why the login failed, for this side's log only: clients are told the same of every failure. Null unless
-    /// it failed.</summary>
+    /// <summary>Why the login failed; null unless it did. Only the bearer of an OAuth token may learn it: the other
+    /// reasons would show which users exist.</summary>
     public string? Refusal { get; }
 
     /// <summary>The login goes on.</summary>

@@ -1,11 +1,12 @@
 using FastLog.Protocol;
 using FastLog.Security.Authentication.Kerberos;
+using FastLog.Security.Authentication.Tokens;
 
 namespace FastLog.Security.Authentication;
 
 /// <summary>
 /// Where one connection of a SASL listener stands on the way from its first request to a principal, and what it may ask
-/// there. Only the connection's read loop calls it, one request at a time.
+/// there. It is called for one request at a time.
 /// </summary>
 /// <remarks>
 /// A session that ends can be made to last by another login on the same connection (KIP-368). Until that is done,
@@ -58,7 +59,10 @@ public sealed class SaslGate(Func<SaslListener> newest)
 
         if (Principal is null)
         {
-            return $"it sent {api} before authenticating";
+            // Some clients take the challenge that refuses their token for a success.
+            return _login is OAuthBearerServer { Refusal: { } refusal }
+                ? $"the login failed: {refusal}"
+                : $"it sent {api} before authenticating";
         }
 
         return _endsAtMs != long.MaxValue && _listener.NowMs >= _endsAtMs ? "its session has expired" : null;
@@ -93,9 +97,14 @@ public sealed class SaslGate(Func<SaslListener> newest)
         return SaslAnswer.Of([]);
     }
 
-    /// <summary>The client sends a token, and the calling thread must not block. A login ends on this thread.</summary>
+    /// <summary>The client sends a token, and the calling thread must not block.</summary>
     public ValueTask<SaslAnswer> AuthenticateAsync(ReadOnlySpan<byte> token)
     {
+        if (_login is OAuthBearerServer bearer && bearer.RefreshKeysAsync(token) is { IsCompleted: false } refresh)
+        {
+            return AuthenticateAfterAsync(refresh, token.ToArray());
+        }
+
         if (_login is not { MayBlock: true })
         {
             return new(Authenticate(token));
@@ -120,6 +129,12 @@ public sealed class SaslGate(Func<SaslListener> newest)
         }
 
         return step.Identity is { } identity ? Open(identity, step.Token) : SaslAnswer.Of(step.Token);
+    }
+
+    private async ValueTask<SaslAnswer> AuthenticateAfterAsync(Task refresh, byte[] token)
+    {
+        await refresh.ConfigureAwait(false);
+        return Authenticate(token);
     }
 
     private SaslAnswer Open(SaslIdentity identity, byte[] token)
@@ -160,7 +175,7 @@ public sealed class SaslGate(Func<SaslListener> newest)
 /// <param name="Error">Kafka's code.</param>
 /// <param name="Token">The server's token.</param>
 /// <param name="SessionLifetimeMs">How long the session lasts; 0 for as long as the connection.</param>
-/// <param name="Reason">Why it failed, for this side's log only; null when it did not.</param>
+/// <param name="Reason">Its <see cref="SaslStep.Refusal"/>; null when it did not fail.</param>
 /// <param name="Closes">Whether the connection ends with this answer.</param>
 public sealed record SaslAnswer(ErrorCode Error, byte[] Token, long SessionLifetimeMs, string? Reason, bool Closes)
 {

@@ -11,7 +11,6 @@ public sealed class SaslListener
     private readonly IScramUsers _scramUsers;
     private readonly TimeProvider _time;
     private readonly Dictionary<string, SaslServerMechanism> _mechanisms;
-    private readonly KeySetSource? _keys;
 
     /// <summary>Takes what logins need.</summary>
     /// <param name="options">Bounds and mechanisms.</param>
@@ -26,7 +25,7 @@ public sealed class SaslListener
         ArgumentNullException.ThrowIfNull(findKeys);
         (Options, _scramUsers, _time) = (options, scramUsers, time);
         _mechanisms = options.Mechanisms.ToDictionary(mechanism => mechanism.Name);
-        _keys = options.Mechanisms.FirstOrDefault(mechanism => mechanism.Keys is not null) is { Keys: { } keys }
+        Keys = options.Mechanisms.FirstOrDefault(mechanism => mechanism.Keys is not null) is { Keys: { } keys }
             ? findKeys(keys)
             : null;
     }
@@ -36,6 +35,9 @@ public sealed class SaslListener
 
     /// <summary>The time in ms since 1970.</summary>
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The keys that its tokens are signed with; null where it takes no signed tokens.</summary>
+    internal KeySetSource? Keys { get; }
 
     /// <summary>The mechanism of that name, or null when it is not offered.</summary>
     public SaslServerMechanism? Find(string mechanism) => _mechanisms.GetValueOrDefault(mechanism);
@@ -47,7 +49,7 @@ public sealed class SaslListener
         return mechanism.Name switch
         {
             SaslMechanism.Plain => new PlainServer(mechanism.Users),
-            SaslMechanism.OAuthBearer => new OAuthBearerServer(token => CheckToken(mechanism, token)),
+            SaslMechanism.OAuthBearer => new OAuthBearerServer(token => CheckToken(mechanism, token)) { Keys = Keys },
             SaslMechanism.Gssapi => new GssapiServer(mechanism.Kerberos!, mechanism.ShortNames!),
             var name => new ScramServer(ScramMechanism.Of(name)!, SaslNonce.Create(), _scramUsers),
         };
@@ -57,21 +59,14 @@ public sealed class SaslListener
     public Task DelayFailureAsync() => Task.Delay(TimeSpan.FromMilliseconds(Options.FailureDelayMs), _time);
 
     /// <summary>Says whose a token is, or why this listener refuses it.</summary>
-    internal SaslStep CheckToken(SaslServerMechanism mechanism, string token)
+    internal async Task<SaslStep> CheckTokenAsync(SaslServerMechanism mechanism, string token)
     {
-        if (mechanism.Keys is null)
-        {
-            return mechanism.Tokens.Check(token, keys: null, NowMs);
-        }
-
-        var keys = _keys!.Current;
-        if (TokenRules.NamesUnknownKey(token, keys))
-        {
-            _keys.Refresh();
-        }
-
-        return mechanism.Tokens.Check(token, keys, NowMs);
+        await (Keys?.RefreshForAsync(token) ?? Task.CompletedTask).ConfigureAwait(false);
+        return CheckToken(mechanism, token);
     }
+
+    private SaslStep CheckToken(SaslServerMechanism mechanism, string token) =>
+        mechanism.Tokens.Check(token, mechanism.Keys is null ? null : Keys!.Current, NowMs);
 }
 
 /// <summary>What each side of a SCRAM login makes up.</summary>

@@ -23,6 +23,8 @@ public sealed class RunningConsole : IAsyncLifetime
 
     public string BootstrapServers => _host.BootstrapServers;
 
+    public Uri? RegistryUrl => _host.SchemaRegistryUrl;
+
     public static BrokerConfig ConfigOf(params string[] properties) =>
         BrokerConfig.Parse(ServerProperties.Empty.With(properties), "localhost").Config;
 

@@ -28,13 +28,17 @@ public sealed class SessionTests
         var clock = new ManualClock();
         using var sessions = new SessionTable(new BrokerAccess(console.Node), clock, NullLogger.Instance);
         var leaves = await sessions.LogInAsync("leaves", password, default);
+        var returns = await sessions.LogInAsync("leaves", password, default);
+        await sessions.Find(returns)!.SuspendAsync();
         var stays = await sessions.LogInAsync("stays", password, default);
 
         await admin.DeletePasswordAsync("leaves", ["SCRAM-SHA-256"]);
         await Wait.UntilAsync(async () => (await admin.DescribeUsersAsync()).Count == 1);
         await sessions.KeepUpAsync(default);
+        await sessions.ResumeAsync(returns, default);
 
         Assert.Null(sessions.Find(leaves));
+        Assert.Null(sessions.Find(returns));
         Assert.Null(sessions.Find(""));
         Assert.Equal("stays", sessions.Find(stays)?.User);
         clock.Advance(2 * SessionTable.IdleTimeMax);

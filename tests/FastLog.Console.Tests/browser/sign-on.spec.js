@@ -66,8 +66,8 @@ test("people have the rights of their principal, are named in the log, and log o
     await ask(page, `subject?name=${valueSubject}`, { type: "AVRO", text: '"string"' });
     expect(await ask(page, `topics/${name}/records`, { value: '"first"', valueSubject })).toBe(200);
   }
-  const cookies = await context.cookies(url);
-  expect(cookies).toMatchObject([{ httpOnly: true, sameSite: "Strict" }]);
+  const cookies = await context.cookies(`${url}api/v1/session`);
+  expect(cookies).toMatchObject([{ httpOnly: true, sameSite: "Strict", path: "/api/v1" }]);
   await user.click("Log out admin");
   await user.click("Leave");
   await user.sees("Log in with single sign-on");

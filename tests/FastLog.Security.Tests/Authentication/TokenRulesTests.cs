@@ -70,6 +70,27 @@ public sealed class TokenRulesTests : IDisposable
     public void A_claim_that_is_wrong_refuses_the_token(string claims, string reason) =>
         Assert.Contains(reason, Rules.Check(Sign(claims, "RS256"), Keys(), NowMs).Refusal, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("sub", "'sub':'admin '", "white space")]
+    [InlineData("sub", "'sub':'\u00a0admin'", "white space")]
+    [InlineData("sub", @"'sub':'admin\u0000'", "control character")]
+    [InlineData("sub", "'sub':'ANONYMOUS'", "reserved")]
+    [InlineData("email", "'email':'a@b','email_verified':false", "not verified")]
+    [InlineData("email", "'email':'a@b','email_verified':'false'", "not verified")]
+    [InlineData("upn", "'upn':'a@b','email':'A@b','email_verified':false", "not verified")]
+    [InlineData("phone_number", "'phone_number':'+1','phone_number_verified':false", "not verified")]
+    public void A_name_that_may_be_somebody_elses_is_refused(string claim, string claims, string reason) =>
+        Assert.Contains(reason, CheckName(claim, claims).Refusal, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("sub", "'sub':'Ada L'", "Ada L")]
+    [InlineData("sub", "'sub':'7','email':'a@b','email_verified':false", "7")]
+    [InlineData("email", "'email':'a@b','email_verified':true", "a@b")]
+    [InlineData("email", "'email':'a@b','email_verified':'true'", "a@b")]
+    [InlineData("email", "'email':'a@b'", "a@b")]
+    public void Any_other_name_is_taken_as_it_is(string claim, string claims, string name) =>
+        Assert.Equal(name, CheckName(claim, claims).Identity?.Principal.Name);
+
     [Fact]
     public void Without_an_expected_audience_a_token_must_name_none()
     {
@@ -213,6 +234,9 @@ public sealed class TokenRulesTests : IDisposable
     }
 
     private JsonWebKeySet Keys() => Keys(IssuerKey, _curve);
+
+    private SaslStep CheckName(string claim, string claims) => new TokenRules { SubjectClaim = claim }
+        .Check(Sign($"{{'exp':1700000100,{claims}}}".Replace('\'', '"'), "ES256"), Keys(), NowMs);
 
     private string Sign(string claims, string algorithm)
     {

@@ -37,9 +37,8 @@ public sealed class JsonWebKeySet
         }
     }
 
-    /// <summary>Whether the key that a token names is here; a token that names none may have been signed with
-    /// any.</summary>
-    internal bool Knows(string? keyId) => keyId is null || _keys.Exists(key => key.Kid == keyId);
+    /// <summary>Whether the key that a token names is here.</summary>
+    internal bool Knows(string keyId) => _keys.Exists(key => key.Kid == keyId);
 
     /// <summary>The keys that may have signed a token. The key decides on the algorithm, not the token.</summary>
     internal IEnumerable<SecurityKey> For(TokenClaims token) => _keys.Where(key =>

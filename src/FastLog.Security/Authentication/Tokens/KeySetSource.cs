@@ -19,8 +19,13 @@ public sealed record KeySetOptions
     /// <summary>The first wait after one that failed (sasl.oauthbearer.jwks.endpoint.retry.backoff.ms).</summary>
     public long RetryMs { get; init; } = 100;
 
-    /// <summary>The longest (sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms).</summary>
+    /// <summary>The longest, and the least time between two looks that tokens cause
+    /// (sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms).</summary>
     public long RetryMsMax { get; init; } = 10_000;
+
+    /// <summary>The address without a password or a query, for messages.</summary>
+    internal string ShownUrl =>
+        Url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
 }
 
 /// <summary>Has the newest keys of an issuer. When they cannot be had, those from before are believed on.</summary>
@@ -28,13 +33,16 @@ public sealed class KeySetSource : IAsyncDisposable
 {
     private static readonly TimeSpan FetchTime = TimeSpan.FromSeconds(10);
 
+    // Longer than the default pause between two fetches, and shorter than the timeouts of requests.
+    private static readonly TimeSpan LoginWaitMax = TimeSpan.FromSeconds(12);
+
     private readonly KeySetOptions _options;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly SemaphoreSlim _wanted = new(0, 1);
-    private readonly TaskCompletionSource _firstAttempt = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _running;
+    private volatile Fetch _next = new(Task.CompletedTask);
+    private volatile string _failure = "it has not answered yet";
     private JsonWebKeySet _current = JsonWebKeySet.Empty;
 
     /// <summary>Begins to look.</summary>
@@ -42,6 +50,7 @@ public sealed class KeySetSource : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         (_options, _logger, _time) = (options, logger, time);
+        FirstAttempt = _next.Ended.Task;
         _running = Task.Run(RunAsync);
     }
 
@@ -49,58 +58,78 @@ public sealed class KeySetSource : IAsyncDisposable
     public JsonWebKeySet Current => Volatile.Read(ref _current);
 
     /// <summary>Completes when the first attempt to get the keys has ended, with or without success.</summary>
-    public Task FirstAttempt => Task.WhenAny(_firstAttempt.Task, _running).Unwrap();
+    public Task FirstAttempt { get; }
+
+    /// <summary>Why there are no keys; null when there are some.</summary>
+    internal string? Problem =>
+        Current.Count > 0 ? null : $"cannot load the issuer's keys from {_options.ShownUrl}: {_failure}";
 
     /// <summary>Somebody saw a key that is not here. The keys are looked at soon, however many say so.</summary>
-    public void Refresh()
-    {
-        lock (_wanted)
-        {
-            if (_wanted.CurrentCount == 0)
-            {
-                _wanted.Release();
-            }
-        }
-    }
+    public void Refresh() => _next.Wanted.TrySetResult();
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _wanted.Dispose();
+        _next.Ended.TrySetResult();
         _stopping.Dispose();
+    }
+
+    /// <summary>Completes when <see cref="Current"/> can judge a token: at once if its key is known, and otherwise
+    /// after one more fetch (OpenID Connect Core, 10.1.1). Clients give up when a login is refused, so a token waits
+    /// for a fetch that is not yet allowed.</summary>
+    internal async Task RefreshForAsync(string token)
+    {
+        if (TokenValidation.HasUnknownKey(token, Current))
+        {
+            await AwaitAsync(_next).WaitAsync(LoginWaitMax, _time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // A fetch that is under way may bring the key, but it may also have begun before the key was published.
+        async Task AwaitAsync(Fetch next)
+        {
+            await next.Previous.ConfigureAwait(false);
+            if (TokenValidation.HasUnknownKey(token, Current))
+            {
+                next.Wanted.TrySetResult();
+                await next.Ended.Task.ConfigureAwait(false);
+            }
+        }
     }
 
     private async Task RunAsync()
     {
         var failures = 0;
-        while (true)
+        while (!_stopping.IsCancellationRequested)
         {
+            var fetch = _next;
+            _next = new Fetch(fetch.Ended.Task);
             failures = await TryFetchAsync().ConfigureAwait(false) ? 0 : failures + 1;
-            _firstAttempt.TrySetResult();
-            await Task.Delay(PauseAfter(failures), _time, _stopping.Token).ConfigureAwait(false);
-            if (failures == 0)
-            {
-                await WhenWantedAsync().ConfigureAwait(false);
-            }
+            var due = WhenDueAsync(failures, wasWanted: fetch.Wanted.Task.IsCompleted);
+            fetch.Ended.SetResult();
+            await due.ConfigureAwait(false);
         }
     }
 
-    // The longest pause is that after a success: anybody can make up a key's name, and must not have the issuer asked
-    // all the time.
-    private TimeSpan PauseAfter(int failures) => TimeSpan.FromMilliseconds(
-        failures == 0
-            ? _options.RetryMsMax
-            : Math.Min(_options.RetryMsMax, _options.RetryMs * Math.Pow(2, Math.Min(failures, 30))));
-
-    private async Task WhenWantedAsync()
+    private Task WhenDueAsync(int failures, bool wasWanted)
     {
-        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        var age = Task.Delay(TimeSpan.FromMilliseconds(_options.RefreshMs), _time, waiting.Token);
-        await Task.WhenAny(age, _wanted.WaitAsync(waiting.Token)).ConfigureAwait(false);
-        await waiting.CancelAsync().ConfigureAwait(false);
-        _stopping.Token.ThrowIfCancellationRequested();
+        if (failures > 0)
+        {
+            var backoffMs = Math.Min(_options.RetryMsMax, _options.RetryMs * Math.Pow(2, Math.Min(failures, 30)));
+            return Task.Delay(TimeOf(backoffMs), _time, _stopping.Token);
+        }
+
+        // Anybody can make up a key's name, and must not have the issuer asked all the time.
+        var pause = Task.Delay(TimeOf(wasWanted ? _options.RetryMsMax : 0), _time, _stopping.Token);
+        return Task.WhenAll(pause, WhenWantedOrOldAsync());
+
+        async Task WhenWantedOrOldAsync() => await _next.Wanted.Task
+            .WaitAsync(TimeOf(Math.Max(_options.RefreshMs, _options.RetryMsMax)), _time, _stopping.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        static TimeSpan TimeOf(double ms) => TimeSpan.FromMilliseconds(Math.Clamp(ms, 0, int.MaxValue));
     }
 
     private async Task<bool> TryFetchAsync()
@@ -118,12 +147,16 @@ public sealed class KeySetSource : IAsyncDisposable
             Volatile.Write(ref _current, keys);
             return true;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or HttpRequestException
-            or FormatException)
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
+            return false;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _failure = e.Message;
             _logger.LogWarning(
                 "sasl.oauthbearer.jwks.endpoint.url: cannot load the keys of {Url}: {Reason}",
-                _options.Url.GetLeftPart(UriPartial.Path),
+                _options.ShownUrl,
                 e.Message);
             return false;
         }
@@ -141,5 +174,16 @@ public sealed class KeySetSource : IAsyncDisposable
         return new FileInfo(path).Length <= IssuerEndpoint.BytesMax
             ? await File.ReadAllBytesAsync(path, _stopping.Token).ConfigureAwait(false)
             : throw new FormatException($"it has more than {IssuerEndpoint.BytesMax} bytes");
+    }
+
+    /// <summary>One attempt to get the keys, which all who want it share.</summary>
+    private sealed class Fetch(Task previous)
+    {
+        public Task Previous => previous;
+
+        // A socket's thread sets this, and must not go on to do the fetch.
+        public TaskCompletionSource Wanted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

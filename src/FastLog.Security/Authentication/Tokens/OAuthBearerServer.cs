@@ -11,34 +11,46 @@ public sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServe
 
     private static readonly byte[] InvalidToken = Encoding.UTF8.GetBytes("""{"status":"invalid_token"}""");
 
-    private string? _refusal;
+    private Task? _refresh;
+
+    /// <summary>The keys that the check uses; null where tokens are not signed.</summary>
+    internal KeySetSource? Keys { get; init; }
+
+    /// <summary>Why the token was refused; null unless it was.</summary>
+    internal string? Refusal { get; private set; }
 
     /// <inheritdoc/>
     public SaslStep Take(ReadOnlySpan<byte> token)
     {
-        if (_refusal is not null)
+        if (Refusal is not null)
         {
             // The client has heard what is wrong, and confirms it.
-            return SaslStep.Refuse(_refusal);
+            return SaslStep.Refuse(Refusal);
         }
 
-        if (SaslText.Read(token) is not { } text || Read(text) is not var (authorizationId, bearer))
+        if (Read(token) is not var (authorizationId, bearer))
         {
             return SaslStep.Refuse("the OAUTHBEARER message has no token");
         }
 
+        // If the caller has not waited for a new key, the next login still gets it.
+        _ = RefreshKeysAsync(token);
         var checkedToken = check(bearer);
-        _refusal = checkedToken.Refusal
+        Refusal = checkedToken.Refusal
             ?? (authorizationId.Length == 0 || authorizationId == checkedToken.Identity!.Principal.Name
                 ? null
                 : "the client wants to act as another user");
-        return _refusal is null ? checkedToken : SaslStep.Continue(InvalidToken);
+        return Refusal is null ? checkedToken : SaslStep.Continue(InvalidToken);
     }
 
+    /// <summary>Completes when the keys can judge the client's message. A login causes one refresh at most.</summary>
+    internal Task RefreshKeysAsync(ReadOnlySpan<byte> message) => _refresh ??=
+        Keys is not null && Read(message) is var (_, bearer) ? Keys.RefreshForAsync(bearer) : Task.CompletedTask;
+
     // n,a=NAME,^Aauth=Bearer TOKEN^Akey=value^A^A; the name and further keys may be missing.
-    private static (string AuthorizationId, string Bearer)? Read(string text)
+    private static (string AuthorizationId, string Bearer)? Read(ReadOnlySpan<byte> message)
     {
-        var parts = text.Split(Separator);
+        var parts = SaslText.Read(message)?.Split(Separator);
         if (parts is not [var header, _, .., "", ""]
             || header.Split(',') is not ["n" or "y", var authorization, ""]
             || !(authorization.Length == 0 || authorization.StartsWith("a=", StringComparison.Ordinal)))

@@ -44,6 +44,11 @@ internal sealed class TokenClaims(JsonElement header, JsonElement claims)
 
     public bool Has(string claim) => claims.TryGetProperty(claim, out _);
 
+    /// <summary>Whether a claim is true. Some issuers write that as text.</summary>
+    public bool IsTrue(string claim) =>
+        (claims.TryGetProperty(claim, out var value) && value.ValueKind == JsonValueKind.True)
+        || bool.TrueString.Equals(Text(claim), StringComparison.OrdinalIgnoreCase);
+
     /// <summary>A claim that is text, or null.</summary>
     public string? Text(string claim) => TextOf(claims, claim);
 

@@ -47,11 +47,25 @@ public sealed record TokenRules
             : SaslStep.Done(new SaslIdentity(KafkaPrincipal.User(Subject(token)!), token.TimeMs("exp")));
     }
 
-    /// <summary>Whether newer keys may help a token: it names one that is not here.</summary>
-    internal static bool NamesUnknownKey(string text, JsonWebKeySet keys) =>
-        TokenClaims.Read(text) is { } token && !keys.Knows(token.KeyId);
+    internal string? Subject(TokenClaims token) => token.Text(SubjectClaim);
 
-    internal string? Subject(TokenClaims token) => token.Text(SubjectClaim)?.Trim();
+    // A name is taken as it is or refused: any cleaning would give two of the issuer's users one principal.
+    private static string? CheckName(string? name, TokenClaims token)
+    {
+        return string.IsNullOrWhiteSpace(name) ? "the token names no user"
+            : name != name.Trim() || name.Any(char.IsControl)
+                ? "the token's user name begins or ends with white space, or has a control character"
+            : name == KafkaPrincipal.Anonymous.Name
+                ? "the token's user name is ANONYMOUS, which is reserved for clients without a login"
+            : IsUnverified("email") ? "the token's user name is an email address that is not verified"
+            : IsUnverified("phone_number") ? "the token's user name is a phone number that is not verified"
+            : null;
+
+        // Issuers copy an address to other claims, so the value counts and not the claim that it was read from.
+        bool IsUnverified(string claim) =>
+            string.Equals(name, token.Text(claim), StringComparison.OrdinalIgnoreCase)
+            && token.Has($"{claim}_verified") && !token.IsTrue($"{claim}_verified");
+    }
 
     private string? CheckClaims(TokenClaims token, bool isSigned, long nowMs)
     {
@@ -83,6 +97,6 @@ public sealed record TokenRules
             return "the token lacks the required scope";
         }
 
-        return string.IsNullOrEmpty(Subject(token)) ? "the token names no user" : null;
+        return CheckName(Subject(token), token);
     }
 }

@@ -10,6 +10,12 @@ internal static class TokenValidation
     // sasl.server.max.receive.size bounds tokens.
     private static readonly JsonWebTokenHandler Handler = new() { MaximumTokenSizeInBytes = int.MaxValue };
 
+    /// <summary>Whether newer keys may help a token. An issuer with one key need not name it, and then only the
+    /// signature shows that the key has changed.</summary>
+    public static bool HasUnknownKey(string text, JsonWebKeySet keys) =>
+        TokenClaims.Read(text) is { Algorithm: not (null or "none") } token
+        && (token.KeyId is { } id ? !keys.Knows(id) : WhyRefused(text, token, new TokenRules(), keys) is not null);
+
     /// <summary>What is wrong with a token; null for nothing.</summary>
     /// <param name="text">The token.</param>
     /// <param name="token">What it says.</param>
@@ -36,6 +42,8 @@ internal static class TokenValidation
         {
             SecurityTokenInvalidIssuerException => "the token is from another issuer",
             SecurityTokenInvalidAudienceException => "the token is meant for another audience",
+            SecurityTokenInvalidSignatureException when keys is { Count: 0 } =>
+                "the token cannot be checked, because the broker could not load the issuer's keys",
             SecurityTokenInvalidSignatureException => "the token is not signed by a known key",
             _ => "the token cannot be read",
         };

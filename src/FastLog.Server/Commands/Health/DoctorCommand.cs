@@ -54,7 +54,8 @@ internal static class DoctorCommand
     public static async Task<CheckReport> ExamineAsync(
         BrokerConfigResult read, string? path, CancellationToken cancellationToken)
     {
-        var machine = Examine(read, path);
+        var issuers = await IssuerChecks.OfAsync(read.Config, cancellationToken).ConfigureAwait(false);
+        var machine = CheckReport.Of([.. Examine(read, path).Checks, .. issuers]);
         return await StoreCheck.OfAsync(read.Config, cancellationToken).ConfigureAwait(false) is { } store
             ? CheckReport.Of([.. machine.Checks, store])
             : machine;

@@ -1,0 +1,13 @@
+namespace FastLog.Cluster.Health;
+
+/// <summary>What health checks say of a node that has no keys to check OAuth tokens with.</summary>
+internal static class SigningKeysCheck
+{
+    public const string Name = "signing-keys";
+
+    public static HealthCheck Of(string problem) => HealthCheck.Failed(
+        Name,
+        problem,
+        "Check sasl.oauthbearer.jwks.endpoint.url, and that the node reaches it. A running node keeps trying. Do not "
+        + "restart other nodes meanwhile: they would lose the keys that they have.");
+}
