@@ -5,8 +5,7 @@ namespace FastLog.Metadata.Control;
 /// <content>Topics that prefer some racks for their leaders.</content>
 public sealed partial class ControllerState
 {
-    internal bool HasPreferences(MetadataImage image) =>
-        image.Topics.Any(topic => _options.PreferenceOf(image, topic.Overrides) is not null);
+    internal bool HasPreferences(MetadataImage image) => FindPreferring(image).Any();
 
     /// <summary>Puts the replicas of such topics in their preferred order, and gives leadership to the best one that
     /// is in sync and has no fault. It copies nothing.</summary>
@@ -14,7 +13,7 @@ public sealed partial class ControllerState
     internal Decision<bool> FollowPreferences(MetadataImage image, Ailments ailments)
     {
         List<MetadataRecord> records = [];
-        var ledByBroker = image.AllPartitions().CountBy(one => one.Partition.Replicas[0]).ToDictionary();
+        var counts = new LeaderCounts(image, FindPreferring(image));
         foreach (var topic in image.Topics)
         {
             if (_options.PreferenceOf(image, topic.Overrides) is not { } preference)
@@ -22,7 +21,7 @@ public sealed partial class ControllerState
                 continue;
             }
 
-            var order = new PreferredOrder(image, topic, preference, ledByBroker);
+            var order = new PreferredOrder(image, topic, preference, counts);
             for (var index = 0; index < topic.PartitionsCount && records.Count < ElectionsPerCheckMax; index++)
             {
                 if (FollowPreference(image, topic, index, order, ailments) is { } change)
@@ -34,6 +33,9 @@ public sealed partial class ControllerState
 
         return new(records, records.Count == ElectionsPerCheckMax);
     }
+
+    private IEnumerable<TopicImage> FindPreferring(MetadataImage image) =>
+        image.Topics.Where(topic => _options.PreferenceOf(image, topic.Overrides) is not null);
 
     private PartitionChange? FollowPreference(
         MetadataImage image, TopicImage topic, int index, PreferredOrder order, Ailments ailments)

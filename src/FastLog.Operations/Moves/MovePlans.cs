@@ -1,4 +1,5 @@
 using FastLog.Client;
+using FastLog.Operations.Zones;
 using FastLog.Protocol;
 
 namespace FastLog.Operations.Moves;
@@ -68,7 +69,7 @@ public static class MovePlans
     public static Reassignment Undo(ClusterLayout layout, IEnumerable<PartitionMove> moved) => To(
         layout, moved.ToDictionary(move => new TopicAndPartition(move.Topic, move.Partition), move => move.Replicas));
 
-    /// <summary>Puts one partition on these brokers, and has the first one lead it.</summary>
+    /// <summary>Puts one partition on these brokers, and has the first one lead it if its preference allows.</summary>
     /// <exception cref="KafkaException">There is no such partition, or it cannot lie there.</exception>
     public static Reassignment Place(ClusterLayout layout, TopicAndPartition partition, IReadOnlyList<int> replicas)
     {
@@ -80,8 +81,10 @@ public static class MovePlans
                 $"replicas must be different brokers out of {string.Join(", ", brokers)}");
         }
 
-        return layout.Partitions.Any(item => item.Partition == partition)
-            ? To(layout, new() { [partition] = replicas })
+        var preferred = new PreferredReplicas(
+            layout.Brokers.ToDictionary(broker => broker.Id, broker => broker.Rack), layout.Preferences);
+        return layout.Placed().FirstOrDefault(placed => placed.Partition == partition) is { } present
+            ? To(layout, new() { [partition] = preferred.Arrange(partition.Topic, present.Replicas, replicas) })
             : throw new KafkaException(ErrorCode.UnknownTopicOrPartition, $"there is no partition {partition}");
     }
 

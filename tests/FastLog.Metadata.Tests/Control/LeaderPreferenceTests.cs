@@ -73,6 +73,30 @@ public sealed class LeaderPreferenceTests
         Assert.Equal(0, Follow());
     }
 
+    [Theory]
+    [InlineData("racks:a,b", 1, new[] { 6, 6, 0 })]
+    [InlineData("racks:a,b", 3, new[] { 18, 18, 0 })]
+    [InlineData("racks:a,b,c", 1, new[] { 4, 4, 4 })]
+    [InlineData("racks:a,b,c", 2, new[] { 8, 8, 8 })]
+    [InlineData("racks:b,c", 1, new[] { 0, 6, 6 })]
+    [InlineData("ordered_racks:a,b", 1, new[] { 12, 0, 0 })]
+    public void Preferred_racks_share_the_leaders_of_small_topics(string value, int size, int[] led)
+    {
+        Set(ConfigResource.AllBrokers, "racks:a");
+        for (var number = 0; number < 12; number++)
+        {
+            _cluster.Create(new NewTopic { Name = $"t{number}", PartitionsCount = size, ReplicationFactor = 3 });
+        }
+
+        Set(ConfigResource.AllBrokers, value);
+        Follow();
+        Follow();
+
+        var racks = _cluster.Image.AllPartitions().Select(one => RackOf(one.Partition.Leader)).ToList();
+        Assert.Equal(led, "abc".Select(rack => racks.Count(one => one[0] == rack)));
+        Assert.Equal(0, Follow());
+    }
+
     [Fact]
     public void Only_a_replica_that_is_in_sync_and_has_no_fault_takes_over()
     {

@@ -68,6 +68,24 @@ public sealed class PreferencePlannerTests
         Assert.Equal([holder, 2], ReplicasOf(planned));
     }
 
+    [Theory]
+    [InlineData("racks:a", new[] { 3, 2, 1 }, new[] { 1, 3, 2 }, "not as given")]
+    [InlineData("racks:a,b", new[] { 2, 1 }, new[] { 1, 2 }, "not as given")]
+    [InlineData("racks:a", new[] { 3, 2 }, new[] { 3, 2 }, "no new replica is there")]
+    [InlineData("racks:a", new[] { 4, 1 }, new[] { 4, 1 }, "^$")]
+    [InlineData("racks:a,b", new[] { 2, 3 }, new[] { 2, 3 }, "^$")]
+    [InlineData("racks:x", new[] { 2, 1 }, new[] { 2, 1 }, "^$")]
+    public void A_reassignment_keeps_a_preference_or_warns(string value, int[] wanted, int[] arranged, string warning)
+    {
+        var preferred = new PreferredReplicas(
+            new() { [1] = "a", [2] = "b", [3] = "c", [4] = "a" }, new() { ["t"] = LeaderPreference.Parse(value)! });
+
+        Assert.Equal(wanted, preferred.Arrange("other", [1, 2], wanted));
+        Assert.Equal(arranged, preferred.Arrange("t", [1, 2], wanted));
+        Assert.Equal(arranged, preferred.Arrange("t", arranged, wanted));
+        Assert.Matches(warning, string.Concat(preferred.Warnings));
+    }
+
     [Fact]
     public void Health_names_an_unknown_rack_a_missing_replica_and_a_leader_elsewhere()
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using FastLog.Client;
 using FastLog.Operations;
 using FastLog.Operations.Moves;
+using FastLog.Operations.Zones;
 using FastLog.Server.Commands.Moves;
 using FastLog.Server.Commands.Output;
 
@@ -93,7 +94,7 @@ internal static class ReassignCommand
             IReadOnlyList<WantedDirectory> unmet = [];
             if (parsed.GetValue(replicas) is { Length: > 0 } wanted)
             {
-                reassignment = Reassignment.To(wanted, partitions);
+                reassignment = await PlanAsync(admin, wanted, partitions, cancellationToken).ConfigureAwait(false);
             }
             else if (given is not null && !isCancelled)
             {
@@ -152,14 +153,37 @@ internal static class ReassignCommand
     private static ReassignmentFile Read(string path) =>
         ReassignmentFile.Parse(path == "-" ? Console.In.ReadToEnd() : File.ReadAllText(path));
 
+    private static async Task<Reassignment> PlanAsync(
+        AdminClient admin,
+        int[] wanted,
+        IReadOnlyList<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions,
+        CancellationToken cancellationToken)
+    {
+        var topics = partitions.Select(item => item.Partition.Topic);
+        var preferred = await PreferredReplicas.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false);
+        List<PartitionMove> moves =
+        [
+            .. from item in partitions
+               let replicas = preferred.Arrange(item.Partition.Topic, item.Metadata.Replicas, wanted)
+               from move in Reassignment.To(replicas, [item]).Partitions
+               select move,
+        ];
+        Notices.Tell(preferred.Warnings);
+        return new(false, moves);
+    }
+
     private static async Task<(Reassignment Plan, IReadOnlyList<WantedDirectory> Unmet)> PlanAsync(
         AdminClient admin,
         ReassignmentFile file,
-        IEnumerable<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions,
+        IReadOnlyList<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions,
         CancellationToken cancellationToken)
     {
         var brokers = await admin.DescribeBrokersAsync(cancellationToken).ConfigureAwait(false);
         file.CheckBrokers([.. brokers.Select(broker => broker.NodeId)]);
+        var topics = file.Topics.Select(item => item.Topic);
+        var preferred = await PreferredReplicas.ReadAsync(admin, topics, cancellationToken).ConfigureAwait(false);
+        file.Arrange(preferred, partitions);
+        Notices.Tell(preferred.Warnings);
         var ongoing = await admin.ListPartitionReassignmentsAsync(cancellationToken).ConfigureAwait(false);
         var unmet = await DirectoryMoves.FindUnmetAsync(admin, file.Directories, cancellationToken)
             .ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FastLog.Client;
 using FastLog.Operations.Moves;
+using FastLog.Operations.Zones;
 
 namespace FastLog.Server.Commands.Moves;
 
@@ -54,6 +55,16 @@ internal sealed class ReassignmentFile
         {
             throw new InvalidDataException(
                 $"the reassignment file names broker {unknown}, but there are only {string.Join(", ", registered)}");
+        }
+    }
+
+    /// <summary>Puts the replicas in the order that their topics prefer.</summary>
+    public void Arrange(
+        PreferredReplicas preferred, IEnumerable<(TopicAndPartition Partition, PartitionMetadata Metadata)> partitions)
+    {
+        foreach (var (partition, metadata) in partitions)
+        {
+            _replicas[partition] = preferred.Arrange(partition.Topic, metadata.Replicas, _replicas[partition]);
         }
     }
 
