@@ -19,6 +19,7 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
     private const int CachedTailBytes = 16 * 1024 * 1024;
     private const int SlowDiskPauseMs = 100;
     private const int DeletionLookMs = 20;
+    private const int FailureKeptMs = 1_000;
 
     private readonly FollowerGate _gate = new();
     private readonly ReplicationContext _context;
@@ -204,6 +205,22 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
 
             Conclude(asked, data, step);
             return step;
+        }
+    }
+
+    /// <summary>Whether the partition may go on without this replica: beyond a network partition, under a leader that
+    /// it does not know of, or because it has left the ISR for a fault.</summary>
+    public bool MayBeLeftBehind(Rivals rivals)
+    {
+        var (image, ailments) = (Replica.Image, _context.Ailments);
+        using (_gate.Enter())
+        {
+            var hasLostLeader = _state.RetryAtMs > _context.NowMs - FailureKeptMs
+                || ailments.Find(image, image.Leader) is not null;
+            var isFaulty = ailments.Find(image, _context.NodeId) is not null;
+            return rivals.MayLeadUnheard(image)
+                || (rivals.IsAnyone && (hasLostLeader || isFaulty))
+                || (isFaulty && !_isInSync);
         }
     }
 

@@ -8,7 +8,7 @@ namespace FastLog.Replication;
 /// </summary>
 internal sealed class LeaderLease
 {
-    /// <summary>A leader that hears the quorum, and has not been replaced after this time, goes on alone.</summary>
+    /// <summary>A leader that has no rival, and has not been replaced after this time, goes on alone.</summary>
     public const int HoldMsMax = 3_000;
 
     // The controller decides within half of this, or has given its plan up.
@@ -22,8 +22,8 @@ internal sealed class LeaderLease
     /// <summary>Writes below this offset may be acknowledged. Never goes back.</summary>
     public long AcknowledgedEnd { get; private set; }
 
-    /// <summary>Whether the quorum may replace this leader without its hearing of it.</summary>
-    public bool IsInMinority { get; set; }
+    /// <summary>Whether an in-sync follower is among the node's <see cref="Rivals"/>.</summary>
+    public bool HasRival { get; set; }
 
     /// <summary>Another replica is to lead soon.</summary>
     public void BeginHandover(long nowMs) => _handoverUntilMs = nowMs + HandoverMs;
@@ -32,8 +32,6 @@ internal sealed class LeaderLease
     public void NotePause(long nowMs) => _outOfTouchMs = nowMs;
 
     public bool IsHandingOver(long nowMs) => nowMs < _handoverUntilMs;
-
-    public bool HasHeldTooLong(long nowMs) => nowMs - _held?.SinceMs >= HoldMsMax;
 
     /// <summary>Whether <see cref="Advance"/> has nothing to decide.</summary>
     public bool IsSettled(long durableEnd) => AcknowledgedEnd >= durableEnd && _held is null;
@@ -57,8 +55,8 @@ internal sealed class LeaderLease
         }
 
         // When the cut ends, the leader needs a moment to learn whether it was replaced.
-        _outOfTouchMs = IsInMinority ? nowMs : _outOfTouchMs;
-        var isTrusted = HasHeldTooLong(nowMs) && nowMs - _outOfTouchMs >= HoldMsMax;
+        _outOfTouchMs = HasRival ? nowMs : _outOfTouchMs;
+        var isTrusted = nowMs - _held?.SinceMs >= HoldMsMax && nowMs - _outOfTouchMs >= HoldMsMax;
         var holds = IsHandingOver(nowMs) || (_held is not null && !isTrusted);
         AcknowledgedEnd = Math.Max(AcknowledgedEnd, holds ? copiedEnd : durableEnd);
     }

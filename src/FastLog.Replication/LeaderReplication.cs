@@ -77,18 +77,6 @@ internal sealed class LeaderReplication : ILogListener
         }
     }
 
-    /// <summary>See <see cref="LeaderLease.HasHeldTooLong"/>.</summary>
-    public bool HasHeldTooLong
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _state.Lease.HasHeldTooLong(_context.NowMs);
-            }
-        }
-    }
-
     /// <summary>See <see cref="LeaderState.ReadyHandoverEpoch"/>.</summary>
     public int ReadyHandoverEpoch => _readyHandoverEpoch;
 
@@ -101,6 +89,20 @@ internal sealed class LeaderReplication : ILogListener
             {
                 return _state.LowWatermark(_partition.LogStartOffset);
             }
+        }
+    }
+
+    /// <summary>See <see cref="LeaderState.MayBeReplaced"/>.</summary>
+    public bool MayBeReplaced(Rivals rivals)
+    {
+        if (rivals == Rivals.None)
+        {
+            return IsFenced;
+        }
+
+        lock (_lock)
+        {
+            return _state.MayBeReplaced(rivals, _context.NowMs);
         }
     }
 
@@ -323,7 +325,7 @@ internal sealed class LeaderReplication : ILogListener
     {
         var nowMs = _context.NowMs;
         (_state.InsyncReplicasMin, _state.Ailments) = (_partition.Settings.InsyncReplicasMin, _context.Ailments);
-        _state.Lease.IsInMinority = _context.IsInMinority;
+        _state.NoteRivals(_context.Rivals);
         if (_isLookPlanned && nowMs - _refreshedMs >= PauseMsMin)
         {
             _state.Lease.NotePause(nowMs);

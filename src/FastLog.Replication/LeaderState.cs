@@ -101,8 +101,21 @@ internal sealed class LeaderState
     public bool HasEnoughInSync => IsEnough(_isr.Committed.Length);
 
     /// <summary>Whether all in-sync followers still fetch from here, so that none of them leads.</summary>
-    public bool IsFollowed(long nowMs) => _isr.Committed.All(id => id == _nodeId
-        || (_followers.TryGetValue(id, out var follower) && nowMs - follower.NextFetchDueMs <= LateFetchMsMax));
+    public bool IsFollowed(long nowMs) => _isr.Committed.All(id => Follows(id, nowMs));
+
+    /// <summary>Whether the controller has refused this epoch, or a rival that can be elected does not fetch.</summary>
+    public bool MayBeReplaced(Rivals rivals, long nowMs) => _isr.IsFenced || _image.Replicas.Any(id =>
+        rivals.Includes(id) && !Follows(id, nowMs) && (_isr.IsInMaximal(id) || _image.Holders.Contains(id)));
+
+    /// <summary>Notes who may be elected without this leader learning it.</summary>
+    public void NoteRivals(Rivals rivals)
+    {
+        Lease.HasRival = false;
+        foreach (var id in _image.Replicas)
+        {
+            Lease.HasRival |= rivals != Rivals.None && id != _nodeId && rivals.Includes(id) && _isr.IsInMaximal(id);
+        }
+    }
 
     /// <summary>Whether a handover has begun, and each replica that may succeed has all that is acknowledged.</summary>
     public bool IsReadyToHandOver(long nowMs) =>
@@ -254,9 +267,11 @@ internal sealed class LeaderState
         var (found, furthest) = (-1, (EndOffset: -1L, CaughtUpMs: long.MinValue));
         foreach (var (id, follower) in _followers)
         {
-            // One outside of the ISR may be behind for good, and so would its readers be.
+            // One outside of the ISR may be behind for good, and so would its readers be. A faulty one may send
+            // them back.
             var state = (EndOffset: follower.DurableEnd, follower.CaughtUpMs);
             if (Array.IndexOf(_isr.Committed, id) >= 0 && _standingOf(id).Rack == rack
+                && Ailments.Find(_image, id) is null
                 && follower.DurableEnd >= offset && follower.LogStartOffset <= offset
                 && state.CompareTo(furthest) > 0)
             {
@@ -301,6 +316,9 @@ internal sealed class LeaderState
         return Math.Min(cleanedOffset, HighWatermark);
     }
 
+    private bool Follows(int id, long nowMs) => id == _nodeId
+        || (_followers.TryGetValue(id, out var follower) && nowMs - follower.NextFetchDueMs <= LateFetchMsMax);
+
     private bool IsEnough(int inSyncCount) => inSyncCount >= (_image.PartitionEpoch < _isr.PartitionEpoch
         // The controller's answer does not tell whether it has named eligible leader replicas.
         ? Math.Min(InsyncReplicasMin, _image.Replicas.Length)
@@ -315,10 +333,10 @@ internal sealed class LeaderState
         }
     }
 
-    // A failover takes an in-sync replica without a fault, but a leader in the minority cannot tell who has one.
+    // A failover takes an in-sync replica without a fault, but a leader with a rival cannot tell who has one.
     // A follower that stays in sync because it may only have paused can lead as soon as it is back.
     private bool MayTakeOver(int id) =>
-        _isr.IsInMaximal(id) && (Lease.IsInMinority || Ailments.Find(_image, id) is null or { IsBrief: true });
+        _isr.IsInMaximal(id) && (Lease.HasRival || Ailments.Find(_image, id) is null or { IsBrief: true });
 
     private bool IsInDoubt(long nowMs)
     {

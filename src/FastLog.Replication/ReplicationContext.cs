@@ -26,7 +26,7 @@ internal sealed class ReplicationContext(
     private readonly long _startTimestamp = time.GetTimestamp();
     private long _uncleanTruncationsCount;
     private volatile Ailments _ailments = Ailments.None;
-    private volatile bool _isInMinority;
+    private volatile Rivals _rivals = Rivals.None;
     private volatile bool _isLeaving;
 
     /// <summary>The controller should hear soon what <see cref="Replicator.AddReports"/> says.</summary>
@@ -63,11 +63,11 @@ internal sealed class ReplicationContext(
         set => _ailments = value;
     }
 
-    /// <summary>Whether the quorum may replace this broker's leaders without its hearing of it.</summary>
-    public bool IsInMinority
+    /// <summary>Who may lead in this broker's place without its hearing of it.</summary>
+    public Rivals Rivals
     {
-        get => _isInMinority;
-        set => _isInMinority = value;
+        get => _rivals;
+        set => _rivals = value;
     }
 
     /// <summary>Whether this broker is about to stop in order.</summary>

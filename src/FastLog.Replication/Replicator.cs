@@ -146,24 +146,35 @@ internal sealed class Replicator : IAsyncDisposable
     /// one caller at a time.</summary>
     /// <param name="ailments">Who is kept out of the in-sync replicas.</param>
     /// <param name="isOutOfDate">Whether this broker ails, and cannot get metadata that others have.</param>
-    /// <param name="isInMinority">Whether a majority of the voters may be alive without its hearing them.</param>
+    /// <param name="rivals">Who may lead in its place.</param>
     /// <param name="cutOffFrom">The brokers that it does not hear, while it hears no node at all.</param>
-    public void StepBack(Ailments ailments, bool isOutOfDate, bool isInMinority, IReadOnlyList<int> cutOffFrom)
+    public void StepBack(Ailments ailments, bool isOutOfDate, Rivals rivals, IReadOnlyList<int> cutOffFrom)
     {
-        (Context.Ailments, Context.IsInMinority) = (ailments, isInMinority);
-        var isUnwell = isInMinority
+        (Context.Ailments, Context.Rivals) = (ailments, rivals);
+        var isUnwell = rivals != Rivals.None
             || cutOffFrom.Count > 0
             || ailments.Lasting.Any(ailment => ailment.NodeId == Context.NodeId);
         foreach (var replica in isUnwell || _wasUnwell ? _replicas.Replicas : [])
         {
             var image = replica.Image;
             var ailment = ailments.Find(image, Context.NodeId);
-            var (leading, isCutOff) = (replica.Leading, image.Isr.Any(cutOffFrom.Contains));
-            leading?.TurnAway(
-                isOutOfDate && ailment is not null && image.Isr.Length > 1 ? TurnedAway.Everybody
-                : isInMinority && (isCutOff || leading.Followers is { HasHeldTooLong: true }) ? TurnedAway.Producers
-                : isCutOff ? TurnedAway.AcksAll
-                : TurnedAway.Nobody);
+            if (replica.Leading is { } leading)
+            {
+                // Without rivals these looks may end, so no doubt must be left over.
+                var mayBeReplaced = rivals != Rivals.None && leading.MayBeReplaced(rivals);
+                var hasLasted = leading.NoteDoubt(mayBeReplaced, Context.NowMs);
+                var isCutOff = image.Isr.Any(cutOffFrom.Contains);
+                leading.TurnAway(
+                    isOutOfDate && ailment is not null && image.Isr.Length > 1 ? TurnedAway.Everybody
+                    : hasLasted || (mayBeReplaced && isCutOff) ? TurnedAway.Producers
+                    : isCutOff ? TurnedAway.AcksAll
+                    : TurnedAway.Nobody);
+            }
+            else if (replica.Following is { } following)
+            {
+                following.Partition.NoteDoubt(following.MayBeLeftBehind(rivals), Context.NowMs);
+            }
+
             if (ailment is { Kind: AilmentKind.SlowDisk, DirectoryId: not null })
             {
                 replica.Following?.Partition.ReleaseFetchers();

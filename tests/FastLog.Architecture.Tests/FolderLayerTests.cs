@@ -26,7 +26,7 @@ public sealed class FolderLayerTests
         ("Repair", "InterruptedTransaction LostMarker MarkerSearch"),
         ("Uploads", "SegmentCopy SegmentRanges"),
         ("Rules", "FetchLane FetchWindow FollowerFetch FollowerProgress FollowerState FollowerStep"),
-        ("Rules", "IsrChange IsrState LeaderLease LeaderState ReplicaRules ReplicaState"),
+        ("Rules", "IsrChange IsrState LeaderLease LeaderState ReplicaRules ReplicaState Rivals"),
         ("Partitions", "BackgroundLoop DamageReport"),
         ("StoreAccess", "Chore ChorePool StoreOwnership StoreProbe StoreTrouble TieringContext"),
         ("Wiring", "BrokerReplication"),

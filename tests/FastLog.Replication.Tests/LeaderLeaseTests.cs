@@ -42,10 +42,10 @@ public sealed class LeaderLeaseTests
     {
         Assert.True(Write(nowMs: 800));
         Assert.False(Write(nowMs: 801));
-        _leader.Lease.IsInMinority = true;
+        _leader.Lease.HasRival = true;
         Assert.False(Write(nowMs: 60_000));
 
-        _leader.Lease.IsInMinority = false;
+        _leader.Lease.HasRival = false;
         Fetch(1, nowMs: 60_100, 2, 3);
         Assert.Equal(1, Acknowledged);
 

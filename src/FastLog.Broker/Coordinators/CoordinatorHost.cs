@@ -10,7 +10,6 @@ using FastLog.Coordination.Transactions;
 using FastLog.Metadata.Images;
 using FastLog.Platform;
 using FastLog.Records;
-using FastLog.Replication.Partitions;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Broker.Coordinators;
@@ -78,7 +77,7 @@ internal sealed class CoordinatorHost : IAsyncDisposable
 
     /// <summary>Whether this broker has given up a coordinator's partition, and cannot learn who leads it.</summary>
     public bool IsReplaced(string topic, int index) =>
-        _node.Replicas.Find(topic, index) is { TurnedAway: TurnedAway.Everybody };
+        _node.Replicas.Find(topic, index) is { IsLeftBehind: true };
 
     /// <summary>A sentence for each partition that a coordinator cannot load.</summary>
     public IEnumerable<string> FindProblems() =>

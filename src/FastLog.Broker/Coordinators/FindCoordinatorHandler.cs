@@ -5,6 +5,7 @@ using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Coordinators;
@@ -13,7 +14,8 @@ namespace FastLog.Broker.Coordinators;
 /// FindCoordinator: the leader of the partition that keeps a group, a transactional id or a share partition. Creates
 /// the coordinator's topic when it is asked for the first time.
 /// </summary>
-internal sealed class FindCoordinatorHandler(IBrokerView broker, TopicCreation topics, CoordinatorHost coordinators)
+internal sealed class FindCoordinatorHandler(
+    IBrokerView broker, TopicCreation topics, CoordinatorHost coordinators, Func<Rivals> rivals)
     : RequestHandler<FindCoordinatorRequest, FindCoordinatorResponse>
 {
     private const sbyte GroupKey = 0;
@@ -80,6 +82,12 @@ internal sealed class FindCoordinatorHandler(IBrokerView broker, TopicCreation t
         {
             context.Connection.CloseWhenAnswered(ReplacedCoordinatorNotice.Reason);
             return Coordinator.None(ErrorCode.CoordinatorNotAvailable);
+        }
+
+        if (partition is { } named && image.FindPartition(topic, named.Partition) is { } known
+            && rivals().MayHaveReplacedNeighbour(known, broker.NodeId))
+        {
+            context.Connection.CloseWhenAnswered(MetadataHandler.OutOfDateReason);
         }
 
         var leader = image.LeaderOf(partition);

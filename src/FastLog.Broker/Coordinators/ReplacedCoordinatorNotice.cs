@@ -5,9 +5,9 @@ using FastLog.Protocol;
 namespace FastLog.Broker.Coordinators;
 
 /// <summary>
-/// Sends away the clients of coordinators that were replaced and cannot learn it, as when the metadata disk hangs. Such
-/// a coordinator keeps its state and its waiting writes, because it would not load them again in the same epoch. A
-/// client that loses its connection looks for the coordinator anew.
+/// Sends away the clients of coordinators that may be replaced and cannot learn it, as in a network partition or when
+/// the metadata disk hangs. Such a coordinator keeps its state and its waiting writes, because it would not load them
+/// again in the same epoch. A client that loses its connection looks for the coordinator anew.
 /// </summary>
 internal static class ReplacedCoordinatorNotice
 {

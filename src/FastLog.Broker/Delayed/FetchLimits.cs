@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Platform;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Delayed;
@@ -14,7 +15,7 @@ namespace FastLog.Broker.Delayed;
 /// <param name="FollowerId">The broker that follows; -1 for a consumer.</param>
 /// <param name="FollowerEpoch">Its broker epoch; -1 when its version carries none.</param>
 /// <param name="RackId">The consumer's rack; null for a version that cannot be sent to another replica.</param>
-/// <param name="MayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
+/// <param name="Rivals">Who may lead in this broker's place without its knowing.</param>
 /// <param name="Access">Knows what the fetcher may read; null when everybody may read everything.</param>
 internal readonly record struct FetchLimits(
     int MinBytes,
@@ -25,7 +26,7 @@ internal readonly record struct FetchLimits(
     int FollowerId = -1,
     long FollowerEpoch = -1,
     string? RackId = null,
-    Func<bool>? MayBeReplaced = null,
+    Func<Rivals>? Rivals = null,
     AccessControl? Access = null)
 {
     /// <summary>A replica copies the log and needs every batch, also those without records.</summary>

@@ -2,6 +2,7 @@ using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Requests;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Delayed;
@@ -50,6 +51,9 @@ internal sealed class FetchOperation(
     // max.wait is the time for new records to come, not for reading those that are there. But a follower has to be
     // back in time to stay in sync.
     private bool WaitsForSlowDisk => _reads.ExpectsFirstRecords && !_limits.IsFollower && !wheel.IsStopping;
+
+    // No record wakes the consumer of a replica that is left behind, so a long wait ends early.
+    private bool MayWaitInVain => !_limits.IsFollower && _limits.Rivals?.Invoke() is { } found && found != Rivals.None;
 
     /// <summary>Begins a new life for one request.</summary>
     public void Begin(in RequestContext context, in FetchContext session, in FetchLimits limits)
@@ -111,7 +115,7 @@ internal sealed class FetchOperation(
     {
         lock (_lock)
         {
-            var goesOn = _phase != Phase.Answered && _waitLeftMs > 0
+            var goesOn = _phase != Phase.Answered && _waitLeftMs > 0 && !MayWaitInVain
                 && !wheel.IsStopping && !_context.Connection.IsClosed;
             if (goesOn)
             {

@@ -260,6 +260,13 @@ internal sealed class FetchReads
             return;
         }
 
+        if (partition.IsLeftBehind && !limits.IsFollower
+            && read.Target.FetchOffset >= partition.EndOffsetFor(limits.Isolation))
+        {
+            SendToLeader(ref read, limits);
+            return;
+        }
+
         if (Diverges(ref read, limits.IsFollower))
         {
             return;
@@ -319,7 +326,7 @@ internal sealed class FetchReads
     // A consumer that sends its follower's epoch knows who leads, and asks there before it resets (KIP-392).
     private static bool MayLackRecordsOfLeader(in PartitionRead read, in FetchLimits limits) =>
         read.Partition is { IsLeading: true } led
-            ? !led.IsFollowed || (led.ReplicasCount > 1 && limits.MayBeReplaced?.Invoke() == true)
+            ? !led.IsFollowed || led.MayLackRecords(limits.Rivals?.Invoke() ?? Rivals.None)
             : read.Target.CurrentLeaderEpoch < 0;
 
     /// <summary>

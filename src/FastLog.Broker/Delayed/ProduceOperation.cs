@@ -203,7 +203,7 @@ internal sealed class ProduceOperation(
     private bool WasHeldInVain(PartitionWait wait) => _acks != AcksAll
         && wait.Entry.ErrorCode == ErrorCode.None
         && LeaderHints.Helps(wait.Error)
-        && wait.Partition.MayBeOutOfDate(wasOutOfTouch: true);
+        && wait.Partition.HasLostFollowers;
 
     // The answer may have waited for seconds with a partition that was then refused. The others were acknowledged by
     // this disk alone, and a leader that nobody follows any more is about to lose them.
@@ -213,7 +213,7 @@ internal sealed class ProduceOperation(
         {
             if (wait.Error == ErrorCode.None
                 && wait.Partition.HighWatermark <= wait.Entry.BaseOffset
-                && wait.Partition.MayBeOutOfDate(wasOutOfTouch: true))
+                && wait.Partition.HasLostFollowers)
             {
                 Fail(wait.Entry, ErrorCode.NotLeaderOrFollower);
             }

@@ -22,12 +22,12 @@ internal static class FetchApis
                 broker.Config.FetchBytesMax,
                 broker.Hints)
             {
-                MayBeReplaced = () => broker.Node.MayBeReplaced,
+                Rivals = () => broker.Node.Rivals,
             }),
         Api.OfBrokers(
             ApiKey.ListOffsets,
             Parts(Topic(Describe, ClusterAction)),
-            broker => new ListOffsetsHandler(broker.Node.Replicas, () => broker.Node.MayBeReplaced)),
+            broker => new ListOffsetsHandler(broker.Node.Replicas, () => broker.Node.Rivals)),
         Api.OfBrokers(
             ApiKey.OffsetForLeaderEpoch,
             Parts(Topic(Describe, ClusterAction)),

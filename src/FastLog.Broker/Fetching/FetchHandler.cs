@@ -48,8 +48,8 @@ internal sealed class FetchHandler : RequestHandler
 
     public override ApiKey ApiKey => ApiKey.Fetch;
 
-    /// <summary>See <see cref="FetchLimits.MayBeReplaced"/>.</summary>
-    public required Func<bool> MayBeReplaced { get; init; }
+    /// <summary>See <see cref="FetchLimits.Rivals"/>.</summary>
+    public required Func<Rivals> Rivals { get; init; }
 
     /// <summary>Fetches that are worked on or wait for records.</summary>
     public int InFlightCount => _operations.RentedCount;
@@ -93,7 +93,7 @@ internal sealed class FetchHandler : RequestHandler
             FollowerId: isFollower ? replicaId : ConsumerReplicaId,
             FollowerEpoch: hasState ? request.ReplicaState.ReplicaEpoch : -1,
             RackId: context.Version >= RackVersionMin && !isFollower ? request.RackId : null,
-            MayBeReplaced: MayBeReplaced,
+            Rivals: Rivals,
             Access: context.Access);
 
         var operation = _operations.Rent();

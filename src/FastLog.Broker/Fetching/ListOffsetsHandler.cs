@@ -2,6 +2,7 @@ using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Authorization;
 
@@ -11,7 +12,7 @@ namespace FastLog.Broker.Fetching;
 /// ListOffsets: earliest, latest, the record with the highest timestamp, or the first record at or after a time.
 /// Offsets at or past the high watermark (or the last stable offset, read_committed) are not shown.
 /// </summary>
-internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<bool> mayBeReplaced)
+internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<Rivals> rivals)
     : RequestHandler<ListOffsetsRequest, ListOffsetsResponse>
 {
     private const sbyte ReadCommitted = 1;
@@ -95,7 +96,7 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<bool> ma
         }
 
         var isStart = asked.Timestamp is OffsetQueries.Earliest or OffsetQueries.EarliestLocal;
-        if (request.ReplicaId < 0 && !isStart && partition.MayBeOutOfDate(mayBeReplaced()))
+        if (request.ReplicaId < 0 && !isStart && partition.MayBeReplaced(rivals()))
         {
             return ErrorCode.NotLeaderOrFollower;
         }

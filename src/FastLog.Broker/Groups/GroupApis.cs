@@ -14,7 +14,8 @@ internal static class GroupApis
         Api.OfBrokers(
             ApiKey.FindCoordinator,
             Parts(Group(Describe), TransactionalId(Describe), OnCluster(ClusterAction)),
-            broker => new FindCoordinatorHandler(broker.View, broker.Topics, broker.Coordinators)),
+            broker => new FindCoordinatorHandler(
+                broker.View, broker.Topics, broker.Coordinators, () => broker.Node.Rivals)),
         Api.OfBrokers(ApiKey.JoinGroup, Parts(Group(Read)), broker => new JoinGroupHandler(broker.Coordinators.Groups)),
         Api.OfBrokers(ApiKey.SyncGroup, Parts(Group(Read)), broker => new SyncGroupHandler(broker.Coordinators.Groups)),
         Api.OfBrokers(ApiKey.Heartbeat, Parts(Group(Read)), broker => new HeartbeatHandler(broker.Coordinators.Groups)),
@@ -34,7 +35,7 @@ internal static class GroupApis
             ApiKey.OffsetFetch,
             Parts(Group(Describe), Topic(Describe)),
             broker => new OffsetFetchHandler(
-                broker.Coordinators.Groups, () => broker.View.Image, () => broker.Node.MayBeReplaced)),
+                broker.Coordinators.Groups, () => broker.View.Image, () => broker.Node.Rivals)),
         Api.OfBrokers(
             ApiKey.OffsetDelete,
             Parts(Group(Delete), Topic(Read)),

@@ -5,12 +5,13 @@ using FastLog.Metadata.Images;
 using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Groups;
 
 /// <summary>OffsetFetch: committed offsets, of one group up to version 7 and of many from version 8 (KIP-709).</summary>
-internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image, Func<bool> mayBeReplaced)
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image, Func<Rivals> rivals)
     : RequestHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
     private const short FirstVersionOfManyGroups = 8;
@@ -107,7 +108,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         OffsetFetchRequest.OffsetFetchRequestGroup group, bool mustBeStable)
     {
         if (groups.Shards.FindRunner(group.GroupId)?.Log is PartitionCoordinatorLog log
-            && log.Partition.MayBeOutOfDate(mayBeReplaced()))
+            && log.Partition.MayBeReplaced(rivals()))
         {
             return new() { GroupId = group.GroupId, ErrorCode = ErrorCode.NotCoordinator };
         }

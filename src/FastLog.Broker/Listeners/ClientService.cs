@@ -108,7 +108,7 @@ internal sealed class ClientService : NodeService, IAsyncDisposable
             quotas);
         Listener = new RequestListener(
             config.Listeners, channels, dispatcher, config, blocks, time, loggers.CreateLogger<SocketListener>());
-        node.WhileOutOfDate(() => ReplacedCoordinatorNotice.Tell(Coordinators, Listener.Sockets.Connections));
+        node.WhileRivalled(() => ReplacedCoordinatorNotice.Tell(Coordinators, Listener.Sockets.Connections));
         var notice = new SilentLeaderNotice(node.NodeId, () => node.Ailments, () => Listener.Sockets.Connections, time);
         node.Metadata.Published += delta => _ = notice.FollowAsync(delta);
         Listener.Sockets.FindConnectionLimits = () => LimitsFrom(node.Config);

@@ -1,6 +1,7 @@
 using FastLog.Broker.Delayed;
 using FastLog.Protocol;
 using FastLog.Records;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 
 namespace FastLog.Broker.Producers;
@@ -10,8 +11,8 @@ namespace FastLog.Broker.Producers;
 /// refused (<see cref="RefusedBatches"/>), or one that went to another leader.
 /// </summary>
 /// <param name="clock">Tells the time.</param>
-/// <param name="mayBeReplaced">Whether others may lead in this broker's place without its knowing.</param>
-internal sealed class BatchOrder(TimerWheel clock, Func<bool> mayBeReplaced)
+/// <param name="rivals">Who may lead in this broker's place without its knowing.</param>
+internal sealed class BatchOrder(TimerWheel clock, Func<Rivals> rivals)
 {
     /// <summary>What a producer is told of a batch that is kept back.</summary>
     public const string Message = "An earlier batch of the producer is not stored yet: send both again, in order.";
@@ -24,7 +25,9 @@ internal sealed class BatchOrder(TimerWheel clock, Func<bool> mayBeReplaced)
             return ErrorCode.None;
         }
 
-        if (partition.ReplicasCount > 1 && mayBeReplaced() && partition.LacksBatchBefore(batch.Header))
+        if (partition.ReplicasCount > 1
+            && partition.MayLackRecords(rivals())
+            && partition.LacksBatchBefore(batch.Header))
         {
             // A new leader may have the batch before, and OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal to librdkafka.
             Note(batch, ErrorCode.NotLeaderOrFollower);

@@ -9,6 +9,7 @@ using FastLog.Network;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using Entry = FastLog.Protocol.Messages.ProduceResponse.PartitionProduceResponse;
 
@@ -20,7 +21,7 @@ namespace FastLog.Broker.Producers;
 /// transaction waits for its coordinator, and what is behind it on the connection for the batch.
 /// </summary>
 internal sealed partial class ProduceHandler(
-    ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<bool> mayBeReplaced)
+    ReplicaRegistry replicas, TimerWheel wheel, LeaderHints hints, ProduceGate? gate, Func<Rivals> rivals)
     : RequestHandler
 {
     /// <summary>From here on a request has the ids of topics. It gets their names here, and an empty one for an id that
@@ -35,9 +36,9 @@ internal sealed partial class ProduceHandler(
         new(pool => new ProduceOperation(pool, wheel, hints));
 
     private readonly OperationPool<ProduceAppends> _produces =
-        new(pool => new ProduceAppends(pool, wheel, new BatchOrder(wheel, mayBeReplaced)));
+        new(pool => new ProduceAppends(pool, wheel, new BatchOrder(wheel, rivals)));
 
-    private readonly BatchOrder _order = new(wheel, mayBeReplaced);
+    private readonly BatchOrder _order = new(wheel, rivals);
 
     public override ApiKey ApiKey => ApiKey.Produce;
 

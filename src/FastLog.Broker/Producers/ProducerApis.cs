@@ -19,7 +19,7 @@ internal static class ProducerApis
                 broker.Wheel,
                 broker.Hints,
                 new ProduceGate(broker.Node, broker.Coordinators.Transactions.Partitions),
-                () => broker.Node.MayBeReplaced)
+                () => broker.Node.Rivals)
             {
                 Registry = broker.Registry,
                 HasSeveralDisks = broker.Node.Config.LogDirs.Count > 1,

@@ -5,6 +5,7 @@ using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Security.Authorization;
 using FastLog.Storage;
@@ -12,7 +13,7 @@ using FastLog.Storage;
 namespace FastLog.Broker.Shares;
 
 /// <summary>DescribeShareGroupOffsets: where share groups are in their partitions, and how much is left.</summary>
-internal sealed class DescribeShareGroupOffsetsHandler(ShareService shares)
+internal sealed class DescribeShareGroupOffsetsHandler(ShareService shares, Func<Rivals> rivals)
     : RequestHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
 {
     private const int LeaderTimeoutMs = 5_000;
@@ -27,6 +28,7 @@ internal sealed class DescribeShareGroupOffsetsHandler(ShareService shares)
             entry.GroupId = asked.GroupId;
             var known = context.Check(AclResourceType.Group, asked.GroupId) is not ErrorCode.None and var refusal
                 ? new ShareTopicsAnswer { Error = refusal }
+                : MayBeReplaced(asked.GroupId) ? new ShareTopicsAnswer { Error = ErrorCode.NotCoordinator }
                 : await shares.Groups.TopicsOfAsync(asked.GroupId).ConfigureAwait(false);
             // As with OffsetFetch, a group that does not exist is one without offsets.
             if (known.Error is ErrorCode.None or ErrorCode.GroupIdNotFound)
@@ -41,6 +43,11 @@ internal sealed class DescribeShareGroupOffsetsHandler(ShareService shares)
 
         return response;
     }
+
+    private bool MayBeReplaced(string groupId) =>
+        shares.Context.Node.Image.PartitionOf(InternalTopics.ConsumerOffsets, groupId) is { } kept
+        && shares.Context.Node.Replicas.Find(InternalTopics.ConsumerOffsets, kept.Partition) is { } led
+        && led.MayBeReplaced(rivals());
 
     private IEnumerable<Task> Describe(
         RequestContext context,

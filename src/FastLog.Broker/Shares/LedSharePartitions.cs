@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Coordinators;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Topics;
 using FastLog.Coordination.Share;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
@@ -30,10 +31,16 @@ internal sealed class LedSharePartitions(CoordinatorContext context, ShareStateS
         }
 
         var refusal = request.Check(AclResourceType.Topic, topic.Name);
+        var led = node.Replicas.Find(key.TopicId, key.Partition);
+        if (refusal == ErrorCode.None && led is { IsLeftBehind: true })
+        {
+            LeaderHints.CloseIfTurnedAway(led, request);
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
         return refusal != ErrorCode.None ? refusal
             : context.Stopping.IsCancellationRequested ? ErrorCode.NotLeaderOrFollower
-            : node.Replicas.Find(key.TopicId, key.Partition)?.Failure
-                ?? node.Replicas.WhyMissing(key.TopicId, key.Partition);
+            : led?.Failure ?? node.Replicas.WhyMissing(key.TopicId, key.Partition);
     }
 
     /// <summary>The share partition; null when it is not led here, or no share group has any state.</summary>

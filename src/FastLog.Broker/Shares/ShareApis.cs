@@ -31,7 +31,7 @@ internal static class ShareApis
         Api.OfBrokers(
             ApiKey.DescribeShareGroupOffsets,
             Parts(Group(Describe), Topic(Describe)),
-            broker => new DescribeShareGroupOffsetsHandler(broker.Coordinators.Shares)),
+            broker => new DescribeShareGroupOffsetsHandler(broker.Coordinators.Shares, () => broker.Node.Rivals)),
         Api.OfBrokers(
             ApiKey.AlterShareGroupOffsets,
             Parts(Group(Read), Topic(Read)),

@@ -4,6 +4,7 @@ using FastLog.Metadata.Control;
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Security.Authorization;
 
 namespace FastLog.Broker.Topics;
@@ -26,6 +27,9 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
 
     /// <summary>Whether this broker is faulty and lacks metadata that others have.</summary>
     public Func<bool> IsOutOfDate { get; init; } = () => false;
+
+    /// <summary>Who may have been elected without this broker's knowing.</summary>
+    public Func<Rivals> FindRivals { get; init; } = () => Rivals.None;
 
     internal override async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request)
     {
@@ -72,6 +76,10 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
             // A client would ask for a new topic on this connection for as long as the fault lasts.
             // It gets no answer, because admin clients take a topic's error as final.
             context.Connection.Close(OutOfDateReason);
+        }
+        else if (!WantsAll(request, context.Version) && NamesReplacedLeader(response, image, FindRivals()))
+        {
+            context.Connection.CloseWhenAnswered(OutOfDateReason);
         }
 
         AddOperations(response, request, context);
@@ -120,6 +128,11 @@ internal sealed class MetadataHandler(IBrokerView broker, TopicCreation topics)
     /// <summary>Null asks for all; version 0 has no null and asks for all with an empty list.</summary>
     private static bool WantsAll(MetadataRequest request, short version) =>
         request.Topics is null || (version == 0 && request.Topics.Count == 0);
+
+    private bool NamesReplacedLeader(MetadataResponse response, MetadataImage image, Rivals rivals) =>
+        rivals != Rivals.None && response.Topics
+            .SelectMany(topic => image.FindTopic(topic.TopicId)?.Partitions.ToArray() ?? [])
+            .Any(partition => rivals.MayHaveReplacedNeighbour(partition, broker.NodeId));
 
     private bool IsAwaited(MetadataResponse.MetadataResponseTopic topic) =>
         topic.ErrorCode.IsRetriable() || (topic.Name is { } name && topics.IsMaking(name));

@@ -14,7 +14,11 @@ internal static class TopicApis
         Api.OfBrokers(
             ApiKey.Metadata,
             Parts(Topic(Describe)),
-            broker => new MetadataHandler(broker.View, broker.Topics) { IsOutOfDate = () => broker.Node.IsOutOfDate }),
+            broker => new MetadataHandler(broker.View, broker.Topics)
+            {
+                IsOutOfDate = () => broker.Node.IsOutOfDate,
+                FindRivals = () => broker.Node.Rivals,
+            }),
         Api.OfBrokers(
             ApiKey.DescribeTopicPartitions,
             Parts(Topic(Describe)),

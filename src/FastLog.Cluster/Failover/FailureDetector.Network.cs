@@ -91,10 +91,6 @@ internal sealed partial class FailureDetector
         ? [.. Others.Where(peer => !peer.IsRefusing).Select(peer => peer.Id)]
         : [];
 
-    private bool IsInMinority() =>
-        2 * Others.Count(peer => peer.Member.IsVoter && !peer.IsRefusing && peer.SilentMs >= PatienceMs)
-        > _members.Count(member => member.IsVoter);
-
     // The fewest brokers without which all others reach each other; nobody if that takes more than half of them.
     private List<Peer> ChooseAmongCuts(int controllerId)
     {

@@ -32,7 +32,6 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
     private Member[] _members = [];
     private Ailments _ailments = Ailments.None;
     private long _nowMs;
-    private (long Offset, long SinceMs) _ahead = (-1, 0);
 
     /// <summary>Whether a peer wants its slow disk compared with this node's.</summary>
     public bool IsAskedToProbe => FreshPulses.Any(pulse => pulse.WantsSyncProbes);
@@ -104,7 +103,7 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
         }
 
         NoteHiccup(peer.SilentMs);
-        (peer.HeardMs, peer.SilentMs, peer.IsRefusing) = (_nowMs, 0, false);
+        (peer.HeardMs, peer.SilentMs, peer.RefusedAtSilentMs) = (_nowMs, 0, null);
         peer.Pulse = pulse.Number > peer.Pulse.Number ? pulse : peer.Pulse;
         if (answeredOn is { } answered && RoutesTo(member).Contains(answered))
         {
@@ -117,7 +116,7 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
     {
         if (_peers.TryGetValue(peerId, out var peer))
         {
-            peer.IsRefusing = true;
+            peer.RefusedAtSilentMs = peer.SilentMs;
         }
     }
 
@@ -141,7 +140,8 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
         JudgeNetwork(controllerId);
         JudgeDisks(passedMs);
         CollectAilments();
-        var isBehind = IsBehind(own.MetadataOffset);
+        var lagMs = MeasureLagMs(own.MetadataOffset);
+        var isOutOfDate = lagMs >= BehindMsMin && _ailments.Lasting.Any(ailment => ailment.NodeId == nodeId);
         return new Verdict(_ailments)
         {
             AbsentVoters = times.HasFetchTimeout ? [] : [.. Others.Where(IsAbsentVoter).Select(peer => peer.Id)],
@@ -149,8 +149,8 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
                 && _peers.TryGetValue(nodeId, out var self) && IsSlowAndSpare(self),
             IsStuck = JudgeOwnWork(own, passedMs, controllerId),
             QuorumGraceMs = times.HasFetchTimeout ? 0 : GraceMs,
-            IsOutOfDate = isBehind && _ailments.Lasting.Any(ailment => ailment.NodeId == nodeId),
-            IsInMinority = IsInMinority(),
+            IsOutOfDate = isOutOfDate,
+            Rivals = FindRivals(lacksMetadata: isOutOfDate || lagMs >= UsualLagMsMax),
             CutOffFrom = FindCutOff(),
         };
     }
@@ -182,15 +182,5 @@ internal sealed partial class FailureDetector(int nodeId, DetectionTimes times)
         {
             _ailments = new Ailments(all);
         }
-    }
-
-    private bool IsBehind(long metadataOffset)
-    {
-        if (metadataOffset >= _ahead.Offset)
-        {
-            _ahead = (Others.Select(peer => peer.Pulse.MetadataOffset).DefaultIfEmpty(-1).Max(), _nowMs);
-        }
-
-        return metadataOffset < _ahead.Offset && _nowMs - _ahead.SinceMs >= BehindMsMin;
     }
 }

@@ -18,6 +18,9 @@ internal enum PulseRoute
 /// <param name="IsVoter">Whether it votes in the metadata quorum.</param>
 internal readonly record struct Member(int Id, bool IsServing, bool IsVoter)
 {
+    /// <summary>False for a node that is only a controller.</summary>
+    public bool IsBroker { get; init; } = true;
+
     /// <summary>All brokers and voters that have registered as sending pulses, by their ids.</summary>
     public static Member[] FindAll(MetadataImage image, IEnumerable<int> voterIds)
     {
@@ -30,7 +33,10 @@ internal readonly record struct Member(int Id, bool IsServing, bool IsVoter)
         return
         [
             .. brokers.Union(voters).Order()
-                .Select(id => new Member(id, image.FindBroker(id) is { IsActive: true }, voters.Contains(id))),
+                .Select(id => new Member(id, image.FindBroker(id) is { IsActive: true }, voters.Contains(id))
+                {
+                    IsBroker = image.FindBroker(id) is not null,
+                }),
         ];
     }
 }

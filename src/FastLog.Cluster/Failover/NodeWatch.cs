@@ -4,6 +4,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
+using FastLog.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace FastLog.Cluster.Failover;
@@ -52,16 +53,18 @@ internal sealed class NodeWatch
         _disks = node.Disks.ToLookup(disk => disk.DirectoryId, disk => (disk, new DiskGauge()));
     }
 
-    /// <summary>Raised on the pool after each tick that finds <see cref="Verdict.IsOutOfDate"/>.</summary>
-    public event Action? FoundOutOfDate;
+    /// <summary>Raised on the pool after each tick that finds any <see cref="Verdict.Rivals"/>.</summary>
+    public event Action? FoundRivals;
 
     /// <summary>What this node makes of the cluster now.</summary>
     public Verdict Verdict => _verdict;
 
-    /// <summary>Whether others may lead in this node's place without its knowing: it is cut off or stands still, or has
-    /// just come back from that. Requests may come before the first tick after a pause.</summary>
-    public bool MayBeReplaced =>
-        NowMs is var nowMs && (nowMs >= Volatile.Read(ref _awayFromMs) || nowMs < Volatile.Read(ref _caughtUpAtMs));
+    /// <summary>Who may lead in this node's place without its knowing. Unlike the verdict, this covers the return from
+    /// a pause, when requests may come before the first tick.</summary>
+    public Rivals Rivals =>
+        NowMs is var nowMs && (nowMs >= Volatile.Read(ref _awayFromMs) || nowMs < Volatile.Read(ref _caughtUpAtMs))
+            ? Rivals.Unknown
+            : _verdict.Rivals;
 
     /// <summary>The queues that do not move on those peers that are no brokers.</summary>
     public IReadOnlyList<Stall> ControllerStalls
@@ -94,13 +97,14 @@ internal sealed class NodeWatch
             var pulse = NewPulse(nowMs);
 
             // The ticks begin when the node learns of a peer. The wait for that is no pause of its process.
-            _verdict = _detector.Judge(pulse, nowMs - (_tickedMs ?? nowMs), _node.ControllerId);
+            var verdict = _detector.Judge(pulse, nowMs - (_tickedMs ?? nowMs), _node.ControllerId);
             _tickedMs = nowMs;
-            if (nowMs >= _awayFromMs || _verdict.IsOutOfDate || _verdict.CutOffFrom.Count > 0)
+            if (nowMs >= _awayFromMs || (_verdict.Rivals != Rivals.None && verdict.Rivals != _verdict.Rivals))
             {
                 Volatile.Write(ref _caughtUpAtMs, nowMs + CatchUpMs);
             }
 
+            _verdict = verdict;
             Volatile.Write(ref _awayFromMs, nowMs + AwayMsMin);
             if (_ticksCount % (FailureDetector.PulseMs / FailureDetector.TickMs) == 0)
             {
@@ -263,9 +267,9 @@ internal sealed class NodeWatch
         try
         {
             var applied = _remedies.ApplyAsync(NowMs);
-            if (_verdict.IsOutOfDate)
+            if (_verdict.Rivals != Rivals.None)
             {
-                FoundOutOfDate?.Invoke();
+                FoundRivals?.Invoke();
             }
 
             return applied;

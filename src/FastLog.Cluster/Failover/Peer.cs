@@ -28,7 +28,10 @@ internal sealed class Peer(Member member, NodePulse first)
     public Dictionary<PulseRoute, long> UnansweredMs { get; } = [];
 
     /// <summary>Whether its host said, since the last pulse, that nobody listens on its port.</summary>
-    public bool IsRefusing { get; set; }
+    public bool IsRefusing => RefusedAtSilentMs is not null;
+
+    /// <summary>What <see cref="SilentMs"/> was when its host last said so.</summary>
+    public long? RefusedAtSilentMs { get; set; }
 
     /// <summary>The longest sync of its disks lately.</summary>
     public Peak SyncPeakMs { get; } = new(SyncPeakKeptMs);

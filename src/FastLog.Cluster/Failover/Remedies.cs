@@ -35,7 +35,7 @@ internal sealed class Remedies(IWatchedNode node, Func<Verdict> verdict, ILogger
             node.Resign();
         }
 
-        node.Replicator?.StepBack(found.Ailments, found.IsOutOfDate, found.IsInMinority, found.CutOffFrom);
+        node.Replicator?.StepBack(found.Ailments, found.IsOutOfDate, found.Rivals, found.CutOffFrom);
         node.Controller?.NoteAilments(found.Ailments);
         RemindOfOwn(found.Ailments, nowMs);
         TellCluster(found.Ailments);

@@ -1,4 +1,5 @@
 using FastLog.Metadata.Control;
+using FastLog.Replication;
 
 namespace FastLog.Cluster.Failover;
 
@@ -23,8 +24,8 @@ internal sealed record Verdict(Ailments Ailments)
     /// <summary>Whether this node ails and gets no metadata that others have: they may lead in its place.</summary>
     public bool IsOutOfDate { get; init; }
 
-    /// <summary>Whether a majority of the voters may be alive without this node hearing them.</summary>
-    public bool IsInMinority { get; init; }
+    /// <summary>Whom a majority of the voters could have elected without this node learning it.</summary>
+    public Rivals Rivals { get; init; } = Rivals.None;
 
     /// <summary>When this node hears nobody at all: the peers that may be alive and go on without it.</summary>
     public IReadOnlyList<int> CutOffFrom { get; init; } = [];

@@ -97,13 +97,16 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
         Progress.Surveys.First(survey => survey.Directory == directory);
 
     /// <summary>Whether this node was out of touch lately, so that others may lead in its place.</summary>
-    public bool MayBeReplaced => _watched?.Watch.MayBeReplaced ?? false;
+    public bool MayBeReplaced => Rivals != Rivals.None;
+
+    /// <inheritdoc cref="NodeWatch.Rivals"/>
+    internal Rivals Rivals => _watched?.Watch.Rivals ?? Rivals.None;
 
     /// <inheritdoc cref="Verdict.IsOutOfDate"/>
     internal bool IsOutOfDate => _watched?.Watch.Verdict.IsOutOfDate ?? false;
 
-    /// <summary>Has something done several times a second for as long as <see cref="IsOutOfDate"/> holds.</summary>
-    internal void WhileOutOfDate(Action remedy) => _watched?.Watch.FoundOutOfDate += remedy;
+    /// <summary>Has something done several times a second for as long as this node has rivals.</summary>
+    internal void WhileRivalled(Action remedy) => _watched?.Watch.FoundRivals += remedy;
 
     /// <summary>An operator gives up lost offsets of a partition that this broker leads.</summary>
     /// <returns>None, or why they are not given up.</returns>

@@ -14,14 +14,19 @@ public enum TurnedAway
     /// <summary>Producers and consumers: the leader ails, and others have metadata that it cannot get.</summary>
     Everybody,
 
-    /// <summary>All producers: the leader is cut off from its followers and from a majority of the voters.</summary>
+    /// <summary>All producers: a majority of the voters may have replaced the leader.</summary>
     Producers,
 }
 
-/// <content>A leader that may have been replaced, and cannot learn it.</content>
+/// <content>A replica that the cluster may have left behind, and that cannot learn it.</content>
 public sealed partial class Partition
 {
+    // A refused offset costs a retry, but sending clients away costs their connections. Overload causes brief doubts.
+    private const int DoubtMsMax = 3_000;
+
     private volatile TurnedAway _turnedAway;
+    private volatile bool _isLeftBehind;
+    private long? _doubtedSinceMs;
 
     /// <summary>Who is answered with NOT_LEADER_OR_FOLLOWER for now, so that he looks for another leader.</summary>
     public TurnedAway TurnedAway => _turnedAway;
@@ -38,11 +43,28 @@ public sealed partial class Partition
     /// <summary>Whether all in-sync followers of this leader still fetch from it.</summary>
     public bool IsFollowed => Followers?.IsFollowed ?? true;
 
-    /// <summary>Whether another broker may have committed records that this leader knows nothing of. Its end offset
-    /// and the offsets of its groups would then be those of the past.</summary>
-    /// <param name="wasOutOfTouch">Whether this node was lately cut off or paused.</param>
-    internal bool MayBeOutOfDate(bool wasOutOfTouch) =>
-        Followers is { IsFenced: true } || ((wasOutOfTouch || _turnedAway != TurnedAway.Nobody) && !IsFollowed);
+    /// <summary>Whether the partition seems to go on without this replica, so that nobody should wait here for new
+    /// records. Those that it has are still served.</summary>
+    internal bool IsLeftBehind => _isLeftBehind || _turnedAway == TurnedAway.Everybody;
+
+    /// <summary>Whether this leader's followers may never get what only it has.</summary>
+    internal bool HasLostFollowers => Followers is { IsFenced: true } or { IsFollowed: false };
+
+    /// <summary>Whether a majority could have replaced this leader. Its end offset and the offsets of its groups would
+    /// then be those of the past.</summary>
+    internal bool MayBeReplaced(Rivals rivals) => Followers?.MayBeReplaced(rivals) ?? false;
+
+    /// <summary>The same for errors that clients cannot recover from: fetches that may be old prove nothing.</summary>
+    internal bool MayLackRecords(Rivals rivals) =>
+        ReplicasCount > 1 && (rivals == Rivals.Unknown || MayBeReplaced(rivals));
+
+    /// <summary>Notes whether the partition may go on without this replica now. One caller at a time.</summary>
+    /// <returns>Whether that has lasted long enough to send clients away.</returns>
+    internal bool NoteDoubt(bool mayBeLeftBehind, long nowMs)
+    {
+        _doubtedSinceMs = mayBeLeftBehind ? _doubtedSinceMs ?? nowMs : null;
+        return _isLeftBehind = nowMs - _doubtedSinceMs >= DoubtMsMax;
+    }
 
     /// <summary>Sends clients away from now on, those who wait too; or serves them again. Coordinators wait on: they
     /// would not load their state again in the same epoch.</summary>

@@ -6,6 +6,7 @@ using FastLog.Metadata.Images;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Records;
+using FastLog.Replication;
 using FastLog.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -35,7 +36,7 @@ public sealed class RetriableErrorsTests
     {
         using var groups = CoordinatorOn(new UnderReplicatedLog(endOffset: 0, Task.CompletedTask));
         await using var host = new HandlerHost(
-            new OffsetFetchHandler(groups, () => Metadata.Images.MetadataImage.Empty(""), () => false));
+            new OffsetFetchHandler(groups, () => Metadata.Images.MetadataImage.Empty(""), () => Rivals.None));
         using var client = host.Connect();
         var ofOne = new OffsetFetchRequest { GroupId = "g" };
         var topic = ofOne.EnsureTopics().Add();

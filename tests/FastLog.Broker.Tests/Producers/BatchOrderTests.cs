@@ -2,6 +2,7 @@ using FastLog.Broker.Tests.Harness;
 using FastLog.Broker.Tests.Replication;
 using FastLog.Configs;
 using FastLog.Protocol;
+using FastLog.Replication;
 
 namespace FastLog.Broker.Tests.Producers;
 
@@ -137,12 +138,12 @@ public sealed class BatchOrderTests : IAsyncLifetime
         _controller.Create("t", [1, 2]);
         AssertStored(_first, 0);
 
-        _brokers[0].MayBeReplaced = true;
+        _brokers[0].Rivals = Rivals.Unknown;
         Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_first, 5));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, Send(_first, 5));
         AssertStored(_first, 1);
 
-        _brokers[0].MayBeReplaced = false;
+        _brokers[0].Rivals = Rivals.None;
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(_first, 5));
     }
 
@@ -152,7 +153,7 @@ public sealed class BatchOrderTests : IAsyncLifetime
         _controller.Create("t", [1]);
         AssertStored(_first, 0);
 
-        _brokers[0].MayBeReplaced = true;
+        _brokers[0].Rivals = Rivals.Unknown;
 
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(_first, 5));
     }

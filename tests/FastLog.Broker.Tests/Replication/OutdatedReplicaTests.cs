@@ -2,6 +2,7 @@ using FastLog.Broker.Tests.Harness;
 using FastLog.Configs;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
+using FastLog.Replication;
 
 namespace FastLog.Broker.Tests.Replication;
 
@@ -39,7 +40,7 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
     [Fact]
     public void A_leader_that_was_away_sends_it_to_look_for_the_leader_and_serves_other_offsets()
     {
-        _brokers[0].MayBeReplaced = true;
+        _brokers[0].Rivals = Rivals.Unknown;
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, Fetch(brokerId: 1, BeyondEnd));
         Assert.Equal(ErrorCode.None, Fetch(brokerId: 1, offset: 0));
@@ -85,7 +86,7 @@ public sealed class OutdatedReplicaTests : IAsyncLifetime
         await UntilToldAsync(brokerId: 1, ErrorCode.NotLeaderOrFollower);
         Assert.Equal(ErrorCode.None, ListOffset(Latest));
 
-        _brokers[0].MayBeReplaced = true;
+        _brokers[0].Rivals = Rivals.Unknown;
 
         Assert.Equal((ErrorCode.None, ErrorCode.NotLeaderOrFollower), (ListOffset(Earliest), ListOffset(Latest)));
     }

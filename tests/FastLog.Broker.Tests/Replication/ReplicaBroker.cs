@@ -1,6 +1,6 @@
 using FastLog.Broker.Delayed;
-using FastLog.Broker.Fetching;
 using FastLog.Broker.FetchSessions;
+using FastLog.Broker.Fetching;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Tests.Forwarding;
@@ -66,7 +66,7 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
 
     public int NodeId { get; }
 
-    public bool MayBeReplaced { get; set; }
+    public Rivals Rivals { get; set; } = Rivals.None;
 
     public LogDirectory Directory { get; }
 
@@ -110,12 +110,12 @@ internal sealed class ReplicaBroker : IBrokerView, IAsyncDisposable
         List<RequestHandler> handlers =
         [
             versions,
-            new ProduceHandler(Replicas, _wheel, hints, gate: null, () => MayBeReplaced),
+            new ProduceHandler(Replicas, _wheel, hints, gate: null, () => Rivals),
             new FetchHandler(Replicas, _wheel, new FetchSessionCache(100, time), 1 << 26, hints)
             {
-                MayBeReplaced = () => MayBeReplaced,
+                Rivals = () => Rivals,
             },
-            new ListOffsetsHandler(Replicas, () => MayBeReplaced),
+            new ListOffsetsHandler(Replicas, () => Rivals),
             new OffsetForLeaderEpochHandler(Replicas),
             new DeleteRecordsHandler(Replicas, _wheel),
         ];

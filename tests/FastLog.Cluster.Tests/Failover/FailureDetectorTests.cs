@@ -52,15 +52,36 @@ public sealed class FailureDetectorTests
     {
         At(2).IsPaused = true;
         Run(2_000);
-        Assert.False(At(1).Verdict.IsInMinority);
+        Assert.False(At(1).Verdict.Rivals.Includes(2));
         At(3).IsPaused = true;
         Run(2_000);
-        Assert.True(At(1).Verdict.IsInMinority);
+        Assert.True(At(1).Verdict.Rivals.Includes(2));
 
         At(1).Detector.OnRefused(3);
         Run(FailureDetector.TickMs);
 
-        Assert.False(At(1).Verdict.IsInMinority);
+        Assert.False(At(1).Verdict.Rivals.Includes(2));
+    }
+
+    [Fact]
+    public void A_voter_whose_port_no_longer_refuses_may_run_again()
+    {
+        At(2).IsPaused = At(3).IsPaused = true;
+        At(1).Detector.OnRefused(3);
+
+        Assert.Equal(4_000, RunUntil(() => At(1).Verdict.Rivals.Includes(3)));
+    }
+
+    [Fact]
+    public void Anyone_is_a_rival_while_a_live_peer_has_long_had_newer_metadata()
+    {
+        At(2).MetadataOffset = 7;
+        Assert.InRange(RunUntil(() => At(1).Verdict.Rivals.IsAnyone), 1_000, 1_300);
+
+        At(2).IsPaused = true;
+        Run(2_000);
+
+        Assert.False(At(1).Verdict.Rivals.IsAnyone);
     }
 
     [Fact]

@@ -28,14 +28,14 @@ public sealed class NodeWatchTests
         var clock = new ManualClock();
         var watch = new NodeWatch(new Node(), new DetectionTimes(), clock, NullLogger.Instance, new InlineWork());
         clock.Advance(5_000);
-        Assert.False(watch.MayBeReplaced);
+        Assert.Same(Rivals.None, watch.Rivals);
         watch.Tick();
         clock.Advance(900);
-        Assert.False(watch.MayBeReplaced);
+        Assert.Same(Rivals.None, watch.Rivals);
 
         clock.Advance(100);
         var backMs = clock.NowMs;
-        while (watch.MayBeReplaced && clock.NowMs - backMs < 10_000)
+        while (watch.Rivals == Rivals.Unknown && clock.NowMs - backMs < 10_000)
         {
             watch.Tick();
             clock.Advance(FailureDetector.TickMs);
@@ -102,7 +102,7 @@ public sealed class NodeWatchTests
             watch.Tick();
         }
 
-        Assert.True(watch.MayBeReplaced);
+        Assert.True(watch.Rivals.Includes(2));
         return clock.NowMs - heardMs;
     }
 

@@ -1,12 +1,15 @@
 using FastLog.Metadata.Images;
 using FastLog.Protocol;
+using FastLog.Protocol.Messages;
+using FastLog.Replication;
 using FastLog.Replication.Partitions;
 using FastLog.Simulation.Brokers;
 
 namespace FastLog.Simulation.Scenarios;
 
 /// <summary>Broker 1 is replaced as leader and as coordinator, and gets no metadata that says so. It must refuse to
-/// give offsets, because a mirror or a consumer would take the past for the present.</summary>
+/// give offsets, because a mirror or a consumer would take the past for the present. Where nobody can have replaced it,
+/// it must serve on.</summary>
 public sealed class ReplacedLeaderTests
 {
     private static readonly BrokerPlan Plan = Plans.Brokers(3) with { HasGroup = true };
@@ -52,16 +55,128 @@ public sealed class ReplacedLeaderTests
         s.Hang(1, 4_000);
         GoOnWithBrokerTwo(s);
 
-        // It hears all nodes again. A write makes it ask for a smaller ISR, and the answer is its only hint.
+        // A write makes it ask for a smaller ISR. The answer is enough, even where no heartbeats show a rival.
         var led = LedByBrokerOne(s).First();
-        s.Await(() => !s.Node(1).Node!.MayBeReplaced);
         s.Expect(s.TryWrite(1) != ErrorCode.None);
-        s.Expect(led is { IsLeading: true, Followers.IsFenced: true, TurnedAway: TurnedAway.Nobody });
-        s.Expect(!s.Node(1).Node!.MayBeReplaced);
+        s.Expect(led is { IsLeading: true, Followers.IsFenced: true } && led.MayBeReplaced(Rivals.None));
+        s.Wait(100);
 
         s.Expect(s.AskEndOffset(1).Error == ErrorCode.NotLeaderOrFollower);
         fetches.Heal();
         s.ExpectRecovery();
+    });
+
+    [Fact]
+    public void An_idle_leader_that_hears_all_nodes_but_gets_no_metadata_gives_up() => Scenario.Run(Plan, s =>
+    {
+        var fetches = new FetchFilter(s);
+        StartAtOffsetOne(s);
+
+        fetches.Drop(from: 1, to: 101);
+        s.Hang(1, 4_000);
+        GoOnWithBrokerTwo(s);
+        s.Wait(15_000);
+
+        ExpectRefusals(s);
+        s.Expect(s.TryFetch(1, offset: 1).Error == ErrorCode.NotLeaderOrFollower);
+        s.Wait(100);
+        s.Expect(s.TryWrite(1, acks: 1) == ErrorCode.NotLeaderOrFollower);
+        fetches.Heal();
+        s.ExpectRecovery();
+    });
+
+    [Fact]
+    public void Two_brokers_that_are_cut_off_together_send_their_consumers_away() => Scenario.Run(Plan, s =>
+    {
+        StartAtOffsetOne(s);
+        s.Wait(1_000);
+
+        s.Separate(1, from: [2, 101]);
+        s.Separate(3, from: [2, 101]);
+        var separatedMs = s.World.NowMs;
+
+        s.Expect(s.TryFetch(1, offset: 1, waitMs: 20_000).Error == ErrorCode.NotLeaderOrFollower);
+        s.Expect(s.TryFetch(3, offset: 1, rack: "a") == (ErrorCode.None, 1));
+        s.Expect(s.World.NowMs - separatedMs < 6_000);
+        s.Wait(100);
+        ExpectRefusals(s);
+        s.Expect(s.TryFetch(1, offset: 0).Error == ErrorCode.None);
+
+        // Broker 3 still names broker 1 as the leader, so the client must not keep asking there.
+        s.Wait(3_000);
+        s.Ask(3, new MetadataRequest { Topics = [new() { Name = BrokerCluster.Topic }] });
+        s.Await(() => s.HasEvent("metadata is out of date"), withinMs: 2_000);
+        s.Heal();
+        s.ExpectRecovery();
+    });
+
+    [Fact]
+    public void The_last_replica_in_sync_may_be_replaced_by_an_eligible_one() =>
+        Scenario.Run(Plans.Brokers(2) with { InsyncReplicasMin = 2 }, s =>
+        {
+            s.StartCluster();
+            s.Write(1);
+            s.Wait(1_000);
+            s.Isolate(2);
+            s.AwaitLeader(1, inSync: [1]);
+            s.Wait(1_000);
+            s.Expect(s.AskEndOffset(1) == (ErrorCode.None, 1));
+
+            s.Isolate(1);
+            s.Wait(2_000);
+
+            s.Expect(s.AskEndOffset(1).Error == ErrorCode.NotLeaderOrFollower);
+        });
+
+    [Theory]
+    [InlineData(new[] { 101 }, new int[0])]
+    [InlineData(new int[0], new[] { 101 })]
+    [InlineData(new[] { 101 }, new[] { 3 })]
+    [InlineData(new[] { 3 }, new[] { 101 })]
+    [InlineData(new[] { 101, 3 }, new int[0])]
+    public void Brokers_that_nobody_can_replace_serve_on(int[] killed, int[] silent) => Scenario.Run(Plan, s =>
+    {
+        StartAtOffsetOne(s);
+        s.Wait(1_000);
+
+        s.CutPower(silent);
+        s.Kill(killed);
+        s.Wait(15_000);
+
+        s.Expect(s.AskEndOffset(1) == (ErrorCode.None, 1) && s.AskGroupOffset(1) == (ErrorCode.None, 1));
+        s.Expect(s.TryFetch(1, offset: 1) == (ErrorCode.None, -1));
+        s.Expect(s.TryFetch(2, offset: 1, rack: "a") == (ErrorCode.None, -1));
+        s.Expect(s.TryWrite(1, acks: 1) == ErrorCode.None);
+    });
+
+    [Fact]
+    public void Brief_pauses_of_the_others_send_no_client_away() => Scenario.Run(Plan, s =>
+    {
+        StartAtOffsetOne(s);
+        s.Wait(1_000);
+
+        s.Hang(101, 3_000);
+        s.Hang(2, 3_000);
+
+        s.ExpectFor(3_000, () => LedByBrokerOne(s).All(led => led.TurnedAway == TurnedAway.Nobody));
+        s.Expect(s.Node(1).Node!.MayBeReplaced);
+    });
+
+    [Fact]
+    public void Replicas_that_only_lack_metadata_serve_on() => Scenario.Run(Plan, s =>
+    {
+        var fetches = new FetchFilter(s);
+        StartAtOffsetOne(s);
+
+        fetches.Drop(from: 1, to: 101);
+        fetches.Drop(from: 2, to: 101);
+        s.Wait(600);
+        s.CreateTopic("news", [3]);
+        s.Wait(6_000);
+
+        s.Expect(s.Node(1).Node!.MayBeReplaced && s.AskEndOffset(1) == (ErrorCode.None, 1));
+        s.Expect(s.TryFetch(1, offset: 1) == (ErrorCode.None, -1));
+        s.Expect(s.TryFetch(2, offset: 1, rack: "a") == (ErrorCode.None, -1));
     });
 
     private static void StartAtOffsetOne(Scenario s)

@@ -28,6 +28,19 @@ internal sealed partial class Scenario
             $"offsets {string.Join(' ', offsets)}, not [{string.Join(' ', served)}] with error {answer.ErrorCode}");
     }
 
+    /// <summary>Fetches as a consumer does that knows no leader epoch.</summary>
+    /// <returns>The error, and the replica that the consumer is sent to or -1.</returns>
+    public (ErrorCode Error, int SentTo) TryFetch(int brokerId, long offset, string rack = "", int waitMs = 500)
+    {
+        var request = new FetchRequest { MaxWaitMs = waitMs, MinBytes = 1, RackId = rack };
+        var topic = request.Topics.Add();
+        topic.TopicId = Cluster.Image.FindTopic(BrokerCluster.Topic)!.Id;
+        var entry = topic.Partitions.Add();
+        (entry.FetchOffset, entry.CurrentLeaderEpoch, entry.PartitionMaxBytes) = (offset, -1, 64 * 1024);
+        var answer = Ask(brokerId, request).Responses[0].Partitions[0];
+        return (answer.ErrorCode, answer.PreferredReadReplica);
+    }
+
     /// <summary>Asks a broker for the end offset, as a client does that knows no leader epoch.</summary>
     public (ErrorCode Error, long Offset) AskEndOffset(int brokerId)
     {
