@@ -16,6 +16,9 @@ internal readonly ref struct DiskAccess
     /// <summary>Whether the thread is in a scope of <see cref="MemoryOnly"/>.</summary>
     public static bool IsMemoryOnly => _current.IsMemoryOnly;
 
+    /// <summary>Whether the thread does work that gets only what commits leave of the disk.</summary>
+    public static bool IsBackground => DiskShares.IsBackground(_current.Kind);
+
     /// <summary>The ticket of the work that this thread does for an executor, or null.</summary>
     public static QueueProgress.Ticket? Ticket => _current.Ticket;
 

@@ -1,8 +1,9 @@
 namespace FastLog.Platform;
 
 /// <summary>
-/// Says which of a disk's waiting pieces runs next: the oldest one of the most urgent class. Each class may keep only
-/// so many threads, so that slow work of one class never holds up another. A state machine without clock or lock.
+/// Says which of a disk's waiting pieces runs next: commits, then write-out, then the background classes in turn. Each
+/// class may keep only so many threads, so that slow work of one class never holds up another. A state machine without
+/// clock or lock.
 /// </summary>
 /// <param name="runningMax">How many pieces of one class run at a time.</param>
 internal sealed class DiskSchedule<T>(int runningMax)
@@ -11,35 +12,45 @@ internal sealed class DiskSchedule<T>(int runningMax)
 
     private readonly Queue<T>[] _waiting = [.. Enumerable.Range(0, ClassesCount).Select(_ => new Queue<T>())];
     private readonly int[] _runningCounts = new int[ClassesCount];
+    private readonly List<DiskClass> _order = [.. Enum.GetValues<DiskClass>()];
 
     /// <summary>How many pieces run at a time over all classes.</summary>
     public int RunningMax => ClassesCount * runningMax;
 
-    /// <summary>The class of the piece that may begin now; null for none.</summary>
-    public DiskClass? Due
+    /// <summary>The class whose piece begins next, and for how long it has to wait; null for none.</summary>
+    /// <param name="waitOf">What <see cref="DiskShares"/> says of a background class.</param>
+    public (DiskClass Kind, TimeSpan Wait)? Next(Func<DiskClass, TimeSpan> waitOf)
     {
-        get
+        (DiskClass Kind, TimeSpan Wait)? next = null;
+        foreach (var kind in _order)
         {
-            for (var kind = 0; kind < ClassesCount; kind++)
+            if (_waiting[(int)kind].Count > 0 && _runningCounts[(int)kind] < runningMax && next?.Wait != TimeSpan.Zero)
             {
-                if (_waiting[kind].Count > 0 && _runningCounts[kind] < runningMax)
-                {
-                    return (DiskClass)kind;
-                }
+                var wait = DiskShares.IsBackground(kind) ? waitOf(kind) : TimeSpan.Zero;
+                next = next?.Wait <= wait ? next : (kind, wait);
             }
-
-            return null;
         }
+
+        return next;
     }
 
     /// <summary>Whether a further piece of the class would have to wait for others.</summary>
     public bool IsFull(DiskClass kind) => _runningCounts[(int)kind] + _waiting[(int)kind].Count >= runningMax;
 
+    /// <summary>The pieces of a class that have not begun. The caller only reads them.</summary>
+    public Queue<T> WaitingOf(DiskClass kind) => _waiting[(int)kind];
+
     public void Add(DiskClass kind, T piece) => _waiting[(int)kind].Enqueue(piece);
 
-    /// <summary>Takes the piece that is <see cref="Due"/>.</summary>
+    /// <summary>Takes the oldest piece of the class that is <see cref="Next"/>.</summary>
     public T Begin(DiskClass kind)
     {
+        if (DiskShares.IsBackground(kind))
+        {
+            _order.Remove(kind);
+            _order.Add(kind);
+        }
+
         _runningCounts[(int)kind]++;
         return _waiting[(int)kind].Dequeue();
     }

@@ -86,6 +86,9 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
     public long? BlockedOffset =>
         Volatile.Read(ref _blockedOffset) is var offset && offset == Log.LogEndOffset ? offset : null;
 
+    /// <summary>Whether it counts as in sync and has yet to catch up, as after a change of leader.</summary>
+    internal bool HoldsUpProducers => !_state.IsCaughtUp && IsInSyncNow;
+
     private PartitionLog Log => Replica.Log;
 
     private bool IsInSyncNow => Array.IndexOf(Replica.Image.Isr, _context.NodeId) >= 0;

@@ -19,6 +19,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private const int CatchUpWaitMs = 10;
 
     private const int ThrottledPauseMs = 100;
+    private const int CatchUpPiecesMax = 3;
 
     // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
     // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.
@@ -68,6 +69,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
 
     // Those of the same share, by their lane.
     private ReplicaFetcher[] Lanes { get; set; } = [];
+
+    /// <summary>Whether the lane gets only what the disk has left, because no producer waits for it.</summary>
+    private bool YieldsToCommits => _lane == FetchLane.CatchUp && _followers.Count > 0
+        && !_followers.Exists(static follower => follower is FollowerReplica { HoldsUpProducers: true });
 
     /// <summary>Starts the fetchers of a share, one for each lane.</summary>
     public static IReadOnlyList<ReplicaFetcher> Start(ReplicaFetchers owner, int leaderId, DiskExecutor disk)
@@ -139,6 +144,12 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             {
                 using var ticket = _owner.Progress.Begin(_disk.Path);
                 await sync.ConfigureAwait(false);
+                continue;
+            }
+
+            if (YieldsToCommits && _disk.Device.WaitOf(DiskClass.Replica) is { Ticks: > 0 } share)
+            {
+                await Task.Delay(share, _context.Time).ConfigureAwait(false);
                 continue;
             }
 
@@ -304,7 +315,13 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
             busySince ??= _context.Time.GetTimestamp();
             _session.OnResponse(_response);
             using var ticket = _owner.Progress.Begin(_disk.Path);
+            var fetchedBefore = FetchedBytes;
             var barrier = await _writer.WriteAsync(_response, _session, _window.LastSync).ConfigureAwait(false);
+            if (_lane == FetchLane.CatchUp)
+            {
+                _disk.Device.Charge(DiskClass.Replica, FetchedBytes - fetchedBefore);
+            }
+
             var canReport = _response.TakesSyncReports && _lane == FetchLane.Tail && _writer.IsWorthReport
                 && _reporter.GetReady(_context.NowMs);
             _window.OnAnswer(barrier.WhenCommitted(), _response.HasMore, canReport);
@@ -353,7 +370,10 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         var waitMs = _window.MayWaitAtLeader ? Math.Clamp(retryAtMs - _context.NowMs, 1, options.FetchWaitMsMax) : 0;
         request.MaxWaitMs = (int)(_lane == FetchLane.CatchUp ? Math.Min(waitMs, CatchUpWaitMs) : waitMs);
         request.MinBytes = options.FetchBytesMin;
-        request.MaxBytes = options.FetchBytesMax;
+        // Other commits wait while the disk takes an answer. A mirror needs large ones all the same, for its distance.
+        request.MaxBytes = YieldsToCommits && !_owner.IsForMirror
+            ? Math.Min(options.FetchBytesMax, CatchUpPiecesMax * _disk.Device.PieceBytes)
+            : options.FetchBytesMax;
         if (version >= 15)
         {
             request.ReplicaState.ReplicaId = _context.NodeId;

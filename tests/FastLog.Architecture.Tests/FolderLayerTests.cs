@@ -20,7 +20,7 @@ public sealed class FolderLayerTests
     // A file lies in the folder of its namespace. These files count as a group of their own, or with another folder.
     private static readonly (string Name, string Files)[] Groups =
     [
-        ("Values", "DeviceTraffic PlannerScale SegmentRange"),
+        ("Values", "PlannerScale SegmentRange"),
         ("Resources", "Writeback"),
         ("Repair", "LogScrub PartitionRepair PatchedSegment SegmentPatch"),
         ("Repair", "InterruptedTransaction LostMarker MarkerSearch"),

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using FastLog.Platform;
 using FastLog.Protocol;
@@ -8,13 +7,12 @@ using FastLog.Replication.Partitions;
 namespace FastLog.Broker.Delayed;
 
 /// <summary>
-/// One read of records that are not in memory, on a thread of their disk. A consumer's read yields to the disk's
-/// commits (<see cref="ReadPace"/>). The object is used again for the connection's next read.
+/// One read of records that are not in memory, on a thread of their disk. The object is used again for the
+/// connection's next read.
 /// </summary>
 internal sealed class ColdRead(ColdReads owner) : IDiskWork
 {
     private static readonly TimeSpan RetryTime = TimeSpan.FromMilliseconds(250);
-    private static readonly ConditionalWeakTable<DiskExecutor, ReadPace> Paces = [];
 
     private LogRead _records;
     private ExceptionDispatchInfo? _failure;
@@ -33,10 +31,6 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
 
     public bool IsDone => State is ReadState.Done or ReadState.DoneLate;
 
-    private static TimeSpan Now => NodeEnvironment.Current.Time.GetElapsedTime(0);
-
-    private long CommitMs => Query.Partition.Directory?.CommitMs ?? 0;
-
     // A client that gave up on a slow disk has sent its fetch again, which waits behind this one.
     private bool IsWanted => !owner.IsClosed && Query.Partition.Failure == ErrorCode.None;
 
@@ -48,10 +42,9 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
 
     public void Begin()
     {
-        var pause = Kind == DiskClass.Consumer ? FindPause() : TimeSpan.Zero;
-        if (pause > TimeSpan.Zero || Disk.IsHanging(Kind))
+        if (Disk.IsHanging(Kind))
         {
-            _ = QueueLaterAsync(pause);
+            _ = QueueLaterAsync();
         }
         else
         {
@@ -80,7 +73,6 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
             return;
         }
 
-        var beganAt = Now;
         try
         {
             _records = Query.ReadFromDisk(owner.SendsFromFiles);
@@ -89,32 +81,13 @@ internal sealed class ColdRead(ColdReads owner) : IDiskWork
         {
             _failure = ExceptionDispatchInfo.Capture(failure);
         }
-
-        if (Kind == DiskClass.Consumer)
-        {
-            var pace = Paces.GetOrCreateValue(Disk);
-            lock (pace)
-            {
-                pace.OnRead(beganAt, Now, CommitMs);
-            }
-        }
     }
 
     void IDiskWork.Finish() => owner.OnFinished(this);
 
-    private TimeSpan FindPause()
-    {
-        var pace = Paces.GetOrCreateValue(Disk);
-        lock (pace)
-        {
-            return pace.PauseAt(Now, CommitMs);
-        }
-    }
-
     // It waits outside of the queue of a disk that hangs, so clients that connect again and again leave nothing there.
-    private async Task QueueLaterAsync(TimeSpan pause)
+    private async Task QueueLaterAsync()
     {
-        await Task.Delay(pause, NodeEnvironment.Current.Time).ConfigureAwait(false);
         while (Disk.IsHanging(Kind))
         {
             if (!IsWanted)

@@ -28,6 +28,8 @@ internal sealed class NodeMaintenance(
     public void Start(Func<BrokerConfig> config, TimeProvider time)
     {
         var given = config();
+        ConfigureDisks(given);
+        InMemory(ShortPeriodMs, () => ConfigureDisks(config()));
         InMemory(ShortPeriodMs, FlushOverdue);
         InMemory(ShortPeriodMs, replicas.RetryIncomplete);
         InMemory(ShortPeriodMs, replicas.GiveUpDamaged);
@@ -112,6 +114,14 @@ internal sealed class NodeMaintenance(
             {
                 checksLeft--;
             }
+        }
+    }
+
+    private void ConfigureDisks(BrokerConfig config)
+    {
+        foreach (var directory in directories)
+        {
+            directory.DiskLimit.Configure(new(config.DiskBytesPerSecond, config.DiskIops));
         }
     }
 

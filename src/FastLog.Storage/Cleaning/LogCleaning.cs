@@ -15,6 +15,7 @@ internal sealed class LogCleaning : IDisposable
 
     private readonly CleanerOptions _options;
     private readonly Func<long, TimeSpan>? _throttle;
+    private long _countedReadBytes = ThreadReads.Bytes;
     private readonly int _bufferBytes;
     private readonly KeyOffsetMap _keys = new();
     private readonly BatchCleaner _batches = new();
@@ -204,7 +205,7 @@ internal sealed class LogCleaning : IDisposable
         try
         {
             using CleanedSegmentWriter writer = new(
-                cleaned, log.Config.IndexIntervalBytes, _bufferBytes, bytes => OnIo(log, bytes));
+                cleaned, log.Config.IndexIntervalBytes, _bufferBytes, bytes => OnWritten(log, cleaned, bytes));
             if (!TryCopy(log, group, context, transactions, reader, writer, out bool isChanged))
                 return false;
             if (isChanged || group.Length > 1)
@@ -271,12 +272,31 @@ internal sealed class LogCleaning : IDisposable
         return true;
     }
 
+    /// <summary>The copy goes to the device as it grows, or commits would wait for all of it at its sync.</summary>
+    private void OnWritten(PartitionLog log, LogSegment cleaned, long bytes)
+    {
+        log.Set.Store.Resources.Writeback.NoteWritten(cleaned.Appender, (int)(cleaned.SizeInBytes - bytes), bytes);
+        log.Disk.Device.Charge(DiskClass.Maintenance, bytes);
+        OnIo(log, bytes);
+    }
+
     private void OnIo(PartitionLog log, long bytes)
     {
         _cancellation.ThrowIfCancellationRequested();
+        if (_throttle is null)
+            return;
 
-        // A pause is taken in naps that each count as progress, or health would take it for a disk that hangs.
-        for (var left = _throttle?.Invoke(bytes) ?? TimeSpan.Zero; left > TimeSpan.Zero; left -= NapTime)
+        var (device, readBytes) = (log.Disk.Device, ThreadReads.Bytes - _countedReadBytes);
+        _countedReadBytes += readBytes;
+        device.CountReads(DiskClass.Maintenance, readBytes);
+        Pause(log, _throttle(bytes));
+        Pause(log, device.WaitOf(DiskClass.Maintenance));
+    }
+
+    /// <summary>A pause is taken in naps that each count as progress, or health would see a disk that hangs.</summary>
+    private void Pause(PartitionLog log, TimeSpan time)
+    {
+        for (var left = time; left > TimeSpan.Zero; left -= NapTime)
         {
             NodeEnvironment.Current.Sleep(left < NapTime ? left : NapTime, _cancellation);
             _cancellation.ThrowIfCancellationRequested();

@@ -220,6 +220,7 @@ public sealed partial class LogDirectory
         }
 
         Checkpoints.WriteDropped();
+        DiskLimit.Store();
     }
 
     private void Close()

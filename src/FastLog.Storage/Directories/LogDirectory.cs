@@ -53,7 +53,11 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         bool startsThreads)
     {
         DirectoryPath = path;
-        Disk = new DiskExecutor(path) { StartsThreads = startsThreads };
+        Disk = new DiskExecutor(path)
+        {
+            StartsThreads = startsThreads,
+            Device = new(time, startsThreads ? new CoreGauge() : null),
+        };
         using var access = Disk.Borrow();
         _options = options;
         var openFiles = new OpenSegmentFiles(
@@ -66,6 +70,7 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
             Writeback = new Writeback(Disk, options.WritebackStepBytes, Fail),
         };
         Checkpoints = new DirectoryCheckpoints(path, _resources);
+        DiskLimit = new KnownDiskLimit(new DiskLimitFile(files, path), Disk.Device);
         _directoryLock = directoryLock;
         _journal = options.CommitJournalBytes > 0 ? new CommitJournal(files, path, options.CommitJournalBytes / 2) : null;
         var batch = new DiskBatch(Disk, startsThreads ? options.SyncThreadsMax : 1);
@@ -149,6 +154,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
 
     /// <summary>The threads that may wait for this directory and its journal.</summary>
     internal DiskExecutor Disk { get; }
+
+    internal KnownDiskLimit DiskLimit { get; }
 
     /// <summary>The folder of log.flush.journal.dir that was in use at the start; null for none.</summary>
     internal string? JournalFolder { get; private set; }
@@ -255,6 +262,8 @@ public sealed partial class LogDirectory : IAsyncDisposable, ILogHome
         }
 
         RemoveLeftovers();
+        DiskLimit.Load();
+        Disk.Device.Assume(_options.DiskLimit);
         Space.Reserve.Fill();
         foreach (string name in _files.ListDirectories(DirectoryPath))
         {

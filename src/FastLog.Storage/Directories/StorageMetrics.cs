@@ -70,7 +70,7 @@ public static class StorageMetrics
             "fastlog.commit.device.bytes.per.second",
             () => PerDirectory(directories, directory => (long)directory.CommitLoad.DeviceBytesPerSecond),
             null,
-            "Bytes per second that the device took when it was last saturated; 0 if it never was.");
+            "Bytes per second that the device is known to take at most; 0 while that is unknown.");
     }
 
     private static void AttachFiles(Meter meter, IReadOnlyList<LogDirectory> directories)

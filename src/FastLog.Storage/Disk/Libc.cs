@@ -15,6 +15,7 @@ internal static unsafe partial class Libc
     public const int OperationNotSupported = 95;
     public const int KeepSize = 1;
     public const int IovMax = 1024;
+    public const int NeededSoon = 3;
     public const int NotNeeded = 4;
     public const int HugePages = 14;
     public const uint StartWriting = 2;

@@ -7,7 +7,6 @@ internal sealed class CatchUp(LogCommits[] logs, Action onDone)
 {
     // Commits that share a step with these logs wait for their bytes.
     private const int StepLogsMax = 32;
-    private const int StepBytesMax = 8 * 1024 * 1024;
 
     public LogCommits[] Logs => logs;
 
@@ -30,15 +29,15 @@ internal sealed class CatchUp(LogCommits[] logs, Action onDone)
         new(logs, onDone) { EndOffsets = Array.ConvertAll(logs, log => log.Set.LogEndOffset), IsPaced = isPaced };
 
     /// <summary>Adds the logs for one step to a list. A log that a commit has synced since needs none.</summary>
-    public void Take(int dueCount, List<LogCommits> step)
+    public void Take(int dueCount, List<LogCommits> step, long bytesMax = long.MaxValue)
     {
-        for (long bytes = 0; TakenCount < dueCount && step.Count < StepLogsMax && bytes < StepBytesMax; TakenCount++)
+        for (long bytes = 0; TakenCount < dueCount && step.Count < StepLogsMax && bytes < bytesMax; TakenCount++)
         {
             if (logs[TakenCount] is var log
                 && log.Set.RecoveryPoint < (EndOffsets?[TakenCount] ?? log.Set.LogEndOffset))
             {
                 step.Add(log);
-                bytes += log.UnwrittenBytes;
+                bytes += log.JournaledBytes;
             }
         }
     }

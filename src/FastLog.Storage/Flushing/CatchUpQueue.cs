@@ -26,14 +26,14 @@ internal sealed class CatchUpQueue
 
     /// <summary>Adds the due logs for one step to a list.</summary>
     /// <returns>The catch-up that is complete once that step is; null for none.</returns>
-    public CatchUp? Take(double nowMs, double filledShare, List<LogCommits> logs)
+    public CatchUp? Take(double nowMs, double filledShare, List<LogCommits> logs, long bytesMax = long.MaxValue)
     {
         if (!_waiting.TryPeek(out var first))
         {
             return null;
         }
 
-        first.Take(DueCount(first, nowMs, filledShare), logs);
+        first.Take(DueCount(first, nowMs, filledShare), logs, bytesMax);
         return first.IsTaken ? _waiting.Dequeue() : null;
     }
 

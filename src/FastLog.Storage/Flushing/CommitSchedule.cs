@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Storage.Flushing;
@@ -11,7 +12,7 @@ namespace FastLog.Storage.Flushing;
 /// under its lock.</para>
 /// </summary>
 internal sealed class CommitSchedule(
-    LogDirectoryOptions options, CommitJournal? journal, DeviceTraffic traffic, Func<double> nowMs)
+    LogDirectoryOptions options, CommitJournal? journal, DiskDevice device, Func<double> nowMs)
 {
     /// <summary>When so much waits, its round begins before the last journal step is over.</summary>
     // Whoever comes later waits for one more sync. That pays only where the bytes take longer than the sync.
@@ -23,7 +24,8 @@ internal sealed class CommitSchedule(
     private const double DirectPauseShare = 0.25;
     private const double PauseMsMax = 5;
 
-    private readonly CommitPlanning _planning = new(options.PlannerScale);
+    private readonly CommitPlanning _planning = new(options.PlannerScale, device);
+    private readonly WriteOutQueue _writeOuts = new();
     private readonly CatchUpQueue _catchUps = new();
 
     // The logs that wait or are in a round, and whether each has asked for another commit since.
@@ -41,7 +43,17 @@ internal sealed class CommitSchedule(
     /// <summary>Whether logs wait for the end of a pause between two rounds.</summary>
     public bool IsPausing => _waiting.Count > 0 && _pauseEndMs is not null;
 
+    /// <inheritdoc cref="CommitPlanning.RecordBytesPerSecond"/>
+    public double RecordBytesPerSecond => _planning.RecordBytesPerSecond;
+
+    /// <inheritdoc cref="CommitPlanning.IsDeviceTheLimit"/>
+    public bool IsDeviceTheLimit => _planning.IsDeviceTheLimit;
+
     private double FilledShare => journal?.FilledShare ?? 0;
+
+    private bool IsJournalApart => journal is { Failure: null, Place.Folder: not null };
+
+    private int PieceBytes => (int)options.PlannerScale.Shrink(device.PieceBytes);
 
     private bool IsRoundDue => _waiting.Count > 0
         && (_journalStepsCount == 0 || (_journalStepsCount == 1 && _waitingBytes >= EarlyRoundBytesMin))
@@ -97,6 +109,7 @@ internal sealed class CommitSchedule(
 
         if (!step.IsEmpty)
         {
+            step.BeganMs = nowMs();
             Measure();
         }
 
@@ -106,8 +119,10 @@ internal sealed class CommitSchedule(
     /// <summary>Takes a step back that has been run, and empties it.</summary>
     /// <param name="step">The step.</param>
     /// <param name="declined">The logs of a journal step that the journal could not take.</param>
-    public void End(CommitStep step, HashSet<LogCommits> declined)
+    /// <param name="committedBytes">The bytes of the records that the step has committed.</param>
+    public void End(CommitStep step, HashSet<LogCommits> declined, long committedBytes)
     {
+        Count(step, committedBytes);
         foreach (var log in step.Commits)
         {
             if (step.IsJournal && declined.Remove(log))
@@ -145,7 +160,24 @@ internal sealed class CommitSchedule(
         return _planning.Load;
     }
 
-    private int CatchUpInMs() => _catchUps.IsEmpty ? Timeout.Infinite : _catchUps.DueInMs(nowMs(), FilledShare);
+    private int CatchUpInMs() =>
+        _writeOuts.HasStep ? 0 : _catchUps.IsEmpty ? Timeout.Infinite : _catchUps.DueInMs(nowMs(), FilledShare);
+
+    private void Count(CommitStep step, long committedBytes)
+    {
+        if (step.IsJournal && committedBytes > 0)
+        {
+            // A round also writes its padding and its receipt.
+            device.CountPlanned(IsJournalApart ? 0 : committedBytes + options.PlannerScale.BlockBytes);
+            _writeOuts.NoteJournaled(step.Commits, committedBytes, PieceBytes);
+        }
+
+        // With the journal on another device, this one is too slow when write-out queues.
+        if (IsJournalApart ? !step.IsJournal && (committedBytes > 0 || step.CatchUps.Count > 0) : committedBytes > 0)
+        {
+            _planning.NoteStep(step.BeganMs / 1000, nowMs() / 1000, step.IsJournal);
+        }
+    }
 
     private void AddWaiting(LogCommits log)
     {
@@ -171,18 +203,40 @@ internal sealed class CommitSchedule(
         var takesCatchUps = work.HasFlag(Work.CatchUps) && !step.Commits.Exists(log => log.Set.Partition.IsMetadata);
         while (takesCatchUps && step.CatchUps.Count == 0 && step.Finishes is null && CatchUpInMs() == 0)
         {
-            step.Finishes = _catchUps.Take(nowMs(), FilledShare, step.CatchUps);
+            var pieceBytes = PieceBytes;
+            step.Finishes = _catchUps.Take(
+                nowMs(), FilledShare, step.CatchUps, Math.Max(pieceBytes, _writeOuts.AllowedBytes));
+            foreach (var log in step.CatchUps)
+            {
+                _writeOuts.NoteSync(log);
+            }
+
+            _writeOuts.Take(pieceBytes, step.CatchUps);
         }
+    }
+
+    /// <summary>A commit in a segment takes along what the journal holds of its log, so it counts as write-out.</summary>
+    private bool ChoosesJournal(LogCommits log)
+    {
+        var sizeInBytes = Math.Max(0, log.UncommittedBytes);
+        var usesJournal = _planning.ChoosesJournal(
+            sizeInBytes,
+            mayUseJournal: journal is { Failure: null } && log.MayUseJournal,
+            mayUseSegment: _writeOuts.AllowedBytes >= 0 || log.JournaledBytes <= PieceBytes / 2);
+        if (!usesJournal)
+        {
+            _writeOuts.NoteSync(log);
+        }
+
+        return usesJournal;
     }
 
     private void PlanRound(List<LogCommits> forJournal)
     {
-        _planning.BeginRound();
+        _planning.BeginRound(writesTwice: !IsJournalApart);
         foreach (var log in _waiting)
         {
-            var mayUseJournal = journal is { Failure: null } && log.MayUseJournal;
-            var usesJournal = _planning.ChoosesJournal(Math.Max(0, log.UncommittedBytes), mayUseJournal);
-            (usesJournal ? forJournal : _forSegments).Add(log);
+            (ChoosesJournal(log) ? forJournal : _forSegments).Add(log);
         }
 
         // After a round and not before it, so that an append on a quiet disk is still committed at once.
@@ -207,6 +261,6 @@ internal sealed class CommitSchedule(
     {
         var isWaiting = HasCommits && !(options.FlushBackoffMs > 0 && _pauseEndMs is not null);
         var isBusy = isWaiting || _journalStepsCount > 0 || _segmentStep is not null;
-        _planning.Advance(nowMs() / 1000, isBusy, traffic.WrittenBytes);
+        _planning.Advance(nowMs() / 1000, isBusy);
     }
 }

@@ -13,6 +13,8 @@ internal sealed class CommitStep
 {
     public bool IsJournal { get; set; }
 
+    public double BeganMs { get; set; }
+
     /// <summary>The logs whose appends wait for this step.</summary>
     public List<LogCommits> Commits { get; } = [];
 

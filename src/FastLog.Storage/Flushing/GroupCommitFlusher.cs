@@ -40,10 +40,10 @@ internal sealed class GroupCommitFlusher
     {
         (_home, _resources, _batch, _onFailure) = (home, resources, batch, onFailure);
         _openedAt = resources.Time.GetTimestamp();
-        _schedule = new CommitSchedule(resources.Options, journal, resources.Traffic, () => NowMs);
+        _schedule = new CommitSchedule(resources.Options, journal, resources.Disk.Device, () => NowMs);
         _segmentStep = new SegmentStep(home, batch);
         _runners = [.. Enumerable.Range(0, RunnersCount)
-            .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal, resources.Traffic), Turn))];
+            .Select(_ => new Runner(resources.Disk, new JournalStep(home, journal), Turn))];
     }
 
     /// <summary>What was committed through the journal.</summary>
@@ -349,7 +349,9 @@ internal sealed class GroupCommitFlusher
             }
 
             runner.StartedAt = 0;
-            _schedule.End(runner.Step, runner.JournalStep.Declined);
+            _schedule.End(runner.Step, runner.JournalStep.Declined, tally.SizeInBytes);
+            _resources.TailCache?.NoteLoad(
+                _schedule.RecordBytesPerSecond, _resources.Disk.Device.LacksCores, _schedule.IsDeviceTheLimit);
             if (!_schedule.HasCommits)
             {
                 Monitor.PulseAll(_gate);

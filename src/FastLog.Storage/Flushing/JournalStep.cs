@@ -7,7 +7,7 @@ namespace FastLog.Storage.Flushing;
 /// Commits logs by one write and one sync of the journal. That sync is cheap, because the file does not grow.
 /// <para>One thread at a time uses a step. It allocates nothing once its lists have grown.</para>
 /// </summary>
-internal sealed class JournalStep(ILogHome home, CommitJournal? journal, DeviceTraffic traffic)
+internal sealed class JournalStep(ILogHome home, CommitJournal? journal)
 {
     private readonly List<PendingFlush> _flushes = [];
 
@@ -72,7 +72,6 @@ internal sealed class JournalStep(ILogHome home, CommitJournal? journal, DeviceT
             }
         }
 
-        traffic.Add(tally.SizeInBytes);
         return tally;
     }
 }

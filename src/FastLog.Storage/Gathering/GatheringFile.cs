@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using FastLog.Platform;
-using FastLog.Storage.Flushing;
 using Microsoft.Win32.SafeHandles;
 
 namespace FastLog.Storage.Gathering;
@@ -12,7 +11,7 @@ namespace FastLog.Storage.Gathering;
 /// write-out that fails all the same is as final as a failed sync.</para>
 /// <para>Concurrency: one thread at a time appends or truncates. Syncs and reads may run beside it.</para>
 /// </summary>
-internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IReadableFile, IDisposable
+internal sealed class GatheringFile(LazyFile file, DiskDevice device) : IReadableFile, IDisposable
 {
     private const int BlockBytes = IFile.BlockBytes;
     private const int ReserveBytesMin = 256 * 1024;
@@ -20,6 +19,9 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
     private const int ReservedWritesMin = 3;
     private const int ReservedWritesMax = 16;
     private const int BacklogBytesMax = 1024 * 1024;
+
+    /// <summary>Each reservation lies elsewhere on the device, and a request that spans two counts twice.</summary>
+    private const int ExtentBytes = 2 * 1024 * 1024;
 
     // Less is not worth a request to the device, so the page cache collects it. Only a sync that follows a direct write
     // goes on that way, because the kernel would first have to read the last block back.
@@ -99,8 +101,7 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
         file.EnsureOpen();
 
         // The zeros behind a direct write must not take the file beyond the positions of an index.
-        _isDirect = cache.Options.IsDirectWriteEnabled
-            && readers != Readers.Behind
+        _isDirect = cache.WritesDirectly(readers)
             && position + sizeInBytes < int.MaxValue - BlockBytes;
         _isRead = readers != Readers.None;
         return (_gathered ??= new CachedTail(cache)).TryAdd(position, head, payload);
@@ -192,7 +193,7 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
     public DiskRequest BeginSync(DiskBatch batch)
     {
         var request = batch.Add();
-        traffic.Add(Interlocked.Exchange(ref _cachedBytes, 0));
+        CountCachedBytes();
         if (file.BeginSync() is { } opened)
         {
             request.Sync(opened);
@@ -207,7 +208,7 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
     public void FlushData()
     {
         WriteOut();
-        traffic.Add(Interlocked.Exchange(ref _cachedBytes, 0));
+        CountCachedBytes();
         file.FlushData();
     }
 
@@ -235,7 +236,13 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
 
     public void ThrowIfSyncFailed() => file.ThrowIfSyncFailed();
 
-    public void WriteBack(long position, long sizeInBytes) => file.WriteBack(position, sizeInBytes);
+    public void WriteBack(long position, long sizeInBytes)
+    {
+        var dirtyBytes = Math.Clamp(Volatile.Read(ref _cachedBytes), 0, sizeInBytes);
+        Interlocked.Add(ref _cachedBytes, -dirtyBytes);
+        device.CountWriteback(dirtyBytes);
+        file.WriteBack(position, sizeInBytes);
+    }
 
     public void Uncache(long position, long length) => file.Uncache(position, length);
 
@@ -251,7 +258,8 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
 
     // In proportion to the file, or many small logs would reserve far more than they hold.
     private static long AheadBytes(long position, long writeBytes) => Math.Clamp(
-        Math.Clamp(position / 4, ReservedWritesMin * writeBytes, ReservedWritesMax * writeBytes),
+        Math.Clamp(
+            position / 4, ReservedWritesMin * writeBytes, Math.Max(ExtentBytes, ReservedWritesMax * writeBytes)),
         ReserveBytesMin,
         ReserveBytesMax);
 
@@ -340,9 +348,11 @@ internal sealed class GatheringFile(LazyFile file, DeviceTraffic traffic) : IRea
         return blocks.Length + last.Length;
     }
 
+    private void CountCachedBytes() => device.CountPlanned(Interlocked.Exchange(ref _cachedBytes, 0));
+
     private void CountDirectWrite(long sizeInBytes)
     {
-        traffic.Add(sizeInBytes);
+        device.CountPlanned(sizeInBytes);
         Volatile.Write(ref _directEnd, _writingEnd);
         MarkWritten();
     }

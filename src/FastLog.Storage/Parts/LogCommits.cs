@@ -9,6 +9,7 @@ internal sealed class LogCommits(SegmentSet set)
     private ILogEvents? _listener;
     private long _unflushedRecords;
     private long _lastFlushMs;
+    private long _journaledBytes;
     private bool _isSuspended;
     private volatile int _cachedTailBytes = int.MaxValue;
 
@@ -45,9 +46,8 @@ internal sealed class LogCommits(SegmentSet set)
         }
     }
 
-    /// <summary>What the newest segment has only in memory. It takes no lock of the log, so it may be wrong.</summary>
-    public long UnwrittenBytes =>
-        set.Segments[^1] is var active ? Math.Max(0, active.SizeInBytes - active.Log.WrittenEnd) : 0;
+    /// <summary>What only the journal vouches for. It takes no lock, and is too high for a while after a cut.</summary>
+    public long JournaledBytes => Volatile.Read(ref _journaledBytes);
 
     /// <summary>Guesses <see cref="PendingFlush.FitsJournal"/> without the lock.</summary>
     public bool MayUseJournal => !set.HasUnsyncedNames && !set.Partition.IsMetadata;
@@ -113,6 +113,7 @@ internal sealed class LogCommits(SegmentSet set)
             // A log that has moved away was synced before.
             var isNeeded = set.IsUsable && home == set.Home && set.LogEndOffset > set.RecoveryPoint;
             flush = isNeeded ? TakeStock(directoryIsDirty: false) : default;
+            _journaledBytes = 0;
             return isNeeded;
         }
     }
@@ -145,6 +146,7 @@ internal sealed class LogCommits(SegmentSet set)
             if (StillCounts(flush))
             {
                 flush.Segments[^1].Appender.CommittedBytes = flush.ToPosition;
+                _journaledBytes = isInFile ? 0 : _journaledBytes + flush.SizeInBytes;
                 listener = set.Offsets.Commit(flush.TargetOffset) ? Listener : null;
                 if (isInFile)
                     set.Offsets.AdvanceRecoveryPoint(flush.TargetOffset);
@@ -153,10 +155,7 @@ internal sealed class LogCommits(SegmentSet set)
         Volatile.Write(ref _lastFlushMs, set.NowMs);
         listener?.OnDurableEndAdvanced(flush.TargetOffset);
         if (isInFile)
-        {
-            var cachedBytes = Math.Min(CachedTailBytes, set.Store.Resources.Options.CachedTailBytes);
-            flush.Segments[^1].Appender.Uncache(flush.ToPosition - cachedBytes);
-        }
+            Uncache(flush);
     }
 
     /// <summary>Whether something durable is not yet synced in its own file.</summary>
@@ -170,6 +169,9 @@ internal sealed class LogCommits(SegmentSet set)
             if (flush.IsCommitted && StillCounts(flush))
                 set.Offsets.AdvanceRecoveryPoint(Math.Min(flush.TargetOffset, set.Offsets.CommittedEndOffset));
         }
+
+        if (flush.IsCommitted)
+            Uncache(flush);
     }
 
     /// <summary>Syncs the files as they are, asking for no lock: all that was committed is then in them.</summary>
@@ -196,6 +198,9 @@ internal sealed class LogCommits(SegmentSet set)
                 MarkDirty();
         }
     }
+
+    private void Uncache(in PendingFlush synced) => synced.Segments[^1].Appender.Uncache(
+        synced.ToPosition - Math.Min(CachedTailBytes, set.Store.Resources.Options.CachedTailBytes));
 
     private bool StillCounts(in PendingFlush flush) => !_isSuspended && flush.CutsCount == set.CutsCount;
 

@@ -67,7 +67,9 @@ internal sealed class LogGathering(SegmentSet set)
             // Gathering reserves space ahead, which must not be what the directory gave up for a full disk.
             && set.Store.Space.Reserve.IsWhole
             && set.Store.Resources.TailCache is { } cache
-            && _gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options, out var readers))
+            && (_gatherRule.Gathers(nowMs, head.Length + payload.Length, cache.Options, out var readers)
+                // Only what is gathered can be written directly, which a device at its limit cannot wait for.
+                || (cache.IsDeviceTheLimit && payload.Length >= 2 * IFile.BlockBytes)))
         {
             _isGathering = true;
             if (active.Appender.TryGather(head, payload, cache, readers, config.SegmentBytes))

@@ -209,6 +209,7 @@ internal sealed class LogReader(SegmentSet set, LogGathering gathering)
             {
                 set.MakeReady(segment);
                 var view = set.ViewOf(segments, i) with { Kept = kept };
+                ExactReadAhead.Begin(view, offset, maxBytes);
                 ReadStatus status = SegmentReader.TryFind(
                     view, offset, maxBytes, limit, atLeastOneBatch, out SegmentRegion region);
                 if (status == ReadStatus.Corrupt && set.IsUncutSince(segments))

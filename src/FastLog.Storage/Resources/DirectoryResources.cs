@@ -44,8 +44,6 @@ internal sealed class DirectoryResources
 
     public required Writeback Writeback { get; init; }
 
-    public DeviceTraffic Traffic { get; } = new();
-
     /// <summary>The one option that changes while the directory is open.</summary>
     public long ProducerIdExpirationMs
     {

@@ -32,7 +32,7 @@ public sealed class SegmentFile : IDisposable
         _baseOffset = baseOffset;
         _nameEnd = nameEnd;
         _log = new LazyFile(this, SegmentNames.Log);
-        _records = new GatheringFile(_log, store.Resources.Traffic);
+        _records = new GatheringFile(_log, store.Resources.Disk.Device);
         _index = new LazyFile(this, SegmentNames.Index);
         _timeIndex = new LazyFile(this, SegmentNames.TimeIndex);
         Index = new OffsetIndex(_index, store.Resources.IndexCache, baseOffset);

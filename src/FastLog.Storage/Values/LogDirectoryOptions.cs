@@ -48,6 +48,12 @@ public sealed record LogDirectoryOptions
     /// <summary>log.direct.write.enable: whether busy logs may be written past the page cache.</summary>
     public bool IsDirectWriteEnabled { get; init; } = true;
 
+    /// <summary>They are from this rate of the directory's records on.</summary>
+    internal int DirectBytesPerSecondMin { get; init; } = 130_000_000;
+
+    /// <summary>What the device is taken to do at first. A node tells its settings later, as they can change.</summary>
+    internal Platform.DiskLimit DiskLimit { get; init; }
+
     /// <summary>After so many appends in quick succession a log is busy.</summary>
     internal int BusyAppendsMin { get; init; } = 16;
 

@@ -25,7 +25,9 @@ internal sealed record CappedDisk(int BytesPerMs, int MsPerWrite, int BlockBytes
     public LogDirectoryOptions Tune(LogDirectoryOptions options) =>
         options with
         {
-            PlannerScale = new(BlockBytes, WindowMs: 100, BusyShareMin: 0.2, RoundBlocksMin: 1, LevelWindowsMin: 1),
+            PlannerScale = new(BlockBytes, WindowMs: 100),
+        DiskLimit = new(Bytes: 5 * BytesPerMs, Requests: 0.5 / MsPerWrite),
+        DirectBytesPerSecondMin = 0,
         };
 
     /// <summary>For how long the volume is busy with what it was given.</summary>

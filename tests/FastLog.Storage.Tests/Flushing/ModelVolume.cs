@@ -12,7 +12,7 @@ internal sealed class ModelVolume(int seed)
     private const double LargeWriteBytes = 256 * 1024;
 
     private readonly Random _random = new(seed);
-    private readonly CommitPlanning _planning = new(PlannerScale.Real);
+    private readonly CommitPlanning _planning = new(PlannerScale.Real, new(TimeProvider.System));
     private double _seconds;
     private long _writtenBytes;
 
@@ -55,8 +55,8 @@ internal sealed class ModelVolume(int seed)
     private (long RecordBytes, long JournalBytes) RunRound()
     {
         var (directBytes, directCount, journalBytes) = (0L, 0, 0L);
-        _planning.Advance(_seconds, isBusy: true, _writtenBytes);
-        _planning.BeginRound();
+        _planning.Advance(_seconds, isBusy: true);
+        _planning.BeginRound(writesTwice: true);
         for (var log = 0; log < LogsCount; log++)
         {
             var size = _random.Next(LogBytes / 2, 3 * LogBytes / 2);
@@ -77,7 +77,7 @@ internal sealed class ModelVolume(int seed)
             * (0.75 + (_random.NextDouble() / 2));
         busySeconds += StallShare > 0 && _random.NextDouble() < StallShare ? 0.3 : 0;
         _writtenBytes += deviceBytes;
-        _planning.Advance(_seconds + busySeconds, isBusy: false, _writtenBytes);
+        _planning.Advance(_seconds + busySeconds, isBusy: false);
         _seconds += Math.Max(busySeconds, (directBytes + journalBytes) / OfferedBytesPerSecond);
         return (directBytes + journalBytes, journalBytes);
     }

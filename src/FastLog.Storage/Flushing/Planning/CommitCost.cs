@@ -12,14 +12,6 @@ internal readonly record struct CommitCost(
     /// <summary>The mean size of a write.</summary>
     public double BytesPerWrite => DeviceBytes / Writes;
 
-    /// <summary>The mean size of a commit.</summary>
-    public double BytesPerLog => (double)RecordBytes / LogsCount;
-
-    public CommitCost Half => new(LogsCount / 2, RecordBytes / 2, JournalBytes / 2, DeviceBytes / 2, Writes / 2);
-
-    /// <summary>Device bytes for each byte of records: from about 1 to 2.</summary>
-    public double Amplification => (double)DeviceBytes / RecordBytes;
-
     public static CommitCost operator +(CommitCost one, CommitCost other) => new(
         one.LogsCount + other.LogsCount,
         one.RecordBytes + other.RecordBytes,

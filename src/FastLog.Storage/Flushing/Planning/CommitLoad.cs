@@ -6,7 +6,7 @@ namespace FastLog.Storage.Flushing.Planning;
 /// <param name="JournalShare">The share of the device's bytes that are the journal's copy, from 0 to a half.</param>
 /// <param name="BytesPerWrite">The mean size of a write that is aimed for; null while the plan is made for latency.
 /// </param>
-/// <param name="DeviceBytesPerSecond">What the device took when it was last saturated; 0 if it never was.</param>
+/// <param name="DeviceBytesPerSecond">The device's limit; 0 while it is unknown.</param>
 internal readonly record struct CommitLoad(
     double BusyShare, double SaturatedShare, double JournalShare, double? BytesPerWrite, double DeviceBytesPerSecond)
 {

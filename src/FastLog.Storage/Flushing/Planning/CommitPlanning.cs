@@ -1,71 +1,140 @@
+using FastLog.Platform;
+
 namespace FastLog.Storage.Flushing.Planning;
 
 /// <summary>
-/// Joins the planner to the search: it adds the planned commits up into windows, and gives the planner the size of a
-/// write that the search has drawn from them. The flusher calls it under its lock, and tells it the time.
+/// Joins the planner to the model of the device. It counts both copies of a byte when the byte is committed, so it
+/// saves bytes before the second copy could build a queue. It also tells the model what the commits have met. The
+/// flusher calls it under its lock, and tells it the time.
 /// </summary>
-internal sealed class CommitPlanning(PlannerScale scale)
+internal sealed class CommitPlanning(PlannerScale scale, DiskDevice device)
 {
-    // The shares of CommitLoad are means over about so many windows, so that advice does not come and go.
-    private const double MeanWindows = 20;
+    /// <summary>The shares of CommitLoad are means over about this time, so that advice does not come and go.</summary>
+    private const double MeanSeconds = 10;
 
-    private readonly WriteSizeSearch _search = new(scale);
+    /// <summary>Bytes are saved while the device would need this long for all that is planned.</summary>
+    private const double SavingSecondsMin = 0.012;
+    private const double OwedSecondsMax = 0.1;
+
+    /// <summary>The rest of what is usable is for reads, which have a minimum.</summary>
+    private const double WritesShareMax = 0.95;
+
+    private const double SlowFactor = 4;
+    private const double SlowSecondsMin = 0.004;
+
     private CommitPlanner _planner = new(scale);
     private CommitWindow _window;
+    private double? _bytesPerWrite;
+    private double _owedSeconds;
     private double _seconds;
-    private long _writtenBytes;
+    private double _slowUntil;
+    private (long Moved, long Unplanned, long WrittenBack) _counted;
     private bool _isBusy;
+    private bool _hasSavedMuch;
 
-    /// <summary>Whether the plan is made to save the device bytes and writes, and not to keep latency low.</summary>
-    public bool SavesBytes => _search.BytesPerWrite is not null;
+    /// <summary>Whether the last round has saved the device bytes, and lately that has come to much.</summary>
+    public bool SavesBytes { get; private set; }
 
     /// <summary>The mean time between two rounds in the last window.</summary>
     public double RoundMs { get; private set; }
 
+    /// <summary>The rate of the records that were committed in the last window.</summary>
+    public double RecordBytesPerSecond { get; private set; }
+
+    /// <summary>Whether the load fits the device only because bytes are saved.</summary>
+    public bool IsDeviceTheLimit => _bytesPerWrite is not null || _hasSavedMuch;
+
     public CommitLoad Load { get; private set; }
 
-    public void BeginRound() => _window = _window with { RoundsCount = _window.RoundsCount + 1 };
-
-    /// <inheritdoc cref="CommitPlanner.Choose"/>
-    public bool ChoosesJournal(int sizeInBytes, bool mayUseJournal)
+    /// <param name="writesTwice">Whether the journal lies on the device of the segments.</param>
+    public void BeginRound(bool writesTwice)
     {
-        (var usesJournal, var cost, _planner) = _planner.Choose(sizeInBytes, mayUseJournal, _search.BytesPerWrite);
-        _window = _window with { Planned = _window.Planned + cost };
+        _window.RoundsCount++;
+        _bytesPerWrite = writesTwice && _owedSeconds > SavingSecondsMin ? BalancedWriteBytes() : null;
+        SavesBytes = false;
+    }
+
+    public bool ChoosesJournal(int sizeInBytes, bool mayUseJournal, bool mayUseSegment = true)
+    {
+        (var usesJournal, var cost, _planner) =
+            _planner.Choose(sizeInBytes, mayUseJournal, _bytesPerWrite, mayUseSegment);
+        _window.Planned += cost;
+        Owe(cost.DeviceBytes);
+        if (mayUseJournal && !usesJournal && sizeInBytes <= new CommitPlanner(scale).PriceBytes)
+        {
+            _window.SavedBytes += (2L * sizeInBytes) - cost.DeviceBytes;
+            SavesBytes = _hasSavedMuch;
+        }
+
         return usesJournal;
+    }
+
+    /// <summary>A step has written to the device and synced it.</summary>
+    /// <param name="began">When it began.</param>
+    /// <param name="ended">When it ended.</param>
+    /// <param name="isJournal">A step of the segments takes twice as long, because their files grow.</param>
+    public void NoteStep(double began, double ended, bool isJournal)
+    {
+        var seconds = (ended - began) / (isJournal ? 1 : 2);
+        device.NoteCommit(seconds);
+        if (seconds > SlowSecondsMin && seconds > SlowFactor * device.LatencySeconds)
+        {
+            // The short pause between two slow steps is no rest.
+            var slowSeconds = ended - (began - _slowUntil < (ended - began) / 2 ? _slowUntil : began);
+
+            // A device that queues takes fewer commits, which must not pass for a load that fits again.
+            _owedSeconds += _bytesPerWrite is null ? 0 : slowSeconds / 2;
+            _window.SlowSeconds += slowSeconds;
+            _window.SlowStepsCount++;
+            _slowUntil = ended;
+        }
     }
 
     /// <summary>Lets time pass, and ends the window when it is long enough.</summary>
     /// <param name="seconds">The time on a clock that never goes back.</param>
     /// <param name="isBusy">Whether the flusher has work from now on.</param>
-    /// <param name="writtenBytes">What the device has taken since the directory was opened.</param>
-    public void Advance(double seconds, bool isBusy, long writtenBytes)
+    public void Advance(double seconds, bool isBusy)
     {
-        _window = _window with
-        {
-            Seconds = _window.Seconds + seconds - _seconds,
-            BusySeconds = _window.BusySeconds + (_isBusy ? seconds - _seconds : 0),
-            WrittenBytes = _window.WrittenBytes + writtenBytes - _writtenBytes,
-        };
-        (_seconds, _isBusy, _writtenBytes) = (seconds, isBusy, writtenBytes);
+        var (passed, moved, unplanned) = (seconds - _seconds, device.MovedBytes, device.UnplannedBytes);
+        _window.Seconds += passed;
+        _window.BusySeconds += _isBusy ? passed : 0;
+        _window.MovedBytes += moved - _counted.Moved;
+        _window.UnplannedBytes += unplanned - _counted.Unplanned;
+        var writtenBack = device.WrittenBackBytes;
+        Owe(writtenBack - _counted.WrittenBack);
+        _owedSeconds = Math.Clamp(_owedSeconds - passed, 0, Math.Max(OwedSecondsMax, 4 * RoundMs / 1000));
+        (_seconds, _isBusy, _counted) = (seconds, isBusy, (moved, unplanned, writtenBack));
         if (_window.Seconds * 1000 >= scale.WindowMs)
         {
-            _search.Observe(_window);
+            device.Observe(_window.ForModel(scale));
             (Load, RoundMs) = (LoadAfter(_window), _window.Seconds * 1000 / Math.Max(1, _window.RoundsCount));
+            RecordBytesPerSecond = _window.Planned.RecordBytes / _window.Seconds;
+            _hasSavedMuch = _window.SavedBytes > _window.Planned.DeviceBytes / 16;
             _window = default;
         }
     }
 
+    private void Owe(long bytes) =>
+        _owedSeconds += device.UsableBytesPerSecond is > 0 and var rate ? bytes / (WritesShareMax * rate) : 0;
+
+    /// <summary>Writes of this mean size use the same share of the device's bytes as of its requests.</summary>
+    private double BalancedWriteBytes()
+    {
+        var limit = device.Limit;
+        return scale.Shrink(limit.Bytes / limit.Requests);
+    }
+
     private CommitLoad LoadAfter(in CommitWindow window)
     {
-        var weight = Math.Min(1, window.Seconds * 1000 / scale.WindowMs / MeanWindows);
+        var weight = Math.Min(1, window.Seconds / MeanSeconds);
         var journalShare = (double)window.Planned.JournalBytes / Math.Max(1, window.Planned.DeviceBytes);
-        var isSaturated = window.IsSaturated(scale, _search.IsLimit);
+        var isSaturated = window.IsSaturated(scale);
         return new CommitLoad(
-            double.Lerp(Load.BusyShare, window.BusyShare, weight),
+            double.Lerp(Load.BusyShare, window.BusySeconds / window.Seconds, weight),
             double.Lerp(Load.SaturatedShare, isSaturated ? 1 : 0, weight),
             double.Lerp(Load.JournalShare, journalShare, weight),
-            _search.BytesPerWrite,
-            _search.DeviceBytesPerSecond)
+            window.SavedBytes > 0 ? BalancedWriteBytes() : null,
+            device.Limit.Bytes)
         {
             SaturatedSeconds = Load.SaturatedSeconds + (isSaturated ? window.Seconds : 0),
         };

@@ -1,48 +1,50 @@
+using FastLog.Platform;
+
 namespace FastLog.Storage.Flushing.Planning;
 
-/// <summary>What the commits of one log directory did in a short time.</summary>
-/// <param name="Seconds">The length of that time.</param>
-/// <param name="BusySeconds">For how long a commit waited or the device worked for one.</param>
-/// <param name="RoundsCount">The rounds that began.</param>
-/// <param name="Planned">What these rounds cost in the end.</param>
-/// <param name="WrittenBytes">What the device took in this time, for these rounds and for earlier ones.</param>
-internal readonly record struct CommitWindow(
-    double Seconds, double BusySeconds, int RoundsCount, CommitCost Planned, long WrittenBytes)
+/// <summary>Adds up what the commits of one log directory do in a short time.</summary>
+internal struct CommitWindow
 {
-    public double BusyShare => BusySeconds / Seconds;
+    /// <summary>Commits are slow for more than this share of their time while the device is saturated.</summary>
+    private const double SlowShareMin = 0.6;
 
-    /// <summary>
-    /// The bytes that the device takes in a second. Plans are compared by this and their amplification. The
-    /// committed bytes would mislead, because the journal puts the second write of its bytes off.
-    /// </summary>
-    public double DeviceBytesPerSecond => WrittenBytes / Seconds;
+    /// <summary>A commit that is slow while the device moves less has waited for something else.</summary>
+    private const int SlowCommitBlocksMin = 16;
 
-    /// <summary>The bytes of records that this rate gives in a second, with this plan.</summary>
-    public double Capacity => DeviceBytesPerSecond / Planned.Amplification;
+    public double Seconds;
 
-    /// <summary>Whether much of the device's work was left over from the journal of an earlier plan.</summary>
-    public bool HasBacklog => WrittenBytes > 1.15 * Planned.DeviceBytes;
+    /// <summary>For how long a commit waited or the device worked for one.</summary>
+    public double BusySeconds;
 
-    /// <summary>The same rates with half the weight, for a sum in which recent windows count most.</summary>
-    public CommitWindow Faded => new(Seconds / 2, BusySeconds / 2, RoundsCount / 2, Planned.Half, WrittenBytes / 2);
+    /// <summary>For how long a step ran that took several times the device's latency.</summary>
+    public double SlowSeconds;
+    public int SlowStepsCount;
+    public int RoundsCount;
 
-    public static CommitWindow operator +(CommitWindow one, CommitWindow other) => new(
-        one.Seconds + other.Seconds,
-        one.BusySeconds + other.BusySeconds,
-        one.RoundsCount + other.RoundsCount,
-        one.Planned + other.Planned,
-        one.WrittenBytes + other.WrittenBytes);
+    /// <summary>What these rounds cost in the end.</summary>
+    public CommitCost Planned;
 
-    /// <summary>The same plan on a device that takes so many bytes in a second.</summary>
-    public CommitWindow AtRate(double bytesPerSecond) => this with { WrittenBytes = (long)(bytesPerSecond * Seconds) };
+    /// <summary>How many bytes more they would have cost with the plan for low latency.</summary>
+    public long SavedBytes;
 
-    /// <summary>
-    /// Whether bytes queued for the device. Rounds follow each other without a pause under a light load too, but then
-    /// they stay small. A device that was the limit needs less to stay so, because the replicas of a cluster are
-    /// throttled at different moments and each then waits for the others.
-    /// </summary>
-    public bool IsSaturated(PlannerScale scale, bool wasLimit) =>
-        BusyShare >= (wasLimit ? 0.5 : 1) * scale.BusyShareMin
-        && WrittenBytes > 0
-        && Planned.RecordBytes > (long)RoundsCount * scale.RoundBlocksMin * scale.BlockBytes;
+    /// <summary>What the device took in this time: for these rounds, for earlier ones and for other work.</summary>
+    public long MovedBytes;
+    public long UnplannedBytes;
+
+    /// <summary>Few commits leave the device idle, unless other work fills the time between them.</summary>
+    public readonly bool IsSaturated(PlannerScale scale) =>
+        SlowSeconds > SlowShareMin * (2 * UnplannedBytes > MovedBytes ? BusySeconds : Seconds)
+        && MovedBytes > (long)SlowStepsCount * SlowCommitBlocksMin * scale.BlockBytes;
+
+    public readonly DiskWindow ForModel(PlannerScale scale)
+    {
+        var askedBytes = Math.Max(1.0, Planned.DeviceBytes + UnplannedBytes);
+        var askedRequests = Planned.Writes + ((double)UnplannedBytes / scale.WriteBytesMax);
+        return new(Seconds, MovedBytes / Seconds, IsSaturated(scale))
+        {
+            RequestsPerSecond = askedRequests / askedBytes * MovedBytes / Seconds,
+            SavedShare = SavedBytes / askedBytes,
+            UnplannedShare = UnplannedBytes / Math.Max(1.0, MovedBytes),
+        };
+    }
 }

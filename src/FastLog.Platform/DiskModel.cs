@@ -1,0 +1,198 @@
+namespace FastLog.Platform;
+
+/// <summary>
+/// What a broker knows of one device. A throttled volume looks idle until it meets its cap, so the limit is the rate at
+/// which commits queued. Until that was seen, it is what the settings or the last run say. A state machine.
+/// </summary>
+internal sealed class DiskModel
+{
+    /// <summary>The queue stays short while this share of the limit is used.</summary>
+    private const double UsableShare = 0.95;
+
+    /// <summary>Commits that queue at a lower rate wait for something else than bytes.</summary>
+    private const double BytesPerSecondMin = 1e6;
+
+    /// <summary>A rate that swings more has another cause than a cap, such as busy cores.</summary>
+    private const double SwingMax = 0.2;
+
+    /// <summary>A rate that is lower by this share shows another device, and not a bad moment.</summary>
+    private const double ShortfallMax = 0.12;
+    private const double Noise = 0.03;
+    private const double FallMax = 0.25;
+
+    /// <summary>Most cloud volumes allow a request for fewer bytes than this, so the first guess costs little.</summary>
+    private const double FirstRequestBytes = 64 * 1024;
+    private const double RequestBytesMin = 4 * 1024;
+    private const double RequestBytesMax = 256 * 1024;
+    private const double TrialGrowth = 1.25;
+    /// <summary>A tenth too many requests costs three times as much rate as a tenth too few.</summary>
+    private const double RequestsShare = 0.92;
+    private const int RestPairsMin = 6;
+    private const int RestPairsMax = 150;
+
+    private const double TrustPerSaturatedSecond = 10;
+    private const double AssumedTrustSeconds = 60;
+    private const double TrustSecondsMax = 120;
+
+    /// <summary>So long after the trust has ended, the device is offered about twice its limit.</summary>
+    private const double ProbeSeconds = 20;
+
+    private const double PieceSeconds = 0.004;
+    private const int PieceBytesMin = 256 * 1024;
+    private const int PieceBytesMax = 8 * 1024 * 1024;
+
+    private readonly double[] _lastRates = new double[4];
+    private DiskWindow _before;
+    private long _windowsCount;
+    private long _saturatedCount;
+    private double _heldRate;
+    private double _trustSeconds;
+    private double _earnedTrustSeconds;
+    private double _mostRequests;
+    private int _restPairs;
+    private int _nextRestPairs = RestPairsMin;
+
+    public DiskLimit Limit { get; private set; }
+
+    /// <summary>The time of the quickest commit; 0 before the first.</summary>
+    public double LatencySeconds { get; private set; }
+
+    /// <summary>
+    /// The bytes that the planner and the scheduler may ask for in a second; 0 for any number. A limit that holds work
+    /// back for long and is not met again may be too low, so this then rises until commits queue.
+    /// </summary>
+    public double UsableBytesPerSecond =>
+        Limit.Bytes * (UsableShare + Math.Pow(Math.Clamp(-_trustSeconds / ProbeSeconds, 0, 1), 2));
+
+    /// <summary>The size of a piece of work behind which a commit waits for a few milliseconds at most.</summary>
+    public int PieceBytes =>
+        (int)Math.Clamp(Math.Max(Limit.Bytes, _heldRate) * PieceSeconds, PieceBytesMin, PieceBytesMax);
+
+    /// <summary>Starts again from what the settings or the last run say. Their unknown figures change nothing.</summary>
+    public void Assume(DiskLimit limit)
+    {
+        SetLimit(limit.Bytes > 0 ? limit.Bytes : Limit.Bytes, limit.Requests > 0 ? limit.Requests : Limit.Requests);
+        if (limit.Bytes > 0)
+        {
+            _trustSeconds = _earnedTrustSeconds = AssumedTrustSeconds;
+        }
+
+        if (limit.Requests > 0)
+        {
+            (_mostRequests, _restPairs) = (0, RestPairsMax / 3);
+        }
+    }
+
+    public void NoteCommit(double seconds) =>
+        LatencySeconds = LatencySeconds > 0 ? Math.Min(LatencySeconds, seconds) : seconds;
+
+    public void Observe(in DiskWindow window)
+    {
+        FollowUpwards(window.BytesPerSecond);
+        _trustSeconds -= window.HeldWorkBack || window.SavedShare > 0 ? window.Seconds : 0;
+        _saturatedCount = window is { IsSaturated: true, BytesPerSecond: >= BytesPerSecondMin } ? _saturatedCount + 1 : 0;
+
+        // The first saturated window uses up the volume's burst. The others count in pairs that agree.
+        if (_saturatedCount > 1 && _saturatedCount % 2 == 1
+            && Math.Abs(window.BytesPerSecond - _before.BytesPerSecond) <= SwingMax * window.BytesPerSecond)
+        {
+            Learn(window with
+            {
+                Seconds = _before.Seconds + window.Seconds,
+                BytesPerSecond = (_before.BytesPerSecond + window.BytesPerSecond) / 2,
+                RequestsPerSecond = (_before.RequestsPerSecond + window.RequestsPerSecond) / 2,
+            });
+        }
+
+        // A first guess that is rough costs less than a reader that nothing holds back.
+        if (Limit.Bytes == 0 && _saturatedCount > 1 && window.UnplannedShare > SwingMax)
+        {
+            Learn(window);
+        }
+
+        _before = window;
+    }
+
+    /// <summary>The device can do what it has done for several windows in a row.</summary>
+    private void FollowUpwards(double bytesPerSecond)
+    {
+        _lastRates[_windowsCount++ % _lastRates.Length] = bytesPerSecond;
+        _heldRate = _lastRates.Min();
+        if (Limit.Bytes > 0 && _heldRate > Limit.Bytes)
+        {
+            if (_heldRate > (1 + SwingMax) * Limit.Bytes)
+            {
+                (_trustSeconds, _earnedTrustSeconds) = (-ProbeSeconds, 0);
+            }
+
+            SetLimit(_heldRate, Limit.Requests * _heldRate / Limit.Bytes);
+        }
+    }
+
+    private void Learn(in DiskWindow saturated)
+    {
+        var rate = saturated.BytesPerSecond;
+        var shortfall = 1 - (rate / (Limit.Bytes * (saturated.HeldWorkBack ? UsableShare : 1)));
+        _trustSeconds = _earnedTrustSeconds =
+            Math.Min(TrustSecondsMax, _earnedTrustSeconds + (TrustPerSaturatedSecond * saturated.Seconds));
+        if (Limit.Bytes == 0)
+        {
+            SetLimit(rate, Limit.Requests);
+        }
+        else if (saturated.SavedShare > Noise)
+        {
+            LearnRequests(saturated, shortfall);
+        }
+        else if (shortfall > ShortfallMax)
+        {
+            SetLimit(Math.Max(rate, (1 - FallMax) * Limit.Bytes), Limit.Requests);
+            _earnedTrustSeconds = 0;
+        }
+        else if (!saturated.HeldWorkBack)
+        {
+            // A limit on requests that allows no saving is tried again by and by.
+            var growth = Limit.Requests < Limit.Bytes / FirstRequestBytes ? 1 + Noise : 1;
+            SetLimit(double.Lerp(Limit.Bytes, rate, FallMax), Limit.Requests * growth);
+        }
+    }
+
+    /// <summary>
+    /// While the planner spends requests, a device that falls short of its bytes has run out of them. More are tried
+    /// until that happens, and again after ever longer rests.
+    /// </summary>
+    private void LearnRequests(in DiskWindow saturated, double shortfall)
+    {
+        var rate = saturated.RequestsPerSecond;
+        var isRecord = rate > (1 + ShortfallMax) * _mostRequests;
+        var bytes = Math.Max(Limit.Bytes, double.Lerp(Limit.Bytes, saturated.BytesPerSecond, FallMax));
+        var requests = Limit.Requests;
+        var isTrial = _restPairs == 0;
+        (_mostRequests, _restPairs) = (Math.Max(_mostRequests, rate), Math.Max(0, _restPairs - 1));
+        if (shortfall > Math.Min(FallMax, Noise + (saturated.SavedShare / 2)))
+        {
+            // The requests cost more than half of what they save.
+            requests = _mostRequests = Math.Clamp(rate, (1 - FallMax) * requests, requests);
+        }
+        else if (shortfall > 2 * Noise && !isRecord)
+        {
+            requests = Math.Min(requests, RequestsShare * _mostRequests);
+        }
+        else if (isTrial)
+        {
+            requests = Math.Max(requests, TrialGrowth * rate);
+        }
+
+        if (isTrial && requests < Limit.Requests)
+        {
+            (_restPairs, _nextRestPairs) = (_nextRestPairs, Math.Min(RestPairsMax, 5 * _nextRestPairs));
+        }
+
+        SetLimit(bytes, requests);
+    }
+
+    private void SetLimit(double bytes, double requests) => Limit = new(
+        bytes,
+        bytes == 0 ? requests
+        : requests == 0 ? bytes / FirstRequestBytes
+        : Math.Clamp(requests, bytes / RequestBytesMax, bytes / RequestBytesMin));
+}

@@ -1,0 +1,38 @@
+using FastLog.Platform;
+
+namespace FastLog.Storage;
+
+/// <summary>Gives a device's model what the last run and the settings know, and keeps what it learns.</summary>
+internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
+{
+    private const double StoredChangeMin = 0.05;
+
+    private readonly Lock _storing = new();
+    private DiskLimit _stored;
+    private DiskLimit _configured;
+
+    public void Load() => device.Assume(_stored = file.ReadOrEmpty());
+
+    /// <summary>Takes log.disk.bytes.per.second and log.disk.iops when they have changed. It does not wait.</summary>
+    public void Configure(DiskLimit limit)
+    {
+        if (limit != _configured)
+        {
+            device.Assume(_configured = limit);
+        }
+    }
+
+    public void Store()
+    {
+        lock (_storing)
+        {
+            var limit = device.Limit;
+            if ((Differ(limit.Bytes, _stored.Bytes) || Differ(limit.Requests, _stored.Requests)) && file.TryWrite(limit))
+            {
+                _stored = limit;
+            }
+        }
+
+        static bool Differ(double now, double before) => Math.Abs(now - before) > StoredChangeMin * before;
+    }
+}

@@ -1,0 +1,55 @@
+namespace FastLog.Storage.Flushing;
+
+/// <summary>
+/// Spreads the second copy of journaled bytes evenly. Each byte that goes into the journal allows a little more than
+/// one to go to a segment, and a log is due once it has a piece's worth. So the device gets a steady stream of small
+/// writes, also when all logs grow in step. The flusher calls it under its lock.
+/// </summary>
+internal sealed class WriteOutQueue
+{
+    private const double AllowancePerByte = 1.1;
+
+    /// <summary>So many rounds of the journal may pass while one step of the segments runs.</summary>
+    private const int RoundsPerStepMax = 3;
+    private const int StepLogsMax = 32;
+
+    private readonly Queue<LogCommits> _due = [];
+    private readonly HashSet<LogCommits> _queued = [];
+
+    /// <summary>What may be written out now. It is negative while write-out is ahead.</summary>
+    public long AllowedBytes { get; private set; }
+
+    public bool HasStep => _due.Count > 0 && AllowedBytes >= 0;
+
+    /// <summary>The journal has taken bytes of some logs.</summary>
+    public void NoteJournaled(List<LogCommits> logs, long sizeInBytes, int pieceBytes)
+    {
+        var keptBytesMax = _due.Count > 0 ? RoundsPerStepMax * (pieceBytes + sizeInBytes) : pieceBytes;
+        AllowedBytes = Math.Clamp(AllowedBytes, -2L * pieceBytes, keptBytesMax) + (long)(AllowancePerByte * sizeInBytes);
+        foreach (var log in logs)
+        {
+            if (log.JournaledBytes >= pieceBytes && _queued.Add(log))
+            {
+                _due.Enqueue(log);
+            }
+        }
+    }
+
+    /// <summary>A log's segment is about to be synced, for whatever reason.</summary>
+    public void NoteSync(LogCommits log) => AllowedBytes -= log.JournaledBytes;
+
+    /// <summary>Adds the logs for one step to a list. One that a commit has synced since is left out.</summary>
+    public void Take(int pieceBytes, List<LogCommits> step)
+    {
+        while (HasStep && step.Count < StepLogsMax)
+        {
+            var log = _due.Dequeue();
+            _queued.Remove(log);
+            if (2 * log.JournaledBytes >= pieceBytes && !step.Contains(log))
+            {
+                step.Add(log);
+                NoteSync(log);
+            }
+        }
+    }
+}
