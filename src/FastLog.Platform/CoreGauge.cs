@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using FastLog.Records;
 
@@ -24,7 +25,8 @@ internal sealed class CoreGauge
         }
 
         var (time, machine, process) = (NodeEnvironment.Current.Time, _machine, _process);
-        (_machine, _process) = (ReadMachine(), (Environment.CpuUsage.TotalTime, time.GetTimestamp()));
+        using var self = Process.GetCurrentProcess();
+        (_machine, _process) = (ReadMachine(), (self.TotalProcessorTime, time.GetTimestamp()));
         var allowed = time.GetElapsedTime(process.Timestamp, _process.Timestamp) * Environment.ProcessorCount;
         return _machine.Busy - machine.Busy > FullShare * (_machine.Total - machine.Total)
             || _process.Used - process.Used > FullShare * allowed;

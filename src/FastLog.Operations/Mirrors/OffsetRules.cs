@@ -100,7 +100,7 @@ internal static class OffsetRules
         var blocked =
             from pair in commit.Offsets
             let offset = here.Find(pair.Key)?.Offset ?? -1
-            where group is not null && (offset < pair.Value.Offset || waiting.Contains(pair.Key.Topic))
+            where @group is not null && (offset < pair.Value.Offset || waiting.Contains(pair.Key.Topic))
             select new Difference(
                 $"group {here.Id} has offset {offset} in {pair.Key} here, and should have {pair.Value.Offset}: stop "
                 + "its members in this cluster for a moment, so that its offsets can be copied")

@@ -87,7 +87,7 @@ internal sealed class ScriptedMirror
 
     /// <summary>Sets a config of the copy.</summary>
     public void Configure(string key, string value) => Run(() => _link.Here.IncrementalAlterConfigsAsync(
-        ConfigResourceType.Topic, BrokerCluster.Topic, [new(key, ConfigChangeKind.Set, value)]));
+        Client.ConfigResourceType.Topic, BrokerCluster.Topic, [new(key, ConfigChangeKind.Set, value)]));
 
     public SwitchProgress BeginPromotion()
     {
