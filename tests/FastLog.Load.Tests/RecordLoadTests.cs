@@ -80,6 +80,7 @@ public sealed class RecordLoadTests
         var result = await new ConsumeLoad(broker.Target(0), groups, extent) { StopsAtEnd = true }.RunAsync(default);
 
         Assert.Equal((440, 220), (result.RecordsCount, result.WarmupRecordsCount));
+        Assert.Contains(RunWarnings.Of(result), warning => warning.Contains("offsets had no record"));
     }
 
     [Fact]

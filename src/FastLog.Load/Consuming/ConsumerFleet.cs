@@ -17,6 +17,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
     private readonly TaskCompletionSource _atEnds = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Awaited? _awaited;
     private long _foreignRecordsCount;
+    private long _emptyOffsetsCount;
     private int _endsReachedCount;
 
     /// <summary>If set, only the records that carry it count, and their latency is measured.</summary>
@@ -28,6 +29,9 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
 
     /// <summary>The records without the <see cref="Stamp"/> that a group has read, in the mean.</summary>
     public long ForeignRecordsCount => Interlocked.Read(ref _foreignRecordsCount) / Math.Max(1, settings.GroupsCount);
+
+    /// <summary>The offsets that a group has passed without getting a record, in the mean.</summary>
+    public long EmptyOffsetsCount => Interlocked.Read(ref _emptyOffsetsCount) / Math.Max(1, settings.GroupsCount);
 
     public int PartitionsCount { get; private set; }
 
@@ -90,6 +94,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
     {
         base.BeginAnew();
         Interlocked.Exchange(ref _foreignRecordsCount, 0);
+        Interlocked.Exchange(ref _emptyOffsetsCount, 0);
     }
 
     public async ValueTask DisposeAsync()
@@ -132,10 +137,10 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
         }
     }
 
-    private void Count(FetchedRecords fetched, long nextOffset)
+    private void Count(FetchedRecords fetched, long firstOffset)
     {
         var (nowNs, recordsCount, valueBytes, foreignCount) = (MonotonicClock.NowNs, 0L, 0L, 0L);
-        var stamp = Stamp;
+        var (stamp, nextOffset) = (Stamp, firstOffset);
         foreach (var record in fetched)
         {
             if (record.Offset < nextOffset)
@@ -161,6 +166,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
         }
 
         Interlocked.Add(ref _foreignRecordsCount, foreignCount);
+        Interlocked.Add(ref _emptyOffsetsCount, fetched.NextOffset - firstOffset - recordsCount - foreignCount);
         if (recordsCount > 0)
         {
             var totalCount = Add(recordsCount, valueBytes);

@@ -34,6 +34,12 @@ internal static class RunWarnings
                 + "producers. Reading them took time, so a topic of its own may give the run lower latencies.";
         }
 
+        if (result.EmptyOffsetsCount > 0)
+        {
+            yield return $"{Wording.Count(result.EmptyOffsetsCount, "offset")} had no record. Only compaction, "
+                + "transactions and retention should leave such gaps.";
+        }
+
         if (result.GeneratorLimit is { } limit)
         {
             yield return limit;

@@ -50,6 +50,7 @@ public sealed class MixedLoad(
             RecordsCount = result.RecordsCount + consumed.RecordsCount,
             BytesCount = result.BytesCount + consumed.BytesCount,
             Consumed = consumed,
+            EmptyOffsetsCount = consumers.EmptyOffsetsCount,
             EndToEndLatency = LatencySummary.OfAny(tail.Latency.Total()),
             ForeignRecordsCount = tail.ForeignRecordsCount,
         };

@@ -32,6 +32,7 @@ internal static class ResultMerge
             Warmup = parts.Select(part => part.Warmup).MinBy(warmup => warmup?.IsLevel),
             IsInterrupted = parts.Any(part => part.IsInterrupted),
             Quota = parts.Select(part => part.Quota).FirstOrDefault(quota => quota is not null),
+            EmptyOffsetsCount = parts.Max(part => part.EmptyOffsetsCount),
             ForeignRecordsCount = parts.Sum(part => part.ForeignRecordsCount),
             GeneratorLimit = runs.Where(run => run.Result.GeneratorLimit is not null)
                 .Select(run => $"{run.Result.GeneratorLimit} This was seen in {run.Name}.").FirstOrDefault(),

@@ -126,6 +126,10 @@ public sealed record LoadResult
     [JsonInclude]
     internal long ForeignRecordsCount { get; init; }
 
+    /// <summary>Offsets at which the readers of a whole topic got no record.</summary>
+    [JsonInclude]
+    internal long EmptyOffsetsCount { get; init; }
+
     /// <summary>False with acks=0, where a record counts as soon as it is sent.</summary>
     internal bool IsAcknowledged => Conditions?.Producers?.Acks != "0";
 

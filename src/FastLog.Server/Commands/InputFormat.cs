@@ -38,8 +38,9 @@ internal readonly partial record struct InputFormat(bool HasRecords, string? War
     /// <exception cref="InvalidDataException">It is a record.</exception>
     public static void RequireText(ReadOnlySpan<byte> line, long lineNumber)
     {
-        if (line.IndexOf("\"value"u8) >= 0 && FieldsOf(JsonRecord.Trim(line)) is { } fields
-            && fields.Exists(IsValue) && fields.TrueForAll(IsOfRecord))
+        if ((line.IndexOf("\"value"u8) >= 0 || line.IndexOf("\"offset\""u8) >= 0)
+            && FieldsOf(JsonRecord.Trim(line)) is { } fields
+            && (IsExported(fields) || (fields.Exists(IsValue) && fields.TrueForAll(IsOfRecord))))
         {
             throw new InvalidDataException(
                 $"line {lineNumber} is a record, but the lines before it are not; remove them, or {RawAdvice}");
@@ -77,7 +78,8 @@ internal readonly partial record struct InputFormat(bool HasRecords, string? War
     {
         if (FieldsOf(line) is [_, ..] fields)
         {
-            return fields.Exists(IsValue) || fields.TrueForAll(IsOfRecord) || IsExported(fields) ? reason : null;
+            var hasValue = fields.Exists(IsValue) && !IsMeasurement(line, fields);
+            return hasValue || fields.TrueForAll(IsOfRecord) || IsExported(fields) ? reason : null;
         }
 
         // With -K, a key and a value in JSON make one line that is no JSON.
@@ -125,6 +127,11 @@ internal readonly partial record struct InputFormat(bool HasRecords, string? War
 
     private static bool IsOfRecord(string field) => IsValue(field) || field is "key" or "keybase64" or "keyjson"
         or "topic" or "partition" or "offset" or "timestampms" or "headers" or "headerscount" or "error";
+
+    // An application's {"sensor":"a","value":21.5} shares nothing with a record but that one name.
+    private static bool IsMeasurement(ReadOnlySpan<byte> line, List<string> fields) => fields.Count(IsOfRecord) == 1
+        && JsonElement.Parse(line).TryGetProperty("value", out var value)
+        && value.ValueKind is JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False;
 
     // kcat calls the value a payload.
     private static bool IsExported(List<string> fields) => fields.Contains("partition") && fields.Contains("offset")

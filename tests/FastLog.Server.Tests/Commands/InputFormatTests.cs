@@ -18,6 +18,7 @@ public sealed class InputFormatTests
 
     [Theory]
     [InlineData("plain", true)]
+    [InlineData("""{"sensor":"a","value":21.5}""", true)]
     [InlineData("\nplain\n\nthe value: 3\n", true)]
     [InlineData("[INFO] sent " + Valid, true)]
     [InlineData("""{"id":1,"price":{"value":3}}""" + "\n" + """{"id":2,"value":3}""" + "\n", true)]
@@ -57,6 +58,9 @@ public sealed class InputFormatTests
     [InlineData("{“value”:“v”}", "line 1")]
     [InlineData(Valid + ",\n", "line 1")]
     [InlineData(Valid + "\r" + Valid, "line 1")]
+    [InlineData("""{"key":"k","value":5,"note":1}""", "must be a string")]
+    [InlineData("""{"kye":"k","value":"v"}""", "kye is not a field")]
+    [InlineData("orders\n" + Export + "null,\"index\":0}\n", "line 2 is a record")]
     [InlineData("# orders\n\n" + Valid + "\n", "line 3 is a record")]
     public async Task Records_that_cannot_be_imported_are_refused(string input, string reason)
     {
