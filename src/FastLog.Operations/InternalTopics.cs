@@ -41,9 +41,9 @@ public static class InternalTopics
         }
     }
 
-    /// <summary>The partitions of one of them; none when it does not exist yet, or may not be seen.</summary>
+    /// <summary>The partitions of one of them; none when it does not exist yet, and null when it is hidden.</summary>
     /// <exception cref="KafkaException">No broker answers.</exception>
-    internal static async Task<IReadOnlyList<PartitionMetadata>> PartitionsAsync(
+    internal static async Task<IReadOnlyList<PartitionMetadata>?> PartitionsAsync(
         AdminClient admin, string topic, CancellationToken cancellationToken)
     {
         try
@@ -53,7 +53,7 @@ public static class InternalTopics
         catch (KafkaException e) when (
             e.ErrorCode is ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed)
         {
-            return [];
+            return e.ErrorCode == ErrorCode.UnknownTopicOrPartition ? [] : null;
         }
     }
 }

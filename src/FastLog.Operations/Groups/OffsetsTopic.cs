@@ -16,7 +16,7 @@ public static class OffsetsTopic
         try
         {
             return await InternalTopics.PartitionsAsync(admin, InternalTopics.ConsumerOffsets, cancellationToken)
-                .ConfigureAwait(false);
+                .ConfigureAwait(false) ?? [];
         }
         catch (KafkaException)
         {

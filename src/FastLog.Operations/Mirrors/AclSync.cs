@@ -153,7 +153,7 @@ internal sealed class AclSync(MirrorLink link, Func<string, bool> isCopying)
             .PartitionsAsync(link.Here, InternalTopics.TransactionState, cancellationToken).ConfigureAwait(false);
         var here = listed.Select(one => one.TransactionalId).ToHashSet();
         var named = acls.Where(acl => acl.ResourceType == AclResourceType.TransactionalId);
-        return partitions.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
+        return partitions?.FirstOrDefault(partition => partition.LeaderId < 0) is { } offline
             ? throw new KafkaException(
                 ErrorCode.CoordinatorNotAvailable, $"{InternalTopics.TransactionState}-{offline.Index} has no leader")
             : new(here, [.. named.Select(acl => acl.ResourceName).Where(id => view.IsReversed || !here.Contains(id))]);

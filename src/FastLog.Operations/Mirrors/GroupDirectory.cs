@@ -9,11 +9,13 @@ namespace FastLog.Operations.Mirrors;
 /// is down without saying so. This one says what is unknown, and does not let it hold up the other groups.</summary>
 internal sealed class GroupDirectory
 {
-    private const int NoBroker = -1;
+    private const int StableLooksMax = 4;
+
+    private static readonly TimeSpan StableLookPause = TimeSpan.FromMilliseconds(200);
 
     private readonly AdminClient _admin;
     private readonly SortedDictionary<string, (GroupListing Group, int BrokerId)> _listed = new(StringComparer.Ordinal);
-    private readonly HashSet<int> _silentBrokers = [NoBroker];
+    private readonly HashSet<int> _answeringBrokers = [];
 
     // Empty where the user may not see the topic, or where the cluster does not place groups as Kafka does.
     private IReadOnlyList<PartitionMetadata> _offsetsTopic = [];
@@ -26,26 +28,32 @@ internal sealed class GroupDirectory
     /// <summary>Why the cluster may have other groups too.</summary>
     public List<string> Gaps { get; } = [];
 
+    /// <summary>Whether the user may not see the offsets topic, which alone shows a coordinator that is down.</summary>
+    public bool MayHideGaps { get; private init; }
+
     /// <exception cref="KafkaException">No broker answers, or one refuses for good.</exception>
     public static async Task<GroupDirectory> ListAsync(AdminClient admin, CancellationToken cancellationToken)
     {
-        var directory = new GroupDirectory(admin);
         var before = await PartitionsAsync().ConfigureAwait(false);
+        var directory = new GroupDirectory(admin) { MayHideGaps = before is null };
         foreach (var (brokerId, groups, failure) in
             await admin.ListGroupsByBrokerAsync(cancellationToken).ConfigureAwait(false))
         {
             groups.ForEach(group => directory._listed[group.GroupId] = (group, brokerId));
-            if (failure is not null)
+            if (failure is null)
             {
-                directory._silentBrokers.Add(brokerId);
+                directory._answeringBrokers.Add(brokerId);
+            }
+            else
+            {
                 directory.Gaps.Add($"the groups of broker {brokerId} are unknown: {failure.Message}");
             }
         }
 
-        directory.Place(before, await PartitionsAsync().ConfigureAwait(false));
+        directory.Place(before ?? [], await PartitionsAsync().ConfigureAwait(false) ?? []);
         return directory;
 
-        Task<IReadOnlyList<PartitionMetadata>> PartitionsAsync() =>
+        Task<IReadOnlyList<PartitionMetadata>?> PartitionsAsync() =>
             InternalTopics.PartitionsAsync(admin, InternalTopics.ConsumerOffsets, cancellationToken);
     }
 
@@ -74,7 +82,7 @@ internal sealed class GroupDirectory
         IEnumerable<T> items, Func<T, string> groupOf, Func<T, Task> work, CancellationToken cancellationToken)
     {
         var lanes = items.GroupBy(item => CoordinatorOf(groupOf(item)))
-            .Where(lane => lane.Key is not { } brokerId || !_silentBrokers.Contains(brokerId));
+            .Where(lane => lane.Key is not { } brokerId || _answeringBrokers.Contains(brokerId));
         var problems = await Task.WhenAll(lanes.Select(RunAsync)).ConfigureAwait(false);
         return [.. problems.SelectMany(some => some).Distinct().Order(StringComparer.Ordinal)];
 
@@ -84,15 +92,23 @@ internal sealed class GroupDirectory
 
     /// <summary>Finds out of which groups an open transaction may hold offsets: of those whose partition of the offsets
     /// topic is not known to be free of open transactions.</summary>
-    public async Task<Func<string, bool>> FindUndecidedAsync(CancellationToken cancellationToken)
+    public async Task<Func<string, bool>> FindUndecidedAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         // In this order, a stable offset that has reached the end shows that all earlier transactions are decided.
         var partitions = _offsetsTopic.Select(one => new TopicAndPartition(InternalTopics.ConsumerOffsets, one.Index));
         var ends = await new OffsetSurvey(_admin, partitions)
             .AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
-        var stable = await new OffsetSurvey(_admin, ends.Keys, IsolationLevel.ReadCommitted)
-            .AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
-        var decided = stable.Where(one => one.Value >= ends[one.Key]).Select(one => one.Key.Partition).ToHashSet();
+
+        // A stream processor on other topics always has an open transaction, but each one ends soon.
+        HashSet<int> decided = [];
+        for (var look = 0; look < StableLooksMax && decided.Count < ends.Count; look++)
+        {
+            await Task.Delay(look * StableLookPause, time, cancellationToken).ConfigureAwait(false);
+            var stable = await new OffsetSurvey(_admin, ends.Keys, IsolationLevel.ReadCommitted)
+                .AskAsync(StartPosition.Latest, cancellationToken).ConfigureAwait(false);
+            decided.UnionWith(stable.Where(one => one.Value >= ends[one.Key]).Select(one => one.Key.Partition));
+        }
+
         return id => PartitionOf(id) is not { } partition || !decided.Contains(partition.Index);
     }
 
@@ -105,7 +121,8 @@ internal sealed class GroupDirectory
         // While a partition moves, its old and its new leader may both leave its groups out.
         Gaps.AddRange(
             from partition in after
-            let cause = partition.LeaderId == NoBroker ? "has no leader"
+            let cause = partition.LeaderId < 0 ? "has no leader"
+                : !_answeringBrokers.Contains(partition.LeaderId) ? "has a leader that did not answer"
                 : (before.ElementAtOrDefault(partition.Index) ?? partition).LeaderId != partition.LeaderId
                     ? "has just changed its leader"
                 : null

@@ -12,6 +12,13 @@ namespace FastLog.Operations.Mirrors;
 internal sealed record GroupSides(
     GroupDirectory Source, GroupDirectory Here, List<GroupListing> Followed, List<GroupListing> OnlyHere)
 {
+    private const string HiddenText =
+        $"the source does not show {InternalTopics.ConsumerOffsets}, so the groups of a coordinator that is down may "
+        + "be missed: allow Describe on that topic there";
+
+    /// <summary>Says so if the source's list cannot be proven complete.</summary>
+    public IEnumerable<Difference> Notices => Source.MayHideGaps ? [new(HiddenText, DifferenceKind.Notice)] : [];
+
     public static async Task<GroupSides> ListAsync(
         MirrorLink link,
         MirrorDescription mirror,

@@ -117,6 +117,7 @@ internal sealed class GroupSync(MirrorLink link, Func<string, bool> isCopying)
         var unread = await here.ForEachAsync(compared, one => one.Id, AddAsync, cancellationToken)
             .ConfigureAwait(false);
         differences.AddRange(Difference.Unread(here.Gaps.Concat(unread).Select(problem => $"here, {problem}")));
+        differences.AddRange(look.Sides.Notices);
         return new Comparison([.. differences, .. DifferencesOf(findings)], ApplyAsync);
 
         async Task AddAsync(GroupPositions source) =>

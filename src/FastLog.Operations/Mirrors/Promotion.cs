@@ -226,7 +226,7 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         GroupSides sides, MirrorView view, CancellationToken cancellationToken)
     {
         var all = view.Copying.SelectMany(topic => topic.Partitions, (_, one) => one.Partition).ToList();
-        var isUndecided = await sides.Source.FindUndecidedAsync(cancellationToken).ConfigureAwait(false);
+        var isUndecided = await sides.Source.FindUndecidedAsync(link.Time, cancellationToken).ConfigureAwait(false);
         var ids = sides.Followed.Where(group => group.Type != GroupPositions.ShareType).Select(group => group.GroupId);
         ConcurrentBag<string> held = [];
         var unasked = await sides.Source.ForEachAsync(ids, id => id, AskAsync, cancellationToken).ConfigureAwait(false);

@@ -159,15 +159,17 @@ public sealed class MirrorComparisonTests : TwoSites
     }
 
     [Fact]
-    public async Task A_source_that_hides_its_mirrors_is_named()
+    public async Task A_source_that_hides_its_mirrors_or_its_coordinators_is_named()
     {
         await StartAsync([Authorizer, "allow.everyone.if.no.acl.found=true"]);
+        await Source.Admin.CreateAclsAsync([Read("__consumer_offsets")]);
         await Source.Admin.CreateAclsAsync(
             [Read(AclBinding.ClusterName, AclResourceType.Cluster) with { Operation = AclOperation.Describe }]);
 
         await Here.MirrorAsync(Source, settings: Site.Quick with { Acls = false });
 
         await Here.UntilNoticeAsync("does not show its own mirrors");
+        await Here.UntilNoticeAsync("does not show __consumer_offsets");
     }
 
     [Fact]
