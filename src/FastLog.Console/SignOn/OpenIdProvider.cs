@@ -71,15 +71,22 @@ internal sealed class OpenIdProvider : IDisposable
         await (await HandlerOfAsync(context)).HandleRequestAsync();
         var login = context.Features.Get<AuthenticationProperties>()
             ?? throw new AuthenticationException("the request is not an answer of the provider");
+        var idToken = login.GetTokenValue("id_token") ?? "";
         var logout = new OpenIdConnectMessage
         {
             IssuerAddress = provider.EndSessionEndpoint ?? "",
             ClientId = _config.ClientId,
-            IdTokenHint = LogoutHintOf(login.GetTokenValue("id_token") ?? "", _config.Mechanism.Tokens),
+            IdTokenHint = LogoutHintOf(idToken, _config.Mechanism.Tokens),
             PostLogoutRedirectUri = _config.BaseUrl.AbsoluteUri,
             EnableTelemetryParameters = false,
         };
         var first = Read(login.GetTokenValue("access_token"), login.GetTokenValue("refresh_token"));
+        // Some providers say only in the ID token, which brokers never see, that an address is not verified.
+        if (TokenRules.CheckName(first.User, TokenClaims.Read(idToken)!) is { } refusal)
+        {
+            throw new AuthenticationException(refusal);
+        }
+
         return new(first, RenewAsync, _config.SessionMsMax, TimeProvider.System)
         {
             LogoutUrl = IsPrivate(provider.EndSessionEndpoint) ? logout.CreateLogoutRequestUrl() : null,

@@ -49,7 +49,10 @@ public sealed class SaslListener
         return mechanism.Name switch
         {
             SaslMechanism.Plain => new PlainServer(mechanism.Users),
-            SaslMechanism.OAuthBearer => new OAuthBearerServer(token => CheckToken(mechanism, token)) { Keys = Keys },
+            SaslMechanism.OAuthBearer => new OAuthBearerServer(token => CheckToken(mechanism, token))
+            {
+                RefreshKeysFor = token => RefreshKeysAsync(mechanism, token),
+            },
             SaslMechanism.Gssapi => new GssapiServer(mechanism.Kerberos!, mechanism.ShortNames!),
             var name => new ScramServer(ScramMechanism.Of(name)!, SaslNonce.Create(), _scramUsers),
         };
@@ -61,9 +64,15 @@ public sealed class SaslListener
     /// <summary>Says whose a token is, or why this listener refuses it.</summary>
     internal async Task<SaslStep> CheckTokenAsync(SaslServerMechanism mechanism, string token)
     {
-        await (Keys?.RefreshForAsync(token) ?? Task.CompletedTask).ConfigureAwait(false);
+        await RefreshKeysAsync(mechanism, token).ConfigureAwait(false);
         return CheckToken(mechanism, token);
     }
+
+    // No fetch can help a token of another issuer.
+    private Task RefreshKeysAsync(SaslServerMechanism mechanism, string text) =>
+        Keys is not null && TokenClaims.Read(text) is { } token && !mechanism.Tokens.IsOfOtherIssuer(token)
+            ? Keys.RefreshForAsync(text)
+            : Task.CompletedTask;
 
     private SaslStep CheckToken(SaslServerMechanism mechanism, string token) =>
         mechanism.Tokens.Check(token, mechanism.Keys is null ? null : Keys!.Current, NowMs);

@@ -19,8 +19,11 @@ public sealed class MockProvider : IAsyncLifetime
 
     private string Issuer => _server.Urls.Single();
 
+    /// <summary>An access token, or with a nonce an ID token, which alone has an unverified address.</summary>
     public string Token(string sub, string aud = "fastlog", long exp = int.MaxValue, string? nonce = null) =>
-        Key.Sign(new { iss = Issuer, sub, aud, iat = 1, exp, nonce });
+        nonce is null
+            ? Key.Sign(new { iss = Issuer, sub, aud, exp })
+            : Key.Sign(new { iss = Issuer, sub, aud, exp, iat = 1, nonce, email = "boss@b", email_verified = false });
 
     public async ValueTask InitializeAsync()
     {

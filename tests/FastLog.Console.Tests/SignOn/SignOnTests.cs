@@ -67,6 +67,7 @@ public sealed class SignOnTests(MockProvider provider) : IClassFixture<MockProvi
 
     [Theory]
     [InlineData("admin ")]
+    [InlineData("boss@b")]
     [InlineData("ANONYMOUS")]
     public async Task Nobody_signs_on_as_somebody_else(string user)
     {

@@ -1,7 +1,6 @@
 using FastLog.Protocol;
 using FastLog.Security.Authentication;
 using FastLog.Security.Authentication.Tokens;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FastLog.Security.Tests.Authentication;
 
@@ -11,6 +10,7 @@ public sealed class KeyRotationTests : IAsyncDisposable
 
     private readonly ScratchDirectory _scratch = new();
     private readonly ManualClock _clock = new();
+    private readonly RecordingLogger _log = new();
     private SaslListener _listener = null!;
 
     private string KeysPath => Path.Combine(_scratch.Path, "keys.json");
@@ -72,7 +72,7 @@ public sealed class KeyRotationTests : IAsyncDisposable
         await StartAsync();
         File.Delete(KeysPath);
 
-        Assert.Contains("not signed by a known key", await LogInAsync(new SigningKey("new")));
+        Assert.Contains("not signed by a known key", await WhileTimePassesAsync(LogInAsync(new SigningKey("new"))));
         Assert.Equal("ada", await LogInAsync(known));
         Assert.Null(_listener.Keys!.Problem);
     }
@@ -83,10 +83,46 @@ public sealed class KeyRotationTests : IAsyncDisposable
         await StartAsync();
 
         var waiting = LogInAsync(new SigningKey("any"));
-        _clock.Advance(PauseMs);
 
-        Assert.Contains("could not load the issuer's keys", await waiting);
+        Assert.Contains("could not load the issuer's keys", await WhileTimePassesAsync(waiting));
         Assert.Contains($"file://{KeysPath}", _listener.Keys!.Problem);
+    }
+
+    [Fact]
+    public async Task A_login_outlasts_one_failed_fetch()
+    {
+        Publish("old");
+        await StartAsync();
+        File.Delete(KeysPath);
+        var key = new SigningKey("new");
+        var waiting = LogInAsync(key);
+        await Wait.UntilAsync(() => _log.Lines.Count == 1);
+
+        await File.WriteAllTextAsync(KeysPath, key.KeySet);
+        // Small steps reach the retry long before the login's own limit.
+        await Wait.UntilAsync(() => _clock.RunNext(_clock.NowMs + 1));
+
+        Assert.Equal("ada", await waiting);
+    }
+
+    [Fact]
+    public async Task A_token_of_another_issuer_uses_up_no_fetch()
+    {
+        Publish("old");
+        await StartAsync();
+
+        Assert.Contains("from another issuer", await LogInAsync(new SigningKey("theirs"), iss: "other"));
+        Assert.Equal("ada", await LogInAsync(Publish("new")));
+    }
+
+    private async Task<string?> WhileTimePassesAsync(Task<string?> login)
+    {
+        await Wait.UntilAsync(() =>
+        {
+            _clock.Advance(PauseMs);
+            return login.IsCompleted;
+        });
+        return await login;
     }
 
     private SigningKey Publish(string? id)
@@ -98,18 +134,21 @@ public sealed class KeyRotationTests : IAsyncDisposable
 
     private Task StartAsync(long pauseMs = PauseMs)
     {
-        var keys = new KeySetOptions { Url = new Uri(KeysPath), RetryMsMax = pauseMs };
-        var options = new SaslServerOptions { Mechanisms = [new() { Name = SaslMechanism.OAuthBearer, Keys = keys }] };
-        _listener = new SaslListener(options, null!, given => new(given, NullLogger.Instance, _clock), _clock);
+        var keys = new KeySetOptions { Url = new Uri(KeysPath), RetryMs = 1, RetryMsMax = pauseMs };
+        var options = new SaslServerOptions
+        {
+            Mechanisms = [new() { Name = SaslMechanism.OAuthBearer, Keys = keys, Tokens = new() { Issuer = "ours" } }],
+        };
+        _listener = new SaslListener(options, null!, given => new(given, _log, _clock), _clock);
         return _listener.Keys!.FirstAttempt;
     }
 
     // The user's name, or why the connection is closed.
-    private async Task<string?> LogInAsync(SigningKey key)
+    private async Task<string?> LogInAsync(SigningKey key, string iss = "ours")
     {
         var gate = new SaslGate(() => _listener);
         gate.Handshake(SaslMechanism.OAuthBearer, version: 1);
-        var message = new OAuthBearerClient(key.Sign(new { sub = "ada", exp = int.MaxValue })).Begin();
+        var message = new OAuthBearerClient(key.Sign(new { iss, sub = "ada", exp = int.MaxValue })).Begin();
         await gate.AuthenticateAsync(message).AsTask().WaitAsync(Wait.Limit);
         return gate.Principal?.Name ?? gate.WhyClosed(ApiKey.Metadata);
     }

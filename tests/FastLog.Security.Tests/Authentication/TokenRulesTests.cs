@@ -180,6 +180,8 @@ public sealed class TokenRulesTests : IDisposable
             """;
 
         Assert.Equal(0, JsonWebKeySet.Parse(Encoding.UTF8.GetBytes(json)).Count);
+        var encrypting = $$"""{"keys":[{"key_ops":["encrypt"],{{Json(IssuerKey)[1..]}}]}""";
+        Assert.Equal(0, JsonWebKeySet.Parse(Encoding.UTF8.GetBytes(encrypting)).Count);
         Assert.Throws<FormatException>(() => JsonWebKeySet.Parse("{}"u8.ToArray()));
         Assert.Throws<FormatException>(() => JsonWebKeySet.Parse("<html>"u8.ToArray()));
     }

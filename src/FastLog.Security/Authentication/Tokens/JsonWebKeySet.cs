@@ -51,7 +51,9 @@ public sealed class JsonWebKeySet
             var key = new JsonWebKey(json.GetRawText());
             // The key's own numbers count, not a certificate beside them.
             key.X5c.Clear();
-            return key.Use is null or "sig" && AlgorithmsOf(key).Any() ? key : null;
+            var isForSignatures = key.Use is null or "sig"
+                && (key.KeyOps.Count == 0 || key.KeyOps.Any(operation => operation is "verify" or "sign"));
+            return isForSignatures && AlgorithmsOf(key).Any() ? key : null;
         }
         catch (Exception e) when (e is ArgumentException or FormatException)
         {

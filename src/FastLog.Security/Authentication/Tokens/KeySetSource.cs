@@ -31,6 +31,9 @@ public sealed record KeySetOptions
 /// <summary>Has the newest keys of an issuer. When they cannot be had, those from before are believed on.</summary>
 public sealed class KeySetSource : IAsyncDisposable
 {
+    // Logins wait through so many failed fetches in a row. After that the issuer is down, and not just busy.
+    private const int FailuresAwaitedMax = 3;
+
     private static readonly TimeSpan FetchTime = TimeSpan.FromSeconds(10);
 
     // Longer than the default pause between two fetches, and shorter than the timeouts of requests.
@@ -72,7 +75,7 @@ public sealed class KeySetSource : IAsyncDisposable
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _next.Ended.TrySetResult();
+        _next.Ended.TrySetResult(null);
         _stopping.Dispose();
     }
 
@@ -94,7 +97,10 @@ public sealed class KeySetSource : IAsyncDisposable
             if (TokenValidation.HasUnknownKey(token, Current))
             {
                 next.Wanted.TrySetResult();
-                await next.Ended.Task.ConfigureAwait(false);
+                while (await next.Ended.Task.ConfigureAwait(false) is { } retry)
+                {
+                    next = retry;
+                }
             }
         }
     }
@@ -108,7 +114,12 @@ public sealed class KeySetSource : IAsyncDisposable
             _next = new Fetch(fetch.Ended.Task);
             failures = await TryFetchAsync().ConfigureAwait(false) ? 0 : failures + 1;
             var due = WhenDueAsync(failures, wasWanted: fetch.Wanted.Task.IsCompleted);
-            fetch.Ended.SetResult();
+            if (failures > 0 && fetch.Wanted.Task.IsCompleted)
+            {
+                Refresh();
+            }
+
+            fetch.Ended.SetResult(failures is > 0 and <= FailuresAwaitedMax ? _next : null);
             await due.ConfigureAwait(false);
         }
     }
@@ -184,6 +195,7 @@ public sealed class KeySetSource : IAsyncDisposable
         // A socket's thread sets this, and must not go on to do the fetch.
         public TaskCompletionSource Wanted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        /// <summary>Gives the retry that is worth waiting for, if there is one.</summary>
+        public TaskCompletionSource<Fetch?> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

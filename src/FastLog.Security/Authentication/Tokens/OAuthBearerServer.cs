@@ -13,8 +13,8 @@ public sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServe
 
     private Task? _refresh;
 
-    /// <summary>The keys that the check uses; null where tokens are not signed.</summary>
-    internal KeySetSource? Keys { get; init; }
+    /// <summary>Gets the key of a token for the check, if that key is new.</summary>
+    internal Func<string, Task> RefreshKeysFor { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>Why the token was refused; null unless it was.</summary>
     internal string? Refusal { get; private set; }
@@ -45,7 +45,7 @@ public sealed class OAuthBearerServer(Func<string, SaslStep> check) : ISaslServe
 
     /// <summary>Completes when the keys can judge the client's message. A login causes one refresh at most.</summary>
     internal Task RefreshKeysAsync(ReadOnlySpan<byte> message) => _refresh ??=
-        Keys is not null && Read(message) is var (_, bearer) ? Keys.RefreshForAsync(bearer) : Task.CompletedTask;
+        Read(message) is var (_, bearer) ? RefreshKeysFor(bearer) : Task.CompletedTask;
 
     // n,a=NAME,^Aauth=Bearer TOKEN^Akey=value^A^A; the name and further keys may be missing.
     private static (string AuthorizationId, string Bearer)? Read(ReadOnlySpan<byte> message)

@@ -39,8 +39,8 @@ public sealed record TokenRules
             return SaslStep.Refuse("the token cannot be read");
         }
 
-        var refusal = Audiences.Count > 0 && token.Texts("aud") is null
-            ? "the token is meant for another audience"
+        var refusal = IsOfOtherIssuer(token) ? "the token is from another issuer"
+            : Audiences.Count > 0 && token.Texts("aud") is null ? "the token is meant for another audience"
             : TokenValidation.WhyRefused(text, token, this, keys) ?? CheckClaims(token, keys is not null, nowMs);
         return refusal is not null
             ? SaslStep.Refuse(refusal)
@@ -49,8 +49,11 @@ public sealed record TokenRules
 
     internal string? Subject(TokenClaims token) => token.Text(SubjectClaim);
 
-    // A name is taken as it is or refused: any cleaning would give two of the issuer's users one principal.
-    private static string? CheckName(string? name, TokenClaims token)
+    internal bool IsOfOtherIssuer(TokenClaims token) => Issuer is not null && token.Text("iss") != Issuer;
+
+    /// <summary>Why a name is refused; null when it is not. It is never cleaned up, which would give two of the
+    /// issuer's users one principal.</summary>
+    internal static string? CheckName(string? name, TokenClaims token)
     {
         return string.IsNullOrWhiteSpace(name) ? "the token names no user"
             : name != name.Trim() || name.Any(char.IsControl)

@@ -3,7 +3,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace FastLog.Security.Authentication.Tokens;
 
-/// <summary>Has Microsoft.IdentityModel check a token's signature, issuer and audience. Only this class and
+/// <summary>Has Microsoft.IdentityModel check a token's signature and audience. Only this class and
 /// <see cref="JsonWebKeySet"/> name its types, so a process that checks no token never loads it.</summary>
 internal static class TokenValidation
 {
@@ -28,8 +28,8 @@ internal static class TokenValidation
             RequireSignedTokens = keys is not null || token.Algorithm != "none",
             IssuerSigningKeyResolver = (_, _, _, _) => keys?.For(token) ?? [],
             TryAllIssuerSigningKeys = false,
-            ValidateIssuer = rules.Issuer is not null,
-            ValidIssuer = rules.Issuer,
+            // The rules check the issuer first: another issuer has other keys too, which is the less useful reason.
+            ValidateIssuer = false,
             ValidateAudience = rules.Audiences.Count > 0,
             ValidAudiences = rules.Audiences,
             IgnoreTrailingSlashWhenValidatingAudience = false,
@@ -40,7 +40,6 @@ internal static class TokenValidation
         var result = Handler.ValidateTokenAsync(text, parameters).GetAwaiter().GetResult();
         return result.IsValid ? null : result.Exception switch
         {
-            SecurityTokenInvalidIssuerException => "the token is from another issuer",
             SecurityTokenInvalidAudienceException => "the token is meant for another audience",
             SecurityTokenInvalidSignatureException when keys is { Count: 0 } =>
                 "the token cannot be checked, because the broker could not load the issuer's keys",
