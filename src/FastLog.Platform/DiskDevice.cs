@@ -105,31 +105,31 @@ internal sealed class DiskDevice(TimeProvider time, CoreGauge? cores = null)
     }
 
     /// <summary>Counts what a background class has made the device read.</summary>
-    public void CountReads(DiskClass kind, long bytes)
+    public void CountReads(DiskClass kind, long bytes, bool isQueued = false)
     {
         if (bytes != 0)
         {
             Interlocked.Add(ref _unplannedBytes, bytes);
             CountPlanned(bytes);
-            Charge(kind, bytes);
+            Charge(kind, bytes, isQueued);
         }
     }
 
     /// <inheritdoc cref="DiskShares.ChargeClass"/>
-    public void Charge(DiskClass kind, long bytes)
+    public void Charge(DiskClass kind, long bytes, bool isQueued = false)
     {
         lock (_lock)
         {
-            _shares.ChargeClass(kind, bytes, Now);
+            _shares.ChargeClass(kind, bytes, Now, isQueued);
         }
     }
 
     /// <summary>For how long a class that has work is to wait before it asks again; zero when it may begin.</summary>
-    public TimeSpan WaitOf(DiskClass kind)
+    public TimeSpan WaitOf(DiskClass kind, bool isQueued = false)
     {
         lock (_lock)
         {
-            var waitMs = (long)(1000 * _shares.WaitOf(kind, Now));
+            var waitMs = (long)(1000 * _shares.WaitOf(kind, Now, isQueued));
             _heldWorkBack |= waitMs > 0;
             return TimeSpan.FromMilliseconds(waitMs);
         }

@@ -147,7 +147,7 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
     /// <summary>The class that may begin a piece now. One that has to wait for its share sets the alarm.</summary>
     private DiskClass? FindDue()
     {
-        if (_schedule.Next(_waitOf ??= Device.WaitOf) is not var (kind, wait))
+        if (_schedule.Next(_waitOf ??= waiting => Device.WaitOf(waiting, isQueued: true)) is not var (kind, wait))
         {
             return null;
         }
@@ -216,7 +216,7 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
                 return Timeout.Infinite;
             }
 
-            Device.CountReads(due, expectedBytes = _expectedBytes[(int)due]);
+            Device.CountReads(due, expectedBytes = _expectedBytes[(int)due], isQueued: true);
             (kind, piece, next) = (due, _schedule.Begin(due), TakeWorker());
         }
 
@@ -226,7 +226,7 @@ internal sealed class DiskExecutor(string path) : IDiskQueue
         var readBytes = ReadBytesOf(kind) - readBefore;
         lock (_lock)
         {
-            Device.CountReads(kind, readBytes - expectedBytes);
+            Device.CountReads(kind, readBytes - expectedBytes, isQueued: true);
             _expectedBytes[(int)kind] = Math.Min(readBytes, ExpectedBytesMax);
             _schedule.End(kind);
             _movedAt[(int)kind] = _environment.Time.GetTimestamp();

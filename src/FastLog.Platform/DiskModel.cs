@@ -25,6 +25,7 @@ internal sealed class DiskModel
     private const double RequestBytesMin = 4 * 1024;
     private const double RequestBytesMax = 256 * 1024;
     private const double TrialGrowth = 1.25;
+
     /// <summary>A tenth too many requests costs three times as much rate as a tenth too few.</summary>
     private const double RequestsShare = 0.92;
     private const int RestPairsMin = 6;
@@ -43,18 +44,20 @@ internal sealed class DiskModel
 
     private readonly double[] _lastRates = new double[4];
     private DiskWindow _before;
+    private (double Last, double Earlier) _commitSeconds;
     private long _windowsCount;
     private long _saturatedCount;
     private double _heldRate;
     private double _trustSeconds;
     private double _earnedTrustSeconds;
     private double _mostRequests;
+    private double _shortfallBefore;
     private int _restPairs;
     private int _nextRestPairs = RestPairsMin;
 
     public DiskLimit Limit { get; private set; }
 
-    /// <summary>The time of the quickest commit; 0 before the first.</summary>
+    /// <summary>The least time that three commits in a row have each kept to; 0 before the first.</summary>
     public double LatencySeconds { get; private set; }
 
     /// <summary>
@@ -67,6 +70,9 @@ internal sealed class DiskModel
     /// <summary>The size of a piece of work behind which a commit waits for a few milliseconds at most.</summary>
     public int PieceBytes =>
         (int)Math.Clamp(Math.Max(Limit.Bytes, _heldRate) * PieceSeconds, PieceBytesMin, PieceBytesMax);
+
+    /// <summary>Then even a small saving may take all requests that the device has.</summary>
+    private bool HasFewRequests => Limit.Requests < (1 - Noise) * Limit.Bytes / FirstRequestBytes;
 
     /// <summary>Starts again from what the settings or the last run say. Their unknown figures change nothing.</summary>
     public void Assume(DiskLimit limit)
@@ -83,8 +89,13 @@ internal sealed class DiskModel
         }
     }
 
-    public void NoteCommit(double seconds) =>
-        LatencySeconds = LatencySeconds > 0 ? Math.Min(LatencySeconds, seconds) : seconds;
+    public void NoteCommit(double seconds)
+    {
+        // One quick commit may have found its file synced already, and would make all others look slow for good.
+        var slowest = Math.Max(seconds, Math.Max(_commitSeconds.Last, _commitSeconds.Earlier));
+        LatencySeconds = _commitSeconds.Earlier > 0 ? Math.Min(LatencySeconds, slowest) : slowest;
+        _commitSeconds = (Math.Max(seconds, double.Epsilon), _commitSeconds.Last);
+    }
 
     public void Observe(in DiskWindow window)
     {
@@ -101,6 +112,7 @@ internal sealed class DiskModel
                 Seconds = _before.Seconds + window.Seconds,
                 BytesPerSecond = (_before.BytesPerSecond + window.BytesPerSecond) / 2,
                 RequestsPerSecond = (_before.RequestsPerSecond + window.RequestsPerSecond) / 2,
+                IdleShare = (_before.IdleShare + window.IdleShare) / 2,
             });
         }
 
@@ -120,12 +132,15 @@ internal sealed class DiskModel
         _heldRate = _lastRates.Min();
         if (Limit.Bytes > 0 && _heldRate > Limit.Bytes)
         {
-            if (_heldRate > (1 + SwingMax) * Limit.Bytes)
+            var isAnotherDevice = _heldRate > (1 + SwingMax) * Limit.Bytes;
+            if (isAnotherDevice)
             {
+                // The requests are learned again from below. Too many would hide how many bytes the device takes.
                 (_trustSeconds, _earnedTrustSeconds) = (-ProbeSeconds, 0);
+                (_mostRequests, _restPairs, _nextRestPairs) = (0, 0, RestPairsMin);
             }
 
-            SetLimit(_heldRate, Limit.Requests * _heldRate / Limit.Bytes);
+            SetLimit(_heldRate, isAnotherDevice ? 0 : Limit.Requests * _heldRate / Limit.Bytes);
         }
     }
 
@@ -139,7 +154,7 @@ internal sealed class DiskModel
         {
             SetLimit(rate, Limit.Requests);
         }
-        else if (saturated.SavedShare > Noise)
+        else if (saturated.SavedShare > (HasFewRequests ? 0 : Noise))
         {
             LearnRequests(saturated, shortfall);
         }
@@ -151,33 +166,39 @@ internal sealed class DiskModel
         else if (!saturated.HeldWorkBack)
         {
             // A limit on requests that allows no saving is tried again by and by.
-            var growth = Limit.Requests < Limit.Bytes / FirstRequestBytes ? 1 + Noise : 1;
-            SetLimit(double.Lerp(Limit.Bytes, rate, FallMax), Limit.Requests * growth);
+            var growth = HasFewRequests && _restPairs == 0 ? TrialGrowth : 1;
+            MoveBytes(rate, FallMax, Limit.Requests * growth);
+            _restPairs = Math.Max(0, _restPairs - 1);
         }
+
+        _shortfallBefore = shortfall - saturated.IdleShare;
     }
 
     /// <summary>
     /// While the planner spends requests, a device that falls short of its bytes has run out of them. More are tried
-    /// until that happens, and again after ever longer rests.
+    /// until that happens, and again after ever longer rests. One pair that falls short may be noise, so it takes two.
     /// </summary>
     private void LearnRequests(in DiskWindow saturated, double shortfall)
     {
         var rate = saturated.RequestsPerSecond;
         var isRecord = rate > (1 + ShortfallMax) * _mostRequests;
-        var bytes = Math.Max(Limit.Bytes, double.Lerp(Limit.Bytes, saturated.BytesPerSecond, FallMax));
         var requests = Limit.Requests;
+
+        // Bytes that nobody has asked for show no lack of requests.
+        var lasting = Math.Min(shortfall - saturated.IdleShare, _shortfallBefore);
+        var worthwhile = Math.Min(FallMax, (HasFewRequests ? Noise / 2 : Noise) + (saturated.SavedShare / 2));
         var isTrial = _restPairs == 0;
         (_mostRequests, _restPairs) = (Math.Max(_mostRequests, rate), Math.Max(0, _restPairs - 1));
-        if (shortfall > Math.Min(FallMax, Noise + (saturated.SavedShare / 2)))
+        if (lasting > worthwhile)
         {
             // The requests cost more than half of what they save.
             requests = _mostRequests = Math.Clamp(rate, (1 - FallMax) * requests, requests);
         }
         else if (shortfall > 2 * Noise && !isRecord)
         {
-            requests = Math.Min(requests, RequestsShare * _mostRequests);
+            requests = lasting > 2 * Noise ? Math.Min(requests, RequestsShare * _mostRequests) : requests;
         }
-        else if (isTrial)
+        else if (isTrial && shortfall <= worthwhile)
         {
             requests = Math.Max(requests, TrialGrowth * rate);
         }
@@ -187,7 +208,21 @@ internal sealed class DiskModel
             (_restPairs, _nextRestPairs) = (_nextRestPairs, Math.Min(RestPairsMax, 5 * _nextRestPairs));
         }
 
-        SetLimit(bytes, requests);
+        // Without a way down, each lucky moment would raise the bytes for good. A leap is left to FollowUpwards.
+        var weight = ((saturated.BytesPerSecond / Limit.Bytes) - 1) switch
+        {
+            > 0 and < SwingMax => FallMax,
+            < 0 and > -2 * Noise when !isTrial && !saturated.HeldWorkBack && !HasFewRequests => FallMax / 2,
+            _ => 0,
+        };
+        MoveBytes(saturated.BytesPerSecond, weight, requests);
+    }
+
+    /// <summary>The requests move along. Fewer bytes for each of them would make the planner spend more.</summary>
+    private void MoveBytes(double rate, double weight, double requests)
+    {
+        var bytes = double.Lerp(Limit.Bytes, rate, weight);
+        SetLimit(bytes, requests * bytes / Limit.Bytes);
     }
 
     private void SetLimit(double bytes, double requests) => Limit = new(

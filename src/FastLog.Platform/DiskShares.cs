@@ -4,6 +4,8 @@ namespace FastLog.Platform;
 /// Divides a device's time. Commits and their write-out never wait. The other classes begin a piece when the device has
 /// done all that it was given, so they use what is left and its queue stays short. Each of them also has a minimum,
 /// which it gets on a device that is never idle. A state machine, whose times are seconds on any one clock.
+/// <para>Work in the executor's queue has a minimum apart from work that paces itself, as compaction and fetchers do.
+/// They would else take each turn before the queue's timer rings, and retention or a truncation would starve.</para>
 /// </summary>
 internal sealed class DiskShares
 {
@@ -19,7 +21,7 @@ internal sealed class DiskShares
     /// <summary>After so long without a commit there is nothing to protect.</summary>
     private const double QuietSeconds = 1;
 
-    private readonly double[] _minimumDueAt = new double[(int)DiskClass.Maintenance + 1];
+    private readonly double[,] _minimumDueAt = new double[(int)DiskClass.Maintenance + 1, 2];
     private double _idleAt;
     private double _quietAt;
 
@@ -36,12 +38,14 @@ internal sealed class DiskShares
     public void ChargeDevice(long bytes, double now) => Postpone(ref _idleAt, bytes, BytesPerSecond, now);
 
     /// <summary>Counts bytes against the minimum of the class that has caused them.</summary>
-    public void ChargeClass(DiskClass kind, long bytes, double now) =>
-        Postpone(ref _minimumDueAt[(int)kind], bytes, Math.Max(BytesPerSecondMin, ShareMin * BytesPerSecond), now);
+    public void ChargeClass(DiskClass kind, long bytes, double now, bool isQueued = false) => Postpone(
+        ref MinimumDueAt(kind, isQueued), bytes, Math.Max(BytesPerSecondMin, ShareMin * BytesPerSecond), now);
 
     /// <summary>In how many seconds a class may begin its next piece, if nobody else uses the device.</summary>
-    public double WaitOf(DiskClass kind, double now) =>
-        IsBackground(kind) && HasCommits(now) ? Math.Max(0, Math.Min(_idleAt, _minimumDueAt[(int)kind]) - now) : 0;
+    public double WaitOf(DiskClass kind, double now, bool isQueued = false) =>
+        IsBackground(kind) && HasCommits(now) ? Math.Max(0, Math.Min(_idleAt, MinimumDueAt(kind, isQueued)) - now) : 0;
+
+    private ref double MinimumDueAt(DiskClass kind, bool isQueued) => ref _minimumDueAt[(int)kind, isQueued ? 1 : 0];
 
     private void Postpone(ref double dueAt, long bytes, double bytesPerSecond, double now)
     {

@@ -15,6 +15,9 @@ internal readonly record struct DiskWindow(double Seconds, double BytesPerSecond
     /// <summary>The share of the bytes that no commit has caused.</summary>
     public double UnplannedShare { get; init; }
 
+    /// <summary>The share of the time in which no commit waited and none ran.</summary>
+    public double IdleShare { get; init; }
+
     /// <summary>Whether the scheduler made background work wait.</summary>
     public bool HeldWorkBack { get; init; }
 }

@@ -73,6 +73,9 @@ internal sealed class LogStand
         CommitJournalBytes = 256 * 1024,
         SpaceReserveBytes = 0,
         AppendBufferBytes = 1024 * 1024,
+
+        // No test reaches the rate at which direct writes begin, and they are the harder way.
+        DirectBytesPerSecondMin = 0,
     };
 
     /// <summary>For tests that look at a file, or kill the process, right after an append that is not durable.</summary>

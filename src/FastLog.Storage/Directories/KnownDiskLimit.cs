@@ -6,12 +6,19 @@ namespace FastLog.Storage;
 internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
 {
     private const double StoredChangeMin = 0.05;
+    private const double BytesPerSecondMin = 1e6;
+    private const double BytesPerSecondMax = 1e11;
 
     private readonly Lock _storing = new();
     private DiskLimit _stored;
     private DiskLimit _configured;
 
-    public void Load() => device.Assume(_stored = file.ReadOrEmpty());
+    /// <summary>A figure that no device has would take long to unlearn, so it counts as unknown.</summary>
+    public void Load()
+    {
+        _stored = file.ReadOrEmpty();
+        device.Assume(_stored.Bytes is >= BytesPerSecondMin and <= BytesPerSecondMax ? _stored : default);
+    }
 
     /// <summary>Takes log.disk.bytes.per.second and log.disk.iops when they have changed. It does not wait.</summary>
     public void Configure(DiskLimit limit)

@@ -2,7 +2,7 @@ using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Storage.Tests.Flushing;
 
-/// <summary>The planner and its search on modelled devices. No clock runs here.</summary>
+/// <summary>The planner and what it learns of modelled devices, in simulated time.</summary>
 [Trait("Speed", "Slow")]
 public sealed class CommitPlanningTests
 {
@@ -66,14 +66,14 @@ public sealed class CommitPlanningTests
             return volume.Run(seconds: 120).Megabytes;
         }).Order().ToList();
 
-        // Noise can spoil an early trial and so delay the search, but it never leads below the journal.
+        // Noise can spoil an early trial and so delay the learning, but it never leads below the journal.
         Assert.InRange(rates[3], megabytesMin, 125);
         Assert.InRange(rates[0], 61, 125);
     }
 
     // The stalls take 4 % of the time, so 104 MB/s is the most that this volume can give.
     [Fact]
-    public void A_stall_of_the_machine_does_not_restart_the_search()
+    public void A_stall_of_the_machine_does_not_pass_for_a_lower_limit()
     {
         var rates = Enumerable.Range(TestSeed.Value, 21).Select(seed =>
         {
@@ -91,6 +91,8 @@ public sealed class CommitPlanningTests
     {
         var volume = new ModelVolume(seed) { AddsTimes = true, BytesPerSecond = 800e6, WritesPerSecond = 10_000 };
 
+        // A disk that is new to the model is first taken for a volume. The journal alone gives 306 MB/s.
+        Assert.InRange(volume.Run(seconds: 60).Megabytes, 297, 310);
         Assert.InRange(volume.Run(seconds: 120).JournalShare, 0.98, 1);
     }
 
@@ -149,8 +151,9 @@ public sealed class CommitPlanningTests
         volume.Run(seconds: 10);
         Assert.NotNull(volume.Load.BytesPerWrite);
 
+        // A limit is trusted for two minutes at most.
         volume.BytesPerSecond = 500e6;
-        volume.Run(seconds: 75);
+        volume.Run(seconds: 140);
 
         Assert.Equal(1, volume.Run(seconds: 10).JournalShare);
     }
@@ -170,7 +173,7 @@ public sealed class CommitPlanningTests
     [Fact]
     public void The_load_says_that_the_journal_takes_half_of_a_saturated_device()
     {
-        var volume = new ModelVolume(TestSeed.Value) { LogBytes = 2_000 };
+        var volume = new ModelVolume(TestSeed.Value) { LogBytes = 2_000, LogsCount = 500 };
 
         volume.Run(seconds: 60);
 

@@ -1,3 +1,4 @@
+using FastLog.Platform;
 using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Storage.Tests.Flushing;
@@ -6,15 +7,30 @@ namespace FastLog.Storage.Tests.Flushing;
 /// The planning of a log directory on a modelled device, under producers that send again as soon as they are answered.
 /// The model charges the device at once for both copies of what goes through the journal.
 /// </summary>
-internal sealed class ModelVolume(int seed)
+internal sealed class ModelVolume
 {
-    private const int LogsCount = 96;
     private const double LargeWriteBytes = 256 * 1024;
+    private const double LatencySeconds = 0.0007;
+    private const int QuietCommitsCount = 5;
 
-    private readonly Random _random = new(seed);
-    private readonly CommitPlanning _planning = new(PlannerScale.Real, new(TimeProvider.System));
+    private readonly ManualClock _clock = new();
+    private readonly Random _random;
+    private readonly CommitPlanning _planning;
     private double _seconds;
-    private long _writtenBytes;
+    private double _aim;
+
+    /// <summary>Begins with a few small commits on the idle device, as the creation of a topic makes them.</summary>
+    public ModelVolume(int seed)
+    {
+        (_random, Device) = (new(seed), new(_clock));
+        _planning = new(PlannerScale.Real, Device);
+        for (var i = 0; i < QuietCommitsCount; i++)
+        {
+            RunStep(LatencySeconds, IFile.BlockBytes);
+        }
+    }
+
+    public DiskDevice Device { get; }
 
     public double BytesPerSecond { get; set; } = 125e6;
 
@@ -22,6 +38,8 @@ internal sealed class ModelVolume(int seed)
 
     /// <summary>Whether the times for bytes and for writes add up, as on a disk. A volume has two caps.</summary>
     public bool AddsTimes { get; set; }
+
+    public int LogsCount { get; init; } = 96;
 
     /// <summary>The mean of what a log has in a round.</summary>
     public int LogBytes { get; set; } = 27_000;
@@ -32,7 +50,10 @@ internal sealed class ModelVolume(int seed)
     /// <summary>The share of the rounds in which the machine stands still for 0.3 seconds.</summary>
     public double StallShare { get; set; }
 
-    /// <summary>How often the aim of the plan has changed.</summary>
+    /// <summary>The share by which a round may be quicker or slower than the caps say.</summary>
+    public double Jitter { get; set; } = 0.25;
+
+    /// <summary>How often the aim of the plan has moved by more than a tenth.</summary>
     public int ChangesCount { get; private set; }
 
     public CommitLoad Load => _planning.Load;
@@ -43,10 +64,12 @@ internal sealed class ModelVolume(int seed)
         var (start, recordBytes, journalBytes) = (_seconds, 0L, 0L);
         while (_seconds < start + seconds)
         {
-            var aim = Load.BytesPerWrite;
             var (records, journaled) = RunRound();
             (recordBytes, journalBytes) = (recordBytes + records, journalBytes + journaled);
-            ChangesCount += aim == Load.BytesPerWrite ? 0 : 1;
+            if ((Load.BytesPerWrite ?? 0) is var aim && Math.Abs(aim - _aim) > _aim / 10)
+            {
+                (_aim, ChangesCount) = (aim, ChangesCount + 1);
+            }
         }
 
         return (recordBytes / (_seconds - start) / 1e6, (double)journalBytes / recordBytes);
@@ -74,11 +97,25 @@ internal sealed class ModelVolume(int seed)
         var forBytes = deviceBytes / BytesPerSecond;
         var forWrites = (directCount + (2 * journalBytes / LargeWriteBytes)) / WritesPerSecond;
         var busySeconds = (AddsTimes ? forBytes + forWrites : Math.Max(forBytes, forWrites))
-            * (0.75 + (_random.NextDouble() / 2));
+            * (1 - Jitter + (2 * Jitter * _random.NextDouble()));
         busySeconds += StallShare > 0 && _random.NextDouble() < StallShare ? 0.3 : 0;
-        _writtenBytes += deviceBytes;
-        _planning.Advance(_seconds + busySeconds, isBusy: false);
-        _seconds += Math.Max(busySeconds, (directBytes + journalBytes) / OfferedBytesPerSecond);
+        RunStep(busySeconds, deviceBytes);
+        Pass(Math.Max(0, ((directBytes + journalBytes) / OfferedBytesPerSecond) - busySeconds));
         return (directBytes + journalBytes, journalBytes);
+    }
+
+    private void RunStep(double seconds, long deviceBytes)
+    {
+        _planning.Advance(_seconds, isBusy: true);
+        Pass(seconds);
+        Device.CountPlanned(deviceBytes);
+        _planning.NoteStep(_seconds - seconds, _seconds, isJournal: true);
+        _planning.Advance(_seconds, isBusy: false);
+    }
+
+    private void Pass(double seconds)
+    {
+        _seconds += seconds;
+        _clock.Advance(TimeSpan.FromSeconds(seconds));
     }
 }

@@ -20,10 +20,12 @@ internal sealed class LogFuzz
     private readonly Queue<string> _trail = new();
     private readonly int _stepsPerCrash;
     private readonly bool _isCompacted;
+    private readonly bool _isPlanned;
 
     public LogFuzz(int seed, long flushMessages, bool isPlanned = false)
     {
         _random = new Random(seed);
+        _isPlanned = isPlanned;
         _logs = new FuzzedLog[1 + _random.Next(LogsMax)];
         _isCompacted = _random.Next(3) == 0;
         LogConfig config = new()
@@ -51,6 +53,8 @@ internal sealed class LogFuzz
             AppendBufferBytes = seed / 2 % 4 * 32 * 1024,
             BusyAppendsMin = seed / 8 % 2 * 2,
             UnreadMsMin = seed / 16 % 3 * 300,
+            // Direct writes at any rate, or only while the planner saves bytes.
+            DirectBytesPerSecondMin = seed % 5 < 2 ? int.MaxValue : 0,
             WritebackStepBytes = 512,
             PlannerScale = isPlanned
                 ? new(BlockBytes: 4 << (seed % 4), WindowMs: 400)
@@ -70,6 +74,9 @@ internal sealed class LogFuzz
 
     public Dictionary<string, int> Counts { get; } = [];
 
+    /// <summary>The steps before which the planner had lately saved bytes.</summary>
+    public int SavingStepsCount { get; private set; }
+
     /// <summary>The last steps, for whoever reads a failure.</summary>
     public string Trail => string.Join(" ", _trail);
 
@@ -81,7 +88,7 @@ internal sealed class LogFuzz
     {
         for (int i = 0; i < operations; i++)
         {
-            _stand.Clock.NowMs += _random.Next(50);
+            PassTime(_random.Next(50));
             Array.ForEach(_logs, log => log.BeginStep());
             bool stopsInside = _random.Next(2 * _stepsPerCrash) == 0;
             if (stopsInside)
@@ -311,6 +318,20 @@ internal sealed class LogFuzz
     {
         Count(name);
         operation();
+    }
+
+    // The planner's windows end by the steady clock. The logs look only at the time of day.
+    private void PassTime(int durationMs)
+    {
+        if (_isPlanned)
+        {
+            _stand.Clock.Advance(durationMs);
+            SavingStepsCount += _stand.Directory.CommitLoad.BytesPerWrite is null ? 0 : 1;
+        }
+        else
+        {
+            _stand.Clock.NowMs += durationMs;
+        }
     }
 
     private void Count(string name)

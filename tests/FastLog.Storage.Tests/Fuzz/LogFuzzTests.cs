@@ -32,8 +32,12 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     public async Task So_do_those_in_which_the_planner_sends_some_small_commits_to_their_segments()
     {
         int operations = Setting("FASTLOG_FUZZ_OPERATIONS", 240_000) / Histories / 4;
+        var savingStepsCount = 0;
         for (int seed = TestSeed.Value; seed < TestSeed.Value + Histories; seed++)
-            await Run(seed, operations, isPlanned: true);
+            savingStepsCount += (await Run(seed, operations, isPlanned: true)).SavingStepsCount;
+
+        output.WriteLine($"{savingStepsCount} steps under a saving plan");
+        Assert.NotEqual(0, savingStepsCount);
     }
 
     [Fact]
@@ -42,12 +46,13 @@ public sealed class LogFuzzTests(ITestOutputHelper output)
     [Fact]
     public Task A_torn_base_offset_behind_a_gap_is_cut_off_and_puts_nothing_in_doubt() => Run(8, 10_000);
 
-    private async Task Run(int seed, int operations, long flushMessages = 1, bool isPlanned = false)
+    private async Task<LogFuzz> Run(int seed, int operations, long flushMessages = 1, bool isPlanned = false)
     {
         LogFuzz fuzz = new(seed, flushMessages, isPlanned);
         try
         {
             await fuzz.Run(operations);
+            return fuzz;
         }
         catch (Exception failure)
         {

@@ -67,6 +67,31 @@ public sealed class GatheringTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Records_go_through_the_page_cache_except_while_their_rate_is_high()
+    {
+        var stand = new LogStand(options: AtOnce with { DirectBytesPerSecondMin = 1_000_000 });
+
+        // These are 0.8, 2, 0.8 and 0.4 MB/s. The way back lags.
+        foreach (var (gapMs, isDirect) in ((int, bool)[])[(25, false), (10, true), (25, true), (50, false)])
+        {
+            for (var passedMs = 0; passedMs < 600; passedMs += gapMs)
+            {
+                stand.Clock.Advance(gapMs);
+                stand.MustAppend(TestBatches.Make(1, new string('x', 20_000)));
+                stand.Flush();
+                stand.Directory.CheckpointRecoveryPoints();
+            }
+
+            // A direct write fills its last block with zeros.
+            Assert.Equal(isDirect, FileLength(stand) > stand.Log.SizeInBytes);
+        }
+
+        var expected = stand.ReadAll();
+        stand.CutPower(survival: 0);
+        AssertSame(expected, stand.ReadAll());
+    }
+
+    [Fact]
     public void What_is_acknowledged_without_a_sync_survives_the_process()
     {
         var stand = new LogStand(config: new LogConfig { FlushMessages = long.MaxValue }, options: AtOnce);

@@ -43,6 +43,7 @@ internal struct CommitWindow
         return new(Seconds, MovedBytes / Seconds, IsSaturated(scale))
         {
             RequestsPerSecond = askedRequests / askedBytes * MovedBytes / Seconds,
+            IdleShare = 1 - (BusySeconds / Seconds),
             SavedShare = SavedBytes / askedBytes,
             UnplannedShare = UnplannedBytes / Math.Max(1.0, MovedBytes),
         };
