@@ -31,6 +31,7 @@ internal static partial class AzureFailure
                 or RequestFailedException { ErrorCode: "BlobUsesCustomerSpecifiedEncryption" }
                 or RequestFailedException { ErrorCode: "BlobArchived" or "BlobBeingRehydrated" } when isRead =>
                 new UnreadableObjectException(message),
+            RequestFailedException { ErrorCode: "Md5Mismatch" } => StoreFailure.Busy(message),
             RequestFailedException { Status: >= 300 and var status } => StoreFailure.OfStatus(status, message),
             _ => new IOException(message),
         };

@@ -46,11 +46,13 @@ internal static partial class S3Failure
                 new FileNotFoundException($"{request} failed: there is no such object."),
             UnreadableObjectException or AmazonServiceException
             {
-                ErrorCode: "InvalidObjectState" or "InvalidRange" or "KMS.DisabledException" or "KMS.NotFoundException",
+                ErrorCode: "InvalidObjectState" or "InvalidRange" or "KMS.DisabledException" or "KMS.NotFoundException"
+                    or "KMS.KMSInvalidStateException",
             } when isRead => new UnreadableObjectException(message),
             AmazonServiceException refusal when IsBusy(refusal.ErrorCode ?? "") => StoreFailure.Busy(message),
             AmazonServiceException { StatusCode: >= HttpStatusCode.MultipleChoices and var status } =>
                 StoreFailure.OfStatus((int)status, message),
+            IOException known when StoreFailure.IsLasting(known) => StoreFailure.Lasting(message),
             _ => new IOException(message),
         };
     }
@@ -59,12 +61,14 @@ internal static partial class S3Failure
     public static bool MayBeAboutHeader(AmazonServiceException refusal) =>
         (int)refusal.StatusCode is 400 or 501 && !IsWrongChecksum(refusal) && !NamesOtherCause(refusal.ErrorCode ?? "");
 
-    /// <summary>Whether a code asks for a retry, although it may come with status 400 or 409.</summary>
+    /// <summary>Whether a code asks for a retry, whatever status it comes with.</summary>
     public static bool IsBusy(string code) =>
-        code is "RequestTimeout" or "OperationAborted" || code.Contains("Throttl", StringComparison.Ordinal);
+        code is "RequestTimeout" or "IncompleteBody" or "OperationAborted" or "SlowDown" or "InternalError"
+            or "ServiceUnavailable"
+        || code.Contains("Throttl", StringComparison.Ordinal);
 
     private static bool NamesOtherCause(string code) =>
-        code is "IncompleteBody" or "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired"
+        code is "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired"
         || code.StartsWith("KMS", StringComparison.OrdinalIgnoreCase)
         || IsBusy(code);
 

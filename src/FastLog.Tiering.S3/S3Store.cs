@@ -156,18 +156,18 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
 
     private async Task DeleteSomeAsync(string[] names, CancellationToken cancellation)
     {
-        var isDone = false;
-        if (!_deletesSingly)
+        List<string> keys = [.. names.Select(name => bucket.Prefix + name)];
+        var isAtOnce = !_deletesSingly;
+        while (isAtOnce && keys.Count > 0)
         {
-            List<string> keys = [.. names.Select(name => bucket.Prefix + name)];
             await StepAsync(
                 Deleting,
                 names[0],
-                async token => isDone = await TryDeleteAtOnceAsync(keys, token).ConfigureAwait(false),
+                async token => isAtOnce = await TryDeleteAtOnceAsync(keys, token).ConfigureAwait(false),
                 cancellation).ConfigureAwait(false);
         }
 
-        if (!isDone)
+        if (!isAtOnce)
         {
             await StoreSteps.DeleteEachAsync(
                 names, name => StepAsync(Deleting, name, token => DeleteOneAsync(name, token), cancellation))
@@ -176,7 +176,7 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         }
     }
 
-    // S3 throttles single keys of a request too. Only those stay in the list, for the next attempt.
+    // S3 throttles single keys of a request too. Only those stay in the list, for the next request.
     private async Task<bool> TryDeleteAtOnceAsync(List<string> keys, CancellationToken cancellation)
     {
         var request = new DeleteObjectsRequest
@@ -188,22 +188,24 @@ internal sealed class S3Store(StoreUrl.Bucket bucket, S3Config config) : IObject
         try
         {
             await _connection.Sdk.DeleteObjectsAsync(request, cancellation).ConfigureAwait(false);
+            keys.Clear();
             return true;
         }
         catch (DeleteObjectsException e)
         {
             var left = e.Response.DeleteErrors.FindAll(error => error.Code != S3Failure.NoSuchKey);
             var leftKeys = left.Select(error => error.Key).ToHashSet(StringComparer.Ordinal);
-            if (leftKeys.IsSubsetOf(keys))
+            if (leftKeys.IsProperSubsetOf(keys))
             {
                 keys.RemoveAll(key => !leftKeys.Contains(key));
+                return true;
             }
 
-            return left is [var first, ..]
-                ? throw new IOException(
-                    $"{left.Count} of {request.Objects.Count} objects could not be deleted; "
-                    + $"{first.Key} failed with {first.Code}")
-                : true;
+            var message =
+                $"{left.Count} of {keys.Count} objects could not be deleted; {left[0].Key} failed with {left[0].Code}";
+            throw left.Exists(error => S3Failure.IsBusy(error.Code ?? ""))
+                ? StoreFailure.Busy(message)
+                : StoreFailure.Lasting(message);
         }
         catch (AmazonS3Exception e) when (!S3Failure.IsBusy(e.ErrorCode ?? "") && e.StatusCode
             is HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)

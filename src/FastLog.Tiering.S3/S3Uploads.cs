@@ -95,10 +95,24 @@ internal sealed class S3Uploads(string? kmsKeyId)
     private static async Task<bool> ReadBackAsync(
         S3Connection connection, string key, ObjectParts parts, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage();
-        using var response = await connection.SendAsync(request, key, cancellation).ConfigureAwait(false);
-        var body = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
-        return await parts.MatchAsync((_, bytes) => body.ReadAsync(bytes, cancellation)).ConfigureAwait(false);
+        var isSame = false;
+        await StoreAttempt.StepAsync(CompareAsync, isRepeatable: null, cancellation).ConfigureAwait(false);
+        return isSame;
+
+        async Task CompareAsync(CancellationToken token)
+        {
+            try
+            {
+                using var request = new HttpRequestMessage();
+                using var response = await connection.SendAsync(request, key, token).ConfigureAwait(false);
+                var body = await response.Content.ReadAsStreamAsync(token).ConfigureAwait(false);
+                isSame = await parts.MatchAsync((_, bytes) => body.ReadAsync(bytes, token)).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is AmazonS3Exception or HttpRequestException)
+            {
+                throw S3Failure.Of("reading it back", e, isRead: false);
+            }
+        }
     }
 
     private HttpRequestMessage NewRequest(PartsContent content, string? checksum)

@@ -23,7 +23,7 @@ internal sealed class DamagedUploads
         }
     }
 
-    /// <summary>The suspects first, then those whose last check is longest ago.</summary>
+    /// <summary>New suspects first, then those whose last check is longest ago.</summary>
     public List<(ObjectName Name, long Offset)> InOrderOfChecks()
     {
         lock (_lock)
@@ -55,6 +55,18 @@ internal sealed class DamagedUploads
         lock (_lock)
         {
             _entries[name] = (offset, why, ++_lastTurn);
+        }
+    }
+
+    /// <summary>Moves an entry whose check has proved nothing to the end of the order.</summary>
+    public void Postpone(ObjectName name)
+    {
+        lock (_lock)
+        {
+            if (_entries.TryGetValue(name, out var entry))
+            {
+                _entries[name] = entry with { Turn = ++_lastTurn };
+            }
         }
     }
 

@@ -16,6 +16,7 @@ internal sealed class StoreComparison
 
     // A lifecycle rule archives thousands of objects, so each comparison reads only a few that stay unreadable.
     private const int FailedChecksMax = 8;
+    private const int RunLengthMax = 1000;
 
     private readonly LedFolder _led;
     private readonly Chore _chore;
@@ -137,7 +138,7 @@ internal sealed class StoreComparison
             remote = _led.Remote ?? remote;
         }
 
-        await CheckDamageAsync(stored).ConfigureAwait(false);
+        await CheckDamageAsync(remote, stored).ConfigureAwait(false);
         await FillGapsAsync(remote, stored).ConfigureAwait(false);
         var start = stored.MarkedStart;
         var recorded = (_led.Remote ?? remote).SegmentsIn(start, remote.EndOffset).ToList();
@@ -182,22 +183,47 @@ internal sealed class StoreComparison
     }
 
     // Confirms what consumers have run into, and notices objects that can be read again.
-    private async Task CheckDamageAsync(StoredPartition stored)
+    private async Task CheckDamageAsync(RemoteLog remote, StoredPartition stored)
     {
         var checks = _led.Damaged.InOrderOfChecks().Join(
             stored.Segments, entry => entry.Name, upload => upload.Name, (entry, upload) => (upload, entry.Offset));
         var failedCount = 0;
-        try
+        foreach (var (upload, offset) in checks.TakeWhile(_ => failedCount < FailedChecksMax))
         {
-            foreach (var (upload, offset) in checks.TakeWhile(_ => failedCount < FailedChecksMax))
+            try
             {
-                failedCount += await VerifyAsync(upload, offset, offset + 1).ConfigureAwait(false) ? 0 : 1;
+                var isNew = _led.Damaged.WhyDamaged(upload.Name) is null;
+                if (await VerifyAsync(upload, offset, offset + 1).ConfigureAwait(false))
+                {
+                    continue;
+                }
+
+                if (isNew)
+                {
+                    await CheckRunAsync(remote.SegmentsIn(upload.Name.EndOffset, remote.EndOffset).Select(stored.Find))
+                        .ConfigureAwait(false);
+                }
             }
+            catch (IOException failure)
+            {
+                // This proves nothing about the object, and must hold up neither uploads nor a skip.
+                _led.Damaged.Postpone(upload.Name);
+                _led.Tiering.Trouble.OnFailed(_chore.Title, failure);
+            }
+
+            failedCount++;
         }
-        catch (IOException failure)
+    }
+
+    // Objects are archived by age, so the next ones are likely to be unreadable too. One skip should pass them all.
+    private async Task CheckRunAsync(IEnumerable<StoredSegment> following)
+    {
+        foreach (var upload in following.Where(one => one.IsWhole).Take(RunLengthMax))
         {
-            // This proves nothing about the object, and must hold up neither uploads nor a skip.
-            _led.Tiering.Trouble.OnFailed(_chore.Title, failure);
+            if (await VerifyAsync(upload, upload.Name.FirstOffset, upload.Name.FirstOffset + 1).ConfigureAwait(false))
+            {
+                return;
+            }
         }
     }
 

@@ -4,12 +4,16 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>One call of a <see cref="WatchedStore"/>. It runs the attempts of the call, and of each of its steps.
 /// </summary>
-/// <param name="StallMsMax">For how long an attempt may make no progress.</param>
-/// <param name="FirstPause">See <see cref="StoreRetries"/>.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="BeforeRetryAsync">Awaited after each pause. What it throws ends the retries.</param>
-internal sealed record StoreCall(int StallMsMax, TimeSpan FirstPause, TimeProvider Time, Func<Task> BeforeRetryAsync)
+/// <param name="stallMsMax">For how long an attempt may make no progress.</param>
+/// <param name="firstPause">See <see cref="StoreRetries"/>.</param>
+/// <param name="time">The clock.</param>
+/// <param name="beforeRetryAsync">Awaited after each pause. What it throws ends the retries.</param>
+internal sealed class StoreCall(int stallMsMax, TimeSpan firstPause, TimeProvider time, Func<Task> beforeRetryAsync)
 {
+    private volatile bool _hasFinishedStep;
+
+    public int StallMsMax => stallMsMax;
+
     /// <summary>Makes attempts until one succeeds, or <see cref="StoreRetries"/> allows no more.</summary>
     /// <param name="askAsync">One attempt.</param>
     /// <param name="isRepeatable">Whether it is safe to repeat it after a failure; null when it always is.</param>
@@ -17,19 +21,20 @@ internal sealed record StoreCall(int StallMsMax, TimeSpan FirstPause, TimeProvid
     public async Task RunAsync(
         Func<StoreAttempt, Task> askAsync, Predicate<IOException>? isRepeatable, CancellationToken cancellation)
     {
-        var retries = new StoreRetries(FirstPause);
+        var retries = new StoreRetries(firstPause, isMidway: _hasFinishedStep);
         while (await TryAsync().ConfigureAwait(false) is { } pause)
         {
-            await Task.Delay(pause, Time, cancellation).ConfigureAwait(false);
-            await BeforeRetryAsync().ConfigureAwait(false);
+            await Task.Delay(pause, time, cancellation).ConfigureAwait(false);
+            await beforeRetryAsync().ConfigureAwait(false);
         }
 
         async Task<TimeSpan?> TryAsync()
         {
-            using var attempt = new StoreAttempt(this, Time);
+            using var attempt = new StoreAttempt(this, time);
             try
             {
                 await attempt.RunAsync(askAsync, cancellation).ConfigureAwait(false);
+                _hasFinishedStep = true;
                 return null;
             }
             catch (IOException failure) when (!attempt.HasFailedStep && isRepeatable?.Invoke(failure) != false)

@@ -2,9 +2,11 @@ namespace FastLog.Tiering.Stores;
 
 /// <summary>Decides whether and when one request is sent again, for all stores and all their callers.</summary>
 /// <param name="firstPause">The pause after the first failure.</param>
-internal sealed class StoreRetries(TimeSpan firstPause)
+/// <param name="isMidway">Whether its call has finished earlier steps, which a failure would waste.</param>
+internal sealed class StoreRetries(TimeSpan firstPause, bool isMidway)
 {
     public const int AttemptsMax = 7;
+    public const int MidwayAttemptsMax = 40;
     public const int FirstPauseMs = 100;
 
     /// <summary>Pauses double until they are so many times as long as the first.</summary>
@@ -23,9 +25,10 @@ internal sealed class StoreRetries(TimeSpan firstPause)
     /// <param name="jitter">From 0 to 1. It spreads requests that were throttled together.</param>
     public TimeSpan? PauseAfter(IOException failure, bool hasStalled, double jitter)
     {
-        var growth = Math.Min(1 << _failuresCount++, GrowthMax);
+        var growth = Math.Min(Math.Pow(2, _failuresCount++), GrowthMax);
+        var attemptsMax = isMidway ? MidwayAttemptsMax : AttemptsMax;
         _stallsCount += hasStalled ? 1 : 0;
-        return StoreFailure.IsLasting(failure) || _failuresCount >= AttemptsMax || _stallsCount >= StallsMax
+        return StoreFailure.IsLasting(failure) || _failuresCount >= attemptsMax || _stallsCount >= StallsMax
             ? null
             : firstPause * growth * (1 + (JitterShare * jitter));
     }

@@ -5,7 +5,7 @@ using FastLog.Tiering.Stores;
 
 namespace FastLog.Broker.Tests.Tiering;
 
-/// <summary>A consumer runs into the second chunk of the first of two segments.</summary>
+/// <summary>A consumer runs into the second chunk of the first segment.</summary>
 [Trait("Speed", "Slow")]
 public sealed class UnreadableHistoryTests : TieredTests
 {
@@ -53,6 +53,19 @@ public sealed class UnreadableHistoryTests : TieredTests
         await Wait.UntilAsync(() => ReplicaOn(1).Leading!.FindPreferredReplica("b", 4) == 2);
 
         await Wait.UntilAsync(() => Lost is [(0, 6)]);
+    }
+
+    [Fact]
+    public async Task Archived_segments_that_follow_are_reported_with_it()
+    {
+        Create([1]);
+        await WriteHistoryAsync(6, 2, 2, 2);
+        Store.Fault = (_, name, _) =>
+            ObjectNames.Parse(name)?.EndOffset <= 10 ? throw new UnreadableObjectException("cold") : Task.CompletedTask;
+
+        Assert.Equal(ErrorCode.KafkaStorageError, Client.FetchHistory(4).ErrorCode);
+
+        await Wait.UntilAsync(() => Lost is [(0, 10)]);
     }
 
     [Fact]

@@ -19,7 +19,8 @@ public sealed class RestoreTests
     public async Task Kcat_reads_all_uploaded_records_and_writes_behind_them_after_all_nodes_were_wiped()
     {
         await using var minio = await MinioServer.StartAsync();
-        string[] store = [.. minio.Settings("lost")];
+        await using var proxy = new StoreProxy(minio.Port);
+        string[] store = [.. minio.Settings("lost", proxy.Port)];
         await using var cluster = await ServerCluster.StartCombinedAsync(
             3, [.. store, "remote.log.manager.task.interval.ms=100", "log.retention.check.interval.ms=100"]);
         await cluster.Admin.CreateTopicAsync(new NewTopic(Topic, PartitionsCount, 3)
@@ -34,11 +35,10 @@ public sealed class RestoreTests
         await cluster.UntilKnownAsync(Topic);
         await cluster.UntilInSyncAsync(Topic);
         await WriteAsync(cluster, "old");
-        await using var proxy = new StoreProxy(minio.Port);
         string[] restore =
         [
             "cluster", "restore", "--json", "-b", cluster.BootstrapServers,
-            .. minio.Settings("lost", proxy.Port).SelectMany(setting => new[] { "--override", setting }),
+            .. store.SelectMany(setting => new[] { "--override", setting }),
         ];
         await cluster.UntilAsync("all records are uploaded", () => Task.FromResult(IsUploaded(cluster.Node(1))));
         await cluster.UntilAsync("the cluster has described itself", async () =>
@@ -53,7 +53,7 @@ public sealed class RestoreTests
         await cluster.StartStoppedAsync();
         Assert.Empty(await cluster.Admin.ListTopicsAsync());
         ConcurrentDictionary<string, bool> throttled = [];
-        proxy.Fault = line => throttled.TryAdd(line.Split('?')[0], true) ? StoreFault.SlowDown : StoreFault.None;
+        proxy.Fault = line => throttled.TryAdd(KindOf(line), true) ? StoreFault.SlowDown : StoreFault.None;
         var report = await RunAsync([.. restore, "--execute", "--old-cluster-is-gone"]);
         await cluster.UntilKnownAsync(Topic);
         await cluster.UntilInSyncAsync(Topic);
@@ -75,6 +75,9 @@ public sealed class RestoreTests
                 read.Lines);
         }
     }
+
+    // The method, and the kind of object.
+    private static string KindOf(string request) => request[..3] + Path.GetExtension(request.Split('?')[0]);
 
     private static IEnumerable<string> Values(string age, int partition) =>
         Enumerable.Range(0, RecordsCount).Select(number => $"{age}-{partition}-{number}".PadRight(100, '.'));

@@ -171,7 +171,8 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
     public async Task A_long_listing_of_empty_pages_goes_on_at_the_page_that_was_throttled()
     {
         var clock = new ManualClock();
-        Queue<StoreFault> answers = new([Page("m1"), Page("m2"), Error(503, "ServerBusy"), Page("m3"), Page("", "c")]);
+        var busy = Enumerable.Repeat(Error(503, "ServerBusy"), StoreRetries.MidwayAttemptsMax - 1);
+        Queue<StoreFault> answers = new([Page("m1"), Page("m2"), .. busy, Page("m3"), Page("", "c")]);
         _proxy.Fault = _ =>
         {
             clock.Advance(StallMsMax - 1);
@@ -179,7 +180,7 @@ public sealed class AzureStoreTests(AzuriteServer azurite) : IAsyncLifetime
         };
 
         Assert.Equal(["c"], await Watch(_store, clock).ListAsync("", null, None));
-        Assert.Equal(2, _proxy.Requests.Count(line => line.Contains("marker=m2")));
+        Assert.Equal(StoreRetries.MidwayAttemptsMax, _proxy.Requests.Count(line => line.Contains("marker=m2")));
     }
 
     [Fact]

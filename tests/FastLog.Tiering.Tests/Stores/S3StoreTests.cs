@@ -213,6 +213,18 @@ public sealed class S3StoreTests(SharedMinio minio) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_throttled_read_back_does_not_repeat_the_upload()
+    {
+        Queue<StoreFault> answers =
+            new([new StoreFault.Answer(200, "") { Headers = ["ETag: \"1\""] }, StoreFault.SlowDown, StoreFault.None]);
+        _proxy.Fault = _ => answers.Dequeue();
+
+        await Watch(_store).PutAsync(Name, BytesOf(1000), None);
+
+        Assert.Equal(["PUT", "GET", "GET"], _proxy.Requests.Select(line => line[..3]));
+    }
+
+    [Fact]
     public async Task The_checksum_comes_back_after_a_refusal_that_had_another_cause()
     {
         using var store = Open(_settings);
