@@ -1,5 +1,6 @@
 using FastLog.Broker.Authorization;
 using FastLog.Broker.Requests;
+using FastLog.Broker.Topics;
 using FastLog.Protocol;
 using FastLog.Protocol.Messages;
 using FastLog.Replication;
@@ -43,7 +44,7 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<Rivals> 
                 if (entry.ErrorCode == ErrorCode.None)
                 {
                     // Those that need a disk or the object store wait side by side.
-                    searches.Add(AnswerAsync(topic.Name, asked, request, context.Version, entry));
+                    searches.Add(AnswerAsync(topic.Name, asked, request, context, entry));
                 }
             }
         }
@@ -56,13 +57,20 @@ internal sealed class ListOffsetsHandler(ReplicaRegistry replicas, Func<Rivals> 
         string topic,
         ListOffsetsRequest.ListOffsetsPartition asked,
         ListOffsetsRequest request,
-        short version,
+        RequestContext context,
         ListOffsetsResponse.ListOffsetsPartitionResponse entry)
     {
+        var version = context.Version;
         var partition = replicas.Find(topic, asked.PartitionIndex);
         entry.ErrorCode = partition is null
             ? replicas.WhyMissing(topic, asked.PartitionIndex)
             : Check(partition, asked, request, version);
+        if (entry.ErrorCode == ErrorCode.NotLeaderOrFollower)
+        {
+            // A consumer that starts at the end never fetches here, so it is sent away now.
+            LeaderHints.CloseIfTurnedAway(partition, context);
+        }
+
         if (entry.ErrorCode != ErrorCode.None)
         {
             return;

@@ -12,6 +12,9 @@ namespace FastLog.Simulation.Scenarios;
 /// it must serve on.</summary>
 public sealed class ReplacedLeaderTests
 {
+    // After a refusal the broker closes the connection, and the next request needs a new one.
+    private const int DisconnectMs = 300;
+
     private static readonly BrokerPlan Plan = Plans.Brokers(3) with { HasGroup = true };
 
     [Fact]
@@ -59,7 +62,7 @@ public sealed class ReplacedLeaderTests
         var led = LedByBrokerOne(s).First();
         s.Expect(s.TryWrite(1) != ErrorCode.None);
         s.Expect(led is { IsLeading: true, Followers.IsFenced: true } && led.MayBeReplaced(Rivals.None));
-        s.Wait(100);
+        s.Wait(DisconnectMs);
 
         s.Expect(s.AskEndOffset(1).Error == ErrorCode.NotLeaderOrFollower);
         fetches.Heal();
@@ -78,8 +81,9 @@ public sealed class ReplacedLeaderTests
         s.Wait(15_000);
 
         ExpectRefusals(s);
+        s.Wait(DisconnectMs);
         s.Expect(s.TryFetch(1, offset: 1).Error == ErrorCode.NotLeaderOrFollower);
-        s.Wait(100);
+        s.Wait(DisconnectMs);
         s.Expect(s.TryWrite(1, acks: 1) == ErrorCode.NotLeaderOrFollower);
         fetches.Heal();
         s.ExpectRecovery();
@@ -98,8 +102,9 @@ public sealed class ReplacedLeaderTests
         s.Expect(s.TryFetch(1, offset: 1, waitMs: 20_000).Error == ErrorCode.NotLeaderOrFollower);
         s.Expect(s.TryFetch(3, offset: 1, rack: "a") == (ErrorCode.None, 1));
         s.Expect(s.World.NowMs - separatedMs < 6_000);
-        s.Wait(100);
+        s.Wait(DisconnectMs);
         ExpectRefusals(s);
+        s.Wait(DisconnectMs);
         s.Expect(s.TryFetch(1, offset: 0).Error == ErrorCode.None);
 
         // Broker 3 still names broker 1 as the leader, so the client must not keep asking there.
@@ -197,6 +202,7 @@ public sealed class ReplacedLeaderTests
     private static void ExpectRefusals(Scenario s)
     {
         s.Expect(s.AskEndOffset(1).Error == ErrorCode.NotLeaderOrFollower);
+        s.Wait(DisconnectMs);
         s.Expect(s.AskGroupOffset(1).Error == ErrorCode.NotCoordinator);
         s.Expect(LedByBrokerOne(s).All(led => led.IsLeading));
     }
