@@ -74,6 +74,21 @@ public sealed class ReportTests
         Assert.DoesNotContain(ResultColumns.All, column =>
             column.Head.StartsWith("ack", StringComparison.Ordinal) && column.Show(sent) != ResultColumns.Nothing);
         Assert.StartsWith("a only sent its records", Finding.Headline(Pair(sent, run)));
+        Assert.StartsWith("Only some of these runs used acks=0", Finding.Headline(
+            Pair(sent with { EndToEndLatency = Latency(1_000) }, run with { EndToEndLatency = Latency(9_000) })));
+    }
+
+    [Fact]
+    public void A_pause_at_the_end_is_a_stall_if_records_were_left()
+    {
+        var read = Run() with
+        {
+            AcknowledgementLatency = null,
+            Timeline = [.. Run().Timeline.Select((one, at) => one with { ConsumedRecordsCount = at < 56 ? 1 : 0 })],
+        };
+
+        Assert.EndsWith("It stalled for 4,000 ms.", Finding.Of(new("a", read with { HasBacklog = true })));
+        Assert.DoesNotContain("stalled", Finding.Of(new("a", read)));
     }
 
     [Fact]

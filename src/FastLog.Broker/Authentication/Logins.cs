@@ -1,3 +1,4 @@
+using FastLog.Cluster.Health;
 using FastLog.Configs;
 using FastLog.Metadata.Credentials;
 using FastLog.Security.Authentication;
@@ -54,11 +55,15 @@ internal sealed class Logins(Func<BrokerConfig> config, MetadataUsers users, ILo
     public Task LoadKeysAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(KeysInUse.Select(source => source.FirstAttempt)).WaitAsync(cancellationToken);
 
-    /// <summary>A sentence for each issuer of which this node has no keys.</summary>
-    public IReadOnlyList<string> FindKeyProblems() =>
+    /// <summary>A check for each issuer of which this node has no keys, or only old ones.</summary>
+    public IReadOnlyList<HealthCheck> FindKeyProblems() =>
     [
         .. KeysInUse.Select(source => source.Problem).OfType<string>()
-            .Select(problem => $"node {config().NodeId} refuses OAuth tokens, because it {problem}"),
+            .Select(problem => $"node {config().NodeId} refuses OAuth tokens, because it {problem}")
+            .Select(SigningKeysCheck.Of),
+        .. KeysInUse.Select(source => source.Staleness).OfType<string>()
+            .Select(problem => $"node {config().NodeId} may trust withdrawn keys, because it {problem}")
+            .Select(SigningKeysCheck.OfStale),
     ];
 
     /// <inheritdoc/>

@@ -15,6 +15,11 @@ public static class AilmentCheck
             return SigningKeysCheck.Of(text);
         }
 
+        if (name == SigningKeysCheck.StaleName)
+        {
+            return SigningKeysCheck.OfStale(text);
+        }
+
         if (Stall.FindAdvice(name) is { } advice)
         {
             return HealthCheck.Warning(name, text, advice);

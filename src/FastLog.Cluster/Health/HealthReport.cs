@@ -34,7 +34,7 @@ public sealed record HealthReport(
             .. Quorum(facts),
             .. facts.IsBroker ? Troubles(facts) : [],
             .. CoordinatorHealth.Check(facts.CoordinatorProblems),
-            .. facts.KeyProblems.Select(SigningKeysCheck.Of),
+            .. facts.KeyProblems,
             .. facts.Ailments.Select(ailment => AilmentCheck.Of(ailment.Name, ailment.Text)),
             .. facts.Stalls.Select(stall => AilmentCheck.Of(stall.Name, stall.Text)),
             .. facts.Directories.Select(directory => directory.CheckSpace()).OfType<HealthCheck>(),

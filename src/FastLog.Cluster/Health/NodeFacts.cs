@@ -50,8 +50,8 @@ public sealed record NodeFacts(
     /// <summary>How its work with the object store goes; null without one.</summary>
     public UploadFacts? Uploads { get; init; }
 
-    /// <summary>The issuers of tokens whose keys it lacks, and why.</summary>
-    internal IReadOnlyList<string> KeyProblems { get; init; } = [];
+    /// <summary>The issuers of tokens whose keys it lacks or cannot refresh, and why.</summary>
+    internal IReadOnlyList<HealthCheck> KeyProblems { get; init; } = [];
 
     /// <summary>Its queues that do not move.</summary>
     internal IReadOnlyList<Stall> Stalls { get; init; } = [];

@@ -125,8 +125,8 @@ public sealed class ClusterNode : IBrokerNode, IAsyncDisposable
     /// <summary>What the coordinators on this node cannot load.</summary>
     public CoordinatorHealth Coordinators { get; } = new();
 
-    /// <summary>Says which issuers' keys are missing. Logins are checked above the node, which sets this.</summary>
-    internal Func<IReadOnlyList<string>> FindKeyProblems { get; set; } = () => [];
+    /// <summary>Reports missing or old signing keys. Logins are checked above the node, which sets this.</summary>
+    internal Func<IReadOnlyList<HealthCheck>> FindKeyProblems { get; set; } = () => [];
 
     /// <summary>Follows the metadata log, and tells what changed.</summary>
     public MetadataPublisher Metadata => _parts.Metadata;

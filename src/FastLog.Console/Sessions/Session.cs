@@ -58,6 +58,9 @@ internal sealed class Session(string? user, ConsumerOptions options)
 
     public long UsedAt { get; set; }
 
+    /// <summary>At a limit, the lowest goes first. Only its own session can report on a move, or undo it.</summary>
+    public (bool IsMoving, long UsedAt) Rank => (Move.Last is { Running: true }, UsedAt);
+
     public bool IsSuspended => _reads is null;
 
     public static string NewSecret() => RandomNumberGenerator.GetHexString(48, lowercase: true);

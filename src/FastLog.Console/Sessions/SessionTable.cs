@@ -221,7 +221,7 @@ internal sealed class SessionTable(BrokerAccess access, TimeProvider time, ILogg
     private Task SuspendBeyondAsync(int countMax, Func<Session, bool> counts) => Task.WhenAll(
         Beyond(countMax, one => !one.IsSuspended && counts(one)).Select(entry => entry.Value.SuspendAsync().AsTask()));
 
-    // The sessions that exceed a limit: those that have been idle longest.
+    // The sessions that exceed a limit: those that have been idle longest, and move no partitions.
     private IEnumerable<KeyValuePair<string, Session>> Beyond(int countMax, Func<Session, bool> counts) =>
-        _sessions.Where(entry => counts(entry.Value)).OrderByDescending(entry => entry.Value.UsedAt).Skip(countMax);
+        _sessions.Where(entry => counts(entry.Value)).OrderByDescending(entry => entry.Value.Rank).Skip(countMax);
 }

@@ -19,6 +19,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
     private long _foreignRecordsCount;
     private long _emptyOffsetsCount;
     private int _endsReachedCount;
+    private int _behindCount;
 
     /// <summary>If set, only the records that carry it count, and their latency is measured.</summary>
     public SendStamp? Stamp { get; init; }
@@ -34,6 +35,9 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
     public long EmptyOffsetsCount => Interlocked.Read(ref _emptyOffsetsCount) / Math.Max(1, settings.GroupsCount);
 
     public int PartitionsCount { get; private set; }
+
+    /// <summary>Whether the last fetch of some partition left records unread.</summary>
+    public bool HasBacklog => Volatile.Read(ref _behindCount) > 0;
 
     /// <summary>Finds where to begin, connects, and begins to read.</summary>
     public async Task StartAsync(bool atEnd)
@@ -106,6 +110,7 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
 
     private async Task ReadAsync(Dictionary<TopicAndPartition, long> nextOffsets)
     {
+        HashSet<TopicAndPartition> behind = [];
         try
         {
             await using var consumer = new Consumer(OptionsFor(target, settings));
@@ -123,6 +128,11 @@ internal sealed class ConsumerFleet(LoadTarget target, ConsumeSettings settings,
                 Count(fetched, offset);
                 OnMoved(partition, offset, fetched.NextOffset);
                 nextOffsets[partition] = fetched.NextOffset;
+                var isBehind = !fetched.IsAtEnd;
+                if (isBehind ? behind.Add(partition) : behind.Remove(partition))
+                {
+                    Interlocked.Add(ref _behindCount, isBehind ? 1 : -1);
+                }
             }
         }
         catch (OperationCanceledException) when (_closing.IsCancellationRequested)

@@ -43,7 +43,7 @@ internal static class Stalls
             sample.EndToEndLatency?.Percentiles().LastOrDefault(point => point.Ms <= p99MsMax).Percent ?? 0;
     }
 
-    // A reader at the tail waits for producers, and so does any reader after its last record.
+    // A reader at the tail waits for producers, and so does one that has read all there is.
     private static double LongestPauseMs(LoadResult result)
     {
         if (result.Conditions?.Consumers is { ReadsTail: true })
@@ -57,6 +57,7 @@ internal static class Stalls
             (longest, lastAt) = (Math.Max(longest, sample.AtSeconds - sample.Seconds - lastAt), sample.AtSeconds);
         }
 
-        return longest * 1e3;
+        var endAt = result is { HasBacklog: true, Timeline: [.., var last] } ? last.AtSeconds : lastAt;
+        return Math.Max(longest, endAt - lastAt) * 1e3;
     }
 }

@@ -37,6 +37,7 @@ public sealed class ConsumeLoad(LoadTarget target, ConsumeSettings settings, Loa
         return result with
         {
             PartitionsCount = consumers.PartitionsCount,
+            HasBacklog = consumers.HasBacklog,
             EmptyOffsetsCount = consumers.EmptyOffsetsCount,
             WarmupRecordsCount = Math.Min(bounded.WarmupRecordsCount, warmedCount),
         };

@@ -45,6 +45,11 @@ internal static class Finding
             return $"{unconfirmed.Name} only sent its records (acks=0), so these runs cannot be ranked.";
         }
 
+        if (results.DistinctBy(result => result.IsAcknowledged).Count() > 1)
+        {
+            return "Only some of these runs used acks=0, so they cannot be ranked.";
+        }
+
         var hasOneRate = results.DistinctBy(result => result.Pacing?.TargetRecordsPerSecond).Count() == 1;
         return results[0] switch
         {
@@ -73,9 +78,12 @@ internal static class Finding
         var arrived = result.EndToEndLatency is not null ? "the records reached their consumer"
             : result.Kind == LoadKind.Replay ? "the requests were answered"
             : $"them were {result.ProducedVerb}";
+        var waitMs = Stalls.LongestWaitMs(result);
+        var hasStalled = waitMs >= Math.Max(StallMsMin, WeaknessRatioMin * P99Ms(run));
         return $"{run.Name} {verb} {RateOf(result):N0} {UnitOf(result)} a second"
             + (result.BytesCount > 0 ? $" ({result.MegabytesPerSecond:N1} MB/s)" : "")
-            + (result.MainLatency is { } latency ? $", and 99 % of {arrived} within {Ms(latency.P99Ms)}." : ".");
+            + (result.MainLatency is { } latency ? $", and 99 % of {arrived} within {Ms(latency.P99Ms)}." : ".")
+            + (hasStalled ? $" It stalled for {Ms(waitMs)}." : "");
     }
 
     public static double RateOf(LoadResult result) =>

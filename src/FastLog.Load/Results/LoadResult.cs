@@ -130,6 +130,11 @@ public sealed record LoadResult
     [JsonInclude]
     internal long EmptyOffsetsCount { get; init; }
 
+    /// <summary>Whether the readers knew of more records when the run ended.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool HasBacklog { get; init; }
+
     /// <summary>False with acks=0, where a record counts as soon as it is sent.</summary>
     internal bool IsAcknowledged => Conditions?.Producers?.Acks != "0";
 

@@ -39,11 +39,8 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
         var report = await MirrorSwitch
             .RunAsync(link.Here, link.Name, topics, MirrorSwitch.Planned, progress, link.Time, cancellationToken)
             .ConfigureAwait(false);
-        var view = await link.LookAsync(cancellationToken).ConfigureAwait(false) with { Names = names };
-        var problems = topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>().ToList();
-        problems.AddRange(view.Missing.Select(one => $"topic {one.Name} is not copied"));
-        var ends = await AskAsync(link.Source, StartPosition.Latest, topics, problems, cancellationToken)
-            .ConfigureAwait(false);
+        List<string> problems = [];
+        var ends = await LookBackAsync(topics, problems, cancellationToken).ConfigureAwait(false);
         var partitions = report.Partitions.Select(one => one with
         {
             NotCopied = ends.TryGetValue(new(one.Topic, one.Partition), out var end)
@@ -60,6 +57,26 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
             ComparedMs =
                 _comparedAt is { } at ? (long)link.Time.GetElapsedTime(at, progress.BegunAt).TotalMilliseconds : null,
         };
+    }
+
+    /// <summary>Returns the source's ends after the switch. That is done by now, so a failure only warns.</summary>
+    private async Task<Dictionary<TopicAndPartition, long>> LookBackAsync(
+        List<MirroredTopic> topics, List<string> problems, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var view = await link.LookAsync(cancellationToken).ConfigureAwait(false) with { Names = names };
+            problems.AddRange(topics.Select(topic => PromotionRules.Obstacle(topic, view)).OfType<string>());
+            problems.AddRange(view.Missing.Select(one => $"topic {one.Name} is not copied"));
+            return await AskAsync(link.Source, StartPosition.Latest, topics, problems, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            var cause = e is KafkaException ? e.Message : "no answer in time";
+            problems.Add($"the source could not be checked for writes after the switch ({cause}): run this again");
+            return [];
+        }
     }
 
     private async Task<List<MirroredTopic>> WaitAsync(CancellationToken cancellationToken)
@@ -140,15 +157,17 @@ public sealed class Promotion(MirrorLink link, IReadOnlyCollection<string> names
     /// <returns>Why the replicas here are not fit to take over.</returns>
     private async Task<List<string>> CheckReplicasAsync(HashSet<string> topics, CancellationToken cancellationToken)
     {
-        var reduced = (await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
-            .Where(topic => topics.Contains(topic.Name))
-            .Where(topic => topic.Partitions.Any(one => one.Isr.Count < one.Replicas.Count)).ToList();
+        var copies = (await link.Here.ListTopicsAsync(cancellationToken).ConfigureAwait(false))
+            .Where(topic => topics.Contains(topic.Name)).ToList();
+        var reduced = copies.FindAll(topic => topic.Partitions.Any(one => one.Isr.Count < one.Replicas.Count));
         var configs = await TopicSync
             .ConfigsAsync(link.Here, reduced.Select(topic => topic.Name), [TopicRules.MinInSync], cancellationToken)
             .ConfigureAwait(false);
         var obstacles =
             reduced.Select(one => PromotionRules.Obstacle(one, configs[one.Name])).OfType<string>().ToList();
-        foreach (var broker in (await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
+        var holders = copies.SelectMany(topic => topic.Partitions).SelectMany(one => one.Replicas).ToHashSet();
+        var cluster = await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var broker in cluster.Brokers.Where(one => holders.Contains(one.NodeId)))
         {
             var damage = await link.Here.DescribeDamageAsync(broker.NodeId, cancellationToken).ConfigureAwait(false);
             obstacles.AddRange(damage.Ranges.Where(range => topics.Contains(range.Partition.Topic)).Select(range =>

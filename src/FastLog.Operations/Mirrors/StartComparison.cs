@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FastLog.Client;
 
 namespace FastLog.Operations.Mirrors;
@@ -22,8 +23,9 @@ internal sealed class StartComparison(MirrorLink link)
 
         _expired.IntersectWith(late);
         var unanswered = await FindTooOldAsync(late, cancellationToken).ConfigureAwait(false);
-        await FindTooLargeAsync(late, cancellationToken).ConfigureAwait(false);
-        var unknown = here.Missing.Select(one => $"here, {one.Message}")
+        var unmeasured = await FindTooLargeAsync(late, cancellationToken).ConfigureAwait(false);
+        late.RemoveAll(one => unmeasured.Count > 0 && MayBeTooLarge(one));
+        var unknown = here.Missing.Select(one => one.Message).Concat(unmeasured).Select(cause => $"here, {cause}")
             .Concat(source.Missing.Concat(unanswered).Select(one => $"at the source, {one.Message}"));
         return Comparison.Of(
         [
@@ -56,22 +58,32 @@ internal sealed class StartComparison(MirrorLink link)
         return missing;
     }
 
-    private async Task FindTooLargeAsync(List<LateStart> late, CancellationToken cancellationToken)
+    private bool MayBeTooLarge(LateStart start) => start.Limits.Bytes >= 0 && !_expired.Contains(start);
+
+    /// <returns>Why brokers have not told their sizes, unless the others' answers were enough.</returns>
+    private async Task<List<string>> FindTooLargeAsync(List<LateStart> late, CancellationToken cancellationToken)
     {
-        var limited = late.Except(_expired).Where(one => one.Limits.Bytes >= 0).ToDictionary(one => one.Partition);
+        var limited = late.Where(MayBeTooLarge).ToDictionary(one => one.Partition);
         if (limited.Count == 0)
         {
-            return;
+            return [];
         }
 
         var topics = limited.Keys.Select(partition => partition.Topic).ToHashSet();
-        foreach (var broker in (await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false)).Brokers)
+        var cluster = await link.Here.DescribeClusterAsync(cancellationToken).ConfigureAwait(false);
+        ConcurrentQueue<IEnumerable<StoredReplica>> answers = [];
+        var problems = await MirrorLink
+            .ForEachAsync(cluster.Brokers.Select(broker => broker.NodeId), AskAsync, cancellationToken)
+            .ConfigureAwait(false);
+        _expired.UnionWith(answers.SelectMany(replicas => replicas)
+            .Where(replica => limited.GetValueOrDefault(replica.Partition)?.IsDueToSize(replica) == true)
+            .Select(replica => limited[replica.Partition]));
+        return late.Exists(MayBeTooLarge) ? problems : [];
+
+        async Task AskAsync(int nodeId)
         {
-            var directories =
-                await link.Here.DescribeLogDirsAsync(broker.NodeId, topics, cancellationToken).ConfigureAwait(false);
-            _expired.UnionWith(directories.SelectMany(directory => directory.Replicas)
-                .Where(replica => limited.GetValueOrDefault(replica.Partition)?.IsDueToSize(replica) == true)
-                .Select(replica => limited[replica.Partition]));
+            var found = await link.Here.DescribeLogDirsAsync(nodeId, topics, cancellationToken).ConfigureAwait(false);
+            answers.Enqueue(found.SelectMany(directory => directory.Replicas));
         }
     }
 }

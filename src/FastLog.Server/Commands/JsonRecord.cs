@@ -7,7 +7,7 @@ namespace FastLog.Server.Commands;
 
 /// <summary>A record as <c>fastlog consume --json</c> prints it (<see cref="RecordJson"/>) or the console
 /// downloads it. Topic and offset are left to where it is stored; all else may be missing, but for the value.
-/// An optional field that is null counts as missing, since tools that write tables fill every column.</summary>
+/// An optional or unknown field that is null counts as missing, since tables fill every column.</summary>
 internal sealed class JsonRecord
 {
     private Part _key;
@@ -76,7 +76,8 @@ internal sealed class JsonRecord
                     record.Headers = HeadersIn(ref reader, line);
                     break;
                 default:
-                    throw new JsonException($"{name} is not a field of a record");
+                    Expect(reader.TokenType == JsonTokenType.Null, $"{name} is not a field of a record");
+                    break;
             }
         }
 
@@ -115,7 +116,8 @@ internal sealed class JsonRecord
                         value = value.Or(PartOf(ref reader, name, line));
                         break;
                     default:
-                        throw new JsonException($"{name} is not a field of a header");
+                        Expect(reader.TokenType == JsonTokenType.Null, $"{name} is not a field of a header");
+                        break;
                 }
             }
 

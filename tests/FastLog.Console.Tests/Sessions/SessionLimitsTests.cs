@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using FastLog.WebConsole.Sessions;
 using FastLog.WebConsole.SignOn;
 using FastLog.WebConsole.Tests.SignOn;
@@ -26,6 +28,23 @@ public sealed class SessionLimitsTests : IClassFixture<MockProvider>, IAsyncDisp
     {
         await _sessions.StopAsync(default);
         _sessions.Dispose();
+    }
+
+    [Fact]
+    public async Task A_session_that_moves_partitions_outranks_a_newer_one()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        using var stop = new CancellationTokenSource();
+        await using var old = new Session("a", new() { BootstrapServers = $"{silent.LocalEndpoint}" });
+        await using var newer = new Session("b", old.Options) { UsedAt = 1 };
+
+        var moving = old.Move.BeginAsync(new([new("t", 0, [1], [2], null)]), stop.Token);
+
+        Assert.Same(old, new[] { newer, old }.MaxBy(session => session.Rank));
+        await stop.CancelAsync();
+        await moving.ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
     [Fact]

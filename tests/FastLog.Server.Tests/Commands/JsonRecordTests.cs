@@ -54,6 +54,7 @@ public class JsonRecordTests
 
     [Theory]
     [InlineData("""{"value":"v"}""")]
+    [InlineData("""{"value":"v","note":null}""")]
     [InlineData("""{"partition":null,"timestampMs":null,"key":null,"keyJson":null,"headers":null,"value":"v"}""")]
     public void A_value_is_enough(string line)
     {

@@ -42,6 +42,26 @@ public sealed class MirrorSwitchTests : TwoSites
     }
 
     [Fact]
+    public async Task A_source_that_falls_silent_after_the_switch_is_a_warning()
+    {
+        await StartMirroringAsync();
+        var progress = new SwitchProgress();
+        var isHeld = false;
+        Source.Relay.Hold((_, client) => client == "promote" && (isHeld |= progress.HasBegun));
+        await using var source = new AdminClient(
+            new() { BootstrapServers = Source.Relay.Address, ClientId = "promote" });
+        using var deadline = new CancellationTokenSource();
+        var promoting = new Promotion(new(Site.MirrorName, Here.Admin, source), [], progress).RunAsync(deadline.Token);
+
+        await Wait.UntilAsync(() => isHeld);
+        await deadline.CancelAsync();
+        var report = await promoting;
+
+        Assert.Null(Assert.Single(report.Partitions).NotCopied);
+        Assert.Contains("the source could not be checked", Assert.Single(report.Warnings));
+    }
+
+    [Fact]
     public async Task A_failover_lists_the_transactions_that_it_aborted_and_the_groups_that_it_moved_back()
     {
         await StartMirroringAsync();

@@ -46,6 +46,7 @@ public sealed class KeySetSource : IAsyncDisposable
     private readonly Task _running;
     private volatile Fetch _next = new(Task.CompletedTask);
     private volatile string _failure = "it has not answered yet";
+    private volatile bool _keepsFailing;
     private JsonWebKeySet _current = JsonWebKeySet.Empty;
 
     /// <summary>Begins to look.</summary>
@@ -66,6 +67,11 @@ public sealed class KeySetSource : IAsyncDisposable
     /// <summary>Why there are no keys; null when there are some.</summary>
     internal string? Problem =>
         Current.Count > 0 ? null : $"cannot load the issuer's keys from {_options.ShownUrl}: {_failure}";
+
+    /// <summary>Why the keys may be out of date; null unless there are some and fetches keep failing.</summary>
+    internal string? Staleness => _keepsFailing && Current.Count > 0
+        ? $"cannot refresh the issuer's keys from {_options.ShownUrl}: {_failure}"
+        : null;
 
     /// <summary>Somebody saw a key that is not here. The keys are looked at soon, however many say so.</summary>
     public void Refresh() => _next.Wanted.TrySetResult();
@@ -113,6 +119,7 @@ public sealed class KeySetSource : IAsyncDisposable
             var fetch = _next;
             _next = new Fetch(fetch.Ended.Task);
             failures = await TryFetchAsync().ConfigureAwait(false) ? 0 : failures + 1;
+            _keepsFailing = failures > FailuresAwaitedMax;
             var due = WhenDueAsync(failures, wasWanted: fetch.Wanted.Task.IsCompleted);
             if (failures > 0 && fetch.Wanted.Task.IsCompleted)
             {
@@ -155,6 +162,7 @@ public sealed class KeySetSource : IAsyncDisposable
                     "it has no usable key (expected a signing key: RSA with 2048 bits or more, or EC)");
             }
 
+            _keepsFailing = false;
             Volatile.Write(ref _current, keys);
             return true;
         }

@@ -8,7 +8,7 @@ namespace FastLog.Server.Tests.Commands.Health;
 public sealed class SigningKeysTests
 {
     [Fact]
-    public async Task A_node_without_keys_stops_a_rolling_restart_until_it_has_them()
+    public async Task A_node_without_keys_stops_a_rolling_restart_and_one_with_old_keys_only_warns()
     {
         using var scratch = new ScratchDirectory(isInMemory: true);
         var keys = $"{scratch.Path}/keys.json";
@@ -18,6 +18,7 @@ public sealed class SigningKeysTests
             "sasl.enabled.mechanisms=OAUTHBEARER",
             $"sasl.oauthbearer.jwks.endpoint.url=file://{keys}",
             "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms=50",
+            "sasl.oauthbearer.jwks.endpoint.refresh.ms=50",
             ScratchDirectory.SmallJournal,
         ]);
 
@@ -28,6 +29,16 @@ public sealed class SigningKeysTests
         await File.WriteAllTextAsync(keys, new SigningKey("late").KeySet);
         await Wait.UntilAsync(() => Report().IsInSync());
         Assert.Empty(await FailuresAsync());
+
+        await File.WriteAllTextAsync($"{keys}.new", """{"keys":[]}""");
+        File.Move($"{keys}.new", keys, overwrite: true);
+        await Wait.UntilAsync(() => Report().Checks.Any(IsStale));
+        var cluster = await ClusterHealthCommand.CheckAsync(
+            new() { BootstrapServers = host.BootstrapServers }, default);
+        Assert.Contains(cluster.Checks, IsStale);
+        Assert.True(Report().IsServing());
+
+        static bool IsStale(HealthCheck check) => check is { Name: "stale-keys", Status: HealthStatus.Warning };
 
         HealthReport Report() => HealthReport.Of(NodeFacts.Read(host.Server.Node));
 
