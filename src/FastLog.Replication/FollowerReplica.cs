@@ -89,6 +89,9 @@ internal sealed partial class FollowerReplica : IFollower, ILogListener
     /// <summary>Whether it counts as in sync and has yet to catch up, as after a change of leader.</summary>
     internal bool HoldsUpProducers => !_state.IsCaughtUp && IsInSyncNow;
 
+    /// <summary>Whether it is in sync and gets records, so that producers wait for it in whichever lane.</summary>
+    internal bool IsBusyInSync => LaneAt(_context.NowMs) == FetchLane.Tail && IsInSyncNow;
+
     private PartitionLog Log => Replica.Log;
 
     private bool IsInSyncNow => Array.IndexOf(Replica.Image.Isr, _context.NodeId) >= 0;

@@ -21,6 +21,9 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private const int ThrottledPauseMs = 100;
     private const int CatchUpPiecesMax = 3;
 
+    // The lanes of other leaders use the same share, and could get ahead of this one every time.
+    private const int ShareWaitMsMax = 500;
+
     // A round passes over partitions that are synced and got no news. What changes them without an answer, such as
     // their own retention, is found by a look at all of them. An idle fetch waits longer than this anyway.
     private const int SweepMs = 100;
@@ -147,12 +150,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
                 continue;
             }
 
-            if (YieldsToCommits && _disk.Device.WaitOf(DiskClass.Replica) is { Ticks: > 0 } share)
-            {
-                await Task.Delay(share, _context.Time).ConfigureAwait(false);
-                continue;
-            }
-
+            await WaitForShareAsync().ConfigureAwait(false);
             if (_connection is { IsOpen: false })
             {
                 // The leader closes the connection of a lane that had nothing to fetch for long. That is no failure.
@@ -188,6 +186,20 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
         }
 
         await DisconnectAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Waits in short steps, because producers may wait for a partition that arrives meanwhile.</summary>
+    private async ValueTask WaitForShareAsync()
+    {
+        var untilMs = _context.NowMs + ShareWaitMsMax;
+        while (YieldsToCommits && _context.NowMs < untilMs && !_stopping.IsCancellationRequested
+            && !_followers.Exists(static follower => follower is FollowerReplica { IsBusyInSync: true })
+            && _disk.Device.WaitOf(DiskClass.Replica).TotalMilliseconds is > 0 and var waitMs)
+        {
+            var step = TimeSpan.FromMilliseconds(Math.Min(waitMs, CatchUpWaitMs));
+            await Task.Delay(step, _context.Time).ConfigureAwait(false);
+            TakeArrivals();
+        }
     }
 
     private void TakeArrivals()

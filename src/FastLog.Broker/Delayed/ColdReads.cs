@@ -1,3 +1,4 @@
+using FastLog.Broker.FetchSessions;
 using FastLog.Network;
 using FastLog.Platform;
 using FastLog.Protocol;
@@ -26,6 +27,7 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
     private readonly List<ColdRead> _reads = [];
     private ColdRead? _spare;
     private Action? _wake;
+    private long? _firstAskedMs;
     private bool _hasNews;
     private bool _isScheduled;
 
@@ -34,6 +36,9 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
 
     /// <summary>Whether nobody is there to be answered.</summary>
     public bool IsClosed => isClosed();
+
+    /// <summary>The partition whose turn it is, because the last pass had no time for it; null for none.</summary>
+    public FetchTarget? NextInTurn { get; set; }
 
     internal override bool EndsWithBroker => true;
 
@@ -50,15 +55,20 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
     {
         lock (_lock)
         {
-            _hasNews = false;
+            (_hasNews, _firstAskedMs) = (false, null);
         }
     }
+
+    /// <summary>Whether the reads of this pass together have taken as long as one may.</summary>
+    public bool HasWaitedEnough(DiskClass kind) =>
+        _firstAskedMs is { } sinceMs && wheel.ElapsedMs() - sinceMs >= PatienceMsOf(kind);
 
     /// <summary>Reads from memory, takes what the disk has read, or asks the disk. It never waits.</summary>
     /// <param name="query">To be repeated until the read is done.</param>
     /// <param name="kind">Who asks.</param>
+    /// <param name="mayBegin">Whether a new read of a disk may begin.</param>
     /// <param name="records">The outcome of a read that is done.</param>
-    public ReadState Read(in ReadQuery query, DiskClass kind, out LogRead records)
+    public ReadState Read(in ReadQuery query, DiskClass kind, bool mayBegin, out LogRead records)
     {
         if (!IsEmpty && query.Partition.Failure == ErrorCode.None && Take(query, out records) is { } done)
         {
@@ -73,7 +83,7 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
         var refusal = IsClosed ? ErrorCode.NotLeaderOrFollower : query.Partition.Failure;
         if (refusal == ErrorCode.None)
         {
-            return AskDisk(query, kind);
+            return AskDisk(query, kind, mayBegin);
         }
 
         records = new LogRead(refusal, endOffset: -1);
@@ -120,6 +130,9 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
         }
     }
 
+    private static int PatienceMsOf(DiskClass kind) =>
+        kind == DiskClass.Replica ? FollowerPatienceMs : ConsumerPatienceMs;
+
     private ReadState? Take(in ReadQuery query, out LogRead records)
     {
         lock (_lock)
@@ -139,7 +152,7 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
         return null;
     }
 
-    private ReadState AskDisk(in ReadQuery query, DiskClass kind)
+    private ReadState AskDisk(in ReadQuery query, DiskClass kind, bool mayBegin)
     {
         ColdRead begun;
         lock (_lock)
@@ -158,8 +171,14 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
                 }
             }
 
+            if (!mayBegin)
+            {
+                return ReadState.Deferred;
+            }
+
             (begun, _spare) = (_spare ?? new ColdRead(this), null);
             begun.Prepare(query, kind, wheel.ElapsedMs());
+            _firstAskedMs ??= begun.SinceMs;
             _reads.Add(begun);
             Schedule();
         }
@@ -195,10 +214,9 @@ internal sealed class ColdReads(TimerWheel wheel, Func<bool> isClosed) : TimedOp
     private bool Age(ColdRead read)
     {
         var ageMs = wheel.ElapsedMs() - read.SinceMs;
-        var patienceMs = read.Kind == DiskClass.Replica ? FollowerPatienceMs : ConsumerPatienceMs;
         switch (read.State)
         {
-            case ReadState.Awaited when ageMs >= patienceMs || IsEnding:
+            case ReadState.Awaited when ageMs >= PatienceMsOf(read.Kind) || IsEnding:
                 read.State = ReadState.Late;
                 return true;
             case ReadState.Late when ageMs >= DiskExecutor.HangingTime.TotalMilliseconds || IsEnding:

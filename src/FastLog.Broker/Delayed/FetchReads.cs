@@ -168,11 +168,11 @@ internal sealed class FetchReads
     {
         if (!_pass.IsStopped)
         {
-            _pass = new Pass { DiskClass = limits.DiskClass };
+            _pass = new Pass { DiskClass = limits.DiskClass, FirstIndex = FindFirst(cold.NextInTurn), End = _count };
             cold.BeginPass();
         }
 
-        for (_pass.IsStopped = false; _pass.Index < _count; _pass.Index++)
+        for (_pass.IsStopped = false; _pass.ReadCount < _count; _pass.ReadCount++)
         {
             // Also after a wait for the disk, during which the partition may have got another leader.
             ref var read = ref _reads[_pass.Index];
@@ -194,6 +194,8 @@ internal sealed class FetchReads
             _pass.Count(read, limits.IsFollower);
         }
 
+        // Clients take turns themselves when an answer is full, but they cannot know that it ran out of time.
+        cold.NextInTurn = _pass.FirstDeferred ?? _pass.FirstLate;
         return _pass.IsUrgent || _pass.Bytes >= limits.MinBytes;
     }
 
@@ -250,6 +252,21 @@ internal sealed class FetchReads
         ? replicas.WhyMissing(topic, target.PartitionIndex)
         : replicas.WhyMissing(target.TopicId, target.PartitionIndex);
 
+    private int FindFirst(FetchTarget? inTurn)
+    {
+        for (var i = 0; inTurn is { } wanted && i < _count; i++)
+        {
+            ref readonly var target = ref _reads[i].Target;
+            if (target.PartitionIndex == wanted.PartitionIndex && target.TopicId == wanted.TopicId
+                && target.Topic == wanted.Topic)
+            {
+                return i;
+            }
+        }
+
+        return 0;
+    }
+
     private void ReadRecords(ref PartitionRead read, in FetchLimits limits, ColdReads cold)
     {
         var partition = read.Partition!;
@@ -292,7 +309,8 @@ internal sealed class FetchReads
         bytesMax = read.IsThrottled ? Math.Min(bytesMax, ReplicationConfig.ThrottledFetchBytesMax) : bytesMax;
         var query = new ReadQuery(
             partition, partition.LeaderEpoch, read.Target.FetchOffset, bytesMax, limits.Isolation, _pass.Bytes == 0);
-        read.State = cold.Read(query, limits.DiskClass, out read.Records);
+        var mayAskDisk = _pass.Bytes == 0 || !(_pass.IsFull || cold.HasWaitedEnough(limits.DiskClass));
+        read.State = cold.Read(query, limits.DiskClass, mayAskDisk, out read.Records);
         if (read.State == ReadState.Hanging && !partition.IsLeading)
         {
             SendToLeader(ref read, limits);
@@ -306,6 +324,7 @@ internal sealed class FetchReads
         read.UpperBound = read.Records.EndOffset;
         read.AwaitedDownload = read.Records.AwaitedDownload;
         read.Error = read.Records.Error;
+        _pass.IsFull |= bytesMax == limits.MaxBytes - _pass.Bytes && read.HasMore && read.AwaitedDownload == 0;
 
         // A consumer would reset its offset for this error, and read records twice or skip them.
         if (read.Error == ErrorCode.OffsetOutOfRange && !limits.IsFollower
@@ -368,13 +387,23 @@ internal sealed class FetchReads
     private struct Pass
     {
         public DiskClass DiskClass;
-        public int Index;
+        public int FirstIndex;
+        public int End;
+        public int ReadCount;
         public long Bytes;
         public bool IsStopped;
         public bool IsUrgent;
         public bool HasPassedOver;
         public bool HasLateRead;
         public bool HasMoreForFollower;
+        public FetchTarget? FirstLate;
+        public FetchTarget? FirstDeferred;
+
+        /// <summary>The limit of the whole answer has cut a read short, so a further one would bring little.</summary>
+        public bool IsFull;
+
+        /// <summary>The pass wraps around at its end. Partitions that a session adds meanwhile come last.</summary>
+        public readonly int Index => ReadCount < End ? (FirstIndex + ReadCount) % End : ReadCount;
 
         public void Count(in PartitionRead read, bool isFollower)
         {
@@ -382,6 +411,9 @@ internal sealed class FetchReads
             {
                 HasPassedOver = true;
                 HasLateRead |= read.State == ReadState.Late;
+                IsUrgent |= read.State == ReadState.Deferred;
+                FirstLate ??= read.State == ReadState.Late && !IsFull ? read.Target : null;
+                FirstDeferred ??= read.State == ReadState.Deferred && !IsFull ? read.Target : null;
                 return;
             }
 
@@ -394,48 +426,7 @@ internal sealed class FetchReads
                 IsUrgent |= read.Records.SizeInBytes > 0 && read.Records.NextOffset < read.UpperBound;
             }
 
-            var nextOffset = read.Records.SizeInBytes > 0 ? read.Records.NextOffset : read.Target.FetchOffset;
-            HasMoreForFollower |= isFollower && read.Error == ErrorCode.None && nextOffset < read.UpperBound;
+            HasMoreForFollower |= isFollower && read.HasMore;
         }
     }
-}
-
-/// <summary>One partition of a fetch and what was read of it.</summary>
-internal struct PartitionRead
-{
-    public FetchTarget Target;
-    public SessionPartition? InSession;
-    public Partition? Partition;
-    public ErrorCode Error;
-    public long HighWatermark;
-    public long LastStableOffset;
-    public long UpperBound;
-    public long LogStartOffset;
-    public (int Epoch, long EndOffset)? DivergingEpoch;
-
-    /// <summary>The sender may not read it.</summary>
-    public bool IsForbidden;
-
-    /// <summary>Why nothing is read, although the partition is here; stays from read to read.</summary>
-    public ErrorCode Refusal;
-
-    /// <summary>The records count against the quota of throttled followers.</summary>
-    public bool IsThrottled;
-
-    /// <summary>The replica that the consumer is to read from instead; -1 for none.</summary>
-    public int PreferredReplica;
-    public LogRead Records;
-    public ReadState State;
-
-    /// <summary>See <see cref="LogRead.AwaitedDownload"/>.</summary>
-    public long AwaitedDownload;
-
-    /// <summary>Nothing was read, because its disk is slow or hangs.</summary>
-    public readonly bool IsPassedOver => State is ReadState.Late or ReadState.Hanging;
-
-    /// <summary>Waits for what the last read lacked; false when that has come already.</summary>
-    public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) =>
-        IsPassedOver ? Partition!.TryWaitForFailure(waiter)
-        : AwaitedDownload > 0 ? Partition!.TryWaitForDownload(waiter, AwaitedDownload)
-        : Partition!.TryWaitForRecords(waiter, isolation, UpperBound);
 }

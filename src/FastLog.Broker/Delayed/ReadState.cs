@@ -18,4 +18,7 @@ internal enum ReadState
 
     /// <summary>The disk hangs. The fetch goes on as if the partition had no new records.</summary>
     Hanging,
+
+    /// <summary>The disk was not asked, because the fetch is to be answered with the records that it has.</summary>
+    Deferred,
 }

@@ -16,6 +16,12 @@ internal sealed record DiskTraffic(string Name, DiskDemand Demand)
     /// <summary>The limit from the configuration, which counts reads and writes together.</summary>
     public DiskAmount ConfiguredLimit { get; init; }
 
+    /// <summary>The highest limit that the model of one of its log directories has.</summary>
+    public DiskAmount LearnedLimit { get; init; }
+
+    /// <summary>Whether one commit followed the other nearly all the time, however small they were.</summary>
+    public bool IsAlwaysCommitting { get; init; }
+
     /// <summary>Whether commits queued for the disk nearly all the time.</summary>
     public bool IsSaturated { get; init; }
 
@@ -48,6 +54,8 @@ internal sealed record DiskTraffic(string Name, DiskDemand Demand)
         {
             Device = RatesOfDevice(window, paths[0]),
             ConfiguredLimit = window.After.DiskLimit,
+            LearnedLimit = own.Select(path => all[path].LearnedLimit).DefaultIfEmpty().MaxBy(limit => limit.Bytes),
+            IsAlwaysCommitting = commitsCount > 0 && own.Exists(path => all[path].BusyShare >= SaturatedShareMin),
             BatchBytes = appended.BatchBytes,
             IsSaturated = own.Exists(path => window.Rate(path, one => one.SaturatedSeconds) >= SaturatedShareMin
                 && window.Rate(path, one => one.Journal.RoundsCount) <= SaturatedRoundsMax

@@ -4,7 +4,8 @@ namespace FastLog.Cluster.Capacity;
 
 /// <summary>
 /// Judges one disk. A throttled volume looks idle until it meets its cap, and an SSD looks busy long before it is full.
-/// So a limit comes only from the configuration, from the cgroup, or from a time when the disk was saturated.
+/// So a limit comes only from the configuration, from the cgroup, or from a time when the disk was saturated:
+/// the model of the device remembers that, and a <see cref="Peak"/> covers a disk that falls short of its given caps.
 /// </summary>
 /// <param name="Whole">The disk as a whole.</param>
 /// <param name="Bytes">Its bytes per second.</param>
@@ -18,6 +19,9 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
     // A peak says nothing about batches that are larger or smaller by this factor.
     private const double BatchChangeMax = 2;
 
+    // The planner stays below this share of a cap for as long as it can save bytes.
+    private const double AtCapShare = 0.96;
+
     private const double JournalGainMin = 1.2;
 
     /// <summary>Judges a disk.</summary>
@@ -27,13 +31,23 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
     public static DiskVerdict Of(DiskTraffic disk, DiskTraffic? peak, bool lacksCpu)
     {
         var (bytes, iops) = (Cap.Of(disk, amount => amount.Bytes), Cap.Of(disk, amount => amount.Operations));
+        if (bytes.Limit == 0 && disk.LearnedLimit is { Bytes: > 0 } learned)
+        {
+            bytes = Cap.OnReadsAndWrites(disk, amount => amount.Bytes, learned.Bytes, "the broker has measured");
+
+            // The planner spends no more requests than these. They may be a guess, so they are not shown as a cap.
+            iops = iops.Limit > 0 ? iops : iops with { ForWrites = learned.Operations };
+        }
+
         var limit = new DiskAmount(bytes.ForWrites, iops.ForWrites);
+        var isAtCap = (disk.IsSaturated && bytes.Busy >= Resource.FullShare)
+            || (disk.IsAlwaysCommitting && bytes.Busy >= AtCapShare);
 
         // The journal trades bytes for operations, so both caps can bind at once. The tighter one gets the blame.
-        var both = disk.IsSaturated && bytes.Busy >= Resource.FullShare ? 1 : disk.Demand.ShareOf(limit);
+        var both = isAtCap ? 1 : disk.Demand.ShareOf(limit);
         var ofBytes = disk.Demand.ShareOf(limit with { Operations = 0 });
         var ofIops = disk.Demand.ShareOf(limit with { Bytes = 0 });
-        (ofBytes, ofIops) = ofBytes >= ofIops ? (both, ofIops) : (ofBytes, both);
+        (ofBytes, ofIops) = ofBytes >= ofIops || iops.Limit == 0 ? (both, ofIops) : (ofBytes, both);
 
         var isExplained = lacksCpu || bytes.Busy >= Resource.FullShare || iops.Busy >= ExplainingShare;
 
@@ -87,11 +101,16 @@ internal sealed record DiskVerdict(Resource Whole, Resource Bytes, Resource Iops
         public static Cap Of(DiskTraffic disk, Func<DiskAmount, double> part)
         {
             var (configured, ofCgroup) = (part(disk.ConfiguredLimit), part(disk.Device?.WriteLimit ?? default));
+            return ofCgroup > 0 && (configured == 0 || ofCgroup < configured)
+                ? new(part(disk.Device?.Written ?? default), ofCgroup, ofCgroup, "the cgroup allows")
+                : OnReadsAndWrites(disk, part, configured, "you have set");
+        }
+
+        public static Cap OnReadsAndWrites(DiskTraffic disk, Func<DiskAmount, double> part, double limit, string source)
+        {
             double? written = disk.Device is { } device ? part(device.Written) : null;
             var read = part(disk.Device?.Read ?? default);
-            return ofCgroup > 0 && (configured == 0 || ofCgroup < configured)
-                ? new(written, ofCgroup, ofCgroup, "the cgroup allows")
-                : new(written + read, configured, configured > 0 ? Math.Max(1, configured - read) : 0, "you have set");
+            return new(written + read, limit, limit > 0 ? Math.Max(1, limit - read) : 0, source);
         }
 
         public Resource Describe(string kind, string name, double load, Func<double, string> show)

@@ -54,7 +54,11 @@ internal sealed record NodeSample(double AtSeconds)
                     log => log.Partition,
                     default(Work),
                     (sum, log) => sum + new Work(log.Totals.Bytes, log.Totals.Batches))
-                .ToDictionary());
+                .ToDictionary())
+        {
+            LearnedLimit = new(directory.Disk.Device.Limit.Bytes, directory.Disk.Device.Limit.Requests),
+            BusyShare = directory.CommitLoad.BusyShare,
+        };
     }
 }
 
@@ -69,7 +73,14 @@ internal sealed record DirectorySample(
     CommitTally Journal,
     CommitTally Files,
     double SaturatedSeconds,
-    Dictionary<TopicPartition, Work> Appended);
+    Dictionary<TopicPartition, Work> Appended)
+{
+    /// <summary>What the model of its device says that the device can do in a second.</summary>
+    public DiskAmount LearnedLimit { get; init; }
+
+    /// <summary>The share of the recent time in which a commit was under way.</summary>
+    public double BusyShare { get; init; }
+}
 
 /// <summary>Connections that agree in these three count as one client.</summary>
 internal readonly record struct ClientName(string? ClientId, string User, string Host)

@@ -26,6 +26,7 @@ internal sealed class DiskGauge
     // A follower that lacks room tries again every second.
     private const long FullForMs = 2_000;
 
+    private readonly DiskThroughput _throughput = new();
     private DiskProbe _probe;
     private bool _isProbing;
     private bool _hasRoom = true;
@@ -38,6 +39,9 @@ internal sealed class DiskGauge
     /// <summary>How long a probe takes; -1 while none is timed.</summary>
     public long SyncMs { get; private set; } = -1;
 
+    /// <inheritdoc cref="DiskThroughput.IsBusy"/>
+    public bool IsBusy => _throughput.IsBusy;
+
     /// <summary>Whether the disk looks slow, and is to be compared with others.</summary>
     public bool IsSuspect { get; private set; }
 
@@ -49,9 +53,11 @@ internal sealed class DiskGauge
     /// <param name="refusalsCount">Writes that were refused for lack of room, ever.</param>
     /// <param name="isAsked">Whether another disk is to be compared with this one.</param>
     /// <param name="nowMs">The time.</param>
+    /// <param name="work">The figures of a device that has a model.</param>
     /// <returns>The probe to begin now; null for none.</returns>
-    public DiskProbe? Look(long waitMs, long refusalsCount, bool isAsked, long nowMs)
+    public DiskProbe? Look(long waitMs, long refusalsCount, bool isAsked, long nowMs, DeviceWork work = default)
     {
+        _throughput.Look(work, _isProbing, nowMs);
         if (refusalsCount != _refusalsCount)
         {
             (_refusalsCount, _refusedMs, IsFull) = (refusalsCount, nowMs, true);
@@ -75,6 +81,7 @@ internal sealed class DiskGauge
         }
 
         (_probe, _isProbing, _probedMs) = (wanted, true, nowMs);
+        _throughput.OnProbeBegun();
         return wanted;
     }
 

@@ -53,7 +53,8 @@ internal sealed partial class FailureDetector
     private void JudgeDisk(Peer peer, PeerDisk disk, NodePulse.DiskReading reading, long passedMs)
     {
         var isKnown = peer.SilentMs < PatienceMs;
-        if (!isKnown || !IsSlowerThanOthers(peer, reading.SyncMs, disk.IsSlow ? StillSlowFactor : SlowFactor))
+        if (!isKnown || reading.IsBusy
+            || !IsSlowerThanOthers(peer, reading.SyncMs, disk.IsSlow ? StillSlowFactor : SlowFactor))
         {
             (disk.SlowForMs, disk.IsSlow) = (0, false);
         }

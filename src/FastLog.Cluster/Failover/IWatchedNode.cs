@@ -72,6 +72,9 @@ internal interface IWatchedDisk
     /// <summary>Writes that were refused for lack of room, ever.</summary>
     long RefusalsCount { get; }
 
+    /// <summary>All zero for a journal volume, which has no model.</summary>
+    DeviceWork Work { get; }
+
     /// <summary>Begins a probe, one at a time. At its end the callback is told whether the disk has room.</summary>
     void Begin(DiskProbe probe, Action<bool> onProbed);
 }

@@ -174,7 +174,7 @@ internal sealed class NodeWatch
             var devices = directory.Where(one => !one.Disk.IsOffline).ToList();
             foreach (var (disk, gauge) in devices)
             {
-                if (gauge.Look(disk.WaitMs, disk.RefusalsCount, isAsked, nowMs) is { } probe)
+                if (gauge.Look(disk.WaitMs, disk.RefusalsCount, isAsked, nowMs, disk.Work) is { } probe)
                 {
                     disk.Begin(probe, hasRoom => OnProbed(gauge, hasRoom));
                 }
@@ -201,6 +201,7 @@ internal sealed class NodeWatch
         (reading.DirectoryId, reading.Path, reading.HoldsMetadata) = (disk.DirectoryId, disk.Path, disk.HoldsMetadata);
         reading.IsFull = TellsFull(disk.DirectoryId, fullest.Gauge, nowMs);
         reading.SyncMs = (int)Math.Min(slowest.Gauge.SyncMs, int.MaxValue);
+        reading.IsBusy = slowest.Gauge.IsBusy;
     }
 
     // The news replaces the leaders in that directory, so their followers first get what was acknowledged.

@@ -9,8 +9,10 @@ namespace FastLog.Cluster.Failover;
 /// <param name="directory">The directory.</param>
 /// <param name="holdsMetadata">Whether it has the metadata log.</param>
 /// <param name="files">The disks.</param>
+/// <param name="configuredRate">Gives <c>log.disk.bytes.per.second</c> as it is now.</param>
 /// <param name="isJournal">Whether the device is that of its journal, and not that of its segments.</param>
-internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadata, IFileSystem files, bool isJournal)
+internal sealed class WatchedDirectory(
+    LogDirectory directory, bool holdsMetadata, IFileSystem files, Func<long> configuredRate, bool isJournal)
     : IWatchedDisk, IDisposable
 {
     public const string FileName = "disk-probe";
@@ -45,16 +47,21 @@ internal sealed class WatchedDirectory(LogDirectory directory, bool holdsMetadat
     // A full journal refuses no write: commits sync the segments meanwhile.
     public long RefusalsCount => isJournal ? 0 : directory.NoSpaceCount;
 
+    public DeviceWork Work => isJournal
+        ? default
+        : new(directory.Disk.Device.MovedBytes, configuredRate(), directory.Disk.Device.Limit.Bytes);
+
     // Several directories share the folder of their journals.
     private string FilePath => System.IO.Path.Combine(Path, isJournal ? $"{FileName}.{DirectoryId:N}" : FileName);
 
     /// <summary>Every device that the directory's acknowledgements wait for.</summary>
-    public static IEnumerable<WatchedDirectory> AllOf(LogDirectory directory, bool holdsMetadata, IFileSystem files)
+    public static IEnumerable<WatchedDirectory> AllOf(
+        LogDirectory directory, bool holdsMetadata, IFileSystem files, Func<long> configuredRate)
     {
-        yield return new WatchedDirectory(directory, holdsMetadata, files, isJournal: false);
+        yield return new WatchedDirectory(directory, holdsMetadata, files, configuredRate, isJournal: false);
         if (directory.JournalFolder is not null)
         {
-            yield return new WatchedDirectory(directory, holdsMetadata, files, isJournal: true);
+            yield return new WatchedDirectory(directory, holdsMetadata, files, configuredRate, isJournal: true);
         }
     }
 

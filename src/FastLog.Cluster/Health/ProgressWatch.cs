@@ -28,13 +28,18 @@ internal sealed class ProgressWatch : IAsyncDisposable
         var directories = parts.Directories;
         _time = time;
         _devices =
-            [.. directories.All.SelectMany(one => WatchedDirectory.AllOf(one, one == directories.Metadata, files))];
+        [
+            .. directories.All.SelectMany(
+                one => WatchedDirectory.AllOf(one, one == directories.Metadata, files, ConfiguredRate)),
+        ];
         _writes = new UncommittedWrites(parts.Replicas);
         _list = new StallList(parts.NodeId, logger);
         _worker = NodeEnvironment.Current.CreateWorker("progress", Turn);
         Surveys = [.. directories.All.Select(one => new DirectorySurvey(one))];
         Queues = new NodeQueues(parts);
         Queues.Watch(() => [_writes.Progress]);
+
+        long ConfiguredRate() => parts.Config.In(parts.Metadata.Current).DiskBytesPerSecond;
     }
 
     public NodeQueues Queues { get; }

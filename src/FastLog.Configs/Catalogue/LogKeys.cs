@@ -57,10 +57,10 @@ internal static class LogKeys
             + "acknowledged records, so it must last like log.dirs. Unset, each lies in its log directory.").Used(),
         LongKey("log.disk.bytes.per.second", "0", AtLeast(0), Low, ClusterWide,
             "FastLog's own: the bytes per second that each disk of the broker can read and write; 0 if unknown. "
-            + "Only estimates of capacity use it.").Used(),
+            + "Scheduling starts from it and follows measurements. Capacity estimates and failover use it.").Used(),
         LongKey("log.disk.iops", "0", AtLeast(0), Low, ClusterWide,
             "FastLog's own: the reads and writes per second that each disk of the broker can do; 0 if unknown. "
-            + "Only estimates of capacity use it.").Used(),
+            + "Scheduling starts from it and follows measurements. Capacity estimates use it.").Used(),
         IntKey("log.flush.backoff.ms", "0", Between(0, 100), Medium, ReadOnly,
             "FastLog's own: minimum time between the starts of two group commits. Small writes then share more syncs "
             + "and cost less, and each may wait up to that much longer for its acknowledgement.").Used(),
@@ -72,8 +72,8 @@ internal static class LogKeys
             + "are read from there and written in large pieces; 0 writes each append at once. The default "
             + "follows the machine, and all directories share 1/32 of its memory at most.").Used(),
         BooleanKey("log.direct.write.enable", "true", Low, ReadOnly,
-            "FastLog's own: whether a busy partition is written past the page cache while none of its readers "
-            + "lags. That costs less CPU, and a consumer that starts later reads from the disk.").Used(),
+            "FastLog's own: whether a busy partition is written past the page cache at high rates or near the "
+            + "disk's limit. That saves CPU and IOPS, and a consumer that starts later reads from the disk.").Used(),
         IntKey("log.index.cache.bytes", "33554432", AtLeast(0), Low, ReadOnly,
             "FastLog's own: the most memory in each log directory for the index pages that fetches search.").Used(),
         IntKey("num.sync.threads.per.data.dir", "16", Between(1, 256), Low, ReadOnly,

@@ -8,7 +8,7 @@ internal static class FetchPass
     /// <summary><see cref="FetchReads.ReadAll"/>, however long the disks take.</summary>
     public static bool ReadAll(this FetchReads reads, TestBroker broker, FetchLimits limits)
     {
-        using var wheel = new TimerWheel(TimeProvider.System);
+        using var wheel = new TimerWheel(new ManualClock());
         var cold = new ColdReads(wheel, () => false) { SendsFromFiles = true };
         var isSatisfied = false;
         Wait.Until(() =>

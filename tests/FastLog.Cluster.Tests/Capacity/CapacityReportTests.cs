@@ -55,6 +55,29 @@ public sealed class CapacityReportTests
     }
 
     [Fact]
+    public void A_learned_limit_counts_where_neither_the_keys_nor_the_cgroup_give_one()
+    {
+        var load = new SteadyLoad { Learned = OnVolume.Configured };
+
+        Assert.Equal(OnVolume.Report().PeakBytesPerSecond, load.Report().PeakBytesPerSecond);
+        Assert.EndsWith("has measured", load.Report().Nearest!.Detail, StringComparison.Ordinal);
+        Assert.All(
+            [load with { Configured = new(200e6, 3000) }, load with { OfCgroup = new(200e6, 3000) }],
+            given => Assert.Contains("of the 200.0 MB/s", given.Report().Nearest!.Detail, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(1.5e6, 1, true)]
+    [InlineData(1.3e6, 1, false)]
+    [InlineData(1.5e6, 0.3, false)]
+    public void A_disk_whose_cap_holds_a_lone_producer_back_is_fully_loaded(double bytes, double busy, bool isFull)
+    {
+        var report = new SteadyLoad { Bytes = bytes, BusyShare = busy, OfCgroup = new(3e6, 3000) }.Report();
+
+        Assert.Equal((Resource.DiskBytes, isFull), (report.Nearest!.Kind, report.Nearest.Load == 1));
+    }
+
+    [Fact]
     public void A_saturation_is_remembered_for_similar_batches_until_the_disk_takes_more()
     {
         var peaks = new SteadyLoad { Bytes = 80e6, IsSaturated = true }.Report().DiskPeaks;

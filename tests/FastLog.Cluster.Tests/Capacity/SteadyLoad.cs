@@ -22,6 +22,8 @@ internal sealed record SteadyLoad(
     bool IsSaturated = false,
     string JournalPath = "/data",
     DiskAmount Configured = default,
+    DiskAmount Learned = default,
+    double BusyShare = 0,
     DiskAmount OfCgroup = default)
 {
     public CapacityReport Report(IReadOnlyList<DiskTraffic>? peaks = null) =>
@@ -51,7 +53,11 @@ internal sealed record SteadyLoad(
                     new((long)(Rounds * seconds), (long)(CommittedLogs * seconds ?? batches), (long)bytes),
                     default,
                     IsSaturated ? seconds : 0,
-                    new() { [new("t", 0)] = new(bytes, batches) }),
+                    new() { [new("t", 0)] = new(bytes, batches) })
+                {
+                    LearnedLimit = Learned,
+                    BusyShare = BusyShare,
+                },
             },
             Fetched = { [new("t", 0)] = new(0, 0, FetchedBytes * seconds) },
             Connections =

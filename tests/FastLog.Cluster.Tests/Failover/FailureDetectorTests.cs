@@ -254,6 +254,18 @@ public sealed class FailureDetectorTests
     }
 
     [Fact]
+    public void A_disk_is_not_slow_while_it_is_busy()
+    {
+        (At(1).SyncMs, At(2).SyncMs, At(3).SyncMs, At(3).IsDiskBusy) = (5, 5, 1_500, true);
+        Run(10_000);
+        Assert.Equal("", Seen(by: 1));
+
+        At(3).IsDiskBusy = false;
+        Run(1_000);
+        Assert.Equal("3 SlowDisk", Seen(by: 1));
+    }
+
+    [Fact]
     public void A_slow_controller_stays_while_the_quorum_cannot_do_without_it()
     {
         foreach (var node in _nodes)
@@ -443,6 +455,8 @@ public sealed class FailureDetectorTests
 
         public bool IsDeaf { get; set; }
 
+        public bool IsDiskBusy { get; set; }
+
         public int SyncMs { get; set; } = -1;
 
         public long MetadataOffset { get; set; }
@@ -458,7 +472,7 @@ public sealed class FailureDetectorTests
             Pulse = new() { NodeId = Id, Number = number, IsStalled = IsStalled, MetadataOffset = MetadataOffset };
             Pulse.StuckMs = stuckMs;
             var disk = Pulse.Disks.Add();
-            (disk.HoldsMetadata, disk.SyncMs) = (true, SyncMs);
+            (disk.HoldsMetadata, disk.SyncMs, disk.IsBusy) = (true, SyncMs, IsDiskBusy);
             Verdict = Detector.Judge(Pulse, passedMs, controllerId: 1);
         }
     }

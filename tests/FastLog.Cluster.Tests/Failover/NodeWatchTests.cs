@@ -123,6 +123,8 @@ public sealed class NodeWatchTests
 
         public long RefusalsCount => 0;
 
+        public DeviceWork Work => default;
+
         public void Begin(DiskProbe probe, Action<bool> onProbed)
         {
             if (Path != Hanging)

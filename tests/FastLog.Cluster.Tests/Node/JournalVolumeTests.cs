@@ -24,7 +24,7 @@ public sealed class JournalVolumeTests
     {
         var test = await StartWithRecordsAsync();
 
-        var watched = test.Node.AllDirectories.SelectMany(one => WatchedDirectory.AllOf(one, false, _files));
+        var watched = test.Node.AllDirectories.SelectMany(one => WatchedDirectory.AllOf(one, false, _files, () => 0));
         var checks = HealthReport.Of(NodeFacts.Read(test.Node)).Checks;
 
         Assert.Equal(["/a", Volume, "/b", Volume], watched.Select(one => one.Path));
@@ -56,7 +56,7 @@ public sealed class JournalVolumeTests
     {
         var test = await StartWithRecordsAsync();
         var directory = test.Node.LogDirectories[0];
-        var probe = new WatchedDirectory(directory, holdsMetadata: false, _files, isJournal: true);
+        var probe = new WatchedDirectory(directory, holdsMetadata: false, _files, () => 0, isJournal: true);
         using (var hung = new HungPath(_files, $"{Volume}/{WatchedDirectory.FileName}"))
         {
             probe.Start();

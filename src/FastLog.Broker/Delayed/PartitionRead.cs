@@ -1,0 +1,49 @@
+using FastLog.Broker.FetchSessions;
+using FastLog.Protocol;
+using FastLog.Replication.Partitions;
+
+namespace FastLog.Broker.Delayed;
+
+/// <summary>One partition of a fetch and what was read of it.</summary>
+internal struct PartitionRead
+{
+    public FetchTarget Target;
+    public SessionPartition? InSession;
+    public Partition? Partition;
+    public ErrorCode Error;
+    public long HighWatermark;
+    public long LastStableOffset;
+    public long UpperBound;
+    public long LogStartOffset;
+    public (int Epoch, long EndOffset)? DivergingEpoch;
+
+    /// <summary>The sender may not read it.</summary>
+    public bool IsForbidden;
+
+    /// <summary>Why nothing is read, although the partition is here; stays from read to read.</summary>
+    public ErrorCode Refusal;
+
+    /// <summary>The records count against the quota of throttled followers.</summary>
+    public bool IsThrottled;
+
+    /// <summary>The replica that the consumer is to read from instead; -1 for none.</summary>
+    public int PreferredReplica;
+    public LogRead Records;
+    public ReadState State;
+
+    /// <summary>See <see cref="LogRead.AwaitedDownload"/>.</summary>
+    public long AwaitedDownload;
+
+    /// <summary>Nothing was read, because its disk is slow, hangs or was not asked.</summary>
+    public readonly bool IsPassedOver => State is ReadState.Late or ReadState.Hanging or ReadState.Deferred;
+
+    /// <summary>Whether the partition has records after those that were read.</summary>
+    public readonly bool HasMore =>
+        Error == ErrorCode.None && (Records.SizeInBytes > 0 ? Records.NextOffset : Target.FetchOffset) < UpperBound;
+
+    /// <summary>Waits for what the last read lacked; false when that has come already.</summary>
+    public readonly bool TryWait(IOffsetWaiter waiter, ReadIsolation isolation) =>
+        IsPassedOver ? Partition!.TryWaitForFailure(waiter)
+        : AwaitedDownload > 0 ? Partition!.TryWaitForDownload(waiter, AwaitedDownload)
+        : Partition!.TryWaitForRecords(waiter, isolation, UpperBound);
+}
