@@ -102,7 +102,7 @@ internal sealed class LeaderReplication : ILogListener
 
         lock (_lock)
         {
-            return _state.MayBeReplaced(rivals, _context.NowMs);
+            return _state.MayBeReplaced(rivals, _context.NowMs, _partition.Replica.Settings.IsUncleanElectionEnabled);
         }
     }
 

@@ -104,8 +104,9 @@ internal sealed class LeaderState
     public bool IsFollowed(long nowMs) => _isr.Committed.All(id => Follows(id, nowMs));
 
     /// <summary>Whether the controller has refused this epoch, or a rival that can be elected does not fetch.</summary>
-    public bool MayBeReplaced(Rivals rivals, long nowMs) => _isr.IsFenced || _image.Replicas.Any(id =>
-        rivals.Includes(id) && !Follows(id, nowMs) && (_isr.IsInMaximal(id) || _image.Holders.Contains(id)));
+    public bool MayBeReplaced(Rivals rivals, long nowMs, bool allowsUnclean) => _isr.IsFenced
+        || _image.Replicas.Any(id => rivals.Includes(id) && !Follows(id, nowMs)
+            && (allowsUnclean || _isr.IsInMaximal(id) || _image.Holders.Contains(id)));
 
     /// <summary>Notes who may be elected without this leader learning it.</summary>
     public void NoteRivals(Rivals rivals)
