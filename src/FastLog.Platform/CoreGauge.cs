@@ -16,7 +16,7 @@ internal sealed class CoreGauge
     private (long Busy, long Total) _machine;
     private (TimeSpan Used, long Timestamp) _process;
 
-    /// <summary>Whether the machine, or the part of it that a container may use, was full since the last call.</summary>
+    /// <summary>Whether the machine, or a container's part of it, was full since the last call.</summary>
     public bool WereFull()
     {
         if (!NodeEnvironment.Current.HasThreads)
@@ -39,7 +39,9 @@ internal sealed class CoreGauge
             var line = LinuxCalls.AreUsed ? File.ReadLines("/proc/stat").FirstOrDefault("") : "";
             var ticks = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Take(TimesCount)
                 .Select(word => long.Parse(word, CultureInfo.InvariantCulture)).ToList();
-            return ticks is [_, _, _, var idle, var waiting, ..] ? (ticks.Sum() - idle - waiting, ticks.Sum()) : default;
+            return ticks is [_, _, _, var idle, var waiting, ..]
+                ? (ticks.Sum() - idle - waiting, ticks.Sum())
+                : default;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
         {

@@ -20,7 +20,7 @@ internal sealed class DiskModel
     private const double Noise = 0.03;
     private const double FallMax = 0.25;
 
-    /// <summary>Most cloud volumes allow a request for fewer bytes than this, so the first guess costs little.</summary>
+    /// <summary>Most cloud volumes allow a request for fewer bytes than this, so the guess costs little.</summary>
     private const double FirstRequestBytes = 64 * 1024;
     private const double RequestBytesMin = 4 * 1024;
     private const double RequestBytesMax = 256 * 1024;
@@ -74,7 +74,7 @@ internal sealed class DiskModel
     /// <summary>Then even a small saving may take all requests that the device has.</summary>
     private bool HasFewRequests => Limit.Requests < (1 - Noise) * Limit.Bytes / FirstRequestBytes;
 
-    /// <summary>Starts again from what the settings or the last run say. Their unknown figures change nothing.</summary>
+    /// <summary>Starts again from what the settings or the last run say. Unknown figures change nothing.</summary>
     public void Assume(DiskLimit limit)
     {
         SetLimit(limit.Bytes > 0 ? limit.Bytes : Limit.Bytes, limit.Requests > 0 ? limit.Requests : Limit.Requests);
@@ -101,7 +101,8 @@ internal sealed class DiskModel
     {
         FollowUpwards(window.BytesPerSecond);
         _trustSeconds -= window.HeldWorkBack || window.SavedShare > 0 ? window.Seconds : 0;
-        _saturatedCount = window is { IsSaturated: true, BytesPerSecond: >= BytesPerSecondMin } ? _saturatedCount + 1 : 0;
+        _saturatedCount =
+            window is { IsSaturated: true, BytesPerSecond: >= BytesPerSecondMin } ? _saturatedCount + 1 : 0;
 
         // The first saturated window uses up the volume's burst. The others count in pairs that agree.
         if (_saturatedCount > 1 && _saturatedCount % 2 == 1

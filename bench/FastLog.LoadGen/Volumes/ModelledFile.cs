@@ -14,6 +14,7 @@ internal sealed partial class ModelledFile(SafeFileHandle kernel, SafeFileHandle
     private const int NoSuchRequest = 2;
     private const int Interrupted = 4;
     private const int Unmounted = 19;
+    private const int UnmountedWithinRead = 103;
     private const int NotImplemented = 38;
     private const int PunchHoleKeepingSize = 3;
     private const long IdleNs = 60_000_000_000;
@@ -90,7 +91,7 @@ internal sealed partial class ModelledFile(SafeFileHandle kernel, SafeFileHandle
         {
             return Marshal.GetLastPInvokeError() switch
             {
-                Unmounted => false,
+                Unmounted or UnmountedWithinRead => false,
                 Interrupted or NoSuchRequest => true,
                 _ => throw Failure("receive a request"),
             };

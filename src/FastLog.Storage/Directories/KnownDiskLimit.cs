@@ -34,7 +34,8 @@ internal sealed class KnownDiskLimit(DiskLimitFile file, DiskDevice device)
         lock (_storing)
         {
             var limit = device.Limit;
-            if ((Differ(limit.Bytes, _stored.Bytes) || Differ(limit.Requests, _stored.Requests)) && file.TryWrite(limit))
+            if ((Differ(limit.Bytes, _stored.Bytes) || Differ(limit.Requests, _stored.Requests))
+                && file.TryWrite(limit))
             {
                 _stored = limit;
             }

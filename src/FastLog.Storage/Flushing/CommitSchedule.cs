@@ -215,7 +215,7 @@ internal sealed class CommitSchedule(
         }
     }
 
-    /// <summary>A commit in a segment takes along what the journal holds of its log, so it counts as write-out.</summary>
+    /// <summary>A commit in a segment takes along what the journal holds of its log, which is write-out.</summary>
     private bool ChoosesJournal(LogCommits log)
     {
         var sizeInBytes = Math.Max(0, log.UncommittedBytes);
