@@ -110,6 +110,9 @@ internal sealed record BrokerPlan
 
     public string RackOf(int id) => $"zone-{id % RacksCount}";
 
+    /// <summary>Whether a scenario's topics allow unclean elections.</summary>
+    public bool ElectsUncleanly { get; init; }
+
     public string HostOf(int id) => $"10.{Site}.{id / 256}.{id % 256}";
 
     /// <summary>What events call a node or a partition of this cluster.</summary>
@@ -126,7 +129,7 @@ internal sealed record BrokerPlan
             new("segment.bytes", $"{SegmentBytes}"),
             new("index.interval.bytes", HasDenseIndexes ? "200" : "4096"),
             new("flush.messages", IsSynced ? "1" : $"{long.MaxValue}"),
-            .. Tiering?.TopicConfigs() ?? [],
+            .. Tiering?.TopicConfigs() ?? (ElectsUncleanly ? [new("unclean.leader.election.enable", "true")] : []),
         ];
         return new()
         {

@@ -134,6 +134,25 @@ public sealed class ReplacedLeaderTests
         });
 
     [Theory]
+    [InlineData(false, ErrorCode.None)]
+    [InlineData(true, ErrorCode.NotLeaderOrFollower)]
+    public void A_replica_that_is_out_of_sync_is_a_rival_only_with_unclean_elections(bool isUnclean, ErrorCode error) =>
+        Scenario.Run(Plans.Brokers(2) with { InsyncReplicasMin = 1, ElectsUncleanly = isUnclean }, s =>
+        {
+            s.StartCluster();
+            s.Write(1);
+            s.Wait(1_000);
+            s.Isolate(2);
+            s.AwaitLeader(1, inSync: [1]);
+            s.Wait(1_000);
+
+            s.Isolate(1);
+            s.Wait(2_000);
+
+            s.Expect(s.AskEndOffset(1).Error == error);
+        });
+
+    [Theory]
     [InlineData(new[] { 101 }, new int[0])]
     [InlineData(new int[0], new[] { 101 })]
     [InlineData(new[] { 101 }, new[] { 3 })]
