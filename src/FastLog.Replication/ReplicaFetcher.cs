@@ -19,7 +19,7 @@ internal sealed partial class ReplicaFetcher : IAsyncDisposable
     private const int CatchUpWaitMs = 10;
 
     private const int ThrottledPauseMs = 100;
-    private const int CatchUpPiecesMax = 3;
+    private const int CatchUpPiecesMax = 4;
 
     // The lanes of other leaders use the same share, and could get ahead of this one every time.
     private const int ShareWaitMsMax = 500;

@@ -1,6 +1,6 @@
 using FastLog.Broker.Delayed;
-using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Fetching;
+using FastLog.Broker.FetchSessions;
 using FastLog.Broker.Producers;
 using FastLog.Broker.Requests;
 using FastLog.Broker.Tests.Forwarding;

@@ -26,8 +26,8 @@ internal sealed record CappedDisk(int BytesPerMs, int MsPerWrite, int BlockBytes
         options with
         {
             PlannerScale = new(BlockBytes, WindowMs: 100),
-        DiskLimit = new(Bytes: 5 * BytesPerMs, Requests: 0.5 / MsPerWrite),
-        DirectBytesPerSecondMin = 0,
+            DiskLimit = new(Bytes: 5 * BytesPerMs, Requests: 0.5 / MsPerWrite),
+            DirectBytesPerSecondMin = 0,
         };
 
     /// <summary>For how long the volume is busy with what it was given.</summary>

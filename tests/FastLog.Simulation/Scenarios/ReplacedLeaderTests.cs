@@ -144,6 +144,7 @@ public sealed class ReplacedLeaderTests
             s.Wait(1_000);
             s.Isolate(2);
             s.AwaitLeader(1, inSync: [1]);
+            s.Write(1);
             s.Wait(1_000);
 
             s.Isolate(1);
