@@ -17,6 +17,13 @@
 #   ./runbench.sh --tiered [--scenario NAME] ...     tiered storage against MinIO; prints a table and keeps no report
 #   ./runbench.sh --effects [--scenario NAME] ...    the same for more cores, a reader of old data, scrubbing and mirrors
 #
+# These print a table, and have a --help of their own:
+#
+#   ./runbench.sh --big-log ...    startup, memory and open files with a large log
+#   ./runbench.sh --clients        the CPU cost of FastLog.Client and of Confluent.Kafka
+#   ./runbench.sh --growth ...     the cost of ten times the partitions, topics, connections or groups
+#   ./runbench.sh --soak ...       three nodes under a lasting load, while retention deletes
+#
 # --help says all, --list the scenarios, those of a cluster with --cluster.
 #
 # Needs the .NET SDK and Linux.
@@ -25,6 +32,18 @@ cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 publish() { dotnet publish "$1" -c Release --use-current-runtime -o "artifacts/bench/$2" -v q --nologo </dev/null >&2; }
+print_head() { sed -n '2,/^set /s/^# \?//p' "$1"; }
+
+case "${1:-}" in
+  --help | -h) print_head runbench.sh ;;
+  --big-log | --clients | --growth | --soak)
+    script=bench/scripts/${1#--}.sh
+    case "${2:-}" in
+      --help | -h) print_head "$script" && exit ;;
+      *) exec "$script" "${@:2}" ;;
+    esac
+    ;;
+esac
 
 printf '== building\n' >&2
 publish bench/FastLog.LoadGen loadgen

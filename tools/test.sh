@@ -64,7 +64,7 @@ build_and_publish() {
 
 install_and_build() {
   local building
-  source tools/test-programs.sh
+  source tools/test-programs/install.sh
   install_page_tools
   has_node || export ConsolePage=off
   selects 'Console|Interop|LoadGen|Server' && export FASTLOG_SERVER=${FASTLOG_SERVER:-$published/fastlog}

@@ -2,9 +2,9 @@
 # Fills a large log through a broker and prints how the broker starts on it, cleanly and after a SIGKILL under load, with
 # the memory and the open files it has then. Not part of the test run; leaves nothing behind.
 #
-#   ./tools/big-log.sh [GB, default 10] [partitions, default 6] [folder, default artifacts]
+#   ./runbench.sh --big-log [GB, default 10] [partitions, default 6] [folder, default artifacts]
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 readonly gigabytes="${1:-10}" partitions="${2:-6}" parent="${3:-$PWD/artifacts}"
 readonly record_bytes=100 seconds_to_start=900

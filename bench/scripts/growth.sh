@@ -3,9 +3,9 @@
 # each step, with their ratios. A ratio well above 10 is something that grows faster than the work. Needs 3 GB and a
 # million inodes on the disk; leaves nothing behind.
 #
-#   ./tools/growth.sh [partitions] [topics] [connections] [groups] [records] [log] [--scale 0.1] [--dir FOLDER]
+#   ./runbench.sh --growth [partitions] [topics] [connections] [groups] [records] [log] [--scale 0.1] [--dir FOLDER]
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 printf '== building\n' >&2
 dotnet publish src/FastLog.Server -c Release --use-current-runtime -o artifacts/growth -v q --nologo </dev/null >&2

@@ -2,11 +2,11 @@
 # Finds the lasting peak of three nodes while retention deletes, then holds 70 % of it. Prints rate, p99 and the memory
 # of all nodes over time. Needs jq, ports 29092 to 29097, and 25 GB in TMPDIR. Not part of the test run.
 #
-#   tools/soak.sh [seconds at 70 %, default 1800] [seconds at the peak, default 600]
+#   ./runbench.sh --soak [seconds at 70 %, default 1800] [seconds at the peak, default 600]
 #
 # FASTLOG_SERVER names another executable than the Release build.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 readonly soak_seconds="${1:-1800}" peak_seconds="${2:-600}" segment_bytes=$((32 << 20))
 readonly fastlog="${FASTLOG_SERVER:-artifacts/bin/FastLog.Server/release/fastlog}"

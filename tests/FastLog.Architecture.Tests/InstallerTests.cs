@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FastLog.Architecture.Tests;
 
-/// <summary>tools/test-programs.sh in an empty folder, where every package manager on PATH is a stub.</summary>
+/// <summary>tools/test-programs/install.sh in an empty folder, where every package manager on PATH is a stub.</summary>
 public sealed class InstallerTests : IDisposable
 {
     // Stubs log their calls to descriptor 3, which the installer does not redirect.
@@ -100,7 +100,7 @@ public sealed class InstallerTests : IDisposable
 
     private string Install(string stubs)
     {
-        var installer = Path.Combine(Repository.Root, "tools", "test-programs.sh");
+        var installer = Path.Combine(Repository.Root, "tools", "test-programs", "install.sh");
         using var process = Process.Start(new ProcessStartInfo("bash", ["-c", Setup, "bash", installer, stubs])
         {
             WorkingDirectory = _folder.FullName,

@@ -8,8 +8,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace FastLog.Aspire.Tests;
 
-/// <summary>The app host's model without its orchestrator, which is a large download: tools/aspire-check.sh runs that.
-/// </summary>
+/// <summary>The app host's model without its orchestrator, which is a large download:
+/// tools/release/aspire-check.sh runs that.</summary>
 public sealed class AddFastLogTests
 {
     [Fact]

@@ -8,9 +8,10 @@ using Xunit.Runner.InProc.SystemConsole;
 namespace FastLog.Interop;
 
 /// <summary>
-/// Runs many transactional runs, one after the other: see <c>tools/exactly-once.sh</c>. It is also the program that
-/// writes with our client in such a run, the worker of the tests of queues, and what <c>tools/failover.sh</c> and
-/// <c>tools/hung-disks.sh</c> run. Without one of these commands it runs the tests.
+/// Runs many transactional runs, one after the other: see <c>tools/faults/exactly-once.sh</c>. It is also the
+/// program that writes with our client in such a run, the worker of the tests of queues, and what
+/// <c>tools/faults/failover.sh</c> and <c>tools/faults/hung-disks.sh</c> run. Without one of these commands it runs
+/// the tests.
 /// </summary>
 internal static class Program
 {

@@ -4,7 +4,7 @@ using FastLog.Network.Transport;
 
 namespace FastLog.Network.Tests;
 
-/// <summary>A connection that follows its host. tools/deploy-check.sh moves real hosts.</summary>
+/// <summary>A connection that follows its host. tools/release/deploy-check.sh moves real hosts.</summary>
 public sealed class MovedHostTests : IDisposable
 {
     private static readonly IPAddress Elsewhere = IPAddress.Parse("127.0.0.2");

@@ -16,18 +16,18 @@
 # its memory and descriptors in each quarter of that time: "level", "filling" (it grows more and more slowly, like a
 # cache) or "rising" (as fast as before, like a leak). Rising over 20 minutes or more fails the run.
 #
-#   ./tools/chaos.sh [OPTIONS] [minutes, default 10] [seed] [only faults with these words, such as "bad disk|hangs"]
+#   ./tools/faults/chaos.sh [OPTIONS] [minutes, default 10] [seed] [only these faults, such as "bad disk|hangs"]
 #     --gentle          a twentieth of the writes, and a rest after each fault
 #     --spare PERCENT   the part of the time in which node 1 is not ended, default 50
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 export FASTLOG_CHAOS_GENTLE=false FASTLOG_CHAOS_SPARED_PERCENT=50
 while [[ ${1:-} == -* ]]; do
   case "$1" in
     --gentle) FASTLOG_CHAOS_GENTLE=true ;;
     --spare) FASTLOG_CHAOS_SPARED_PERCENT="${2:?--spare needs a percentage}" && shift ;;
-    *) sed -n '2,/^set /s/^# \?//p' tools/chaos.sh >&2 && exit 2 ;;
+    *) sed -n '2,/^set /s/^# \?//p' tools/faults/chaos.sh >&2 && exit 2 ;;
   esac
   shift
 done

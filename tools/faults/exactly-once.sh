@@ -4,9 +4,9 @@
 # read although it was aborted, and whether offsets went with their records. Prints a line for each run with its seed,
 # which decides who is killed and when. Exit code 1 when something was wrong.
 #
-#   ./tools/exactly-once.sh [own|kafkajs|confluent] [runs, default 20] [first seed, default by chance]
+#   ./tools/faults/exactly-once.sh [own|kafkajs|confluent] [runs, default 20] [first seed, default by chance]
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 client=own
 case "${1:-}" in

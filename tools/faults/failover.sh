@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures how long writes stall when a node of three fails.
 #
-#   ./tools/failover.sh [--rows ROW,...] [--tries 20] [--hold 6] [--parallel ROWS]
+#   ./tools/faults/failover.sh [--rows ROW,...] [--tries 20] [--hold 6] [--parallel ROWS]
 #     A table of faults, for a client that asks every broker and for librdkafka with its defaults. Exit code 1 when an
 #     acknowledged record is lost, a wrong one is served, or a node does not come back.
 #       --rows      drop, stop, one-way, partial, port, full, slow, hang, flip; and for one device of a node with two
@@ -10,11 +10,11 @@
 #       --hold      seconds after which a fault is ended although a client still waits
 #       --parallel  rows that run side by side, each on a cluster of its own; default: one more than there are cores
 #
-#   ./tools/failover.sh calm MINUTES [--no-burners]
+#   ./tools/faults/failover.sh calm MINUTES [--no-burners]
 #     No fault, but all processors and the disk saturated. Counts leader changes, fencings, ISR shrinks and quorum
 #     elections; exit code 1 unless there are none. --no-burners leaves the load to something else.
 #
-#   ./tools/failover.sh kills [ROUNDS, default 30]      or just: ./tools/failover.sh ROUNDS
+#   ./tools/faults/failover.sh kills [ROUNDS, default 30]      or just: ./tools/faults/failover.sh ROUNDS
 #     Processes that end, with our own producer: the time without an active controller, and until the next acknowledged
 #     write. First three controllers apart from two brokers: the active one is killed, paused and restarted. Then three
 #     nodes that are both: one is killed, in half of the rounds the active controller.
@@ -38,7 +38,7 @@ while [ "$#" -gt 0 ]; do
   esac
   shift
 done
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 kills() {
   export FASTLOG_FAILOVER_ROUNDS="$1" FASTLOG_CLUSTER_LINES
@@ -64,7 +64,7 @@ case "${options[0]:-}" in
   [0-9]*) kills "${options[0]}" ;;
 esac
 
-[ "$(id -u)" -eq 0 ] || give_up "Only root may make network namespaces. 'tools/failover.sh kills' needs none."
+[ "$(id -u)" -eq 0 ] || give_up "Only root may make network namespaces. 'tools/faults/failover.sh kills' needs none."
 for program in ip nft nsenter strace unshare; do
   command -v "$program" >/dev/null || give_up "$program is missing: apt-get install iproute2 nftables strace util-linux"
 done

@@ -1,4 +1,4 @@
-"""Floods the broker that tools/memory-limit.sh has started, in one way after the other.
+"""Floods the broker that tools/faults/memory-limit.sh has started, in one way after the other.
 
 Meanwhile one client writes a small record ten times a second; each has to be acknowledged, at the next offset.
 

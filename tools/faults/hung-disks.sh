@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Hangs one device of three nodes at a time, and prints how long each kind of client pauses.
 #
-#   ./tools/hung-disks.sh [--hold SECONDS] [WORD...]
+#   ./tools/faults/hung-disks.sh [--hold SECONDS] [WORD...]
 #     --hold   how long a device hangs at least; default 6. It hangs up to 15 s longer while a client waits
 #     WORD     only the cases that have all these words:
 #                freeze, stall                  the file system is frozen, or the block device below it stands still
@@ -18,6 +18,6 @@ case "${1:-}" in
   -h | --help) sed -n '2,/^set /s/^# \?//p' "$0" && exit ;;
 esac
 
-top=$(dirname "$0")/..
+top=$(dirname "$(realpath "$0")")/../..
 dotnet build "$top/tests/FastLog.Interop" -c Release -v q --nologo >&2 || exit 2
 exec dotnet "$top/artifacts/bin/FastLog.Interop/release/FastLog.Interop.dll" hung-disks "$@"

@@ -4,9 +4,9 @@
 # plain, idempotent, with deletes, and with keys into a compacted topic. In some rounds the broker is killed again while
 # it recovers. Fails with the first record lost, doubled or out of order.
 #
-#   ./tools/kill-rounds.sh [rounds, default 1000] [seed]
+#   ./tools/faults/kill-rounds.sh [rounds, default 1000] [seed]
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 export FASTLOG_KILL_ROUNDS="${1:-1000}" FASTLOG_KILL_LINES
 export FASTLOG_TEST_SEED="${2:-${FASTLOG_TEST_SEED:-new}}"

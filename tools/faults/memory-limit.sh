@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Runs a broker under a memory limit, floods it (tools/flood.py), and prints the most memory that it had. Fails if it was
+# Runs a broker under a memory limit, floods it (flood.py), and prints the most memory that it had. Fails if it was
 # killed, stopped answering, or lost a record. Not part of the test run; leaves nothing behind.
 #
-#   ./tools/memory-limit.sh [MiB, default 256] [seconds of each flood, default 15] [KEY=VALUE...]
+#   ./tools/faults/memory-limit.sh [MiB, default 256] [seconds of each flood, default 15] [KEY=VALUE...]
 #
 # The limit is a cgroup below this shell's own. Where none can be made, it is the runtime's heap limit, and the peak of the
 # resident memory is held against it. FASTLOG_SERVER names an executable to use in place of a new build.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 readonly mebibytes="${1:-256}" seconds="${2:-15}" overrides=("${@:3}")
 give_up() { printf 'memory-limit: %s\n' "$*" >&2; exit 1; }
@@ -61,7 +61,7 @@ export FASTLOG_BOOTSTRAP_SERVER="127.0.0.1:$port"
 "$server" topic create repacked --partitions 4 --config compression.type=lz4 >/dev/null
 "$server" topic create probe --partitions 1 >/dev/null
 failed=false
-python3 tools/flood.py "$port" "$seconds" "$broker" || failed=true
+python3 tools/faults/flood.py "$port" "$seconds" "$broker" || failed=true
 grep -q '^VmHWM' "/proc/$broker/status" 2>/dev/null || give_up "the broker has ended: $(tail -n 5 "$data/output")"
 
 peak=$(awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/$broker/status")

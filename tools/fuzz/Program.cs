@@ -20,6 +20,6 @@ switch (args)
         Console.WriteLine($"{failures.Count} of {inputs.Length} inputs fail");
         return failures.Count == 0 ? 0 : 1;
     default:
-        Console.Error.WriteLine("Start this program with tools/fuzz.sh.");
+        Console.Error.WriteLine("Start this program with tools/fuzz/run.sh.");
         return 2;
 }

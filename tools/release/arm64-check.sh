@@ -2,15 +2,15 @@
 # Runs arm64 code on an x86 machine, under qemu-user. That checks instructions, system calls and the layout of their
 # arguments. It does not check memory order: the emulator keeps the stronger one of x86.
 #
-#   tools/arm64-check.sh                    the record and storage tests that are not slow
-#   tools/arm64-check.sh Storage [PATTERN]  those of one room, or all of it whose names match, such as '*Journal*'
-#   tools/arm64-check.sh package            starts the archive of `tools/package.sh arm64`; kcat produces and consumes
+#   arm64-check.sh                    the record and storage tests that are not slow
+#   arm64-check.sh Storage [PATTERN]  those of one room, or all of it whose names match, such as '*Journal*'
+#   arm64-check.sh package            starts the archive of `tools/package.sh arm64`; kcat produces and consumes
 #
 # Needs Debian 12 with qemu-user and kcat. It unpacks Debian's arm64 libraries into artifacts/arm64.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-source tools/packaging/check/steps.sh
+source tools/release/package/steps.sh
 
 readonly work=$PWD/artifacts/arm64
 # With code mapped twice, to write and to execute, qemu would not notice when the runtime changes it.

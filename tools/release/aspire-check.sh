@@ -2,12 +2,12 @@
 # Runs the app host of docs/aspire.md under Aspire's orchestrator, outside the checkout and from packages made here. Its
 # worker writes a record with Confluent.Kafka. All listens on loopback, without the dashboard and without telemetry.
 #
-#   tools/aspire-check.sh               builds first
-#   tools/aspire-check.sh --no-build    packs what is built
+#   aspire-check.sh               builds first
+#   aspire-check.sh --no-build    packs what is built
 #
 # It is not among the tests, because the orchestrator is a large download.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
 export ASPIRE_CLI_TELEMETRY_OPTOUT=1 ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=1 ASPIRE_VERSION_CHECK_DISABLED=true
 

@@ -3,9 +3,9 @@
 # a broker: on the runtime of .NET 8, and as a native program, whose compiler must have no warning. Takes some minutes,
 # so it is not part of tools/test.sh. Needs gcc or clang, and a Release build of src/FastLog.Server.
 #
-#   ./tools/client-check.sh [pack] [net8] [aot]     all three by default; packages go to artifacts/client-check/feed
+#   client-check.sh [pack] [net8] [aot]     all three by default; packages go to artifacts/client-check/feed
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 readonly out=$PWD/artifacts/client-check steps=" ${*:-pack net8 aot} "
 readonly rooms=(Platform Records Protocol Network Security Client Client.Hosting)
@@ -52,6 +52,6 @@ run_worker() {
 
 [[ $steps != *" pack "* ]] || pack
 [[ $steps == *" net8 "* || $steps == *" aot "* ]] || exit 0
-source tools/scratch-broker.sh
+source bench/stand/scratch-broker.sh
 [[ $steps != *" net8 "* ]] || run_worker net8.0 SelfContained
 [[ $steps != *" aot "* ]] || run_worker net10.0 PublishAot

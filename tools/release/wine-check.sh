@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Runs an embedded cluster of three nodes and the command line on .NET for win-x64, under Wine. All listens on loopback.
 #
-#   tools/wine-check.sh               builds first
-#   tools/wine-check.sh --no-build    takes what is built
+#   wine-check.sh               builds first
+#   wine-check.sh --no-build    takes what is built
 #
 # Needs Debian's wine and wine64. It is not among the tests, because they and the runtime are a large download.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
 
 if [ "${1:-}" != --no-build ]; then

@@ -4,9 +4,9 @@
 # the headers of node, OpenSSL and zlib. By default its build downloads and compiles those libraries too; linked
 # dynamically it takes the system's. Where node's headers lie elsewhere than under /usr, npm_config_nodedir says so.
 #
-#   ./tools/build-confluent.sh && ./tools/test.sh Interop
+#   ./tools/test-programs/build-confluent.sh && ./tools/test.sh Interop
 set -euo pipefail
-cd "$(dirname "$0")/../tests/FastLog.Interop/confluent"
+cd "$(dirname "$(realpath "$0")")/../../tests/FastLog.Interop/confluent"
 
 export CKJS_LINKING=dynamic JOBS="${JOBS:-2}" npm_config_nodedir="${npm_config_nodedir:-/usr}"
 

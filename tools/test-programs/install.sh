@@ -172,6 +172,6 @@ install_programs() {
   unpack rsyslog rsyslogd
   unpack rsyslog-kafka omkafka.so
   # Its package lists take long to read, which is in vain without Go.
-  [[ $FASTLOG_TEST_MISSING == *" go "* ]] || tools/unpack-kafka-go.sh </dev/null 2>/dev/null ||
-    echo "kafka-go is not tested: tools/unpack-kafka-go.sh says why."
+  [[ $FASTLOG_TEST_MISSING == *" go "* ]] || tools/test-programs/unpack-kafka-go.sh </dev/null 2>/dev/null ||
+    echo "kafka-go is not tested: tools/test-programs/unpack-kafka-go.sh says why."
 }

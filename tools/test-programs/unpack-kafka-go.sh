@@ -3,7 +3,7 @@
 # Debian 12 and 13 have 0.2.1, whose requests Kafka 4 has removed. So this takes it from Debian unstable, with package
 # lists of its own: the system's lists and packages do not change. The versions are those that were tried.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(realpath "$0")")/../.."
 
 readonly target=$PWD/artifacts/kafka-go
 [ ! -d "$target" ] || exit 0

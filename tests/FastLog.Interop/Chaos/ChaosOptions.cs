@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace FastLog.Interop.Chaos;
 
-/// <summary>What <c>tools/chaos.sh</c> was told.</summary>
+/// <summary>What <c>tools/faults/chaos.sh</c> was told.</summary>
 /// <param name="Time">How long it goes on; null in a test run, where each fault comes once.</param>
 /// <param name="Wanted">A fault comes if its name contains one of these.</param>
 /// <param name="IsGentle">Whether it is to cost little of the processor.</param>

@@ -7,8 +7,9 @@ namespace FastLog.Interop.Chaos;
 
 /// <summary>
 /// Everything that can happen to the nodes of a cluster, while our client, kafkajs and kcat write to it and a group
-/// reads. In a test run each fault comes once; <c>tools/chaos.sh</c> adds faults that last and disks that lie, goes on
-/// for as long as it is told to, and looks for leaks. <see cref="DrawnTopics"/> bring in other configurations.
+/// reads. In a test run each fault comes once; <c>tools/faults/chaos.sh</c> adds faults that last and disks that
+/// lie, goes on for as long as it is told to, and looks for leaks. <see cref="DrawnTopics"/> bring in other
+/// configurations.
 /// </summary>
 public sealed class ChaosTests(ITestOutputHelper output)
 {

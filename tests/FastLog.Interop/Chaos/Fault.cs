@@ -117,7 +117,7 @@ internal sealed record Fault(string Name, Func<ServerCluster, Victims, Task> Run
         node.Continue();
     }
 
-    // The relay's kernel still takes connections; tools/failover.sh has machines that drop packets.
+    // The relay's kernel still takes connections; tools/faults/failover.sh has machines that drop packets.
     private static async Task SilenceAsync(ServerCluster cluster, ClusterNode node)
     {
         node.Pause();

@@ -10,7 +10,8 @@ internal sealed class FailoverFigures(ITestOutputHelper output)
 {
     private readonly Dictionary<string, List<double>> _timesMs = [];
 
-    /// <summary>How often each fault comes: once in a test run, and as <c>tools/failover.sh</c> is told.</summary>
+    /// <summary>How often each fault comes: once in a test run, and as <c>tools/faults/failover.sh</c> is told.
+    /// </summary>
     public static int Rounds { get; } = int.Parse(
         Environment.GetEnvironmentVariable("FASTLOG_FAILOVER_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
 

@@ -4,8 +4,8 @@ using FastLog.Protocol;
 
 namespace FastLog.Interop.Cluster;
 
-/// <summary>Measures how long a cluster is without what a killed node did. <c>tools/failover.sh</c> runs it with many
-/// rounds.</summary>
+/// <summary>Measures how long a cluster is without what a killed node did. <c>tools/faults/failover.sh</c> runs it
+/// with many rounds.</summary>
 public sealed class FailoverTests(ITestOutputHelper output)
 {
     private const string Topic = "measured";

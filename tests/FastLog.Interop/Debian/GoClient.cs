@@ -15,7 +15,7 @@ internal sealed class GoClient(string name, string library)
     public static GoClient Sarama { get; } =
         new("sarama", "golang-github-shopify-sarama-dev:usr/share/gocode/src/*/Shopify/sarama");
 
-    /// <summary>The one that uses kafka-go 0.4, which <c>tools/unpack-kafka-go.sh</c> gets.</summary>
+    /// <summary>The one that uses kafka-go 0.4, which <c>tools/test-programs/unpack-kafka-go.sh</c> gets.</summary>
     public static GoClient KafkaGo { get; } =
         new("kafka-go", "kafka-go:usr/share/gocode/src/*/segmentio/kafka-go/transport.go");
 

@@ -3,7 +3,7 @@ using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.Failover;
 
-/// <summary>What <c>tools/failover.sh</c> runs in the namespaces that it has made.</summary>
+/// <summary>What <c>tools/faults/failover.sh</c> runs in the namespaces that it has made.</summary>
 internal static class FailoverCommand
 {
     /// <summary>The first argument of the program.</summary>
@@ -19,7 +19,7 @@ internal static class FailoverCommand
         }
         catch (FormatException e)
         {
-            await Console.Error.WriteLineAsync($"{e.Message} See tools/failover.sh --help.");
+            await Console.Error.WriteLineAsync($"{e.Message} See tools/faults/failover.sh --help.");
             return 2;
         }
 

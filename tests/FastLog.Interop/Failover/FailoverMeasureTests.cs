@@ -3,7 +3,7 @@ using FastLog.Protocol.Messages;
 
 namespace FastLog.Interop.Failover;
 
-/// <summary>The figures of <c>tools/failover.sh</c> say what they claim to.</summary>
+/// <summary>The figures of <c>tools/faults/failover.sh</c> say what they claim to.</summary>
 public sealed class FailoverMeasureTests
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);

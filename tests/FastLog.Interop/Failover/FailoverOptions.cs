@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace FastLog.Interop.Failover;
 
-/// <summary>The command line of <c>tools/failover.sh</c>, whose head explains it.</summary>
+/// <summary>The command line of <c>tools/faults/failover.sh</c>, whose head explains it.</summary>
 internal sealed record FailoverOptions
 {
     /// <summary>The rows of the table.</summary>

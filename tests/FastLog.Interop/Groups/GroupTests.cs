@@ -28,7 +28,7 @@ public sealed class GroupTests(GroupBroker fixture, ITestOutputHelper output) : 
         Needs.That(
             client is not (GroupClient.ConfluentClassic or GroupClient.ConfluentConsumer)
                 || NodePackage.Confluent.IsInstalled,
-            "Confluent's client for JavaScript is missing. tools/build-confluent.sh compiles it.");
+            "Confluent's client for JavaScript is missing. tools/test-programs/build-confluent.sh compiles it.");
         await using GroupStand stand = await StartAsync(client, $"moving-{client}-{membersCount}");
         await stand.JoinAsync(1);
         await stand.UntilSharedAsync();

@@ -19,7 +19,7 @@ internal sealed class NodePackage(string path)
 
     /// <summary>
     /// The scripts that stand on @confluentinc/kafka-javascript. Its native part takes minutes to compile, so it is not
-    /// installed here: <c>tools/build-confluent.sh</c> does that.
+    /// installed here: <c>tools/test-programs/build-confluent.sh</c> does that.
     /// </summary>
     public static NodePackage Confluent { get; } = new(TestRunPaths.Confluent);
 

@@ -2,7 +2,7 @@ using FastLog.Interop.Failover;
 
 namespace FastLog.Interop.HungDisks;
 
-/// <summary>Two cases of <c>tools/hung-disks.sh</c>, without its verdict on times.</summary>
+/// <summary>Two cases of <c>tools/faults/hung-disks.sh</c>, without its verdict on times.</summary>
 public sealed class HungDiskTests(ITestOutputHelper output)
 {
     [Fact]

@@ -3,7 +3,7 @@ using FastLog.Interop.Harness;
 
 namespace FastLog.Interop.HungDisks;
 
-/// <summary>What <c>tools/hung-disks.sh</c> runs: a table with a row for each case.</summary>
+/// <summary>What <c>tools/faults/hung-disks.sh</c> runs: a table with a row for each case.</summary>
 internal sealed class SweepCommand(TimeSpan holdTime)
 {
     /// <summary>The first argument of the program.</summary>
@@ -24,7 +24,7 @@ internal sealed class SweepCommand(TimeSpan holdTime)
         var cases = HangCase.All.Where(one => words.All(one.Has)).ToList();
         if (cases.Count == 0 || !int.TryParse(hold, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
         {
-            await Console.Error.WriteLineAsync("These arguments name no case. See tools/hung-disks.sh --help.");
+            await Console.Error.WriteLineAsync("These arguments name no case. See tools/faults/hung-disks.sh --help.");
             return 2;
         }
 

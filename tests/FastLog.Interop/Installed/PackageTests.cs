@@ -3,7 +3,7 @@ using FastLog.Testing.Programs;
 
 namespace FastLog.Interop.Installed;
 
-/// <summary>The packages, made of the build under test and only unpacked; tools/package-check.sh installs
+/// <summary>The packages, made of the build under test and only unpacked; tools/release/package-check.sh installs
 /// them.</summary>
 public sealed class PackageTests
 {

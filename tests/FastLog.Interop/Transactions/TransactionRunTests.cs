@@ -1,7 +1,7 @@
 namespace FastLog.Interop.Transactions;
 
 /// <summary>Transactions are exactly once whoever is killed: one run with each client. More:
-/// <c>tools/exactly-once.sh</c>.</summary>
+/// <c>tools/faults/exactly-once.sh</c>.</summary>
 public sealed class TransactionRunTests(ITestOutputHelper output)
 {
     public static IEnumerable<object[]> Clients => Transactor.Clients.Select(client => new object[] { client });

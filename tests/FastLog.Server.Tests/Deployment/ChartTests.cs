@@ -9,7 +9,7 @@ namespace FastLog.Server.Tests.Deployment;
 
 /// <summary>
 /// Holds the chart against the broker's keys and flags, without Helm: its scripts run with a <c>fastlog</c> that only
-/// prints its arguments. tools/deploy-check.sh installs the chart.
+/// prints its arguments. tools/release/deploy-check.sh installs the chart.
 /// </summary>
 public sealed class ChartTests : IDisposable
 {

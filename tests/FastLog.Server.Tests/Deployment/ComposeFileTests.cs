@@ -4,7 +4,8 @@ using FastLog.Configs.Variables;
 
 namespace FastLog.Server.Tests.Deployment;
 
-/// <summary>The compose files' variables, read as the image reads them. tools/deploy-check.sh runs the files.</summary>
+/// <summary>The compose files' variables, read as the image reads them. tools/release/deploy-check.sh runs the files.
+/// </summary>
 public sealed class ComposeFileTests : IDisposable
 {
     private readonly ScratchDirectory _root = new(isInMemory: true);

@@ -9,7 +9,8 @@ namespace FastLog.Testing.Programs;
 /// </summary>
 public static class Needs
 {
-    // tools/test-programs.sh lists what it could not install, including programs that are too old or lack a library.
+    // tools/test-programs/install.sh lists what it could not install, including programs that are too old or lack
+    // a library.
     private static readonly string[] Unusable =
         Environment.GetEnvironmentVariable("FASTLOG_TEST_MISSING")?.Split(' ') ?? [];
 

@@ -1,4 +1,4 @@
-"""Hosts on one bridge, their names, and containers of the image that tools/package-check.sh has unpacked."""
+"""Hosts on one bridge, their names, and containers of the image that tools/release/package-check.sh has unpacked."""
 import contextlib
 import itertools
 import json

@@ -1,4 +1,4 @@
-"""Runs one part of tools/deploy-check.sh, which has made the namespaces for it."""
+"""Runs one part of tools/release/deploy-check.sh, which has made the namespaces for it."""
 import os
 import sys
 
@@ -29,7 +29,7 @@ PARTS = {
 
 part = sys.argv[1]
 if os.getpid() != 1:
-    sys.exit("run tools/deploy-check.sh: this would change the network and the mounts of your machine")
+    sys.exit("run tools/release/deploy-check.sh: this would change the network and the mounts of your machine")
 if not set(part.split(",")) <= set(PARTS):
     sys.exit(f"unknown part {part}: expected one of {', '.join(PARTS)}")
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The archive, used by a user without rights. tools/package-check.sh runs this inside a Debian that it throws away.
+# The archive, used by a user without rights. ../package-check.sh runs this inside a Debian that it throws away.
 set -euo pipefail
 source /check/steps.sh
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The container image without an engine: buildah builds it on the bare Debian, and runs the command and the health
 # check that the image names, as the image's user, in a network of their own. The image's files and settings stay in
-# artifacts/image for tools/deploy-check.sh.
+# artifacts/image for tools/release/deploy-check.sh.
 #   container.sh DEBIAN_TAR PACKAGES SCRATCH
 set -euo pipefail
 source "$(dirname "$0")/steps.sh"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The life of the Debian package. tools/package-check.sh runs this inside a Debian that it throws away.
+# The life of the Debian package. tools/release/package-check.sh runs this inside a Debian that it throws away.
 set -euo pipefail
 source /check/steps.sh
 trap '[ $? -eq 0 ] || journalctl -u fastlog -n 30 --no-pager' EXIT

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # A user without rights follows the manual: each script in pages/ runs in an empty folder, with brokers of its own.
-# tools/package-check.sh runs this inside a Debian that it throws away.
+# tools/release/package-check.sh runs this inside a Debian that it throws away.
 set -euo pipefail
 source /check/steps.sh
 

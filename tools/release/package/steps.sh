@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the parts of tools/package-check.sh share.
+# What the parts of tools/release/package-check.sh share.
 
 fail() { echo "FAILED: $*" >&2; exit 1; }
 

@@ -1,0 +1,1 @@
+release/arm64-check.sh

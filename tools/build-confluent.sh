@@ -1,0 +1,1 @@
+test-programs/build-confluent.sh

@@ -1,0 +1,1 @@
+faults/failover.sh

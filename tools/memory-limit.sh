@@ -1,0 +1,1 @@
+faults/memory-limit.sh

@@ -1,0 +1,1 @@
+test-programs/unpack-kafka-go.sh

@@ -1,0 +1,1 @@
+release/upgrade-check.py
