@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using FastLog.Client;
 using FastLog.Interop.Harness;
@@ -105,6 +106,28 @@ public sealed partial class DemoTests : IDisposable
     }
 
     [Fact]
+    public async Task The_sample_crosses_racks_and_loads_disks_with_a_known_limit()
+    {
+        await using var demo = Start("--nodes", "2", "--sample");
+        var console = (await LineAsync(demo, "Console: "))["Console: ".Length..];
+
+        await UntilAsync($"{console}/api/v1/zones", zones =>
+            Rows(zones, "notes") is []
+            && Rows(zones, "remedies") is not []
+            && Rows(zones, "paths").Count(path => (long)path["betweenBytes"]! > 100_000) >= 3);
+
+        // The estimate itself also needs free cores.
+        await UntilAsync($"{console}/api/v1/capacity", capacity => Rows(capacity, "brokers").Count(IsLoaded) == 2);
+        Assert.Equal(0, await demo.TerminateAsync());
+
+        static JsonNode[] Rows(JsonNode parent, string key) => [.. parent[key]!.AsArray().OfType<JsonNode>()];
+
+        static bool IsLoaded(JsonNode broker) =>
+            Rows(broker, "topics").Any(topic => (string?)topic["name"] == "clicks")
+            && Rows(broker, "resources").Any(use => (string?)use["kind"] == "disk" && (double?)use["load"] > 0);
+    }
+
+    [Fact]
     public async Task Nodes_end_and_clean_up_when_the_demo_is_killed()
     {
         await using var demo = Start("--nodes", "1");
@@ -148,7 +171,7 @@ public sealed partial class DemoTests : IDisposable
 
     private static async Task<bool> HasProgressAsync(AdminClient admin)
     {
-        if ((await admin.ListGroupsAsync()).Count < 3)
+        if ((await admin.ListGroupsAsync()).Count < 4)
         {
             return false;
         }
@@ -159,6 +182,24 @@ public sealed partial class DemoTests : IDisposable
             && queue.Values.Any(at => at.StartOffset > 0);
 
         long Done(string group) => committed[group].Values.Sum(offset => offset.Offset);
+    }
+
+    private static async Task UntilAsync(string url, Func<JsonNode, bool> condition)
+    {
+        using var browser = new HttpClient();
+        var deadline = Stopwatch.StartNew();
+        while (true)
+        {
+            using var response = await browser.GetAsync(new Uri(url));
+            var body = await response.Content.ReadAsStringAsync();
+            if (response.IsSuccessStatusCode && condition(JsonNode.Parse(body)!))
+            {
+                return;
+            }
+
+            Assert.True(deadline.Elapsed < StepTimeMax, $"{url} still answers {body}");
+            await Task.Delay(500);
+        }
     }
 
     private static Task<ProgramResult> FastLogAsync(params string[] arguments) =>

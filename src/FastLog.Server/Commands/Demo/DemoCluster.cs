@@ -16,6 +16,7 @@ internal sealed class DemoCluster : IAsyncDisposable
     private const int UsualRegistryPort = 8081;
     private const int ReplicasCountMax = 3;
 
+    private static readonly string[] Racks = ["a", "b", "c"];
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PauseBetweenLooks = TimeSpan.FromMilliseconds(50);
@@ -60,9 +61,10 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <param name="firstPort">The first of two ports for each node; 0 for free ones, the console's too; null for
     /// the usual port if it is free, and free ones for the rest.</param>
     /// <param name="data">Where the data lies and stays; null for a directory that is removed at the end.</param>
+    /// <param name="hasSample">Whether the brokers get the settings of <see cref="SampleTraffic"/>.</param>
     /// <param name="isTiered">Whether the brokers get an object store. Data that had one keeps it.</param>
     /// <exception cref="IOException">The directory cannot be used, or is that of another number of nodes.</exception>
-    public static DemoCluster Start(int count, int? firstPort, string? data, bool isTiered)
+    public static DemoCluster Start(int count, int? firstPort, string? data, bool hasSample, bool isTiered)
     {
         var directory = data ?? Directory.CreateTempSubdirectory("fastlog-demo-").FullName;
         var clusterId = FindClusterId(directory, count) ?? UuidText.Format(StorageFormatter.NewId());
@@ -86,12 +88,17 @@ internal sealed class DemoCluster : IAsyncDisposable
             [
                 .. layout.PropertiesOf(id),
                 $"log.dirs={Path.Combine(home, "data")}",
+                $"broker.rack={Racks[(id - 1) % Racks.Length]}",
+                $"fastlog.client.racks={Racks[0]}:127.0.0.0/8",
 
                 // Only a broker that serves a console keeps its charts and the past lag of its groups.
                 $"http.listeners={(id == 1 ? cluster.ConsoleAddress : "http://127.0.0.1:0")}",
                 $"schema.registry.listeners={(id == 1 ? cluster.RegistryAddress : "")}",
                 $"default.replication.factor={Math.Min(count, ReplicasCountMax)}",
                 "group.initial.rebalance.delay.ms=0",
+                "log.retention.check.interval.ms=1000",
+                "log.initial.task.delay.ms=0",
+                .. hasSample ? SampleTraffic.BrokerProperties : [],
                 .. cluster.Store is null ? [] : TieredTour.PropertiesOf(store),
             ]);
             cluster._nodes.Add(DemoNode.Start(id, properties, Path.Combine(home, "server.log"), cluster._removed));

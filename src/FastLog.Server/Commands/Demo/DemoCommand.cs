@@ -33,7 +33,7 @@ internal static class DemoCommand
         var sample = new Option<bool>("--sample")
         {
             Description =
-                "Generate light sample traffic: a topic of orders, a lagging consumer group, "
+                "Generate sample traffic: topics of orders and clicks, a lagging consumer group, "
                 + "and a share group with a worker.",
         };
         var tiered = new Option<bool>("--tiered")
@@ -71,7 +71,7 @@ internal static class DemoCommand
         }
 
         var started = Stopwatch.GetTimestamp();
-        await using var cluster = DemoCluster.Start(count, port, data, isTiered);
+        await using var cluster = DemoCluster.Start(count, port, data, hasSample, isTiered);
         await cluster.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
         var took = Stopwatch.GetElapsedTime(started).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         await using var sample = hasSample

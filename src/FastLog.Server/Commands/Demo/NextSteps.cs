@@ -18,6 +18,8 @@ internal static class NextSteps
         ($"fastlog consume {SampleTraffic.Orders} --decode", "add --follow to see them arrive"),
         ($"fastlog group describe {SampleTraffic.LaggingGroup}", "a group that lags"),
         ($"fastlog share describe {SampleTraffic.Workers}", "the workers of a queue"),
+        ("fastlog cluster zones", "the traffic between racks"),
+        ("fastlog cluster capacity", $"the sample pretends to have disks of {SampleTraffic.DiskMBPerSecond} MB/s"),
     ];
 
     private static readonly (string Command, string Why)[] WithTiers =

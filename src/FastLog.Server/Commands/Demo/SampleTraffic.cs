@@ -8,20 +8,28 @@ using FastLog.Schemas.Rest;
 
 namespace FastLog.Server.Commands.Demo;
 
-/// <summary>A little shop that keeps a demo busy: orders, a group that keeps up with them, one that lags, and a queue
-/// of mails with a worker. It goes on when nodes die.</summary>
+/// <summary>A little shop that keeps a demo busy: orders, a group that keeps up with them, one that lags, a queue
+/// of mails with a worker, and half a megabyte of clicks a second. It goes on when nodes die.</summary>
 internal sealed class SampleTraffic : IAsyncDisposable
 {
     public const string Orders = "orders";
     public const string LaggingGroup = "analytics";
     public const string Workers = "mailers";
 
+    /// <summary>A broker estimates its capacity only from a tenth of a known limit on, and a demo should not load a
+    /// real disk that much. Producers are not held to this limit.</summary>
+    public const int DiskMBPerSecond = 4;
+
     private const string Mails = "mails";
+    private const string Clicks = "clicks";
+    private const int ClicksPerBurst = 200;
+    private const int CookieBytes = 330;
     private const int CommitIntervalMs = 500;
     private const int CloseTimeoutMs = 1000;
     private const int CatchUpSeconds = 300;
 
     private static readonly TimeSpan OrderPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan BurstPeriod = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
     private static readonly string[] Customers = ["ada", "bjarne", "grace", "ken", "leslie", "niklaus", "radia"];
     private static readonly (string Name, int Cents)[] Items = [("tea", 450), ("kettle", 3900), ("mug", 1200)];
@@ -31,6 +39,19 @@ internal sealed class SampleTraffic : IAsyncDisposable
           {"name": "id", "type": "long"}, {"name": "customer", "type": "string"},
           {"name": "item", "type": "string"}, {"name": "cents", "type": "int"}]}
         """);
+
+    private static readonly Dictionary<string, string> KeepOneDay =
+        new() { ["retention.ms"] = "86400000", ["segment.ms"] = "3600000" };
+
+    private static readonly Dictionary<string, string> KeepFewMegabytes =
+        new() { ["retention.bytes"] = "4194304", ["segment.bytes"] = "4194304", ["file.delete.delay.ms"] = "1000" };
+
+    private static readonly NewTopic[] Topics =
+    [
+        new(Orders, 3) { Configs = KeepOneDay },
+        new(Mails, 1) { Configs = KeepOneDay },
+        new(Clicks, 3) { Configs = KeepFewMegabytes },
+    ];
 
     private readonly CancellationTokenSource _stop = new();
     private readonly string _servers;
@@ -44,23 +65,26 @@ internal sealed class SampleTraffic : IAsyncDisposable
         _schemaId = schemaId;
         _running = Task.WhenAll(
             RepeatAsync(OrderAsync),
-            RepeatAsync(() => ConsumeAsync("billing", lags: false)),
-            RepeatAsync(() => ConsumeAsync(LaggingGroup, lags: true)),
-            RepeatAsync(MailAsync));
+            RepeatAsync(() => ConsumeAsync("billing", Orders, lags: false)),
+            RepeatAsync(() => ConsumeAsync(LaggingGroup, Orders, lags: true)),
+            RepeatAsync(MailAsync),
+            RepeatAsync(ClickAsync),
+            RepeatAsync(() => ConsumeAsync("recommendations", Clicks, lags: false)));
     }
+
+    public static string[] BrokerProperties =>
+        [$"log.disk.bytes.per.second={DiskMBPerSecond * 1_000_000}", "log.disk.iops=1000"];
 
     /// <summary>Creates the topics and the schema unless an earlier demo has, and begins.</summary>
     public static async Task<SampleTraffic> StartAsync(DemoCluster cluster, CancellationToken cancellationToken)
     {
         var servers = cluster.BootstrapServers;
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = servers });
-        var configs = new Dictionary<string, string> { ["retention.ms"] = "86400000", ["segment.ms"] = "3600000" };
-        foreach (var topic in (NewTopic[])[new(Orders, 3), new(Mails, 1)])
+        foreach (var topic in Topics)
         {
             try
             {
-                await admin.CreateTopicAsync(topic with { Configs = configs }, cancellationToken: cancellationToken)
-                    .ConfigureAwait(false);
+                await admin.CreateTopicAsync(topic, cancellationToken: cancellationToken).ConfigureAwait(false);
             }
             catch (KafkaException e) when (e.ErrorCode == ErrorCode.TopicAlreadyExists)
             {
@@ -85,6 +109,15 @@ internal sealed class SampleTraffic : IAsyncDisposable
 
     private static ProducerRecord RecordOf(string key, byte[] value) =>
         new() { Key = Encoding.UTF8.GetBytes(key), Value = value };
+
+    private static ProducerRecord NextClick()
+    {
+        Span<byte> cookie = stackalloc byte[CookieBytes];
+        Random.Shared.NextBytes(cookie);
+        var page = Items[Random.Shared.Next(Items.Length)].Name;
+        var click = $$"""{"page":"/{{page}}","cookie":"{{Convert.ToBase64String(cookie)}}"}""";
+        return RecordOf($"visitor-{Random.Shared.Next(1000)}", Encoding.UTF8.GetBytes(click));
+    }
 
     // The user may kill any node and delete any topic: that is what a demo is for.
     private async Task RepeatAsync(Func<Task> workAsync)
@@ -130,8 +163,29 @@ internal sealed class SampleTraffic : IAsyncDisposable
         }
     }
 
+    private async Task ClickAsync()
+    {
+        // A deleted topic would come back without its retention, and fill the disk.
+        var producer = new Producer(
+            new ProducerOptions { BootstrapServers = _servers, ClientId = "website", AllowAutoCreateTopics = false });
+        try
+        {
+            using var timer = new PeriodicTimer(BurstPeriod);
+            while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
+            {
+                var burst = Enumerable.Range(0, ClicksPerBurst)
+                    .Select(_ => producer.ProduceAsync(Clicks, NextClick(), _stop.Token));
+                await Task.WhenAll(burst).WaitAsync(_stop.Token).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await producer.AbortAsync().ConfigureAwait(false);
+        }
+    }
+
     // One that lags takes half as many orders as come, and hurries for a moment every few minutes.
-    private async Task ConsumeAsync(string group, bool lags)
+    private async Task ConsumeAsync(string group, string topic, bool lags)
     {
         await using var consumer = new Consumer(new ConsumerOptions
         {
@@ -141,7 +195,7 @@ internal sealed class SampleTraffic : IAsyncDisposable
             AutoCommitIntervalMs = CommitIntervalMs,
             CloseTimeoutMs = CloseTimeoutMs,
         });
-        consumer.Subscribe([Orders]);
+        consumer.Subscribe([topic]);
         var started = TimeProvider.System.GetTimestamp();
         await foreach (var _ in consumer.RecordsAsync(_stop.Token).ConfigureAwait(false))
         {

@@ -27,8 +27,6 @@ internal static class TieredTour
     [
         $"{TieringConfig.UrlKey}={new Uri(store).AbsoluteUri}",
         "remote.log.manager.task.interval.ms=1000",
-        "log.retention.check.interval.ms=1000",
-        "log.initial.task.delay.ms=0",
     ];
 
     /// <summary>Runs it, and tells each step.</summary>
