@@ -1,3 +1,4 @@
+using FastLog.Storage;
 using FastLog.Storage.Flushing.Planning;
 
 namespace FastLog.Cluster.Capacity;

@@ -1,5 +1,4 @@
 using FastLog.Platform;
-using FastLog.Storage.Flushing;
 using FastLog.Storage.Gathering;
 using Microsoft.Extensions.Logging;
 

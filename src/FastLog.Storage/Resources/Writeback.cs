@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using FastLog.Platform;
 
-namespace FastLog.Storage.Flushing;
+namespace FastLog.Storage;
 
 /// <summary>
 /// Sends what was acknowledged without a sync to the disk, step by step behind the appends. The kernel would let

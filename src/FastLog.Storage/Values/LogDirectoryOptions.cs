@@ -64,7 +64,7 @@ public sealed record LogDirectoryOptions
     internal int WritebackStepBytes { get; init; } = 2 * 1024 * 1024;
 
     /// <summary>The sizes and the time by which commits are planned.</summary>
-    internal Flushing.Planning.PlannerScale PlannerScale { get; init; } = Flushing.Planning.PlannerScale.Real;
+    internal PlannerScale PlannerScale { get; init; } = PlannerScale.Real;
 
     /// <summary>
     /// num.sync.threads.per.data.dir: how many threads sync the files of a group commit where the kernel has no

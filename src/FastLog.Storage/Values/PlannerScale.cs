@@ -1,4 +1,4 @@
-namespace FastLog.Storage.Flushing.Planning;
+namespace FastLog.Storage;
 
 /// <summary>The sizes and the time by which commits are planned. A simulation shrinks them for its records.</summary>
 /// <param name="BlockBytes">The least that the device writes.</param>
