@@ -1,25 +1,11 @@
-using System.Text.RegularExpressions;
-
 namespace FastLog.Architecture.Tests;
 
 /// <summary>
 /// Inside of FastLog.Metadata the arrows lead one way too: the controller decides on images, and whoever only reads
-/// images needs no controller.
+/// images needs no controller. <see cref="FolderLayerTests"/> checks the arrows.
 /// </summary>
 public sealed class MetadataArrowTests
 {
-    [Theory]
-    [InlineData("Images", "Credentials|Configs|Control")]
-    [InlineData("Credentials", "Control")]
-    [InlineData("Configs", "Control")]
-    public void A_folder_uses_none_above_it(string folder, string above)
-    {
-        // By a using line, or by a name that starts from the room's namespace.
-        var use = new Regex($@"\bMetadata\.({above})\b|(?<![\w.])Control\.[A-Z]");
-
-        Assert.DoesNotContain(FilesOf(folder), file => use.IsMatch(File.ReadAllText(file)));
-    }
-
     // In the room's own namespace a type could be used from every folder without a trace.
     [Theory]
     [InlineData("Images")]

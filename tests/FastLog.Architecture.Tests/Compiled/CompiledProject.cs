@@ -1,0 +1,82 @@
+using Mono.Cecil;
+
+namespace FastLog.Architecture.Tests.Compiled;
+
+/// <summary>A project's assembly, with all that it uses of itself and of the other projects.</summary>
+internal sealed class CompiledProject
+{
+    private readonly List<SourceFile> _files;
+    private readonly ILookup<string, SourceFile> _filesOfType;
+
+    public CompiledProject(string folder, ModuleDefinition module, IReadOnlyCollection<ModuleDefinition> all)
+    {
+        Folder = folder;
+        Module = module;
+        _files = [.. Repository.Files(folder, "*.cs").Select(path => new SourceFile(path))];
+        _filesOfType = _files.SelectMany(file => file.Types, (file, type) => (file, type))
+            .ToLookup(one => one.type, one => one.file);
+        Uses = [.. CompiledUses(all).Concat(ConstantUses(all)).Distinct()];
+    }
+
+    public string Folder { get; }
+
+    public string Name => Path.GetFileName(Folder);
+
+    public ModuleDefinition Module { get; }
+
+    public IReadOnlyList<Use> Uses { get; }
+
+    public IReadOnlyList<SourceFile> Files => _files;
+
+    /// <summary>The assemblies that may see this one's internals.</summary>
+    public IEnumerable<string> Friends => FriendsOf(Module);
+
+    /// <summary>The file that declares an outermost type; of a partial type, the one with the shortest name.</summary>
+    public SourceFile? FileOf(TypeDefinition type) =>
+        _filesOfType[NameOf(type)].MinBy(file => Path.GetFileName(file.Path).Length);
+
+    private static string NameOf(TypeDefinition type) => type.FullName.Split('`')[0];
+
+    private static IEnumerable<string> FriendsOf(ModuleDefinition module) =>
+        from attribute in module.Assembly.CustomAttributes
+        where attribute.AttributeType.Name == "InternalsVisibleToAttribute"
+        select (string)attribute.ConstructorArguments[0].Value;
+
+    private IEnumerable<Use> CompiledUses(IReadOnlyCollection<ModuleDefinition> all)
+    {
+        var ours = all.Select(module => module.Assembly.Name.Name).Append(Module.Name).ToHashSet();
+        return
+            from type in Module.GetTypes()
+            let user = Use.Outermost(type)
+            let home = FileOf(user)
+            from part in type.Methods
+                .Select(method => (File: FileOf(user, method) ?? home, Targets: References.Of(method)))
+                .Append((File: home, Targets: References.Of(type)))
+            from reference in part.Targets
+            where ours.Contains((reference as TypeReference ?? reference.DeclaringType).Scope.Name)
+            let target = reference.Resolve()
+            where target is not null
+            select new Use(part.File, user, target);
+    }
+
+    private SourceFile? FileOf(TypeDefinition type, MethodDefinition method) =>
+        _filesOfType[NameOf(type)].FirstOrDefault(file => Path.GetFileName(file.Path)
+            == Path.GetFileName(method.DebugInformation.SequencePoints.FirstOrDefault()?.Document.Url));
+
+    // The compiler copies the value of a constant or of an enum's member, and leaves no reference.
+    private IEnumerable<Use> ConstantUses(IReadOnlyCollection<ModuleDefinition> all)
+    {
+        var types = Module.Types.ToLookup(NameOf);
+        var constants = all.Where(module => FriendsOf(module).Contains(Module.Assembly.Name.Name)).Prepend(Module)
+            .SelectMany(module => module.GetTypes().Where(type => !type.IsNestedPrivate))
+            .SelectMany(type => type.Fields.Where(field => field.IsLiteral && !field.IsPrivate))
+            .ToLookup(field => $"{field.DeclaringType.Name}.{field.Name}");
+        return
+            from file in _files
+            from named in file.QualifiedNames()
+            from constant in constants[named.Name].Take(1)
+            from user in types[named.User]
+            from target in new IMemberDefinition[] { constant, constant.DeclaringType }
+            select new Use(file, user, target);
+    }
+}
